@@ -17,10 +17,7 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
     let merged = entries.extract_if(first_idx.., |entry| loss(entry).is_some());
     let parts = Vec::from_iter(merged.filter_map(|entry| loss(&entry).cloned()));
     let causes = || parts.iter().filter(|part| is_cause(part));
-    let limit = match extent {
-        Extent::First(limit) => limit,
-        Extent::All => usize::MAX,
-    };
+    let limit = extent.limit();
     let occurrences = causes().flat_map(|part| part.occurrences.iter().cloned());
     let descriptions = [Kind::Gap, Kind::SnapCut].map(|kind| describe(kind, &parts));
     let finding = Finding {

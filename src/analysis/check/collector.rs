@@ -280,11 +280,7 @@ impl Findings {
         });
         if let Some((Cited { finding, evidence }, _)) = self.findings.get_mut(at) {
             finding.count += 1;
-            let is_below_limit = match self.extent {
-                Extent::All => true,
-                Extent::First(limit) => finding.occurrences.len() < limit,
-            };
-            if is_below_limit {
+            if finding.occurrences.len() < self.extent.limit() {
                 let code = || self.by_subject.get(&finding.subject)?.error_code;
                 evidence.extend(pointer.map(|pointer| Evidence {
                     n: occurrence.n,

@@ -7,7 +7,7 @@ use super::{
     Severity,
     collector::Findings,
     deadlines::Deadlines,
-    evidence::{Evidence, FieldRef, SegmentRef, Sign},
+    evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
 };
 use crate::analysis::stats::{
@@ -98,7 +98,7 @@ pub(super) fn check(
             && latency >= slow
         {
             let detail = format!("{} ms", latency / 1_000_000);
-            let evidence = Evidence::arrival(&exchange, Direction::Response, detail);
+            let evidence = Evidence::wait(&exchange, detail);
             findings.add(
                 Severity::Warning,
                 Kind::Slow,
@@ -258,9 +258,10 @@ fn report_unanswered(
         _ => FieldRef::request(&["correlation_id"]),
     };
     let mut evidence = Evidence::field(exchange, field, String::new());
-    let is_cut_off = link.is_pending(exchange) && !has_gaps && link.tcp.close.is_some();
+    let is_cut_off =
+        severity > Severity::Note && link.is_pending(exchange) && link.server_close().is_some();
     if is_cut_off && ending.reason != Some(Reason::UnofferedVersion) {
-        evidence = evidence.shown_by(SegmentRef::first(link.n, Sign::Close, None));
+        evidence = evidence.shown_by(SegmentRef::close(link.n));
     }
     findings.add_with_cause(severity, Kind::Unanswered, api(exchange), evidence, detail);
 }

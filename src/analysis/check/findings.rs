@@ -3,7 +3,6 @@
 use std::ops::{Deref, DerefMut};
 
 use super::{Severity, client::RemovedVersions, evidence::Evidence};
-use crate::source::session::Exchange;
 
 /// The kinds of findings. Their names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -94,6 +93,15 @@ pub enum Extent {
     All,
 }
 
+impl Extent {
+    pub(crate) fn limit(self) -> usize {
+        match self {
+            Extent::First(limit) => limit,
+            Extent::All => usize::MAX,
+        }
+    }
+}
+
 /// A problem, with all its occurrences merged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
@@ -156,16 +164,5 @@ impl Deref for Cited {
 impl DerefMut for Cited {
     fn deref_mut(&mut self) -> &mut Finding {
         &mut self.finding
-    }
-}
-
-/// An occurrence located at the exchange, with no detail.
-pub(super) fn occurrence_at(exchange: &Exchange) -> Occurrence {
-    Occurrence {
-        n: Some(exchange.n),
-        connection: Some(exchange.connection),
-        batch: None,
-        time: Some(exchange.time()),
-        detail: String::new(),
     }
 }

@@ -98,6 +98,7 @@ fn segment(index: &Index, note: &Note) -> Option<SegmentRef> {
             GapCause::Segment => (Sign::AfterGap(*len), sender(from)),
             GapCause::SnapLength => (Sign::Truncated, sender(from)),
         },
+        Subject::LostFraming { from } if has_gaps(index, note) => (Sign::AfterGap(0), sender(from)),
         Subject::LostFraming { from } => (Sign::Unframed, sender(from)),
         Subject::GivenUp { from, .. } => (Sign::Data, sender(from)),
         _ => (Sign::Data, None),
@@ -178,10 +179,7 @@ fn classify(index: &Index, note: &Note) -> Classification {
 
 /// Lost framing is expected after a gap; without one, the sender is at fault.
 fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
-    let connection = note.connection.and_then(|n| index.connection(n));
-    let has_gaps = connection
-        .is_some_and(|connection| connection.counts.a.lost + connection.counts.b.lost > 0);
-    match has_gaps {
+    match has_gaps(index, note) {
         true => (
             Severity::Warning,
             "had to resynchronise on the next message after uncaptured bytes",
@@ -191,6 +189,11 @@ fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
             "the data sent by this host stopped being valid Kafka messages",
         ),
     }
+}
+
+fn has_gaps(index: &Index, note: &Note) -> bool {
+    let connection = note.connection.and_then(|n| index.connection(n));
+    connection.is_some_and(|connection| connection.counts.a.lost + connection.counts.b.lost > 0)
 }
 
 /// Strips the port, which differs for each client connection.

@@ -6,7 +6,7 @@ use super::{
     Severity,
     collector::{About, Cause, by_impact},
     evidence::{Evidence, Renumbering},
-    findings::{Cited, Occurrence},
+    findings::{Cited, Extent},
     incidents::Incident,
     routine::Routine,
 };
@@ -80,11 +80,8 @@ impl Entry {
         }
     }
 
-    pub(crate) fn occurrences(&self) -> &[Occurrence] {
-        match &self.root {
-            Root::Incident(incident) => &incident.evidence,
-            Root::Finding(finding) => &finding.occurrences,
-        }
+    pub(crate) fn occurrences(&self) -> &[Evidence] {
+        self.evidence()
     }
 
     /// The subject and what happened to it. Strings from the wire are not escaped.
@@ -106,6 +103,23 @@ impl Entry {
             Root::Incident(incident) => incident.most_telling(),
             Root::Finding(_) => 0,
         }
+    }
+
+    /// The evidence of it and of its symptoms that a report of this extent lists.
+    pub(crate) fn listed_evidence(&self, extent: Extent) -> Vec<&Evidence> {
+        let mut listed = match &self.root {
+            Root::Incident(root) => (std::iter::once(&**root).chain(&root.symptoms))
+                .flat_map(|incident| incident.listed_evidence(extent).0)
+                .collect(),
+            Root::Finding(finding) => Vec::from_iter(&finding.evidence),
+        };
+        listed.extend(
+            self.parts
+                .iter()
+                .chain(&self.findings)
+                .flat_map(|cited| &cited.evidence),
+        );
+        listed
     }
 
     /// When it happened, in time order and in nanoseconds since 1970.

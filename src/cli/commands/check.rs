@@ -3,7 +3,8 @@
 use std::fmt::Write;
 
 use crate::analysis::check::{
-    Cited, Coverage, Entry, Extent, Options, check_index_file, check_logs, check_with_incidents,
+    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, check_index_file, check_logs,
+    check_with_incidents,
 };
 use crate::analysis::query::{Filter, Matches};
 use crate::cli::{
@@ -35,7 +36,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         Input::Index(_, file) => {
             let findings = check_index_file(&file, extent(args));
             let entries = counted(file.n_entries(), "entry");
-            print_file_findings(args, findings, &entries, output)
+            print_file_findings(args, findings, None, &entries, output)
         }
         Input::Logs(logs) => run_on_logs(args, &logs, output),
         Input::Traffic => live_input::scope(&args.live, output, |input, output| {
@@ -65,7 +66,8 @@ fn run_on_capture(
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     let entries = check_with_incidents(&session, &index, &keep, options);
-    print_entries(args, &entries, output)?;
+    let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
+    print_entries(args, &entries, &places, output)?;
     if !args.json && (!entries.is_empty() || !index.is_empty()) {
         let connections = index.connections();
         let n_silent = connections
@@ -103,18 +105,20 @@ fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Re
     if logs.has_several_files() {
         batches += &format!(" of {} files", logs.files().count());
     }
-    print_file_findings(args, findings, &batches, output)
+    print_file_findings(args, findings, Some(logs), &batches, output)
 }
 
 /// Prints the findings about a broker's file. `checked` counts its batches or entries.
 fn print_file_findings(
     args: &CheckArgs,
     findings: Vec<Cited>,
+    logs: Option<&Logs>,
     checked: &str,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let entries: Vec<Entry> = findings.into_iter().map(Entry::from).collect();
-    print_entries(args, &entries, output)?;
+    let places = logs.map(|logs| Places::in_logs(logs, &printed_evidence(args, &entries)));
+    print_entries(args, &entries, &places.unwrap_or_default(), output)?;
     if !args.json {
         output.line(format_args!("{} in {checked}", summary(&entries)))?;
     }
@@ -129,10 +133,28 @@ fn extent(args: &CheckArgs) -> Extent {
     }
 }
 
-fn print_entries(args: &CheckArgs, entries: &[Entry], output: &mut Output) -> anyhow::Result<()> {
+/// The evidence whose place is printed. Text gives only the most telling piece of an incident.
+fn printed_evidence<'e>(args: &CheckArgs, entries: &'e [Entry]) -> Vec<&'e Evidence> {
+    let of_entry = |entry: &'e Entry| match entry.root {
+        _ if args.json => entry.listed_evidence(extent(args)),
+        Root::Incident(_) => Vec::from_iter(entry.evidence().get(entry.most_telling())),
+        Root::Finding(_) => Vec::new(),
+    };
+    entries.iter().flat_map(of_entry).collect()
+}
+
+fn print_entries<'e>(
+    args: &CheckArgs,
+    entries: &'e [Entry],
+    places: &Places<'e>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let extent = extent(args);
     if args.json {
-        for line in entries.iter().flat_map(|entry| entry_json(entry, extent)) {
+        for line in entries
+            .iter()
+            .flat_map(|entry| entry_json(entry, places, extent))
+        {
             output.json(&line)?;
         }
         return Ok(());
@@ -142,7 +164,7 @@ fn print_entries(args: &CheckArgs, entries: &[Entry], output: &mut Output) -> an
     let width = fitted_width(cut);
     output.stream(|out| {
         reflowed(out, cut, |out| {
-            entries_text(out, entries, palette, extent, width)
+            entries_text(out, entries, places, palette, extent, width)
         })
     })
 }

@@ -7,13 +7,17 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Code, Role, Shape, Value};
 use crate::protocol::schema::Direction;
 use crate::protocol::wire::Span;
+use crate::source::record_scan::record_node;
 use crate::source::session::Exchange;
 
 /// The names that a field has in different APIs or versions, the preferred one first.
 type Names = &'static [&'static str];
 
+/// The type of the control record that aborts a transaction.
+const ABORT: i64 = 0;
+
 /// A field of a request, a response or a stored batch.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct FieldRef {
     side: Direction,
     /// What encloses it, outermost first.
@@ -22,22 +26,27 @@ pub(crate) struct FieldRef {
 }
 
 /// Selects structs by one of their fields.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Within {
     /// By name or id.
     Topic(Arc<str>),
     Partition(i32),
-    Text(Names, Arc<str>),
+    Group(Arc<str>),
     Int(Names, i64),
     /// Every batch, or entry of a message set.
     Batches,
-    /// The record with this offset.
-    Record(i64),
+    /// The record at this position in the message.
+    Record(u32),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Target {
+    /// The first that is not null or an empty array. Without names, the struct that encloses it.
     Named(Names),
+    /// The one that has this value, also in a batch, or else like `Named`.
+    Holding(Names, i64),
+    /// The type of a control record that aborts a transaction.
+    AbortMarker,
     /// This error code, or else any but 0.
     Error(Option<i16>),
     /// The field of a problem with this code, if possible the one with this span.
@@ -62,6 +71,15 @@ impl FieldRef {
         FieldRef::new(Direction::Response, Target::Named(names))
     }
 
+    /// Of these fields of the response, the one that states `value`.
+    pub(in crate::analysis::check) fn holding(names: Names, value: i64) -> FieldRef {
+        FieldRef::new(Direction::Response, Target::Holding(names, value))
+    }
+
+    pub(in crate::analysis::check) fn abort_marker() -> FieldRef {
+        FieldRef::new(Direction::Response, Target::AbortMarker).in_batch()
+    }
+
     /// The field of the response with this error code, or else with any.
     pub(in crate::analysis::check) fn error(code: impl Into<Option<i16>>) -> FieldRef {
         FieldRef::new(Direction::Response, Target::Error(code.into()))
@@ -84,7 +102,7 @@ impl FieldRef {
     }
 
     pub(in crate::analysis::check) fn in_topic(self, topic: impl Into<Arc<str>>) -> FieldRef {
-        self.inside(Within::Topic(topic.into()))
+        self.enclosed(Within::Topic(topic.into()))
     }
 
     pub(in crate::analysis::check) fn in_partition(
@@ -92,16 +110,12 @@ impl FieldRef {
         topic: impl Into<Arc<str>>,
         partition: i32,
     ) -> FieldRef {
-        self.in_topic(topic).inside(Within::Partition(partition))
+        self.enclosed(Within::Partition(partition)).in_topic(topic)
     }
 
-    /// In the struct that has a string field with this value, such as a group or member id.
-    pub(in crate::analysis::check) fn beside_text(
-        self,
-        names: Names,
-        value: impl Into<Arc<str>>,
-    ) -> FieldRef {
-        self.inside(Within::Text(names, value.into()))
+    /// In the part about this group, if the message can be about several.
+    pub(in crate::analysis::check) fn in_group(self, id: impl Into<Arc<str>>) -> FieldRef {
+        self.enclosed(Within::Group(id.into()))
     }
 
     /// In the struct that has an integer field with this value, such as a node or producer id.
@@ -118,8 +132,14 @@ impl FieldRef {
         self.inside(Within::Batches)
     }
 
-    pub(in crate::analysis::check) fn in_record(self, offset: i64) -> FieldRef {
-        self.in_batch().inside(Within::Record(offset))
+    /// In the record with this ordinal, as a scan of the message counts them.
+    pub(in crate::analysis::check) fn in_record(self, ordinal: u32) -> FieldRef {
+        self.inside(Within::Record(ordinal))
+    }
+
+    fn enclosed(mut self, within: Within) -> FieldRef {
+        self.within.insert(0, within);
+        self
     }
 
     fn inside(mut self, within: Within) -> FieldRef {
@@ -167,27 +187,13 @@ impl FieldRef {
 impl Within {
     /// The structs in `scopes` that it selects; `None` if none has the field to select by.
     fn narrow(&self, tree: &Tree, scopes: &[NodeId]) -> Option<Vec<NodeId>> {
-        let has_role = |id: &NodeId, is_wanted: fn(Role) -> bool| {
-            tree.node(*id).is_some_and(|node| is_wanted(node.role))
+        let is_batch = |id: &NodeId| {
+            (tree.node(*id)).is_some_and(|node| matches!(node.role, Role::Batch | Role::Message))
         };
-        let descendants = scopes.iter().flat_map(|&scope| tree.descendants(scope));
-        let is_batch =
-            |id: &NodeId| has_role(id, |role| matches!(role, Role::Batch | Role::Message));
         let (mut selected, mut undecided) = (Vec::new(), Vec::new());
         match self {
-            Within::Batches => {
-                selected.extend(scopes.iter().copied().chain(descendants).filter(is_batch))
-            }
-            &Within::Record(absolute) => {
-                let is_offset = |id: &NodeId| {
-                    (tree.node(*id)).is_some_and(|node| node.role == Role::Offset { absolute })
-                };
-                let records = descendants
-                    .filter(is_offset)
-                    .filter_map(|id| tree.parent(id));
-                // A batch or a compressed message has the offset of one of the records in it.
-                selected.extend(records.max());
-            }
+            Within::Batches => selected.extend(subtrees(tree, scopes).filter(is_batch)),
+            &Within::Record(ordinal) => selected.extend(record_node(tree, ordinal)),
             _ => {
                 let mut keys = fields(tree, scopes)
                     .filter(|&id| self.is_key(tree, id))
@@ -214,7 +220,8 @@ impl Within {
             && tree.node(id).is_some_and(|node| match self {
                 Within::Topic(_) => matches!(node.role, Role::TopicName | Role::TopicId),
                 Within::Partition(_) => node.role == Role::Partition,
-                Within::Text(names, _) | Within::Int(names, _) => names.contains(&node.name),
+                Within::Group(_) => node.role == Role::GroupId,
+                Within::Int(names, _) => names.contains(&node.name),
                 Within::Batches | Within::Record(_) => false,
             })
     }
@@ -225,7 +232,7 @@ impl Within {
             (Within::Topic(topic), Value::Uuid(id)) => {
                 id.to_string() == **topic || tree.cluster().topic(id)? == &**topic
             }
-            (Within::Topic(text) | Within::Text(_, text), Value::String(bytes, _)) => {
+            (Within::Topic(text) | Within::Group(text), Value::String(bytes, _)) => {
                 String::from_utf8_lossy(bytes) == **text
             }
             (&Within::Partition(partition), value) => int(value) == Some(partition.into()),
@@ -237,12 +244,25 @@ impl Within {
 
 impl Target {
     fn find(self, tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
+        let is_named =
+            |id, names: &[&str]| tree.node(id).is_some_and(|node| names.contains(&node.name));
+        let int_at = |id| tree.value(id).and_then(int);
         match self {
-            Target::Named(names) => names.iter().find_map(|&name| {
-                fields(tree, scopes).find(|&id| tree.node(id).is_some_and(|node| node.name == name))
+            Target::Named(names) => {
+                let named = |&name: &&str| fields(tree, scopes).find(|&id| is_named(id, &[name]));
+                let mut found = names.iter().filter_map(named);
+                (found.clone().find(|&id| !is_empty(tree, id))).or_else(|| found.next())
+            }
+            Target::Holding(names, value) => subtrees(tree, scopes)
+                .find(|&id| is_named(id, names) && int_at(id) == Some(value))
+                .or_else(|| Target::Named(names).find(tree, scopes)),
+            Target::AbortMarker => subtrees(tree, scopes).find(|&id| {
+                tree.node(id)
+                    .is_some_and(|node| node.role == Role::ControlType)
+                    && int_at(id) == Some(ABORT)
             }),
             Target::Error(wanted) => fields(tree, scopes).find(|&id| {
-                let code = tree.value(id).and_then(int).unwrap_or(0);
+                let code = int_at(id).unwrap_or(0);
                 tree.node(id)
                     .is_some_and(|node| node.role == Role::ErrorCode)
                     && wanted.map_or(code != 0, |wanted| code == i64::from(wanted))
@@ -252,10 +272,18 @@ impl Target {
                 let exact = alike.clone().find(|found| Some(found.problem.span) == span);
                 let found = exact.or_else(|| alike.next())?;
                 let Span { buffer, at, .. } = found.problem.span;
-                Some(tree.at(buffer, at).unwrap_or(found.node))
+                // Bytes that are missing at the top level have no field but the one before them.
+                let enclosing = || Some(found.node).filter(|&id| !tree.path(id).is_empty());
+                (tree.at(buffer, at).or_else(enclosing))
+                    .or_else(|| tree.at(buffer, at.checked_sub(1)?))
             }
         }
     }
+}
+
+fn subtrees<'t>(tree: &'t Tree, scopes: &'t [NodeId]) -> impl Iterator<Item = NodeId> + 't {
+    let subtree = |&scope: &NodeId| std::iter::once(scope).chain(tree.descendants(scope));
+    scopes.iter().flat_map(subtree)
 }
 
 /// The nodes below `scopes` in wire order, without the content of records fields.
@@ -295,6 +323,18 @@ fn nearest(tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
     (identity.find(tree, &[NodeId::ROOT]))
         .or_else(|| tree.nodes().rfind(|&id| tree.value(id).is_some()))
         .or(Some(scope))
+}
+
+fn is_empty(tree: &Tree, id: NodeId) -> bool {
+    let shape = tree.node(id).map(|node| node.shape);
+    matches!(tree.value(id), Some(Value::Null(_)))
+        || matches!(
+            shape,
+            Some(Shape::Array {
+                len: None | Some(0),
+                ..
+            })
+        )
 }
 
 fn int(value: Value<'_>) -> Option<i64> {

@@ -3,18 +3,19 @@
 //! A pointer only describes its place. Nothing is decoded until somebody asks where it is.
 
 mod field;
+mod places;
 mod segment;
 
 pub(crate) use field::FieldRef;
+pub(crate) use places::{Places, places};
 pub(crate) use segment::SegmentRef;
 pub(super) use segment::Sign;
 
-use crate::parallel::map_in_order;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
 /// One piece of evidence. Strings from the wire are not escaped.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Evidence {
     /// The exchange number, from 1. A field is in this exchange, or else in `batch`.
     pub(crate) n: Option<u32>,
@@ -30,14 +31,14 @@ pub(crate) struct Evidence {
 }
 
 /// Describes where a piece of evidence is.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Pointer {
     Field(FieldRef),
     Segment(SegmentRef),
 }
 
 /// Where a pointer leads.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Place {
     /// `path` is written like that of a problem: `Topics[0].Partitions[2].ErrorCode`.
     Field { side: Direction, path: String },
@@ -74,10 +75,14 @@ impl Evidence {
         }
     }
 
-    /// The segment with which one message of an exchange arrived, if its time is the evidence.
-    pub(super) fn arrival(exchange: &Exchange, side: Direction, detail: String) -> Evidence {
+    /// The segment with which a late response arrived, or else the request that got none.
+    pub(super) fn wait(exchange: &Exchange, detail: String) -> Evidence {
         let field = Evidence::field(exchange, FieldRef::identity(exchange), detail);
-        match SegmentRef::of_message(exchange, side) {
+        let sides = [Direction::Response, Direction::Request];
+        match sides
+            .into_iter()
+            .find_map(|side| SegmentRef::of_message(exchange, side))
+        {
             Some(segment) => field.shown_by(segment),
             None => field,
         }
@@ -117,38 +122,3 @@ impl Evidence {
 
 /// Gives the number that an exchange or connection has in another copy of the capture.
 pub(crate) type Renumbering<'a> = &'a dyn Fn(u32) -> Option<u32>;
-
-/// The place of each piece. Messages are decoded on all cores, and packets are read at most once.
-pub(crate) fn places(
-    session: &Session,
-    index: &Index,
-    evidence: &[&Evidence],
-) -> Vec<Option<Place>> {
-    let segments = evidence.iter().filter_map(|piece| match &piece.pointer {
-        Pointer::Segment(segment) => Some(segment),
-        Pointer::Field(_) => None,
-    });
-    let mut packets = segment::packets(session, index, segments).into_iter();
-    let size = |piece: &&Evidence| match &piece.pointer {
-        Pointer::Field(field) => (piece.n.and_then(|n| index.exchange(n as usize)))
-            .and_then(|exchange| Some(exchange.message(field.side())?.captured as usize))
-            .unwrap_or(1),
-        Pointer::Segment(_) => 1,
-    };
-    let decode = |piece: &&Evidence| match piece.pointer {
-        Pointer::Field(_) => piece.place(session, index),
-        Pointer::Segment(_) => None,
-    };
-    let mut places = Vec::with_capacity(evidence.len());
-    // Collecting cannot fail.
-    let _ = map_in_order(evidence.iter().copied(), size, decode, |piece, place| {
-        places.push(match piece.pointer {
-            Pointer::Field(_) => place,
-            Pointer::Segment(_) => {
-                (packets.next().flatten()).map(|packet| Place::Segment { packet })
-            }
-        });
-        Ok(())
-    });
-    places
-}

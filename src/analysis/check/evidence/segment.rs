@@ -10,13 +10,13 @@ use crate::protocol::schema::Direction;
 use crate::source::session::{AnalysisFlag, Exchange, Index, Session, TcpFlags, TcpSegment};
 
 /// A TCP segment, or another packet of the capture.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct SegmentRef {
     connection: Option<u32>,
     locator: Locator,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Locator {
     Packet(u64),
     /// The first packet of a message of an exchange.
@@ -25,7 +25,7 @@ enum Locator {
 }
 
 /// The first segment from `sender`, at or after `since`, that shows `sign`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Search {
     sign: Sign,
     /// [`Direction::Request`] for the client; `None` for either end.
@@ -34,7 +34,7 @@ struct Search {
 }
 
 /// What a segment shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::analysis::check) enum Sign {
     Any,
     Data,
@@ -90,6 +90,11 @@ impl SegmentRef {
         });
         let time = end.and_then(|end| *index.timeline(connection)?.last_data.of(end));
         SegmentRef::next(connection, Sign::Data, sender, time.unwrap_or(i64::MIN))
+    }
+
+    /// The first FIN or RST from either end.
+    pub(in crate::analysis::check) fn close(connection: u32) -> SegmentRef {
+        SegmentRef::first(connection, Sign::Close, None)
     }
 
     pub(in crate::analysis::check) fn numbered(connection: Option<u32>, packet: u64) -> SegmentRef {

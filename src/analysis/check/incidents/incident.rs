@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::kind::{Impact, IncidentKind};
 use crate::analysis::check::{
     evidence::{Evidence, Renumbering},
-    findings::Occurrence,
+    findings::Extent,
 };
-use crate::analysis::stats::history::Absence;
+use crate::analysis::stats::{history::Absence, periods::Periods};
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,10 +22,11 @@ pub(crate) struct Incident {
     pub(crate) scope: Scope,
     /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
     pub(crate) figures: Vec<(&'static str, i64)>,
-    /// The exchanges or connections that prove it, in time order; never empty.
-    pub(crate) evidence: Vec<Occurrence>,
-    pub(super) cited: Vec<Evidence>,
-    /// The separate times at which it happened, if there were several.
+    /// The fields and segments that prove it, in time order; never empty.
+    pub(crate) evidence: Vec<Evidence>,
+    /// The index of the evidence that the summary names; `None` for the earliest.
+    pub(super) telling: Option<usize>,
+    /// When it did harm, if its detector knows more than the times of the evidence.
     pub(super) periods: Vec<(i64, i64)>,
     /// When it ended, if that was after its last evidence began.
     pub(super) end: Option<i64>,
@@ -66,7 +67,7 @@ pub(crate) struct Scope {
 
 impl Incident {
     /// An incident to be completed with struct update syntax.
-    pub(super) fn new(kind: IncidentKind, subject: String, evidence: Vec<Occurrence>) -> Incident {
+    pub(super) fn new(kind: IncidentKind, subject: String, evidence: Vec<Evidence>) -> Incident {
         Incident {
             kind,
             subject,
@@ -75,7 +76,7 @@ impl Incident {
             scope: Scope::default(),
             figures: Vec::new(),
             evidence,
-            cited: Vec::new(),
+            telling: None,
             periods: Vec::new(),
             end: None,
             impact: kind.impact(),
@@ -92,21 +93,62 @@ impl Incident {
         }
     }
 
-    /// The fields and segments that prove it, in time order; never empty.
+    /// Makes `piece` the most telling evidence. It takes the place of any other in its exchange.
+    pub(super) fn naming(mut self, piece: Evidence) -> Incident {
+        let is_same_exchange = |other: &Evidence| other.n.is_some() && other.n == piece.n;
+        let idx = (self.evidence.iter().position(|other| *other == piece))
+            .or_else(|| self.evidence.iter().position(is_same_exchange));
+        self.telling = idx.or(Some(self.evidence.len()));
+        match idx.and_then(|idx| self.evidence.get_mut(idx)) {
+            Some(other) => *other = piece,
+            None => self.evidence.push(piece),
+        }
+        self
+    }
+
+    /// Makes the evidence in exchange `n` the most telling.
+    pub(super) fn naming_exchange(self, n: u32) -> Incident {
+        let telling = self.evidence.iter().position(|piece| piece.n == Some(n));
+        Incident { telling, ..self }
+    }
+
+    pub(super) fn sort_evidence(&mut self) {
+        let named = self.telling.and_then(|idx| self.evidence.get(idx)).cloned();
+        self.evidence.sort_by_key(|piece| (piece.time, piece.n));
+        self.telling =
+            named.and_then(|named| self.evidence.iter().position(|piece| *piece == named));
+    }
+
     pub(crate) fn evidence(&self) -> &[Evidence] {
-        &self.cited
+        &self.evidence
     }
 
     /// The index of the evidence that the summary names.
     pub(crate) fn most_telling(&self) -> usize {
-        0
+        self.telling.unwrap_or(0)
+    }
+
+    /// The first pieces and the most telling one, with the index of that among them.
+    pub(crate) fn listed_evidence(&self, extent: Extent) -> (Vec<&Evidence>, usize) {
+        let (limit, telling) = (extent.limit(), self.most_telling());
+        let beyond = self.evidence.get(telling).filter(|_| telling >= limit);
+        (
+            self.evidence.iter().take(limit).chain(beyond).collect(),
+            telling.min(limit),
+        )
     }
 
     /// The separate times at which it happened, in time order.
     pub(crate) fn periods(&self) -> Vec<(i64, i64)> {
-        match self.periods.as_slice() {
-            [_, _, ..] => self.periods.clone(),
-            _ => Vec::from_iter(self.period()),
+        let merged = Periods::from_iter(self.periods.iter().map(|&(start, end)| start..=end));
+        let separate = Vec::from_iter(
+            merged
+                .within(i64::MIN..=i64::MAX)
+                .map(|period| period.into_inner()),
+        );
+        match separate.is_empty() {
+            true => Vec::from_iter(self.period()),
+            false => separate,
         }
     }
 
@@ -115,11 +157,7 @@ impl Incident {
         exchange: Renumbering<'_>,
         connection: Renumbering<'_>,
     ) {
-        for seen in &mut self.evidence {
-            seen.n = seen.n.and_then(exchange);
-            seen.connection = seen.connection.and_then(connection);
-        }
-        for piece in &mut self.cited {
+        for piece in &mut self.evidence {
             piece.renumber(exchange, connection);
         }
         for symptom in &mut self.symptoms {

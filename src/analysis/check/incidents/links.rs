@@ -6,9 +6,10 @@ use super::{
     incident::Scope,
     traffic::{ClientKey, Traffic},
 };
-use crate::analysis::check::findings::Occurrence;
+use crate::analysis::check::evidence::{Evidence, SegmentRef, Sign};
 use crate::analysis::stats::endings::Link;
-use crate::source::session::{Endpoint, Exchange, Handshake};
+use crate::protocol::schema::Direction;
+use crate::source::session::{End, Endpoint, Exchange, Handshake};
 
 /// The client ids, topics and brokers of some connections.
 pub(super) fn scope_of(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Scope {
@@ -34,13 +35,19 @@ impl Link<'_> {
         named.map_or(unnamed, |exchange| traffic.client(&exchange))
     }
 
-    /// Evidence that concerns the connection rather than one of its exchanges.
-    pub(super) fn occurrence(&self, time: i64, detail: String) -> Occurrence {
-        Occurrence {
-            connection: Some(self.n),
-            time: Some(time),
-            detail,
-            ..Occurrence::default()
+    /// The side of one end: the client's is that of requests.
+    pub(super) fn side(&self, end: End) -> Direction {
+        match end == self.connection.client_end() {
+            true => Direction::Request,
+            false => Direction::Response,
+        }
+    }
+
+    /// The FIN or RST with which the server ended it, or else the last data that the client sent in vain.
+    pub(super) fn failure(&self) -> SegmentRef {
+        match self.server_close() {
+            Some(_) => SegmentRef::close(self.n),
+            None => SegmentRef::last_data(self.index, self.n, Direction::Request),
         }
     }
 
@@ -52,13 +59,16 @@ impl Link<'_> {
     }
 
     /// Evidence of an attempt that led to no response.
-    pub(super) fn failed_attempt(&self) -> Occurrence {
-        let outcome = match self.tcp.handshake {
-            Handshake::Refused => "was refused",
-            Handshake::TimedOut => "timed out",
-            _ => "was accepted but not served",
+    pub(super) fn failed_attempt(&self) -> Evidence {
+        let (outcome, segment) = match self.tcp.handshake {
+            Handshake::Refused => ("was refused", SegmentRef::close(self.n)),
+            Handshake::TimedOut => (
+                "timed out",
+                SegmentRef::first(self.n, Sign::Retransmission, None),
+            ),
+            _ => ("was accepted but not served", self.failure()),
         };
         let detail = format!("connection to {} {outcome}", self.connection.server);
-        self.occurrence(self.tcp.start, detail)
+        Evidence::segment(segment, Some(self.tcp.start), detail)
     }
 }

@@ -29,10 +29,6 @@ pub(crate) use incident::{Incident, Scope};
 
 use std::{panic::resume_unwind, thread};
 
-use super::{
-    evidence::{Evidence, FieldRef, SegmentRef, Sign},
-    findings::Occurrence,
-};
 use crate::analysis::stats::{ExchangeFilter, endings::Endings, history::History};
 use crate::source::session::{Index, Session};
 use traffic::Traffic;
@@ -98,36 +94,8 @@ pub(super) fn rank(
             None => true,
         })
     });
-    for incident in &mut incidents {
-        incident.evidence.sort_by_key(|seen| (seen.time, seen.n));
-        incident.cited = Vec::from_iter(
-            incident
-                .evidence
-                .iter()
-                .filter_map(|seen| cite(seen, index)),
-        );
-    }
+    incidents.iter_mut().for_each(Incident::sort_evidence);
     let mut roots = causes::fold(incidents);
     ranking::sort(&mut roots, index);
     roots
-}
-
-/// The error code of an exchange or else its API key, or the end of a connection.
-fn cite(seen: &Occurrence, index: &Index) -> Option<Evidence> {
-    let Some(exchange) = seen.n.and_then(|n| index.exchange(n as usize)) else {
-        let close = SegmentRef::first(seen.connection?, Sign::Close, None);
-        return Some(Evidence::segment(close, seen.time, seen.detail.clone()));
-    };
-    let field = match index.errors(&exchange) {
-        [] => FieldRef::identity(&exchange),
-        _ => FieldRef::error(None),
-    };
-    let detail = match seen.detail.as_str() {
-        "" => exchange.api_key().to_string(),
-        own => own.to_owned(),
-    };
-    Some(Evidence {
-        time: seen.time,
-        ..Evidence::field(&exchange, field, detail)
-    })
 }

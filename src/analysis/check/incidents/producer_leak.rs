@@ -1,10 +1,10 @@
 //! `producer-leak`: a host keeps asking for new producer ids. Brokers remember each for a day
 //! (`producer.id.expiration.ms`).
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::{incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic};
-use crate::analysis::check::findings::occurrence_at;
+use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::protocol::event::{MILLISECOND, MINUTE, SECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
@@ -18,14 +18,15 @@ const MIN_SECONDS: usize = 5;
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Java numbers its client ids, so only the address identifies the application.
     let mut by_host: BTreeMap<_, Vec<Exchange>> = BTreeMap::new();
-    let mut ids = HashSet::new();
+    let (mut ids, mut granted) = (HashSet::new(), HashMap::new());
     for exchange in traffic.of_api(ApiKey::INIT_PRODUCER_ID) {
         let id = traffic
             .response(&exchange)
             .and_then(|it| it.int("ProducerId"));
         if let Some(host) = traffic.client(&exchange).address
-            && id.is_some_and(|id| id >= 0 && ids.insert(id))
+            && let Some(id) = id.filter(|&id| id >= 0 && ids.insert(id))
         {
+            granted.insert(exchange.n, id);
             by_host.entry(host).or_default().push(exchange);
         }
     }
@@ -36,7 +37,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     by_host.retain(|_, exchanges| exchanges.windows(MIN_IDS).any(is_leak));
     let incidents = by_host.into_iter().map(|(host, exchanges)| {
         let (n_ids, span) = (exchanges.len(), span(&exchanges));
-        let evidence = exchanges.iter().map(occurrence_at).collect();
+        let evidence = Vec::from_iter(exchanges.iter().filter_map(|exchange| {
+            let detail = format!("new producer id {}", granted.get(&exchange.n)?);
+            Some(Evidence::field(
+                exchange,
+                FieldRef::response(&["ProducerId"]),
+                detail,
+            ))
+        }));
         Incident {
             summary: format!(
                 "obtained {} in {}",

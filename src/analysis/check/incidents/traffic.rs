@@ -9,7 +9,7 @@ use super::{
     incident::{Incident, Scope},
     libraries::{self, Library},
 };
-use crate::analysis::check::findings::{Occurrence, occurrence_at};
+use crate::analysis::check::evidence::{Evidence, FieldRef};
 pub(super) use crate::analysis::stats::offsets::ClientKey;
 use crate::analysis::stats::{
     self, Fields, Group, endings::Endings, history::History, usable_exchange,
@@ -147,13 +147,26 @@ impl<'a> Traffic<'a> {
         scope
     }
 
-    /// Evidence in the response of exchange `n`.
-    pub(super) fn response_occurrence(&self, n: u32, detail: String) -> Option<Occurrence> {
-        let exchange = self.index.exchange(n as usize)?;
-        Some(Occurrence {
-            time: Some(exchange.response?.time),
+    /// Evidence in exchange `n`.
+    pub(super) fn cite(&self, n: u32, field: FieldRef, detail: String) -> Option<Evidence> {
+        Some(Evidence::field(
+            &self.index.exchange(n as usize)?,
+            field,
             detail,
-            ..occurrence_at(&exchange)
+        ))
+    }
+
+    /// Like [`Self::cite`], at the time of the response.
+    pub(super) fn cite_response(
+        &self,
+        n: u32,
+        field: FieldRef,
+        detail: String,
+    ) -> Option<Evidence> {
+        let time = Some(self.index.exchange(n as usize)?.response?.time);
+        Some(Evidence {
+            time,
+            ..self.cite(n, field, detail)?
         })
     }
 

@@ -4,7 +4,10 @@ use std::fmt::{self, Write};
 
 use serde_json::{Value as Json, json};
 
-use crate::analysis::check::{ClientUsage, Extent, Finding, Occurrence, RemovedVersions, Severity};
+use crate::analysis::check::{
+    Cited, ClientUsage, Evidence, Extent, Finding, Occurrence, Place, Places, RemovedVersions,
+    Severity,
+};
 use crate::analysis::model::{escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day};
 use crate::protocol::event::counted;
@@ -163,6 +166,51 @@ pub fn finding_json(finding: &Finding, extent: Extent) -> Vec<Json> {
             each.collect()
         }
     }
+}
+
+/// Like [`finding_json`], with the evidence of each line.
+pub(super) fn cited_json<'e>(cited: &'e Cited, places: &Places<'e>, extent: Extent) -> Vec<Json> {
+    let mut lines = finding_json(cited, extent);
+    let per_line = match extent {
+        Extent::First(_) => cited.evidence.len().max(1),
+        Extent::All => 1,
+    };
+    let mut shares = cited.evidence.chunks(per_line);
+    for members in lines.iter_mut().filter_map(Json::as_object_mut) {
+        let own = shares.next().unwrap_or_default();
+        members.insert("evidence".to_owned(), evidence_json(own, places));
+        members.insert("most_telling".to_owned(), own.first().map(|_| 0).into());
+    }
+    lines
+}
+
+/// The member `evidence`. A piece has only the members that apply to it.
+pub(super) fn evidence_json<'e>(
+    evidence: impl IntoIterator<Item = &'e Evidence>,
+    places: &Places<'e>,
+) -> Json {
+    let each = evidence.into_iter().map(|piece| {
+        let (side, path, packet) = match places.of(piece) {
+            Some(Place::Field { side, path }) => (piece.n.map(|_| side.name()), Some(path), None),
+            Some(Place::Segment { packet }) => (None, None, Some(packet)),
+            None => (None, None, None),
+        };
+        let mut json = json!({
+            "exchange": piece.n,
+            "connection": piece.connection,
+            "batch": piece.batch,
+            "time": piece.time.map(|time| format!("{:.6}", timestamp(time))),
+            "side": side,
+            "path": path,
+            "packet": packet,
+            "detail": piece.detail,
+        });
+        if let Some(members) = json.as_object_mut() {
+            members.retain(|_, value| !value.is_null());
+        }
+        json
+    });
+    each.collect()
 }
 
 /// The members that every finding has.

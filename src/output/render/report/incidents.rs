@@ -5,10 +5,12 @@ use std::fmt::{self, Write};
 use serde_json::{Map, Value as Json, json};
 
 use super::findings::{
-    finding_json, findings_text, locations, occurrence_text, occurrences_json, severity_counts,
+    cited_json, evidence_json, findings_text, locations, occurrence_text, occurrences_json,
+    severity_counts,
 };
 use crate::analysis::check::{
-    Entry, Extent, Incident, Kind, Root, Scope, Severity, routine_summary,
+    Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, Root, Scope,
+    Severity, routine_summary,
 };
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
@@ -19,10 +21,12 @@ const LISTED_EVIDENCE: usize = 5;
 
 const LISTED_PERIODS: usize = 3;
 
-/// Writes the entries. Incidents are wrapped to `width`, if there is one.
-pub(crate) fn entries_text(
+/// Writes the entries. Incidents are wrapped to `width`, if there is one, and name the place of
+/// their most telling evidence if `places` has it.
+pub(crate) fn entries_text<'e>(
     out: &mut impl Write,
-    entries: &[Entry],
+    entries: &'e [Entry],
+    places: &Places<'e>,
     palette: Palette,
     extent: Extent,
     width: Option<usize>,
@@ -48,15 +52,22 @@ pub(crate) fn entries_text(
             }
         }
         let dim = palette.dim();
+        let telling = entry.evidence().get(entry.most_telling());
+        let place = telling.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
         for (label, text) in entry_details(entry) {
-            let name = label.name();
-            let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
-            paragraph(out, &label, 12, &text, width)?;
+            let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
+            for (name, text) in [(label.name(), &text)]
+                .into_iter()
+                .chain(see.map(|place| ("see", place)))
+            {
+                let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
+                paragraph(out, &label, 12, text, width)?;
+            }
         }
         if extent == Extent::All {
             for incident in incidents {
                 for seen in &incident.evidence {
-                    let text = occurrence_text(&incident.subject, "", seen);
+                    let text = occurrence_text(&incident.subject, "", &seen.into());
                     writeln!(out, "  [{}] {text}", incident.kind.name())?;
                 }
             }
@@ -83,6 +94,24 @@ pub(crate) fn entries_text(
         }
         None => Ok(()),
     }
+}
+
+/// E.g. `exchange 7, response, Topics[0].ErrorCode` or `packet 31, connection 2`.
+fn place_text(piece: &Evidence, place: &Place) -> String {
+    let numbered = |noun, n: Option<u32>| n.map(|n| format!("{noun} {n}"));
+    let parts = match place {
+        Place::Field { side, path } => [
+            numbered("exchange", piece.n),
+            Some(side.name().to_owned()),
+            Some(path.clone()),
+        ],
+        Place::Segment { packet } => [
+            Some(format!("packet {packet}")),
+            numbered("connection", piece.connection),
+            numbered("exchange", piece.n),
+        ],
+    };
+    Vec::from_iter(parts.into_iter().flatten()).join(", ")
 }
 
 /// Writes `text` after a label that is `indent` columns wide, with a hanging indent.
@@ -185,15 +214,14 @@ pub(crate) fn entries_summary(entries: &[Entry]) -> String {
 
 /// The JSON lines of an entry (see docs/JSON.md). The findings that it caused follow it
 /// as notes, so that a program that looks for their kinds still sees them.
-pub(crate) fn entry_json(entry: &Entry, extent: Extent) -> Vec<Json> {
+pub(crate) fn entry_json<'e>(entry: &'e Entry, places: &Places<'e>, extent: Extent) -> Vec<Json> {
+    let finding_json = |finding: &'e Cited| cited_json(finding, places, extent);
     let mut lines = match &entry.root {
-        Root::Incident(incident) => vec![incident_json(incident, extent)],
-        Root::Finding(finding) if entry.parts.is_empty() => finding_json(finding, extent),
-        Root::Finding(_) => (entry.parts.iter())
-            .flat_map(|part| finding_json(part, extent))
-            .collect(),
+        Root::Incident(incident) => vec![incident_json(incident, places, extent)],
+        Root::Finding(finding) if entry.parts.is_empty() => finding_json(finding),
+        Root::Finding(_) => (entry.parts.iter()).flat_map(finding_json).collect(),
     };
-    for mut line in (entry.findings.iter()).flat_map(|finding| finding_json(finding, extent)) {
+    for mut line in (entry.findings.iter()).flat_map(finding_json) {
         if let Some(members) = line.as_object_mut() {
             members.insert("severity".to_owned(), Severity::Note.name().into());
             members.insert("cause".to_owned(), entry.kind().into());
@@ -203,18 +231,16 @@ pub(crate) fn entry_json(entry: &Entry, extent: Extent) -> Vec<Json> {
     lines
 }
 
-fn incident_json(incident: &Incident, extent: Extent) -> Json {
+fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent) -> Json {
     let evidence = incident.evidence.as_slice();
-    let kept = match extent {
-        Extent::First(limit) => evidence.get(..limit).unwrap_or(evidence),
-        Extent::All => evidence,
-    };
+    let kept = Vec::from_iter(evidence.iter().take(extent.limit()).map(Occurrence::from));
+    let (listed, most_telling) = incident.listed_evidence(extent);
     let mut line = occurrences_json(
         (incident.kind.severity(), incident.kind.name()),
         &incident.subject,
         &incident.summary,
         evidence.len() as u64,
-        kept,
+        &kept,
     );
     let Scope {
         client_ids,
@@ -228,8 +254,17 @@ fn incident_json(incident: &Incident, extent: Extent) -> Json {
         .map(|&(name, value)| (name.to_owned(), value.into()))
         .collect();
     let symptoms = incident.symptoms.iter();
-    let symptoms: Vec<Json> = symptoms.map(|seen| incident_json(seen, extent)).collect();
+    let symptoms: Vec<Json> = symptoms
+        .map(|seen| incident_json(seen, places, extent))
+        .collect();
+    let periods = incident
+        .periods()
+        .into_iter()
+        .map(|(start, end)| [start, end].map(|time| format!("{:.6}", timestamp(time))));
     let more = json!({
+        "evidence": evidence_json(listed, places),
+        "most_telling": most_telling,
+        "periods": Vec::from_iter(periods),
         "end_time": incident.period().map(|(_, end)| format!("{:.6}", timestamp(end))),
         "advice": incident.advice,
         "client_ids": client_ids,

@@ -1,14 +1,19 @@
 //! `idle-timeout`: a firewall, NAT or load balancer forgets idle connections without closing them.
 
 use super::{group, incident};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+use crate::analysis::check::{
+    evidence::{SegmentRef, Sign},
+    incidents::{
+        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{
     endings::{Link, Outcome, Reason},
     history::Absence,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::schema::Direction;
 use crate::source::session::Close;
 
 pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
@@ -96,7 +101,20 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
         absences: links.iter().filter_map(|link| idleness(link)).collect(),
         explained_connections: suspects.iter().map(|link| link.n).collect(),
         ..incident(traffic, IncidentKind::IdleTimeout, &links, |link| {
-            format!("the request {}", effect(link))
+            let segment = match (link.ending.outcome, link.ending.sent) {
+                (Outcome::Abandoned, Some(sent)) => {
+                    SegmentRef::next(link.n, Sign::Retransmission, Direction::Request, sent)
+                }
+                _ => link.failure(),
+            };
+            let idle = link
+                .ending
+                .idle
+                .map(|idle| format!("after {} idle, ", duration(idle)));
+            (
+                segment,
+                format!("{}the request {}", idle.unwrap_or_default(), effect(link)),
+            )
         })
     })
 }

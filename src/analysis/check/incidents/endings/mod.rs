@@ -12,7 +12,7 @@ use super::{
     Detector, incident::Incident, kind::IncidentKind, links::scope_of, requests::wording::clients,
     traffic::Traffic,
 };
-use crate::analysis::check::findings::Occurrence;
+use crate::analysis::check::evidence::{Evidence, SegmentRef};
 use crate::analysis::stats::endings::Link;
 
 pub(super) const DETECTORS: &[Detector] = &[detect];
@@ -41,17 +41,21 @@ fn group<'l, K: Ord>(
     groups
 }
 
-/// An incident of the clients of `links`, with their endings as evidence.
+/// An incident of the clients of `links`, with the segment of each that `cite` describes as evidence.
 fn incident(
     traffic: &Traffic<'_>,
     kind: IncidentKind,
     links: &[&Link<'_>],
-    detail: impl Fn(&Link<'_>) -> String,
+    cite: impl Fn(&Link<'_>) -> (SegmentRef, String),
 ) -> Incident {
     let subject = clients(links.iter().map(|link| link.client(traffic)));
-    let evidence = links.iter().map(|link| Occurrence {
-        n: link.ending.pending,
-        ..link.occurrence(link.ending.sent.unwrap_or(link.tcp.start), detail(link))
+    let evidence = links.iter().map(|link| {
+        let (segment, detail) = cite(link);
+        let time = link.ending.sent.unwrap_or(link.tcp.start);
+        Evidence {
+            n: link.ending.pending,
+            ..Evidence::segment(segment, Some(time), detail)
+        }
     });
     Incident {
         scope: scope_of(traffic, links),

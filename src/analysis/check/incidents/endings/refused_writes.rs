@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{group, incident};
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef, SegmentRef},
     incidents::{
         incident::Incident, kind::IncidentKind, phrases::list, requests::wording::times,
         settings::Setting, traffic::Traffic,
@@ -86,17 +86,17 @@ fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
         advice +=
             "; the broker logs it as \"Closing connection due to error during produce request\"";
     }
-    let cite = |exchanges: &'_ [Exchange], detail: &str| {
-        Vec::from_iter(exchanges.iter().map(|exchange| Occurrence {
-            detail: detail.to_owned(),
-            ..occurrence_at(exchange)
-        }))
+    let cite = |exchange, detail: &str| {
+        Evidence::field(exchange, FieldRef::request(&["Acks"]), detail.to_owned())
     };
-    let mut evidence = cite(&refused, "the broker closed the connection in reply");
-    evidence.extend(cite(
-        &unread,
-        "sent after the broker had closed the connection",
-    ));
+    let closes = refused.iter().map(|exchange| {
+        cite(exchange, "the broker closed the connection in reply")
+            .shown_by(SegmentRef::close(exchange.connection))
+    });
+    let late = unread
+        .iter()
+        .map(|exchange| cite(exchange, "sent after the broker had closed the connection"));
+    let evidence = closes.chain(late).collect();
     let onset = refused.iter().map(Exchange::time).min()?;
     let topology = &traffic.history.topology;
     let topics = refused.iter().flat_map(|exchange| {
@@ -113,8 +113,8 @@ fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
         scope,
         evidence,
         figures: vec![("records", records), ("connections", links.len() as i64)],
-        ..incident(traffic, IncidentKind::LostRecords, &links, |_| {
-            String::new()
+        ..incident(traffic, IncidentKind::LostRecords, &links, |link| {
+            (link.failure(), String::new())
         })
     };
     Some(incident.after_last_change(traffic, &subjects, onset))

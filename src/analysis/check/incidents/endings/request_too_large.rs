@@ -1,7 +1,10 @@
 //! `request-too-large`: the broker closes the connection when it reads the size of a request.
 
 use super::{group, incident};
-use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use crate::analysis::check::{
+    evidence::{FieldRef, Pointer},
+    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+};
 use crate::analysis::stats::endings::{Link, Reason};
 use crate::protocol::event::counted;
 
@@ -35,6 +38,19 @@ fn of_host(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
         0 => String::new(),
         _ => format!("; the largest that it answered had {accepted} bytes"),
     };
+    let mut incident = incident(traffic, IncidentKind::RequestTooLarge, links, |link| {
+        (
+            link.failure(),
+            format!("closed on a request of {} bytes", size(link)),
+        )
+    });
+    for piece in incident
+        .evidence
+        .iter_mut()
+        .filter(|piece| piece.n.is_some())
+    {
+        piece.pointer = Pointer::Field(FieldRef::request(&["size"]));
+    }
     Some(Incident {
         summary: format!(
             "the broker closed {} on a request of {rejected} bytes or more{comparison}",
@@ -50,8 +66,7 @@ fn of_host(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
             ("rejected_bytes", rejected.into()),
             ("accepted_bytes", accepted.into()),
         ],
-        ..incident(traffic, IncidentKind::RequestTooLarge, links, |link| {
-            format!("closed on a request of {} bytes", size(link))
-        })
+        telling: links.iter().position(|link| size(link) == rejected),
+        ..incident
     })
 }

@@ -46,8 +46,11 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incide
             ("session_lifetime_ms", lifetime / MILLISECOND),
         ],
         records,
-        ..incident(traffic, IncidentKind::SaslSessionExpiry, &links, |_| {
-            "closed on the first request after the session expired".to_owned()
+        ..incident(traffic, IncidentKind::SaslSessionExpiry, &links, |link| {
+            (
+                link.failure(),
+                "closed on the first request after the session expired".to_owned(),
+            )
         })
     })
 }

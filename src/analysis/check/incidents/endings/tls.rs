@@ -1,11 +1,13 @@
 //! `tls`: handshakes fail, with the alert, its likely cause and the fix.
 
 use super::{group, incident};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+use crate::analysis::check::{
+    evidence::SegmentRef,
+    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::stats::endings::{Link, Reason, TlsCause, TlsFailure};
 use crate::protocol::event::{SECOND, counted};
+use crate::protocol::schema::Direction;
 
 /// The ports of other services, whose alerts are only listed.
 const MAX_WELL_KNOWN_PORT: u16 = 1023;
@@ -92,8 +94,15 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
             "look for the TLS error in the log of the side that sent the alert",
         ),
     };
-    let detail = |link: &Link<'_>| failure(link).map(|it| it.to_string()).unwrap_or_default();
-    let incident = incident(traffic, IncidentKind::Tls, links, detail);
+    let incident = incident(traffic, IncidentKind::Tls, links, |link| {
+        let failure = failure(link).unwrap_or(clearest);
+        let segment = match (failure.has_alert, failure.is_from_client) {
+            (true, true) => SegmentRef::last_data(link.index, link.n, Direction::Request),
+            (true, false) => SegmentRef::last_data(link.index, link.n, Direction::Response),
+            (false, _) => SegmentRef::close(link.n),
+        };
+        (segment, failure.to_string())
+    });
     let mut figures = vec![("connections", links.len() as i64)];
     figures.extend(clearest.alert.map(|it| ("alert", it.description.into())));
     let basis = match clearest.alert {
@@ -108,6 +117,9 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
         ),
         advice: advice.to_owned(),
         figures,
+        telling: links
+            .iter()
+            .position(|link| failure(link) == Some(clearest)),
         ..incident
     })
 }

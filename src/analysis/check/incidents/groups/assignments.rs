@@ -4,9 +4,10 @@
 
 use std::collections::HashMap;
 
-use super::evidence::{MIN_SETTLED, library, occurrence, scope};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+use super::evidence::{MIN_SETTLED, library, scope};
+use crate::analysis::check::{
+    evidence::{Evidence, FieldRef},
+    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::stats::{AssignmentTarget, Event, Group, GroupEventKind, Member};
 use crate::protocol::event::counted;
@@ -73,6 +74,19 @@ impl Grant<'_> {
             && (instance_id.is_none() || *instance_id != later.member.instance_id)
     }
 
+    /// The partition in the member's assignment.
+    fn cite(&self, traffic: &Traffic<'_>) -> Option<Evidence> {
+        let Grant {
+            topic, partition, ..
+        } = *self;
+        let detail = format!("{} is assigned {topic}-{partition}", self.member.client());
+        traffic.cite(
+            self.event.n,
+            FieldRef::response(&[]).in_partition(topic, partition),
+            detail,
+        )
+    }
+
     fn is_unwanted(&self) -> bool {
         let topics = self.member.subscription_at(self.event.time);
         topics.is_some_and(|topics| {
@@ -104,6 +118,7 @@ fn two_owners(
             .to_owned(),
         figures: vec![("partitions", shared.len() as i64)],
         ..incident(traffic, IncidentKind::BrokenGuarantee, group, &grants)
+            .naming(second.cite(traffic)?)
     })
 }
 
@@ -126,6 +141,7 @@ fn not_subscribed(traffic: &Traffic<'_>, group: &Group, grants: &[Grant<'_>]) ->
         ),
         figures: vec![("partitions", n_partitions as i64)],
         ..incident(traffic, IncidentKind::InconsistentAssignors, group, grants)
+            .naming(first.cite(traffic)?)
     })
 }
 
@@ -137,15 +153,7 @@ fn incident(
 ) -> Incident {
     let by_exchange: HashMap<u32, &Grant<'_>> =
         grants.iter().rev().map(|it| (it.event.n, it)).collect();
-    let evidence = by_exchange.iter().filter_map(|(&n, it)| {
-        let detail = format!(
-            "{} is assigned {}-{}",
-            it.member.client(),
-            it.topic,
-            it.partition
-        );
-        occurrence(traffic, n, detail)
-    });
+    let evidence = by_exchange.values().filter_map(|grant| grant.cite(traffic));
     let mut scope = scope(group, by_exchange.values().map(|grant| grant.member));
     (scope.topics).extend(by_exchange.values().map(|grant| grant.topic.to_owned()));
     Incident {

@@ -8,7 +8,7 @@ use std::{
 use uuid::Uuid;
 
 use crate::analysis::check::{
-    findings::occurrence_at,
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -39,6 +39,9 @@ type Partition = (Option<Box<str>>, Option<Uuid>, i64);
 #[derive(Default)]
 struct Commits {
     exchanges: Vec<Exchange>,
+    evidence: Vec<Evidence>,
+    /// The first commit that advances by one record.
+    example: Option<u32>,
     /// The last offset, by connection: consumers can share a client id.
     offsets: HashMap<(u32, Partition), i64>,
     /// The time since the previous commit on the same connection.
@@ -105,6 +108,7 @@ fn is_frequent(commits: &[Exchange]) -> bool {
 
 impl Commits {
     fn add(&mut self, exchange: Exchange, request: &Fields) {
+        let mut furthest: Option<(i64, &Fields, i64, i64)> = None;
         for topic in request.rows("Topics") {
             for row in topic.rows("Partitions") {
                 let (Some(index), Some(offset)) =
@@ -122,8 +126,24 @@ impl Commits {
                     .insert((exchange.connection, partition), offset);
                 let advance = offset.saturating_sub(before.unwrap_or(offset)).max(0);
                 self.n_records = self.n_records.saturating_add(advance);
+                if furthest.is_none_or(|(most, ..)| most < advance) {
+                    furthest = Some((advance, topic, index, offset));
+                }
             }
         }
+        self.evidence
+            .extend(furthest.map(|(advance, topic, index, offset)| {
+                let id = || topic.id("TopicId").unwrap_or_default().to_string();
+                let topic = topic.text("Name").map_or_else(id, str::to_owned);
+                self.example = self.example.or((advance == 1).then_some(exchange.n));
+                let field =
+                    FieldRef::request(&["CommittedOffset"]).in_partition(topic, index as i32);
+                let detail = match advance {
+                    0 => format!("commits offset {offset}"),
+                    _ => format!("commits offset {offset}, {advance} more than before"),
+                };
+                Evidence::field(&exchange, field, detail)
+            }));
         let before = self.last_times.insert(exchange.connection, exchange.time());
         self.intervals
             .extend(before.map(|time| exchange.time() - time));
@@ -178,8 +198,14 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     let subject = format!("group {group}");
     let mut scope = traffic.scope(exchanges());
     scope.groups.insert(group);
-    let evidence = exchanges().map(occurrence_at).collect();
+    let evidence = Vec::from_iter(
+        clients
+            .iter()
+            .flat_map(|commits| commits.evidence.iter().cloned()),
+    );
+    let example = clients.iter().find_map(|commits| commits.example);
     Some(Incident {
+        telling: evidence.iter().position(|piece| piece.n == example),
         summary: format!(
             "{who} sent {} in {} to advance by {}",
             counted(n_commits, "offset commit"),

@@ -3,14 +3,14 @@
 use std::ops::Range;
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{incident::Scope, libraries::Library, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::stats::{
     Group, GroupAnalysis, GroupEventKind, GroupKind, Member, history::Absence,
 };
 use crate::protocol::event::SECOND;
-use crate::protocol::schema::error_codes::*;
+use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Members learn of a rebalance with their next heartbeat, by default within 5 s.
 pub(super) const AFTERMATH: i64 = 5 * SECOND;
@@ -29,12 +29,24 @@ const MEMBERSHIP_ERRORS: [i16; 7] = [
     STALE_MEMBER_EPOCH,
 ];
 
-pub(super) fn occurrence(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Occurrence> {
+/// Evidence in exchange `n`, in which the coordinator shows that a member is gone: by refusing it,
+/// by starting a generation without it, or by giving its partitions to another.
+pub(super) fn departure(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Evidence> {
     let exchange = traffic.index.exchange(n as usize)?;
-    Some(Occurrence {
-        detail,
-        ..occurrence_at(&exchange)
-    })
+    let field = match exchange.api_key() {
+        _ if !traffic.index.errors(&exchange).is_empty() => FieldRef::error(None),
+        ApiKey::LEAVE_GROUP => leave(),
+        ApiKey::JOIN_GROUP => FieldRef::response(&["Members", "GenerationId"]),
+        ApiKey::SYNC_GROUP => FieldRef::response(&["Assignment"]),
+        ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT => FieldRef::request(&["MemberId"]),
+        _ => FieldRef::response(&["Assignment", "MemberEpoch", "Members"]),
+    };
+    Some(Evidence::field(&exchange, field, detail))
+}
+
+/// The reason of a member's leave, or else the epoch with which a heartbeat announces it.
+pub(super) fn leave() -> FieldRef {
+    FieldRef::request(&["Reason", "MemberEpoch", "MemberId"])
 }
 
 /// The group, its coordinators, and the client ids and topics of `members`.

@@ -2,12 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{AFTERMATH, MIN_SETTLED, occurrence, scope};
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::{duration, list},
-    traffic::Traffic,
+use super::evidence::{AFTERMATH, MIN_SETTLED, scope};
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{Event, Group, GroupEventKind, GroupKind};
 use crate::protocol::event::{MILLISECOND, counted};
@@ -64,9 +67,9 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         .filter(|_| n_partitions > 0)?;
     let members = || idle.iter().map(|&(member, ..)| member);
     let evidence = idle.iter().filter_map(|&(member, n, _)| {
-        occurrence(
-            traffic,
+        traffic.cite(
             n,
+            FieldRef::response(&["Assignment"]),
             format!("{} is assigned no partitions", member.client()),
         )
     });
@@ -85,6 +88,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         }
         .to_owned(),
         scope: scope(group, members()),
+        telling: idle.iter().position(|&(.., time)| time == longest),
         figures: vec![
             ("idle_members", idle.len() as i64),
             ("members", owned.len() as i64),

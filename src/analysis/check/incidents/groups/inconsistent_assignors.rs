@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::check::{
-    findings::occurrence_at,
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -79,7 +79,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         };
         let mut scope = traffic.scope(exchanges);
         scope.groups.insert(group.id.to_string());
-        let evidence = exchanges.iter().map(occurrence_at).collect();
+        let cite = |exchange| {
+            Evidence::field(
+                exchange,
+                FieldRef::error(None),
+                format!("refused with {offers}"),
+            )
+        };
+        let evidence = exchanges.iter().map(cite).collect();
         incidents.push(Incident {
             summary: format!(
                 "{} could not join: it was refused {} with {offers}, {reason}",
@@ -87,6 +94,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 times(exchanges.len()),
             ),
             advice: advice.to_owned(),
+            telling: exchanges
+                .iter()
+                .position(|exchange| is_unsupported(&exchange)),
             scope,
             figures: vec![("failed_requests", exchanges.len() as i64)],
             ..Incident::new(

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::analysis::check::{
-    findings::occurrence_at,
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -89,6 +89,14 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
     let mut scope = traffic.scope(commits);
     scope.groups.insert(group);
     let over = (span > 0).then(|| format!(" in {}", duration(span)));
+    let cite = |commit| {
+        let field = FieldRef::request(&["GenerationIdOrMemberEpoch", "GroupId"]);
+        Evidence::field(
+            commit,
+            field,
+            "no generation, refused with UNKNOWN_MEMBER_ID".to_owned(),
+        )
+    };
     Some(Incident {
         summary: format!(
             "{} committed offsets without joining the group, which has active members. The \
@@ -110,7 +118,7 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
         ..Incident::new(
             IncidentKind::NonMemberCommits,
             subject,
-            commits.iter().map(occurrence_at).collect(),
+            commits.iter().map(cite).collect(),
         )
     })
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{AFTERMATH, consequences, library, occurrence, scope, silence};
+use super::evidence::{AFTERMATH, consequences, departure, leave, library, scope, silence};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
@@ -69,7 +69,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         silence(traffic, member, start.max(member.first)..of.time)
     });
     let evidence = timeouts.iter();
-    let evidence = evidence.filter_map(|of| occurrence(traffic, of.n, detail(analysis, of)));
+    let evidence = evidence.filter_map(|of| match of.sign {
+        PollTimeoutSign::Stated | PollTimeoutSign::Left => {
+            traffic.cite(of.n, leave(), detail(analysis, of))
+        }
+        _ => departure(traffic, of.n, detail(analysis, of)),
+    });
     let subject = format!("group {}", group.id);
     Some(Incident {
         summary,
@@ -84,6 +89,14 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
             .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
         absences: absences.collect(),
+        telling: timeouts
+            .iter()
+            .position(|of| of.sign == PollTimeoutSign::Stated),
+        periods: Vec::from_iter(
+            timeouts
+                .iter()
+                .map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0)))),
+        ),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())
     })

@@ -1,16 +1,20 @@
 //! `rebalance-loop`: a group keeps rebalancing without becoming stable.
 
 use super::evidence::{
-    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, static_membership,
+    AFTERMATH, consequences, departure, leave, library, scope, session_timeout_setting,
+    static_membership,
 };
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    libraries::Library,
-    phrases::{alternatives, duration},
-    requests::wording::times,
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::{Evidence, FieldRef},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        libraries::Library,
+        phrases::{alternatives, duration},
+        requests::wording::times,
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{GroupAnalysis, GroupKind, Rebalance, Trigger};
 use crate::protocol::event::{MILLISECOND, counted};
@@ -33,7 +37,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         .map(|(cause, n)| format!("{cause} ({})", times(*n)))
         .collect();
     let mut summary = format!(
-        "{} in {}",
+        "went through {} in {}",
         counted(rebalances.len(), "rebalance"),
         duration(span)
     );
@@ -46,12 +50,17 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     }
     summary += &format!(": {}", named.join(", "));
     let evidence = rebalances.iter();
-    let evidence = evidence.filter_map(|of| occurrence(traffic, of.n, analysis.cause(of)));
+    let evidence = evidence.filter_map(|of| cite(traffic, of, analysis.cause(of)));
+    let has_main_cause = |rebalance: &Rebalance| {
+        let own = analysis.count_causes(std::slice::from_ref(rebalance));
+        (own.first().zip(causes.first())).is_some_and(|((own, _), (main, _))| own == main)
+    };
     let subject = format!("group {}", group.id);
     Some(Incident {
         summary,
         advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
         scope: scope(group, &group.members),
+        telling: rebalances.iter().position(has_main_cause),
         figures: vec![
             ("rebalances", rebalances.len() as i64),
             ("duration_ms", span / MILLISECOND),
@@ -64,6 +73,31 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         ),
         ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
     })
+}
+
+/// The field that shows the trigger of a rebalance.
+fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: String) -> Option<Evidence> {
+    let field = match rebalance.trigger {
+        Trigger::Joined | Trigger::Restarted => FieldRef::request(&["MemberId"]),
+        Trigger::Left { .. } => leave(),
+        Trigger::PollTimeout | Trigger::SessionExpired | Trigger::Dropped => {
+            return departure(traffic, rebalance.n, detail);
+        }
+        Trigger::Rejected { code, .. } => FieldRef::error(code),
+        Trigger::SubscriptionChanged => FieldRef::request(&[
+            "Topics",
+            "SubscribedTopicRegex",
+            "SubscribedTopicNames",
+            "Protocols",
+        ]),
+        Trigger::MetadataChanged | Trigger::Requested { .. } => {
+            FieldRef::request(&["Reason", "MemberId"])
+        }
+        Trigger::SecondRound | Trigger::Unknown => {
+            FieldRef::response(&["GenerationId", "MemberEpoch"])
+        }
+    };
+    traffic.cite(rebalance.n, field, detail)
 }
 
 /// The advice for the most frequent kind of trigger. A fault outranks the joins that follow it.

@@ -3,23 +3,26 @@
 use std::collections::HashSet;
 
 use super::evidence::{
-    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, silence,
+    AFTERMATH, consequences, departure, library, scope, session_timeout_setting, silence,
     static_membership,
 };
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    libraries::Library,
-    phrases::{alternatives, duration},
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::{Evidence, FieldRef},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        libraries::Library,
+        phrases::{alternatives, duration},
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{
     GroupAnalysis, GroupKind, Holdup, Member, MemberWait, allowed_wait,
     history::{Absence, Subject},
 };
 use crate::protocol::event::MILLISECOND;
-use crate::protocol::schema::error_codes::*;
+use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Reports the longest wait and counts the others. Those for a member that has a poll timeout, is
 /// among the `evicted` or dies in a loop are left to those findings.
@@ -51,7 +54,7 @@ pub(super) fn incident(
         None => library(traffic, &group.members),
     };
     let evidence = waits.iter();
-    let evidence = evidence.filter_map(|it| occurrence(traffic, it.n, describe(analysis, it)));
+    let evidence = evidence.filter_map(|it| cite(traffic, it, describe(analysis, it)));
     let periods = (waits.iter()).map(|it| it.period.start..it.period.end.saturating_add(AFTERMATH));
     let figures = [
         ("waits", Some(waits.len() as i64)),
@@ -68,6 +71,11 @@ pub(super) fn incident(
         figures: (figures.into_iter())
             .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
+        periods: Vec::from_iter(
+            waits
+                .iter()
+                .map(|wait| (wait.period.start, wait.period.end)),
+        ),
         absences: Vec::from_iter(absence(traffic, longest, member)),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
@@ -77,7 +85,25 @@ pub(super) fn incident(
         )
     };
     let subjects = [Subject::Group(group.id.clone())];
-    Some(incident.after_last_change(traffic, &subjects, longest.period.start))
+    Some(incident.naming_exchange(longest.n).after_last_change(
+        traffic,
+        &subjects,
+        longest.period.start,
+    ))
+}
+
+/// The late response, or else how long its request may wait, or what ended the wait.
+fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evidence> {
+    let exchange = traffic.index.exchange(wait.n as usize)?;
+    let field = match wait.holdup {
+        Holdup::Topics(_) => FieldRef::response(&["StatusDetail", "Status"]),
+        Holdup::Takeover | Holdup::Revocation => return departure(traffic, wait.n, detail),
+        _ if exchange.response.is_some() || exchange.api_key() != ApiKey::JOIN_GROUP => {
+            return Some(Evidence::wait(&exchange, detail));
+        }
+        _ => FieldRef::request(&["RebalanceTimeoutMs", "SessionTimeoutMs"]),
+    };
+    Some(Evidence::field(&exchange, field, detail))
 }
 
 /// Whether a member's last request found its coordinator moving. It has not stopped then, and what

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::{
-    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, silence,
+    AFTERMATH, consequences, departure, library, scope, session_timeout_setting, silence,
 };
 use crate::analysis::check::incidents::{
     incident::Incident,
@@ -104,7 +104,7 @@ pub(super) fn incident(
     let library = library(traffic, members());
     let evidence = evictions.iter().filter_map(|(&at, it)| {
         let (name, silence) = (analysis.member_name(at), duration(it.silence()));
-        occurrence(
+        departure(
             traffic,
             it.n,
             format!("{name} was evicted after {silence} of silence"),
@@ -132,6 +132,14 @@ pub(super) fn incident(
             .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
         absences: absences.collect(),
+        telling: evictions
+            .values()
+            .position(|eviction| eviction.silence() == longest),
+        periods: Vec::from_iter(
+            evictions
+                .values()
+                .map(|eviction| (eviction.silent_since, eviction.time)),
+        ),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::SessionTimeout,

@@ -6,11 +6,14 @@ use std::{
 };
 
 use super::connections::{Connections, Link, canonical, outcome};
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::{duration, list},
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::topology::{Listener, Topology, View};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
@@ -136,11 +139,17 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let start = attempts.iter().map(|link| link.tcp.start).min();
     let end = attempts.iter().map(|link| link.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
-    let detail = || format!("Metadata advertises {}", list(&advertised));
-    let evidence = (views
-        .values()
-        .filter_map(|view| traffic.response_occurrence(view.exchange.n, detail())))
-    .chain(attempts.iter().map(|link| link.failed_attempt()));
+    let listings = group.iter().filter_map(|found| {
+        let (n, listener) = (found.view.exchange.n, found.listeners.first()?);
+        let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listener.node.id);
+        let detail = format!(
+            "Metadata advertises {listener} for broker {}",
+            listener.node.id
+        );
+        Some((n, traffic.cite_response(n, host, detail)?))
+    });
+    let listings = BTreeMap::from_iter(listings.rev()).into_values();
+    let evidence = listings.chain(attempts.iter().map(|link| link.failed_attempt()));
     let mut advice = "set advertised.listeners on the brokers to addresses that the client can \
                       reach, or open those ports to it"
         .to_owned();

@@ -7,12 +7,14 @@ use std::{
 };
 
 use super::connections::{Connections, Link, is_broker, scope_of};
-use crate::analysis::check::findings::Occurrence;
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::{Impact, IncidentKind},
-    phrases::{duration, list},
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::{Evidence, SegmentRef, Sign},
+    incidents::{
+        incident::Incident,
+        kind::{Impact, IncidentKind},
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{End, Handshake, Stall, StallCause};
@@ -127,9 +129,11 @@ fn incident(
             .link
             .exchanges()
             .take_while(|it| it.time() <= stall.start);
-        Occurrence {
+        let sender = flow.link.side(flow.sender);
+        let segment = SegmentRef::next(flow.link.n, Sign::Retransmission, sender, stall.start);
+        Evidence {
             n: begun.last().map(|exchange| exchange.n),
-            ..flow.link.occurrence(stall.start, detail)
+            ..Evidence::segment(segment, Some(stall.start), detail)
         }
     });
     let incident = Incident::new(IncidentKind::NetworkStall, subject, evidence.collect());
@@ -155,6 +159,12 @@ fn incident(
             ("passed_segment_bytes", passed.into()),
         ],
         impact: Impact::Outage,
+        telling: stuck.iter().position(|stuck| stuck.len == smallest),
+        periods: Vec::from_iter(
+            stuck
+                .iter()
+                .map(|stuck| (stuck.stall.start, stuck.stall.end)),
+        ),
         end: stuck.iter().map(|stuck| stuck.stall.end).max(),
         explained_connections: links.iter().map(|link| link.n).collect(),
         ..incident

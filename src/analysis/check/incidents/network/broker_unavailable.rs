@@ -8,7 +8,7 @@ use super::{
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
 use crate::analysis::check::{
-    findings::Occurrence,
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -288,7 +288,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         .iter()
         .map(|link| interruption(link, outage.start));
     let attempts = outage.attempts.iter().map(|link| link.failed_attempt());
-    let mut evidence: Vec<Occurrence> = interrupted.chain(attempts).collect();
+    let mut evidence: Vec<Evidence> = interrupted.chain(attempts).collect();
     let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
     if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
         let elapsed = last.time - outage.start;
@@ -304,7 +304,9 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         figures.push(("failover_ms", elapsed / MILLISECOND));
         let (leader, partition) = (last.to.id, &last.partition);
         let detail = format!("Metadata names broker {leader} as the leader of {partition}");
-        evidence.extend(traffic.response_occurrence(last.n, detail));
+        let field = FieldRef::response(&["LeaderId"])
+            .in_partition(partition.topic.name.clone(), partition.index);
+        evidence.extend(traffic.cite_response(last.n, field, detail));
     } else if n_stranded > 0 {
         summary += &format!(
             "; no new leader was seen for {}",
@@ -358,15 +360,15 @@ fn advice(outage: &Outage<'_>) -> &'static str {
 }
 
 /// Evidence of an interrupted connection, at the first request that it left unanswered.
-fn interruption(link: &Link<'_>, start: i64) -> Occurrence {
+fn interruption(link: &Link<'_>, start: i64) -> Evidence {
     let (time, action) = match link.server_close() {
         Some((time, Close::Fin)) => (time, "closed"),
         Some((time, Close::Reset)) => (time, "reset"),
         None => (start, "stopped responding on"),
     };
     let detail = format!("{} {action} the connection", link.connection.server);
-    Occurrence {
+    Evidence {
         n: unanswered(link).last().map(|exchange| exchange.n),
-        ..link.occurrence(time, detail)
+        ..Evidence::segment(link.failure(), Some(time), detail)
     }
 }

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::connections::{Connections, Link, scope_of};
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::duration,
-    settings::Setting,
-    traffic::{ClientKey, Traffic},
+use crate::analysis::check::{
+    evidence::{Evidence, SegmentRef},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 
@@ -99,11 +102,12 @@ fn incident(
             "closed after {requests} in {}",
             duration(lifetime(link).unwrap_or_default())
         );
-        let mut occurrence = link.occurrence(link.tcp.start, detail);
-        occurrence.n = link
-            .exchanges()
-            .find_map(|seen| link.number_if_successful(&seen));
-        occurrence
+        Evidence {
+            n: link
+                .exchanges()
+                .find_map(|seen| link.number_if_successful(&seen)),
+            ..Evidence::segment(SegmentRef::close(link.n), Some(link.tcp.start), detail)
+        }
     });
     Incident {
         summary: format!(

@@ -7,7 +7,7 @@ use super::{
     connections::{Connections, Link, is_broker, scope_of},
 };
 use crate::analysis::check::{
-    findings::Occurrence,
+    evidence::{Evidence, SegmentRef, Sign},
     incidents::{
         incident::Incident,
         kind::{Impact, IncidentKind},
@@ -47,6 +47,23 @@ struct Delay<'c> {
 impl Delay<'_> {
     fn nanos(&self) -> i64 {
         self.stall.end.saturating_sub(self.stall.start)
+    }
+
+    /// The retransmission, the closed window or the late acknowledgment.
+    fn segment(&self) -> SegmentRef {
+        let Stall {
+            cause,
+            sender,
+            start,
+            ..
+        } = self.stall;
+        let halfway = start.saturating_add(self.nanos() / 2);
+        let (sign, from, since) = match cause {
+            StallCause::Retransmission => (Sign::Retransmission, sender, start),
+            StallCause::ZeroWindow => (Sign::ZeroWindow, sender.other(), start),
+            StallCause::DelayedAck => (Sign::Any, sender.other(), halfway),
+        };
+        SegmentRef::next(self.link.n, sign, self.link.side(from), since)
     }
 }
 
@@ -205,10 +222,11 @@ fn incident(
     };
     let is_capped = links.iter().any(|link| link.tcp.stalls.len() == MAX_STALLS);
     let at_least = if is_capped { "at least " } else { "" };
-    let evidence = delays.iter().map(|delay| Occurrence {
+    let evidence = delays.iter().map(|delay| Evidence {
         n: delay.n,
-        ..delay.link.occurrence(
-            delay.stall.start,
+        ..Evidence::segment(
+            delay.segment(),
+            Some(delay.stall.start),
             format!("{} {detail}", duration(delay.nanos())),
         )
     });
@@ -240,6 +258,12 @@ fn incident(
             ("lost_ms", total / MILLISECOND),
             ("longest_ms", longest / MILLISECOND),
         ],
+        telling: delays.iter().position(|delay| delay.nanos() == longest),
+        periods: Vec::from_iter(
+            delays
+                .iter()
+                .map(|delay| (delay.stall.start, delay.stall.end)),
+        ),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,

@@ -4,11 +4,14 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use crate::analysis::check::incidents::{
-    incident::{Incident, Scope},
-    kind::IncidentKind,
-    phrases::{duration, list},
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::{Incident, Scope},
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::topology::{PartitionState, Topic, TopicPartition};
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -76,12 +79,25 @@ fn incident(
     mut periods: Vec<Offline<'_>>,
 ) -> Option<Incident> {
     periods.sort_by_key(|offline| (offline.partition, offline.first.time));
-    let evidence = periods.iter().flat_map(|offline| {
-        let detail = format!("Metadata names no leader for {}", offline.partition);
-        let reports = [offline.first.n, offline.last_n].into_iter();
-        reports.filter_map(move |n| traffic.response_occurrence(n, detail.clone()))
-    });
-    let evidence = evidence.collect();
+    let cite = |Offline { partition, .. }: &Offline<'_>, n| {
+        let field =
+            FieldRef::response(&["LeaderId"]).in_partition(topic.name.clone(), partition.index);
+        traffic.cite_response(
+            n,
+            field,
+            format!("Metadata names no leader for {partition}"),
+        )
+    };
+    let reports = periods
+        .iter()
+        .flat_map(|offline| [offline.first.n, offline.last_n].map(|n| cite(offline, n)));
+    let evidence = reports.flatten().collect();
+    let span = |offline: &Offline<'_>| {
+        (
+            offline.first.time,
+            offline.first.time.saturating_add(offline.nanos),
+        )
+    };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
     let (reason, advice) = explain(longest.first);
     let mut partitions = Vec::from_iter(periods.iter().map(|offline| offline.partition));
@@ -90,7 +106,8 @@ fn incident(
         true => "had no leader for",
         false => "has had no leader for at least",
     };
-    Some(Incident {
+    let incident = Incident {
+        periods: periods.iter().map(span).collect(),
         summary: format!(
             "{} {verb} {}, because {reason}",
             list(&partitions),
@@ -110,7 +127,8 @@ fn incident(
             format!("topic {}", topic.name),
             evidence,
         )
-    })
+    };
+    Some(incident.naming(cite(longest, longest.first.n)?))
 }
 
 /// Why no other broker can lead a partition in this state, and the advice.

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::connections::{Connections, Link, scope_of};
 use crate::analysis::check::{
-    findings::Occurrence,
+    evidence::{Evidence, FieldRef, SegmentRef, Sign},
     incidents::{
         incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::stats::endings::{Mismatch, Reason};
 use crate::protocol::event::counted;
+use crate::protocol::schema::Direction;
 
 /// A close has many causes, so it must repeat unless other connections show the port's protocol.
 const MIN_CLOSES: usize = 2;
@@ -68,9 +69,18 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> I
     let evidence = links.iter().map(|link| {
         let exchange = mismatch.rejected(link);
         let time = exchange.map_or(link.tcp.start, |seen| seen.time());
-        Occurrence {
+        if let Some(exchange) = exchange.filter(|seen| !link.index.errors(seen).is_empty()) {
+            return Evidence::field(&exchange, FieldRef::error(None), effect.to_owned());
+        }
+        let segment = match (mismatch, link.last_heard()) {
+            (Mismatch::PlaintextToTls, Some(_)) => {
+                SegmentRef::first(link.n, Sign::Data, Direction::Response)
+            }
+            _ => link.failure(),
+        };
+        Evidence {
             n: exchange.map(|exchange| exchange.n),
-            ..link.occurrence(time, effect.to_owned())
+            ..Evidence::segment(segment, Some(time), effect.to_owned())
         }
     });
     let scope = scope_of(traffic, links);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{broker_unavailable::has_error, connections::Connections};
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -60,13 +60,16 @@ fn incident(
     }
     let ids = list(BTreeSet::from_iter(listeners.iter().map(|at| at.node.id)));
     let listing = format!("Metadata advertises {address} for brokers {ids}");
-    let rejections = rejected.iter().map(|exchange| Occurrence {
-        detail: "rejected by a broker that is not the leader or coordinator".to_owned(),
-        ..occurrence_at(exchange)
+    let rejections = rejected.iter().map(|exchange| {
+        let detail = "rejected by a broker that is not the leader or coordinator";
+        Evidence::field(exchange, FieldRef::error(None), detail.to_owned())
     });
-    let listing = traffic.response_occurrence(view.exchange.n, listing);
+    let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listeners.last()?.node.id);
+    let listing = traffic.cite_response(view.exchange.n, host, listing);
+    let telling = listing.is_some().then_some(0);
     let evidence = listing.into_iter().chain(rejections).collect();
     Some(Incident {
+        telling,
         summary: format!(
             "brokers {ids} advertise the same address, so {} reached the wrong one in {}",
             counted(rejected.len(), "request"),

@@ -9,9 +9,11 @@ use super::{
     delays::{self, Delay, MIN_DELAY},
     outages::unanswered,
 };
-use crate::analysis::check::findings::{Occurrence, occurrence_at};
-use crate::analysis::check::incidents::phrases::{duration, list, occasions};
 use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use crate::analysis::check::{
+    evidence::Evidence,
+    incidents::phrases::{duration, list, occasions},
+};
 use crate::analysis::stats::{RequestClass, WaitPart, endings::HANDOVER_ERRORS};
 use crate::analysis::stats::{history::Subject, periods::Periods, topology::Topology};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
@@ -256,12 +258,12 @@ impl<'c, 'a> Context<'c, 'a> {
             SlowReplication => format!("replication held up writes {occasions}"),
             _ => format!("responses were overdue {occasions}"),
         };
-        let evidence = Vec::from_iter(delays.iter().map(|it| occurrence(it)));
+        let evidence = Vec::from_iter(delays.iter().map(|it| cite(it)));
         let incident = Incident {
             summary: format!(
                 "{what}. {} waited; at worst, {}",
                 counted(delays.len(), "request"),
-                occurrence(worst).detail,
+                cite(worst).detail,
             ),
             advice: self.advice(kind, &delays, worst).to_owned(),
             scope: self.traffic.scope(delays.iter().map(|it| &it.exchange)),
@@ -272,6 +274,10 @@ impl<'c, 'a> Context<'c, 'a> {
                 ("longest_ms", worst.nanos / MILLISECOND),
             ],
             end: delays.iter().map(|it| it.end).max(),
+            telling: delays
+                .iter()
+                .position(|delay| delay.exchange.n == worst.exchange.n),
+            periods: Vec::from_iter(episodes.iter().map(|&(_, start, end)| (start, end))),
             ..Incident::new(kind, subject, evidence)
         };
         if kind != LongWait {
@@ -319,15 +325,13 @@ impl<'c, 'a> Context<'c, 'a> {
 }
 
 /// A wait and its split, e.g. `Fetch took 5.5 s (intended 500 ms, broker 5 s)`.
-fn occurrence(Delay { exchange, wait, .. }: &Delay) -> Occurrence {
+fn cite(Delay { exchange, wait, .. }: &Delay) -> Evidence {
     let parts = WaitPart::ALL.into_iter().filter_map(|(part, name, _)| {
         let nanos = wait.part(part).filter(|&it| it > wait.total() / 100)?;
         Some(format!("{name} {}", duration(nanos)))
     });
     let verb = exchange.response.map_or("was unanswered after", |_| "took");
     let (api, parts) = (exchange.api_key(), Vec::from_iter(parts).join(", "));
-    Occurrence {
-        detail: format!("{api} {verb} {} ({parts})", duration(wait.total())),
-        ..occurrence_at(exchange)
-    }
+    let detail = format!("{api} {verb} {} ({parts})", duration(wait.total()));
+    Evidence::wait(exchange, detail)
 }

@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::evidence::{Evidence, n_records, share};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+use super::evidence::{Citations, Shown, n_records, share};
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+    },
 };
 use crate::analysis::stats::offsets::{Consumer, Offsets};
 
@@ -13,7 +16,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let readings = offsets.readings.iter();
     let mut readings = Vec::from_iter(readings.filter(|(_, it)| !it.aborts.is_empty()));
     readings.sort_by_key(|&(key, _)| key);
-    let mut consumers: BTreeMap<Consumer<'_>, (Evidence, i64, i64)> = BTreeMap::new();
+    let mut consumers: BTreeMap<Consumer<'_>, (Citations, i64, i64)> = BTreeMap::new();
     for (&(connection, partition), reading) in readings {
         let fetcher = offsets.fetchers.get(&connection);
         let Some(fetcher) = fetcher.filter(|fetcher| !fetcher.is_read_committed) else {
@@ -25,7 +28,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         *n_delivered = n_delivered.saturating_add(reading.n_delivered());
         for &(n, n_aborted) in &reading.aborts {
             let detail = format!("abort marker after {}", n_records(n_aborted));
-            evidence.add(n, partition, detail);
+            evidence.add(n, partition, Shown::Own(FieldRef::abort_marker()), detail);
             *total += n_aborted;
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use foldhash::{HashMap, HashSet};
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -123,21 +123,20 @@ pub(in crate::analysis::check::incidents) fn incident(
     traffic: &Traffic<'_>,
     (kind, client): (IncidentKind, ClientKey<'_>),
     mut bursts: Vec<Vec<Request>>,
+    field: &FieldRef,
     detail: impl Fn(&Exchange) -> String,
 ) -> Option<(Incident, Load)> {
     bursts.sort_by_key(|burst| burst.first().copied());
     let (mut duration, mut covered) = (0, i64::MIN);
-    let mut evidence = Vec::new();
+    let (mut evidence, mut periods) = (Vec::new(), Vec::new());
     let (mut seen, mut distinct) = (HashSet::default(), Vec::new());
     for burst in &bursts {
         let (start, end) = (burst.first()?.time, burst.last()?.time);
         duration += end.saturating_sub(start.max(covered)).max(0);
         covered = covered.max(end);
+        periods.push((start, end));
         for exchange in burst.iter().filter_map(|sent| sent.exchange(traffic)) {
-            evidence.push(Occurrence {
-                detail: detail(&exchange),
-                ..occurrence_at(&exchange)
-            });
+            evidence.push(Evidence::field(&exchange, field.clone(), detail(&exchange)));
             if seen.insert((exchange.connection, exchange.topics.idx())) {
                 distinct.push(exchange);
             }
@@ -148,6 +147,7 @@ pub(in crate::analysis::check::incidents) fn incident(
     let per_second = rate.round() as i64;
     let incident = Incident {
         scope: traffic.scope(&distinct),
+        periods,
         figures: vec![
             ("requests", requests as i64),
             ("duration_ms", duration / MILLISECOND),

@@ -3,12 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::bursts::{self, Request};
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::duration,
-    settings::Setting,
-    traffic::{ClientKey, Traffic},
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
 };
 use crate::analysis::stats::offsets::Offsets;
 
@@ -45,7 +48,17 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let mut incidents = Vec::new();
     for ((client, max_wait_ms, min_bytes), bursts) in clients {
         let what = (IncidentKind::BusyPolling, client);
-        let started = bursts::incident(traffic, what, bursts, |_| "no records".to_owned());
+        let (field, detail) = match min_bytes {
+            0 => (
+                FieldRef::request(&["MinBytes"]),
+                "asks for 0 bytes, and gets no records".to_owned(),
+            ),
+            _ => (
+                FieldRef::request(&["MaxWaitMs"]),
+                format!("waits {max_wait_ms} ms, and gets no records"),
+            ),
+        };
+        let started = bursts::incident(traffic, what, bursts, &field, |_| detail.clone());
         let Some((mut incident, load)) = started else {
             continue;
         };

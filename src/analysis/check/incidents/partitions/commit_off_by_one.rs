@@ -1,7 +1,7 @@
 //! `commit-off-by-one`: a group commits the offset of its last record instead of the next one, so it
 //! reads that record again whenever it resumes.
 
-use super::evidence::{Evidence, by_consumer, n_records};
+use super::evidence::{Citations, Shown, by_consumer, n_records};
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -18,7 +18,7 @@ const MIN_PROOFS: usize = 3;
 /// How the commits of a group compare with what it had received.
 #[derive(Default)]
 struct Tally {
-    evidence: Evidence,
+    evidence: Citations,
     n_commits: usize,
     /// The commits that name the last record of a recent response.
     n_short: usize,
@@ -99,7 +99,8 @@ impl Tally {
             self.n_short += 1;
             self.n_proofs += usize::from(named.start < commit.offset || is_settled);
             let detail = format!("commits offset {}, the last received", commit.offset);
-            self.evidence.add(commit.n, partition, detail);
+            self.evidence
+                .add(commit.n, partition, Shown::Position, detail);
         }
         Some(())
     }

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -18,7 +18,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::stats::{
     history::{Absence, Ownership},
-    offsets::{Consumer, Ends, Offsets, Sample, Starts},
+    offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Partition;
@@ -92,7 +92,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
             None if sum(partitions.values().map(|seen| seen.change)) <= 0 => return None,
             None => Vec::from_iter(partitions.into_iter().map(|(at, seen)| (vec![at], seen))),
         };
-        lag(traffic, offsets, &consumer, &lagging)
+        lag(traffic, &mut ends, &consumer, &lagging)
     });
     incidents.collect()
 }
@@ -179,30 +179,26 @@ fn sum(values: impl Iterator<Item = i64>) -> i64 {
 
 fn lag(
     traffic: &Traffic<'_>,
-    offsets: &Offsets<'_>,
+    ends: &mut Ends<'_, '_>,
     consumer: &Consumer<'_>,
     series: &[(Vec<Partition>, Progress)],
 ) -> Option<Lag> {
     let (mut evidence, mut exchanges, mut lagging) = (Vec::new(), Vec::new(), Vec::new());
-    let mut affected: Vec<Partition> = Vec::new();
+    let (offsets, mut affected) = (traffic.history.offsets(), Vec::<Partition>::new());
+    let mut worst: Option<(i64, Evidence)> = None;
     for (partitions, progress) in series {
         let Some(samples) = &progress.growth else {
             continue;
         };
-        let label = list(partitions.iter().map(|&seen| offsets.reader.label(seen)));
-        let verb = if progress.is_committed {
-            "commits"
-        } else {
-            "fetches"
-        };
         for sample in samples {
-            let exchange = traffic.index.exchange(sample.at.n as usize)?;
-            evidence.push(Occurrence {
-                detail: format!("{verb} with a lag of {} on {label}", sample.lag),
-                ..occurrence_at(&exchange)
-            });
+            let (shown_lag, piece) = cite(traffic, ends, consumer, (partitions, progress), sample)?;
+            if worst.as_ref().is_none_or(|&(lag, _)| lag <= shown_lag) {
+                worst = Some((shown_lag, piece.clone()));
+            }
+            evidence.push(piece);
         }
         let (first, peak) = (*samples.first()?, *samples.last()?);
+
         exchanges.extend(traffic.index.exchange(peak.at.n as usize));
         lagging.push((first, peak));
         affected.extend(partitions);
@@ -257,13 +253,56 @@ fn lag(
             ("consumed_per_second", consumed),
         ],
         absences: Vec::from_iter(other_commits),
-        ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence)
+        ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence).naming(worst?.1)
     };
     Some(Lag {
         incident,
         partitions: affected,
         gained: to.saturating_sub(from),
     })
+}
+
+/// The position of a sample, and the lag of its partition. For a total, that is the one with the
+/// most lag among those that the exchange commits.
+fn cite(
+    traffic: &Traffic<'_>,
+    ends: &mut Ends<'_, '_>,
+    consumer: &Consumer<'_>,
+    (partitions, progress): (&[Partition], &Progress),
+    sample: &Sample,
+) -> Option<(i64, Evidence)> {
+    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.ownership());
+    let (field, verb) = match progress.is_committed {
+        true => (FieldRef::request(&["CommittedOffset"]), "committed"),
+        false => (FieldRef::request(&["FetchOffset"]), "fetches from"),
+    };
+    let part = |&partition: &Partition| {
+        let group = consumer.group()?;
+        let commit = latest(offsets.commits(group, partition), sample.at.time)
+            .filter(|commit| commit.n == sample.at.n)?;
+        let fetcher = ownership.fetcher(offsets, (group, partition), commit.time)?;
+        Some((partition, ends.sample(fetcher, partition, commit)?))
+    };
+    let (shown, lag) = match partitions {
+        &[only] => (Some((only, *sample)), format!("lag {}", sample.lag)),
+        _ => (
+            partitions
+                .iter()
+                .filter_map(part)
+                .max_by_key(|(_, own)| own.lag),
+            format!("lag {} on {} partitions", sample.lag, partitions.len()),
+        ),
+    };
+    let Some((partition, own)) = shown else {
+        return Some((0, traffic.cite(sample.at.n, field, lag)?));
+    };
+    let (label, offset) = (offsets.reader.label(partition), own.at.offset);
+    let detail = format!(
+        "{label}: {verb} {offset}, log end {}; {lag}",
+        offset.saturating_add(own.lag)
+    );
+    let field = field.in_partition(offsets.reader.topic(partition), partition.index);
+    Some((own.lag, traffic.cite(sample.at.n, field, detail)?))
 }
 
 /// More consumers help only if a client that is behind reads several partitions.

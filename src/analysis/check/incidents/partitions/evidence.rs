@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::{Incident, RecordHarm},
         kind::IncidentKind,
@@ -15,34 +15,98 @@ use crate::analysis::stats::{
     offsets::{Consumer, Flow, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::counted;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
 
 /// The first thing said about each exchange, and the partition that it concerns.
 #[derive(Default)]
-pub(in crate::analysis::check::incidents) struct Evidence(BTreeMap<u32, (Partition, String)>);
+pub(in crate::analysis::check::incidents) struct Citations {
+    by_exchange: BTreeMap<u32, (Partition, Shown, String)>,
+    most_telling: Option<u32>,
+}
 
-impl Evidence {
+/// What an exchange shows of a partition.
+pub(in crate::analysis::check::incidents) enum Shown {
+    /// Where a consumer is, in whichever field its API has for that.
+    Position,
+    /// That the log reaches this offset.
+    LogEnd(i64),
+    /// A field of the partition.
+    Own(FieldRef),
+    /// A field anywhere in the message.
+    Other(FieldRef),
+}
+
+impl Shown {
+    fn field(self, api: ApiKey, (topic, partition): (&str, i32), group: Option<&str>) -> FieldRef {
+        let field = match (self, api) {
+            (Shown::Other(field), _) => return field,
+            (Shown::Own(field), _) => field,
+            (Shown::Position, ApiKey::OFFSET_FETCH) => FieldRef::response(&["CommittedOffset"]),
+            (Shown::Position, ApiKey::METADATA) => FieldRef::response(&["PartitionIndex"]),
+            (Shown::Position, _) => FieldRef::request(&["FetchOffset", "CommittedOffset"]),
+            (Shown::LogEnd(offset), _) => FieldRef::holding(
+                &[
+                    "HighWatermark",
+                    "LastStableOffset",
+                    "BaseOffset",
+                    "EndOffset",
+                    "base_offset",
+                ],
+                offset,
+            ),
+        };
+        let field = field.in_partition(topic, partition);
+        match group.filter(|_| api == ApiKey::OFFSET_FETCH) {
+            Some(group) => field.in_group(group),
+            None => field,
+        }
+    }
+}
+
+impl Citations {
     pub(in crate::analysis::check::incidents) fn add(
         &mut self,
         n: u32,
         partition: Partition,
+        shown: Shown,
         detail: String,
     ) {
-        self.0.entry(n).or_insert((partition, detail));
+        self.by_exchange
+            .entry(n)
+            .or_insert((partition, shown, detail));
+    }
+
+    /// Adds the most telling evidence, in place of any other in its exchange.
+    pub(in crate::analysis::check::incidents) fn name(
+        &mut self,
+        n: u32,
+        partition: Partition,
+        shown: Shown,
+        detail: String,
+    ) {
+        self.by_exchange.insert(n, (partition, shown, detail));
+        self.most_telling = Some(n);
+    }
+
+    /// Makes the end of a jump the most telling evidence.
+    pub(super) fn name_jump(&mut self, partition: Partition, jump: &Jump) {
+        self.name(jump.to.n, partition, Shown::Position, landing(jump));
     }
 
     /// Adds both ends of a jump.
     pub(in crate::analysis::check::incidents) fn add_jump(
         &mut self,
         partition: Partition,
-        Jump { from, to, cause }: &Jump,
+        jump: &Jump,
     ) {
-        let verb = match cause {
-            JumpCause::Reset => "commits",
-            _ => "fetches from",
-        };
-        self.add(from.n, partition, format!("at offset {}", from.offset));
-        self.add(to.n, partition, format!("{verb} offset {}", to.offset));
+        self.add(
+            jump.from.n,
+            partition,
+            Shown::Position,
+            format!("at offset {}", jump.from.offset),
+        );
+        self.add(jump.to.n, partition, Shown::Position, landing(jump));
     }
 
     /// Starts an incident whose scope is that of the evidence, and `group`.
@@ -54,14 +118,14 @@ impl Evidence {
         group: Option<&str>,
     ) -> Incident {
         let (mut exchanges, mut evidence, mut topics) = (Vec::new(), Vec::new(), Vec::new());
-        for (n, (partition, detail)) in self.0 {
+        for (n, (partition, shown, detail)) in self.by_exchange {
             if let Some(exchange) = traffic.index.exchange(n as usize) {
-                evidence.push(Occurrence {
-                    detail: format!("{}: {detail}", offsets.reader.label(partition)),
-                    ..occurrence_at(&exchange)
-                });
+                let topic = offsets.reader.topic(partition);
+                let field = shown.field(exchange.api_key(), (topic, partition.index), group);
+                let detail = format!("{}: {detail}", offsets.reader.label(partition));
+                evidence.push(Evidence::field(&exchange, field, detail));
                 exchanges.push(exchange);
-                topics.push(offsets.reader.topic(partition).to_owned());
+                topics.push(topic.to_owned());
             }
         }
         let mut scope = traffic.scope_without_topics(&exchanges);
@@ -69,9 +133,20 @@ impl Evidence {
         scope.groups.extend(group.map(str::to_owned));
         Incident {
             scope,
+            telling: evidence
+                .iter()
+                .position(|piece| piece.n == self.most_telling),
             ..Incident::new(kind, subject, evidence)
         }
     }
+}
+
+fn landing(Jump { from, to, cause }: &Jump) -> String {
+    let verb = match cause {
+        JumpCause::Reset => "commits",
+        _ => "fetches from",
+    };
+    format!("{verb} offset {}, after {}", to.offset, from.offset)
 }
 
 /// The flows of each consumer.
@@ -134,10 +209,15 @@ pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Positio
     }
 }
 
+/// Whether a key or value has nothing but the filler of redaction.
+pub(super) fn is_mask(bytes: &[u8]) -> bool {
+    bytes.iter().all(|&byte| byte == b'*')
+}
+
 /// A key in quotes, shortened if it is long; `None` if it is null or redacted.
 pub(in crate::analysis::check::incidents) fn quoted_key(key: Option<&[u8]>) -> Option<String> {
     const MAX_BYTES: usize = 40;
-    let key = key.filter(|key| key.iter().any(|&byte| byte != b'*'))?;
+    let key = key.filter(|key| !is_mask(key))?;
     let start = key.get(..MAX_BYTES).unwrap_or(key);
     let ellipsis = if start.len() < key.len() { "..." } else { "" };
     Some(match str::from_utf8(key) {

@@ -5,7 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{consumer_lag::Lag, evidence::quoted_key};
-use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use crate::analysis::check::{
+    evidence::{Evidence, FieldRef},
+    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+};
 use crate::analysis::stats::offsets::{Offsets, Position, partition_of, visit_records};
 use crate::protocol::event::counted;
 use crate::source::session::Partition;
@@ -23,8 +26,15 @@ struct Skew {
     /// The numbers of records added to it and to all others.
     records: (i64, i64),
     n_others: usize,
-    /// The commonest key and its share in percent.
-    key: Option<(String, usize)>,
+    key: Option<DominantKey>,
+}
+
+/// The key of most records in a sample of a partition.
+struct DominantKey {
+    quoted: String,
+    percent: usize,
+    /// The last sampled record that has it.
+    example: Evidence,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag]) -> Vec<Incident> {
@@ -84,28 +94,40 @@ fn skew(
     })
 }
 
-/// The key of most records in a sample of a partition, and its share in percent.
 fn dominant_key(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
     partition: Partition,
-) -> Option<(String, usize)> {
+) -> Option<DominantKey> {
     let brokers = BTreeSet::from_iter(offsets.fetchers.values().map(|fetcher| fetcher.broker));
     let logs = brokers
         .into_iter()
         .filter_map(|at| offsets.logs.get(&(at, partition)));
     let all = Vec::from_iter(logs.flat_map(|log| &log.watermarks));
-    let (mut keys, mut total) = (BTreeMap::<Option<Vec<u8>>, usize>::new(), 0);
+    let (mut keys, mut total) = (BTreeMap::<Option<Vec<u8>>, (usize, u32, u32)>::new(), 0);
     for seen in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
         visit_records((traffic.session, traffic.index), seen.n, |record| {
             if partition_of(&offsets.reader, record) == Some(partition) {
-                *keys.entry(record.key.map(<[u8]>::to_vec)).or_default() += 1;
+                let of_key = keys.entry(record.key.map(<[u8]>::to_vec)).or_default();
+                *of_key = (of_key.0 + 1, seen.n, record.ordinal);
                 total += 1;
             }
         });
     }
-    let (key, count) = keys.into_iter().find(|(_, count)| count * 2 > total)?;
-    Some((quoted_key(key.as_deref())?, count * 100 / total))
+    let (key, (count, n, ordinal)) = keys
+        .into_iter()
+        .find(|(_, (count, ..))| count * 2 > total)?;
+    let (quoted, percent) = (quoted_key(key.as_deref())?, count * 100 / total);
+    let detail = format!(
+        "{}: key {quoted}, like {percent}% of the sample",
+        offsets.reader.label(partition)
+    );
+    let example = traffic.cite(n, FieldRef::response(&["key"]).in_record(ordinal), detail)?;
+    Some(DominantKey {
+        quoted,
+        percent,
+        example,
+    })
 }
 
 fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
@@ -123,18 +145,26 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
         ("records", hot),
         ("share_percent", share),
     ];
-    if let Some((key, share)) = &skew.key {
-        summary += &format!("; {share}% of those sampled have the key {key}");
-        figures.push(("key_percent", *share as i64));
+    if let Some(DominantKey {
+        quoted, percent, ..
+    }) = &skew.key
+    {
+        summary += &format!("; {percent}% of those sampled have the key {quoted}");
+        figures.push(("key_percent", *percent as i64));
     }
     let subject = format!("topic {}", offsets.reader.topic(skew.partition));
-    Incident {
+    let incident = Incident {
         summary,
+        telling: lag.telling,
         advice: "spread the records with a more varied key, or none, which gives up their order; \
                  more consumers or partitions do not help, since one consumer reads each partition"
             .to_owned(),
         scope: lag.scope.clone(),
         figures,
         ..Incident::new(IncidentKind::HotPartition, subject, lag.evidence.clone())
+    };
+    match &skew.key {
+        Some(key) => incident.naming(key.example.clone()),
+        None => incident,
     }
 }

@@ -3,8 +3,12 @@
 use foldhash::HashSet;
 
 use super::bursts;
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
@@ -38,9 +42,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             (request.array("Topics")).is_none_or(|topics| is_version_0 && topics.is_empty())
         });
         let what = (IncidentKind::MetadataStorm, client);
-        let (mut incident, load) = bursts::incident(traffic, what, bursts, |exchange| {
+        let field = FieldRef::request(&["Topics"]);
+        let (mut incident, load) = bursts::incident(traffic, what, bursts, &field, |exchange| {
             let size = exchange.response.map_or(0, |got| got.size);
-            format!("response of {size} bytes")
+            format!("asks again, and gets {size} bytes")
         })?;
         incident.summary = format!(
             "repeated a Metadata request{} {} times in {} ({} per second, {bytes} bytes of \

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use super::evidence::{Evidence, n_records, share};
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::duration,
-    settings::Setting,
-    traffic::{ClientKey, Traffic},
+use super::evidence::{Citations, Shown, n_records, share};
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
 };
 use crate::analysis::stats::offsets::{Delivery, Ends, Fetcher, Offsets, Position};
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -25,7 +28,7 @@ type Response<'o> = Vec<(Partition, &'o Delivery)>;
 /// The fetches of one client that were held.
 #[derive(Default)]
 struct Held {
-    evidence: Evidence,
+    evidence: Citations,
     n_fetches: usize,
     n_records: i64,
     /// The records in all responses, held or not.
@@ -105,7 +108,14 @@ impl Held {
     fn add(&mut self, fetcher: &Fetcher<'_>, response: &Response<'_>, delay: i64) {
         for &(partition, delivery) in response {
             let detail = format!("held for up to {}", duration(delay));
-            self.evidence.add(delivery.end.n, partition, detail);
+            let (n, shown) = (
+                delivery.end.n,
+                Shown::Other(FieldRef::request(&["MinBytes"])),
+            );
+            match delay > self.longest {
+                true => self.evidence.name(n, partition, shown, detail),
+                false => self.evidence.add(n, partition, shown, detail),
+            }
             self.n_records = self.n_records.saturating_add(delivery.n_offsets());
         }
         self.n_fetches += 1;

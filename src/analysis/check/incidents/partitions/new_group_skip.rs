@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, net::IpAddr};
 
 use foldhash::HashMap;
 
-use super::evidence::{Evidence, distances, n_records, nothing_between, share};
+use super::evidence::{Citations, distances, n_records, nothing_between, share};
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -104,7 +104,7 @@ fn incident(
     client: &ClientKey<'_>,
     skips: &[[&Run<'_>; 2]],
 ) -> Option<Incident> {
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
     let mut jumps = Vec::new();
     for [before, run] in skips {
         let (from, to, cause) = (before.end, run.start, JumpCause::NoOffset);
@@ -117,6 +117,7 @@ fn incident(
         (skips.iter()).map(|[before, run]| run.end.offset.saturating_sub(before.start.offset));
     let covered = spans.fold(0, i64::saturating_add);
     let [before, run] = skips.first()?;
+    evidence.name_jump(run.partition, jumps.first()?);
     let (kind, subject) = (IncidentKind::NewGroupSkip, client.to_string());
     let incident = evidence.incident((traffic, offsets), kind, subject, Some(run.group));
     let first_fetch = traffic.index.exchange(run.start.n as usize)?;

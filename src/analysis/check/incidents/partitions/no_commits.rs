@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{Evidence, by_consumer, distances, n_offsets, nothing_between};
+use super::evidence::{Citations, Shown, by_consumer, distances, n_offsets, nothing_between};
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -37,13 +37,16 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let is_watched = |pass: &Pass| {
             (offsets.fetchers.get(&pass.connection)).is_some_and(|it| watched.contains(&it.client))
         };
-        let mut evidence = Evidence::default();
+        let mut evidence = Citations::default();
         let (mut jumps, mut passes) = (Vec::new(), Vec::new());
         for (partition, flow) in flows {
             let mut restarted = None;
             for jump in &flow.jumps {
                 if matches!(jump.cause, JumpCause::NoOffset | JumpCause::Uncommitted) {
                     evidence.add_jump(partition, jump);
+                    if jumps.is_empty() {
+                        evidence.name_jump(partition, jump);
+                    }
                     jumps.push(jump);
                     restarted = Some(jump.to.time);
                 }
@@ -56,6 +59,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                     evidence.add(
                         at.n,
                         partition,
+                        Shown::Position,
                         format!("fetches from offset {}", at.offset),
                     );
                 }

@@ -6,19 +6,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, distances, n_offsets, nothing_between};
-use crate::analysis::check::incidents::{
-    incident::{Incident, RecordHarm},
-    kind::IncidentKind,
-    requests::wording::{clients, times},
-    settings::Setting,
-    traffic::Traffic,
+use super::evidence::{Citations, Shown, distances, n_offsets, nothing_between};
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::{Incident, RecordHarm},
+        kind::IncidentKind,
+        requests::wording::{clients, times},
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{
     history::Subject,
     offsets::{Flow, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::{SECOND, counted};
+use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
 
 /// A lagging follower sends the consumer to the leader, which may not be captured (KIP-392). Its
@@ -80,13 +84,19 @@ impl Topic {
 
 fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<Incident> {
     let &(partition, first) = topic.positions.iter().min_by_key(|(_, at)| at.time)?;
-    let mut evidence = Evidence::default();
-    for &(partition, Position { n, offset, .. }) in &topic.positions {
-        let detail = match topic.rejections.contains(&n) {
-            true => "OFFSET_OUT_OF_RANGE".to_owned(),
-            false => format!("at offset {offset}"),
-        };
-        evidence.add(n, partition, detail);
+    let mut evidence = Citations::default();
+    let describe = |Position { n, offset, .. }| match topic.rejections.contains(&n) {
+        true => (
+            Shown::Own(FieldRef::error(OFFSET_OUT_OF_RANGE)),
+            "OFFSET_OUT_OF_RANGE".to_owned(),
+        ),
+        false => (Shown::Position, format!("at offset {offset}")),
+    };
+    let (shown, detail) = describe(first);
+    evidence.name(first.n, partition, shown, detail);
+    for &(partition, position) in &topic.positions {
+        let (shown, detail) = describe(position);
+        evidence.add(position.n, partition, shown, detail);
     }
     for (partition, jump) in topic
         .jumps

@@ -2,7 +2,7 @@
 //!
 //! A consumer without a group is free to seek, so it is not reported.
 
-use super::evidence::{Evidence, by_consumer, distances, n_offsets, nothing_between};
+use super::evidence::{Citations, by_consumer, distances, n_offsets, nothing_between};
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -18,7 +18,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let consumers = by_consumer(traffic).into_iter();
     let incidents = consumers.filter_map(|(consumer, flows)| {
         let group = consumer.group()?;
-        let mut evidence = Evidence::default();
+        let mut evidence = Citations::default();
         let mut skips = Vec::new();
         for (partition, flow) in flows {
             for jump in flow.jumps.iter().filter(|jump| jump.distance() > 0) {
@@ -28,7 +28,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 }
             }
         }
-        let &(partition, Jump { from, to, cause }) = skips.iter().min_by_key(|it| it.1.to.time)?;
+        let &(partition, first @ Jump { from, to, cause }) = skips.iter().min_by_key(|it| it.1.to.time)?;
+evidence.name_jump(partition, first);
         let (skipped, _) = distances(skips.iter().map(|(_, jump)| *jump));
         let (kind, subject) = (IncidentKind::SkippedRecords, consumer.to_string());
         let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(group));

@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::RULES;
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -239,9 +239,12 @@ fn incident(
         let (leader, n) = (notice.leader?, notice.n);
         for exchange in &episode.stale {
             longest = longest.max(exchange.time().saturating_sub(notice.time));
-            stale.entry(exchange.n).or_insert_with(|| Occurrence {
-                detail: format!("rejected for {label}; exchange {n} named node {leader} as leader"),
-                ..occurrence_at(exchange)
+            stale.entry(exchange.n).or_insert_with(|| {
+                let field =
+                    FieldRef::error(None).in_partition(label.topic.name.clone(), label.index);
+                let detail =
+                    format!("rejected for {label}; exchange {n} named node {leader} as leader");
+                Evidence::field(exchange, field, detail)
             });
         }
     }

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::evidence::{Evidence, by_consumer, nothing_between, quoted_key};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic,
+use super::evidence::{Citations, Shown, by_consumer, is_mask, nothing_between, quoted_key};
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic},
 };
 use crate::analysis::stats::{
     Group, GroupAnalysis, GroupEventKind,
@@ -37,11 +38,16 @@ enum Suspicion {
     Unusual,
 }
 
+/// The offset, ordinal and description of a record.
+type Example = (i64, u32, String);
+
 struct Suspect {
     suspicion: Suspicion,
     offset: i64,
     /// The exchange that delivered it.
     n: u32,
+    /// The record, or the attributes of its batch.
+    field: FieldRef,
     description: String,
 }
 
@@ -88,12 +94,13 @@ fn incident(
     consumer: &Consumer<'_>,
     stalls: &[(Partition, &[Pass])],
 ) -> Option<Incident> {
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
     for (partition, passes) in stalls {
         for Pass { start, .. } in *passes {
             evidence.add(
                 start.n,
                 *partition,
+                Shown::Position,
                 format!("fetches from offset {}", start.offset),
             );
         }
@@ -129,10 +136,13 @@ fn incident(
     if let Some(Suspect {
         offset,
         n,
+        field,
         description,
         ..
     }) = &suspect
     {
+        let detail = format!("the record at offset {offset} {description}");
+        evidence.name(*n, partition, Shown::Own(field.clone()), detail);
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
         figures.push(("record_offset", *offset));
     }
@@ -184,14 +194,15 @@ fn suspect(
     let compressed =
         headers.filter(|it| it.last_offset >= range.start && it.base_offset < Some(range.end));
     let compressed = compressed.min_by_key(|batch| -batch.attributes.codec_number());
-    let compressed: Option<(i64, Codec)> = compressed.and_then(|it| {
+    let compressed: Option<(i64, i64, Codec)> = compressed.and_then(|it| {
         Some((
+            it.base_offset.unwrap_or(it.last_offset),
             it.base_offset.unwrap_or(0).max(range.start),
             it.attributes.codec()?,
         ))
     });
     // The number of records with each format, and the first in the range.
-    let mut formats: BTreeMap<Format, (usize, Option<(i64, String)>)> = BTreeMap::new();
+    let mut formats: BTreeMap<Format, (usize, Option<Example>)> = BTreeMap::new();
     visit_records((traffic.session, traffic.index), last.n, |record| {
         if partition_of(&offsets.reader, record) == Some(partition) {
             let (count, example) = formats.entry(Format::of(record.value)).or_default();
@@ -200,7 +211,7 @@ fn suspect(
                 .offset
                 .filter(|at| example.is_none() && range.contains(at))
             {
-                *example = Some((offset, describe(record.key, record.value)));
+                *example = Some((offset, record.ordinal, describe(record.key, record.value)));
             }
         }
     });
@@ -208,24 +219,34 @@ fn suspect(
     let has_usual = formats.values().any(|(count, _)| count * 2 > total);
     let examples = formats.into_values();
     let examples = examples.filter_map(|(count, it)| Some((count * 2 > total || !has_usual, it?)));
-    let (suspicion, offset, description) = match (examples.min(), compressed) {
-        (Some((false, (offset, text))), _) => (
+    let record = |ordinal| FieldRef::response(&[]).in_record(ordinal);
+    let (suspicion, offset, field, description) = match (examples.min(), compressed) {
+        (Some((false, (offset, ordinal, text))), _) => (
             Suspicion::Unusual,
             offset,
+            record(ordinal),
             format!("differs from most: it {text}"),
         ),
-        (_, Some((offset, codec))) => (
-            Suspicion::Compressed,
-            offset,
-            format!("is the first in a {codec} batch"),
-        ),
-        (Some((true, (offset, text))), None) => (Suspicion::First, offset, text),
+        (_, Some((base, offset, codec))) => {
+            let attributes = FieldRef::response(&["attributes"]).in_batch();
+            let field = attributes.beside_int(&["base_offset", "offset"], base);
+            (
+                Suspicion::Compressed,
+                offset,
+                field,
+                format!("is the first in a {codec} batch"),
+            )
+        }
+        (Some((true, (offset, ordinal, text))), None) => {
+            (Suspicion::First, offset, record(ordinal), text)
+        }
         (None, None) => return None,
     };
     Some(Suspect {
         suspicion,
         offset,
         n: last.n,
+        field,
         description,
     })
 }
@@ -258,7 +279,8 @@ fn describe(key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     let Some(value) = value else {
         return format!("has {key}a null value");
     };
-    let format = guess(value).map_or(String::new(), |it| format!(" that looks like {it}"));
+    let format = guess(value).filter(|_| !is_mask(value));
+    let format = format.map_or(String::new(), |it| format!(" that looks like {it}"));
     format!(
         "has {key}a value of {}{format}",
         counted(value.len(), "byte")

@@ -12,7 +12,7 @@ use super::{
     incident::Incident, kind::IncidentKind, phrases::duration, requests::wording::clients,
     traffic::Traffic,
 };
-use crate::analysis::check::findings::occurrence_at;
+use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::analysis::stats::history::{Absence, Subject};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
@@ -66,6 +66,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
     let remedy = remedies::of(traffic, first, &request, code);
     let subjects = subjects(traffic, first, group);
     let gave_up = runs.iter().filter(|_| all_are(Verdict::GaveUp));
+    let cite = |exchange| Evidence::field(exchange, FieldRef::error(code.0), code.to_string());
     let incident = Incident {
         summary: format!(
             "{} could not {}{how_long}: {} failed with {code}{ending}. {}",
@@ -87,7 +88,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
         ..Incident::new(
             IncidentKind::PersistentError,
             format!("{api} {code}"),
-            failed.iter().copied().map(occurrence_at).collect(),
+            failed.iter().copied().map(cite).collect(),
         )
     };
     Some(incident.after_last_change(traffic, &subjects, first.time()))

@@ -108,7 +108,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
     };
     let n_failed = incident.evidence.len();
     incident.summary = format!(
-        "denied access to {resource} in {} ({}) with {}",
+        "was denied access to {resource} in {} ({}) with {}",
         counted(n_failed, "request"),
         list(apis),
         ErrorCode(code),

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::wording::{clients, epoch_advice};
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::stats::Fields;
@@ -206,24 +206,17 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
             .producer
             .map(|(_, epoch)| format!(" at epoch {epoch}"));
         let detail = format!("{}{}", ErrorCode(rejection.code), epoch.unwrap_or_default());
-        (&rejection.exchange, detail)
+        (&rejection.exchange, FieldRef::error(rejection.code), detail)
     });
     let started = rivals.values().map(|start| {
         (
             &start.exchange,
+            FieldRef::response(&["ProducerEpoch"]),
             format!("another producer gets epoch {}", start.producer.1),
         )
     });
-    let (exchanges, evidence): (Vec<&Exchange>, Vec<Occurrence>) = (rejected.chain(started))
-        .map(|(exchange, detail)| {
-            (
-                exchange,
-                Occurrence {
-                    detail,
-                    ..occurrence_at(exchange)
-                },
-            )
-        })
+    let (exchanges, evidence): (Vec<&Exchange>, Vec<Evidence>) = (rejected.chain(started))
+        .map(|(exchange, field, detail)| (exchange, Evidence::field(exchange, field, detail)))
         .unzip();
     let victims = history
         .rejections
@@ -270,6 +263,9 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
             ("failed_requests", history.rejections.len() as i64),
             ("takeovers", rivals.len() as i64),
         ],
+        telling: (history.rejections.iter()).position(|rejection| {
+            history.rival(rejection).is_some() || history.is_fatal(rejection)
+        }),
         explained_exchanges: history.verifications.clone(),
         ..Incident::new(IncidentKind::ProducerFenced, subject, evidence)
     })

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::outcomes::{Layout, Outcome, Target, outcomes};
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef, SegmentRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -222,14 +222,20 @@ pub(super) fn incident(
             continue;
         };
         let code = ErrorCode(failure.code);
-        let detail = match partition {
-            Some(partition) => format!("{name}-{partition}: {code}"),
-            None if name.is_empty() => code.to_string(),
-            None => format!("{name}: {code}"),
+        let error = FieldRef::error(failure.code);
+        let (field, detail) = match *partition {
+            Some(partition) => (
+                error.in_partition(name.as_str(), partition as i32),
+                format!("{name}-{partition}: {code}"),
+            ),
+            None if name.is_empty() => (error, code.to_string()),
+            None => (error.in_topic(name.as_str()), format!("{name}: {code}")),
         };
-        evidence.push(Occurrence {
-            detail,
-            ..occurrence_at(&exchange)
+        let piece = Evidence::field(&exchange, field, detail);
+        // A broker rejects a raw SASL token by closing the connection.
+        evidence.push(match exchange.response {
+            Some(_) => piece,
+            None => piece.shown_by(SegmentRef::close(exchange.connection)),
         });
         exchanges.push(exchange);
     }

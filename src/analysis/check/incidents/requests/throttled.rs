@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::wording::api_name;
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -107,9 +107,13 @@ fn report(
             "raise the request_percentage quota of this user or client id with kafka-configs.sh, or send fewer requests"
         }
     };
-    let evidence = throttles.iter().map(|throttle| Occurrence {
-        detail: format!("throttled for {}", duration(throttle.nanos)),
-        ..occurrence_at(&throttle.exchange)
+    let evidence = throttles.iter().map(|throttle| {
+        let detail = format!("throttled for {}", duration(throttle.nanos));
+        Evidence::field(
+            &throttle.exchange,
+            FieldRef::response(&["ThrottleTimeMs"]),
+            detail,
+        )
     });
     Some(Incident {
         summary: format!(
@@ -121,6 +125,9 @@ fn report(
             duration(longest),
         ),
         advice: advice.to_owned(),
+        telling: throttles
+            .iter()
+            .position(|throttle| throttle.nanos == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),

@@ -3,11 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::analysis::check::incidents::{
-    incident::{Incident, RecordHarm},
-    kind::IncidentKind,
-    partitions::evidence::Evidence,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::{Incident, RecordHarm},
+        kind::IncidentKind,
+        partitions::evidence::{Citations, Shown},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{
     history::Absence,
@@ -85,17 +88,49 @@ fn describe(breach: &Breach) -> (String, &'static str, RecordHarm) {
     }
 }
 
+/// The field that states an offset of a breach, or the limit that records exceed.
+fn shown(guarantee: Guarantee, offset: i64) -> Shown {
+    Shown::Own(match guarantee {
+        Guarantee::UniqueOffsets => return Shown::LogEnd(offset),
+        Guarantee::CommitKept => return Shown::Position,
+        Guarantee::StoredOnce | Guarantee::AscendingOffsets => {
+            FieldRef::holding(&["base_offset", "offset", "Records"], offset)
+        }
+        Guarantee::RecordsBelowHigh => FieldRef::response(&["HighWatermark"]),
+        Guarantee::RecordsBelowStable | Guarantee::StableWithinHigh => {
+            FieldRef::response(&["LastStableOffset"])
+        }
+        Guarantee::StartWithinHigh => FieldRef::response(&["LogStartOffset"]),
+    })
+}
+
 fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
     let first = breaches
         .iter()
         .min_by_key(|it| (it.at.time, it.partition))?;
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
     for breach in breaches {
-        evidence.add(breach.at.n, breach.partition, describe(breach).0);
+        evidence.add(
+            breach.at.n,
+            breach.partition,
+            shown(breach.guarantee, breach.at.offset),
+            describe(breach).0,
+        );
     }
+    evidence.name(
+        first.at.n,
+        first.partition,
+        shown(first.guarantee, first.at.offset),
+        describe(first).0,
+    );
     let detail = format!("states offset {}", first.other.offset);
-    evidence.add(first.other.n, first.partition, detail);
+    evidence.add(
+        first.other.n,
+        first.partition,
+        shown(first.guarantee, first.other.offset),
+        detail,
+    );
     let subject = format!("partition {}", offsets.reader.label(first.partition));
     let kind = IncidentKind::BrokenGuarantee;
     let mut incident = evidence.incident((traffic, offsets), kind, subject, None);

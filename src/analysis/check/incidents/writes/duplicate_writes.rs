@@ -2,14 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    libraries::Library,
-    partitions::evidence::Evidence,
-    requests::wording::{clients, times},
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        libraries::Library,
+        partitions::evidence::{Citations, Shown},
+        requests::wording::{clients, times},
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::stats::{
     history::Absence,
@@ -34,13 +37,29 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) -> Option<Incident> {
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
     for it in all {
         let (offset, retry) = it.offset.zip(it.retry)?;
         let detail = format!("stored at offset {offset}, and again at {}", retry.offset);
-        evidence.add(it.first.n, it.partition, detail);
+        let field = match (it.error, it.first.response) {
+            (Some(code), _) => FieldRef::error(code),
+            (None, Some(_)) => FieldRef::response(&["BaseOffset"]),
+            (None, None) => FieldRef::request(&["Records"]),
+        };
+        evidence.add(it.first.n, it.partition, Shown::Own(field), detail);
     }
     let example = all.first()?;
+    let (offset, retry) = example.offset.zip(example.retry)?;
+    let detail = format!(
+        "the retry stores the records of offset {offset} again at {}",
+        retry.offset
+    );
+    evidence.name(
+        retry.n,
+        example.partition,
+        Shown::Own(FieldRef::response(&["BaseOffset"])),
+        detail,
+    );
     let subject = format!("topic {}", offsets.reader.topic(example.partition));
     let mut incident = evidence.incident(
         (traffic, offsets),
@@ -60,8 +79,8 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         counted(records as usize, "record"),
         clients(all.iter().map(|it| traffic.client(&it.first))),
         times(all.len()),
-        example.offset?,
-        example.retry?.offset,
+        offset,
+        retry.offset,
         example.partition.index,
     );
     let library = traffic.library_of(&incident);

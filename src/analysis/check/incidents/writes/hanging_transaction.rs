@@ -9,7 +9,7 @@ use foldhash::HashMap;
 
 use super::transaction_timeout::DEFAULT_TIMEOUT_MS;
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -234,6 +234,22 @@ impl Stall<'_> {
     fn duration(&self) -> i64 {
         self.last.time.saturating_sub(self.first.time)
     }
+
+    fn field(&self, offsets: &Offsets<'_>, field: FieldRef) -> FieldRef {
+        let (_, partition) = self.replica;
+        field.in_partition(offsets.reader.topic(partition), partition.index)
+    }
+
+    fn cite(&self, traffic: &Traffic<'_>, seen: &Watermarks) -> Option<Evidence> {
+        let offsets = traffic.history.offsets();
+        let (label, Watermarks { stable, high, .. }) = (offsets.reader.label(self.replica.1), seen);
+        let field = self.field(offsets, FieldRef::response(&["LastStableOffset"]));
+        traffic.cite(
+            seen.n,
+            field,
+            format!("{label}: last stable offset {stable}, high watermark {high}"),
+        )
+    }
 }
 
 fn incident(
@@ -248,10 +264,9 @@ fn incident(
     for stall in &stalls {
         let (label, stable) = (offsets.reader.label(stall.replica.1), stall.first.stable);
         if let Some(produce) = stall.owner.produce {
-            evidence.push(Occurrence {
-                detail: format!("writes offset {stable} of {label} in a transaction"),
-                ..occurrence_at(&produce)
-            });
+            let field = stall.field(offsets, FieldRef::request(&["producer_id"]).in_batch());
+            let detail = format!("writes offset {stable} of {label} in a transaction");
+            evidence.push(Evidence::field(&produce, field, detail));
             exchanges.push(produce);
         }
         let mut shown = None;
@@ -264,11 +279,7 @@ fn incident(
                 exchanges.push(exchange);
             }
             if shown.replace(seen.high) != Some(seen.high) || seen.n == stall.last.n {
-                let high = seen.high;
-                evidence.push(Occurrence {
-                    detail: format!("{label}: last stable offset {stable}, high watermark {high}"),
-                    ..occurrence_at(&exchange)
-                });
+                evidence.extend(stall.cite(traffic, seen));
             }
         }
     }
@@ -338,5 +349,6 @@ fn incident(
         scope,
         figures,
         ..Incident::new(IncidentKind::HangingTransaction, subject, evidence)
+            .naming(longest.cite(traffic, &longest.last)?)
     })
 }

@@ -7,7 +7,7 @@
 use foldhash::HashMap;
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -82,12 +82,13 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     let evidence = exchanges
         .iter()
         .zip(&pauses)
-        .map(|(exchange, &(pause, _))| Occurrence {
-            detail: format!(
+        .map(|(exchange, &(pause, _))| {
+            let detail = format!(
                 "1 record, {} after the last acknowledgement",
                 duration(pause)
-            ),
-            ..occurrence_at(exchange)
+            );
+            let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
+            Evidence::field(exchange, created, detail)
         });
     let mut incident = Incident::new(
         IncidentKind::LingerWait,

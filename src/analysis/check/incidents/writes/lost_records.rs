@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, partitions::evidence::Evidence, settings::Setting,
+    incident::Incident,
+    kind::IncidentKind,
+    partitions::evidence::{Citations, Shown},
+    settings::Setting,
     traffic::Traffic,
 };
 use crate::analysis::stats::{history::Subject, offsets::Truncation};
@@ -22,16 +25,32 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
+    let setback = |cut: &Truncation| format!("the log is back at offset {}", cut.resumed.offset);
     for cut in cuts {
         let (reached, resumed) = (cut.reached, cut.resumed);
         let detail = format!("the log reaches offset {}", reached.offset);
-        evidence.add(reached.n, cut.partition, detail);
-        let detail = format!("the log is back at offset {}", resumed.offset);
-        evidence.add(resumed.n, cut.partition, detail);
+        evidence.add(
+            reached.n,
+            cut.partition,
+            Shown::LogEnd(reached.offset),
+            detail,
+        );
+        evidence.add(
+            resumed.n,
+            cut.partition,
+            Shown::LogEnd(resumed.offset),
+            setback(cut),
+        );
     }
     let n_lost = |cut: &Truncation| cut.reached.offset.saturating_sub(cut.resumed.offset);
     let worst = *cuts.iter().max_by_key(|cut| n_lost(cut))?;
+    evidence.name(
+        worst.resumed.n,
+        worst.partition,
+        Shown::LogEnd(worst.resumed.offset),
+        setback(worst),
+    );
     let total = cuts
         .iter()
         .map(|cut| n_lost(cut))

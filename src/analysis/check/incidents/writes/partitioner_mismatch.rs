@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::{HashMap, HashSet};
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -35,6 +35,8 @@ const MIN_KEYS: usize = 3;
 #[derive(Clone, Copy)]
 struct Placement {
     n: u32,
+    /// The position of the record in its request.
+    ordinal: u32,
     partition: i32,
     /// The records that it sent with this key, to any partition.
     n_records: usize,
@@ -62,7 +64,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 && let Some(key) = record.key.filter(|_| quoted_key(record.key).is_some())
             {
                 let keys = topics.entry(topology.topic(cluster, name, exchange.time()));
-                keys.or_default().add(key, client, n, partition);
+                keys.or_default()
+                    .add(key, client, (n, record.ordinal), partition);
             }
         });
     }
@@ -115,10 +118,11 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
 }
 
 impl<'a> Keys<'a> {
-    fn add(&mut self, key: &[u8], client: ClientKey<'a>, n: u32, partition: i32) {
+    fn add(&mut self, key: &[u8], client: ClientKey<'a>, (n, ordinal): (u32, u32), partition: i32) {
         let producers = self.placements.entry(key.to_vec()).or_default();
         let first = producers.entry(client).or_insert(Placement {
             n,
+            ordinal,
             partition,
             n_records: 0,
         });
@@ -152,17 +156,26 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     if split.len() < MIN_KEYS || traffic.history.changes().has_grown(topic) {
         return None;
     }
-    let mut cited: BTreeMap<u32, (Exchange, String)> = BTreeMap::new();
+    let cite = |key: &[u8], placement: &Placement| {
+        let detail = format!(
+            "key {} in partition {}",
+            quoted_key(Some(key))?,
+            placement.partition
+        );
+        traffic.cite(
+            placement.n,
+            FieldRef::request(&["key"]).in_record(placement.ordinal),
+            detail,
+        )
+    };
+    let mut cited: BTreeMap<u32, (Exchange, Evidence)> = BTreeMap::new();
     for (key, pair) in &split {
-        for (_, Placement { n, partition, .. }) in pair {
-            let detail = format!("key {} in partition {partition}", quoted_key(Some(key))?);
-            (cited.entry(*n)).or_insert((traffic.index.exchange(*n as usize)?, detail));
+        for (_, placement) in pair {
+            let exchange = traffic.index.exchange(placement.n as usize)?;
+            (cited.entry(placement.n)).or_insert((exchange, cite(key, placement)?));
         }
     }
-    let evidence = cited.values().map(|(exchange, detail)| Occurrence {
-        detail: detail.clone(),
-        ..occurrence_at(exchange)
-    });
+    let evidence = cited.values().map(|(_, piece)| piece.clone());
     let subject = format!("topic {}", topic.name);
     let mut incident = Incident::new(
         IncidentKind::PartitionerMismatch,
@@ -211,5 +224,5 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         ("keys", split.len() as i64),
         ("shared_keys", n_shared as i64),
     ];
-    Some(incident)
+    Some(incident.naming(cite(key, there)?))
 }

@@ -1,12 +1,15 @@
 //! `tiny-batches`: a producer sends about one small record per request, at a high rate.
 
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    partitions::bursts::{self, Request},
-    phrases::duration,
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        partitions::bursts::{self, Request},
+        phrases::duration,
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
@@ -38,9 +41,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             is_tiny
         });
         let what = (IncidentKind::TinyBatches, client);
-        let Some((mut incident, load)) = bursts::incident(traffic, what, bursts, |exchange| {
-            counted(exchange.records as usize, "record")
-        }) else {
+        let field = FieldRef::request(&["records_count"]).in_batch();
+        let Some((mut incident, load)) =
+            bursts::incident(traffic, what, bursts, &field, |exchange| {
+                counted(exchange.records as usize, "record")
+            })
+        else {
             continue;
         };
         let mean_bytes = bytes / load.requests as u64;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -88,7 +88,14 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let incidents = by_timeout.into_iter().map(|(ms, (exchanges, ids))| {
         let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
-        let evidence = exchanges.iter().map(occurrence_at).collect();
+        let evidence = Vec::from_iter(exchanges.iter().map(|exchange| {
+            let field = FieldRef::request(&["TransactionTimeoutMs"]);
+            Evidence::field(
+                exchange,
+                field,
+                "refused with INVALID_TRANSACTION_TIMEOUT".to_owned(),
+            )
+        }));
         let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence);
         incident.summary = format!(
             "cannot start transactions: the coordinator refused its transaction timeout of {} {} \
@@ -138,13 +145,10 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
     }
     let longest = expiries.iter().max_by_key(|expiry| expiry.age)?;
     let timeout_ms = longest.timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS);
-    let evidence = expiries.iter().map(|expiry| Occurrence {
-        detail: format!(
-            "{} after {}",
-            ErrorCode(expiry.failure.code),
-            duration(expiry.age)
-        ),
-        ..occurrence_at(&expiry.rejected)
+    let evidence = expiries.iter().map(|expiry| {
+        let code = expiry.failure.code;
+        let detail = format!("{} after {}", ErrorCode(code), duration(expiry.age));
+        Evidence::field(&expiry.rejected, FieldRef::error(code), detail)
     });
     let subject = format!("transactional id {}", timeline.id);
     let mut incident = Incident::new(
@@ -185,7 +189,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         ("duration_ms", longest.age / MILLISECOND),
     ];
     (incident.figures).extend(longest.timeout_ms.map(|ms| ("transaction_timeout_ms", ms)));
-    Some(incident)
+    Some(incident.naming_exchange(longest.rejected.n))
 }
 
 fn expiry<'t>(

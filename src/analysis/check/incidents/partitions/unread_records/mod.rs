@@ -6,7 +6,7 @@ mod waits;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, n_records};
+use super::evidence::{Citations, Shown, n_records};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
@@ -65,11 +65,23 @@ fn incident(
 ) -> Option<Incident> {
     let group = duties.group();
     let longest = waits.iter().max_by_key(|wait| length(&wait.period))?;
-    let mut evidence = Evidence::default();
+    let mut evidence = Citations::default();
+    let detail = |offset| format!("has unread records before offset {offset}");
+    let [_, last] = longest.signs;
+    evidence.name(
+        last.n,
+        longest.partition,
+        Shown::LogEnd(last.offset),
+        detail(last.offset),
+    );
     for wait in waits {
         for sign in wait.signs {
-            let detail = format!("has unread records before offset {}", sign.offset);
-            evidence.add(sign.n, wait.partition, detail);
+            evidence.add(
+                sign.n,
+                wait.partition,
+                Shown::LogEnd(sign.offset),
+                detail(sign.offset),
+            );
         }
     }
     let (kind, subject) = (IncidentKind::UnreadRecords, format!("group {}", group.id));
@@ -98,6 +110,11 @@ fn incident(
         ("records", records),
         ("duration_ms", period / MILLISECOND),
     ];
+    incident.periods = Vec::from_iter(
+        waits
+            .iter()
+            .map(|wait| (wait.period.start, wait.period.end)),
+    );
     incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
     let subjects = partitions.iter().map(|&at| offsets.identity(at));
     let subjects = subjects.map(Subject::Partition);

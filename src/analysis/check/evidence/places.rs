@@ -1,0 +1,141 @@
+//! Finds the places of many pieces of evidence at once. Each message is decoded once, on all cores,
+//! and the packets are read at most once.
+
+use std::collections::BTreeMap;
+
+use foldhash::HashMap;
+
+use super::{Evidence, FieldRef, Place, Pointer, segment::packets};
+use crate::message::tree::Tree;
+use crate::parallel::map_in_order;
+use crate::protocol::schema::Catalogue;
+use crate::source::log_segment::Logs;
+use crate::source::session::{Index, Session};
+
+/// The fields that are wanted of one message, each with the index of its evidence.
+type Wanted<'e> = Vec<(usize, &'e FieldRef)>;
+
+/// The places of some evidence.
+#[derive(Debug, Default)]
+pub(crate) struct Places<'e>(HashMap<&'e Evidence, Place>);
+
+impl<'e> Places<'e> {
+    pub(crate) fn in_capture(session: &Session, index: &Index, evidence: &[&'e Evidence]) -> Self {
+        Places::new(evidence, places(session, index, evidence))
+    }
+
+    pub(crate) fn in_logs(logs: &Logs, evidence: &[&'e Evidence]) -> Self {
+        let wanted = fields_by(evidence, |piece, _| piece.batch);
+        let last = wanted.keys().next_back().copied();
+        let batches = logs
+            .batches()
+            .take_while(|stored| Some(stored.batch.n) <= last);
+        let batches = batches.filter_map(|stored| Some((stored, wanted.get(&stored.batch.n)?)));
+        let mut places = vec![None; evidence.len()];
+        find_fields(
+            batches,
+            |stored| stored.batch.len,
+            |stored| Some(stored.validated().open()),
+            &mut places,
+        );
+        Places::new(evidence, places)
+    }
+
+    fn new(evidence: &[&'e Evidence], places: Vec<Option<Place>>) -> Self {
+        let pairs = evidence.iter().zip(places);
+        Places(
+            pairs
+                .filter_map(|(&piece, place)| Some((piece, place?)))
+                .collect(),
+        )
+    }
+
+    pub(crate) fn of(&self, piece: &'e Evidence) -> Option<&Place> {
+        self.0.get(piece)
+    }
+}
+
+/// The place of each piece in a capture.
+pub(crate) fn places(
+    session: &Session,
+    index: &Index,
+    evidence: &[&Evidence],
+) -> Vec<Option<Place>> {
+    let segment = |piece: &&Evidence| match piece.pointer {
+        Pointer::Segment(segment) => Some(segment),
+        Pointer::Field(_) => None,
+    };
+    let segments = Vec::from_iter(evidence.iter().filter_map(segment));
+    let mut packets = packets(session, index, segments.iter()).into_iter();
+    let mut places = Vec::from_iter(evidence.iter().map(|piece| {
+        let packet = segment(piece).and_then(|_| packets.next()?)?;
+        Some(Place::Segment { packet })
+    }));
+    let wanted = fields_by(evidence, |piece, field| Some((piece.n?, field.side())));
+    let messages = wanted
+        .iter()
+        .filter_map(|(&(n, side), fields)| Some(((index.exchange(n as usize)?, side), fields)));
+    find_fields(
+        messages,
+        |(exchange, side)| {
+            exchange
+                .message(*side)
+                .map_or(0, |message| message.captured as usize)
+        },
+        |(exchange, side)| {
+            Some(
+                session
+                    .decode_message(Catalogue::current(), exchange, *side)?
+                    .tree,
+            )
+        },
+        &mut places,
+    );
+    places
+}
+
+/// Groups the fields by the message that has them.
+fn fields_by<'e, K: Ord>(
+    evidence: &[&'e Evidence],
+    message: impl Fn(&Evidence, &FieldRef) -> Option<K>,
+) -> BTreeMap<K, Wanted<'e>> {
+    let mut wanted: BTreeMap<K, Wanted<'e>> = BTreeMap::new();
+    for (idx, piece) in evidence.iter().enumerate() {
+        if let Pointer::Field(field) = &piece.pointer
+            && let Some(key) = message(piece, field)
+        {
+            wanted.entry(key).or_default().push((idx, field));
+        }
+    }
+    wanted
+}
+
+fn find_fields<'w, M: Sync>(
+    messages: impl Iterator<Item = (M, &'w Wanted<'w>)>,
+    size: impl Fn(&M) -> usize,
+    decode: impl Fn(&M) -> Option<Tree> + Sync,
+    places: &mut [Option<Place>],
+) {
+    let find = |(message, wanted): &(M, &'w Wanted<'w>)| {
+        let tree = decode(message);
+        Vec::from_iter(
+            wanted
+                .iter()
+                .map(|&(idx, field)| (idx, tree.as_ref().and_then(|tree| field.place(tree)))),
+        )
+    };
+    // Storing cannot fail.
+    let _ = map_in_order(
+        messages,
+        |(message, _)| size(message),
+        find,
+        |_, found| {
+            for (idx, place) in found {
+                if let Some(slot) = places.get_mut(idx) {
+                    *slot = place;
+                }
+            }
+            Ok(())
+        },
+    );
+}
