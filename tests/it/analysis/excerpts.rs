@@ -47,7 +47,7 @@ fn original_packets_keep_findings_about_messages_segments_and_connections() {
 
 #[test]
 fn an_excerpt_omits_what_its_finding_does_not_need() {
-    let original = recording("librdkafka-3.9.2-produce-failures.pcap.zst");
+    let original = recording("java-4.4.0-producer-fenced-three-nodes.pcap.zst");
     let (whole, _) = export(&original, "pcap", &["--redact"]);
     let (excerpt, _) = export(&original, "pcap", &FIRST_REDACTED);
     assert!(excerpt.len() * 2 < whole.len());
