@@ -28,6 +28,8 @@ pub(super) struct Indexer<'s, 'a> {
     /// Time spent without packets since the last pause.
     idle: Duration,
     is_nat_reported: bool,
+    /// The number of packets that the index has the timelines of, and when it may get newer ones.
+    published: (u64, Instant),
     /// The connections that have finished; `None` if none will be discarded.
     finished: Option<Vec<u32>>,
 }
@@ -53,6 +55,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
             last_batch_at: Instant::now(),
             idle: Duration::ZERO,
             is_nat_reported: false,
+            published: (0, Instant::now()),
             finished: capture.window().map(|_| Vec::new()),
         }
     }
@@ -106,7 +109,20 @@ impl<'s, 'a> Indexer<'s, 'a> {
             MorePackets::Later | MorePackets::No => self.summaries.flush(index),
         }
         self.packets_read = batch.packets_read;
+        self.publish_open_timelines(index);
         index.record_progress(self.packets_read);
+    }
+
+    /// Live input is examined while its connections are open, and without their TCP events a
+    /// finding would blame the wrong party.
+    fn publish_open_timelines(&mut self, index: &mut Index) {
+        /// Copying takes at most one part in this many of the indexer's time.
+        const PAUSE_FACTOR: u32 = 50;
+        let ((n_packets, due), start) = (self.published, Instant::now());
+        if self.capture.is_live() && n_packets != self.packets_read && start >= due {
+            index.add_timelines(self.flows.open_timelines());
+            self.published = (self.packets_read, start + start.elapsed() * PAUSE_FACTOR);
+        }
     }
 
     /// Treats this point as the end of the capture and finishes all open connections.

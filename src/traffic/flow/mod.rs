@@ -38,11 +38,20 @@ pub use compat::*;
 pub use half_stream::StreamStats;
 pub use nat::{Nat, Translation};
 pub use pairs::{EndpointPairs, Sender};
-pub use reassembler::{NextBatch, Reassembler};
+pub use reassembler::Reassembler;
 pub(crate) use sparse_vec::SparseVec;
 pub(crate) use timeline::{Handshake, MAX_STALLS, Stall, StallCause, Timeline};
 
 use crate::traffic::net::Segment;
+
+/// When the next batch of segments will arrive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NextBatch {
+    /// Immediately, so the end of this batch may be deferred.
+    AtOnce,
+    /// Later or never.
+    Unknown,
+}
 
 /// Identifies a connection. Ids count from 0 in order of first appearance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

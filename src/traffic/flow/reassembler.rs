@@ -10,7 +10,7 @@ use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
 use super::timeline::{Timeline, TimelineRecorder};
-use super::{Both, Close, End, FlowId, Receiver, SparseVec, limits, stream_start};
+use super::{Both, Close, End, FlowId, NextBatch, Receiver, SparseVec, limits, stream_start};
 use crate::protocol::wire::prefetch;
 use crate::traffic::net::{Flags, Segment};
 
@@ -44,15 +44,6 @@ pub struct Reassembler {
     timelines: Vec<(FlowId, Timeline)>,
 }
 
-/// When the next batch of segments will arrive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NextBatch {
-    /// Immediately, so the end of this batch may be deferred.
-    AtOnce,
-    /// Later or never.
-    Unknown,
-}
-
 /// The state of a connection, indexed by [`FlowId`].
 #[derive(Debug)]
 enum Slot {
@@ -82,6 +73,16 @@ impl Reassembler {
     /// Takes the timelines of the connections that have finished since the last call.
     pub(crate) fn take_timelines(&mut self) -> Vec<(FlowId, Timeline)> {
         mem::take(&mut self.timelines)
+    }
+
+    /// The timelines of the open connections, as if the capture ended here.
+    pub(crate) fn open_timelines(&self) -> Vec<(FlowId, Timeline)> {
+        let slots = self.flows.indexes().zip(self.flows.as_slice());
+        let timelines = slots.filter_map(|(idx, slot)| match slot {
+            Slot::Live(flow) => Some((FlowId(idx), flow.recorder.clone().finish(&flow.counts()))),
+            _ => None,
+        });
+        timelines.collect()
     }
 
     /// The connections that were aborted less than a grace period ago.

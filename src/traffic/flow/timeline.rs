@@ -106,13 +106,13 @@ pub(crate) enum StallCause {
 }
 
 /// Builds the [`Timeline`] of an open connection.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct TimelineRecorder {
     timeline: Timeline,
     senders: Both<SenderState>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct SenderState {
     /// The sequence number after the highest one sent.
     next: Option<u32>,

@@ -125,3 +125,21 @@ fn any_keys_at_any_size_leave_it_usable() {
     tui.press("1 3");
     assert!(rows(&tui)[5].starts_with("! broker 5"), "{:#?}", rows(&tui));
 }
+
+#[cfg(unix)]
+#[test]
+fn open_connections_are_judged_like_those_of_a_file() {
+    for kind in ["slow-broker", "network-stall"] {
+        let name = kind.replace("stall", "stall-mtu");
+        let path = format!("tests/data/incidents/java-4.4.0-{name}.pcap.zst");
+        let packets = zstd::decode_all(std::fs::File::open(path).unwrap()).unwrap();
+        // Followed input never ends, so neither do the connections that the recording left open.
+        let mut file = tempfile::NamedTempFile::new().unwrap();
+        std::io::Write::write_all(&mut file, &packets).unwrap();
+        let args = ["--follow", file.path().to_str().unwrap()];
+        let mut terminal = crate::support::pty::Terminal::start(&args, 120, 30);
+        terminal.wait_for(&format!("<3>  {kind} "));
+        terminal.send("q");
+        assert!(terminal.end().success());
+    }
+}

@@ -194,7 +194,7 @@ impl Index {
         self.connections.position(n.checked_sub(1)? as usize)
     }
 
-    /// The TCP events of connection `n`; empty until it has finished.
+    /// The TCP events of connection `n`. For a file, they are empty until it has finished.
     pub(crate) fn timeline(&self, n: u32) -> Option<&Timeline> {
         self.timelines.get(n.checked_sub(1)? as usize)
     }
@@ -380,12 +380,12 @@ impl Index {
         self.connections.next_idx() as u32 - 1
     }
 
-    /// Stores the timelines of finished flows, which are numbered like the connections.
-    pub(super) fn add_timelines(&mut self, finished: Vec<(FlowId, Timeline)>) {
+    /// Stores the timelines of flows, which are numbered like the connections.
+    pub(super) fn add_timelines(&mut self, timelines: Vec<(FlowId, Timeline)>) {
         while self.timelines.next_idx() < self.connections.next_idx() {
             self.timelines.push(Timeline::default());
         }
-        for (flow, timeline) in finished {
+        for (flow, timeline) in timelines {
             if let Some(slot) = self.timelines.get_mut(flow.idx()) {
                 *slot = timeline;
             }
