@@ -35,7 +35,7 @@ mod tolerated;
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
 pub(crate) use coverage::Coverage;
-pub(crate) use evidence::{Evidence, FieldRef, Place, Places, Pointer, SegmentRef, places};
+pub(crate) use evidence::{Evidence, Place, Places, Pointer, SegmentRef, places};
 pub(crate) use findings::Cited;
 pub use findings::{Extent, Finding, Kind, Occurrence};
 pub(crate) use incidents::{Incident, Scope};

@@ -80,10 +80,6 @@ impl Entry {
         }
     }
 
-    pub(crate) fn occurrences(&self) -> &[Evidence] {
-        self.evidence()
-    }
-
     /// The subject and what happened to it. Strings from the wire are not escaped.
     pub(crate) fn headline(&self) -> String {
         format!("{}: {}", self.subject(), self.summary())
@@ -182,7 +178,7 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
     Some(Vec::from_iter(parts).join(", ")).filter(|text| !text.is_empty())
 }
 
-/// Puts each finding under its cause. Within a severity, incidents come first.
+/// Puts each finding under its cause. Within a severity, incidents come first and routine notes last.
 pub(super) fn merge(
     incidents: Vec<Incident>,
     findings: Vec<(Cited, About, Option<Cause>)>,
@@ -218,6 +214,6 @@ pub(super) fn merge(
     for entry in &mut entries {
         entry.findings.sort_by(by_impact);
     }
-    entries.sort_by_key(|entry| Reverse(entry.severity()));
+    entries.sort_by_key(|entry| (Reverse(entry.severity()), entry.is_routine()));
     entries
 }

@@ -49,7 +49,7 @@ fn periods(entry: &Entry) -> Vec<Period> {
             Vec::from_iter(entry.periods().into_iter().map(|(start, end)| start..=end))
         }
         Root::Finding(_) => {
-            let times = entry.occurrences().iter().filter_map(|seen| seen.time);
+            let times = entry.evidence().iter().filter_map(|seen| seen.time);
             times.map(|time| time..=time).collect()
         }
     }

@@ -4,11 +4,12 @@
 use clap::{ArgMatches, Command, FromArgMatches, parser::ValueSource};
 
 /// The clap ids of these options, in the order that error messages list them.
-const OPTIONS: [&str; 20] = [
+const OPTIONS: [&str; 21] = [
     "port",
     "keylog",
     "topic-ids",
     "follow",
+    "finding",
     "filter",
     "since",
     "until",

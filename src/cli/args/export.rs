@@ -27,7 +27,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, short, value_name = "FILE")]
     pub output: Option<PathBuf>,
 
-    /// Replace an existing capture without asking, as happens anyway if there is no terminal
+    /// Replace an existing capture without asking. That happens anyway if there is no terminal
     #[arg(long, requires = "output")]
     pub force: bool,
 

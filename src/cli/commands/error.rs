@@ -1,8 +1,10 @@
-//! `error`: prints an error code's meaning, the suggested action and the APIs that return it.
+//! `error`: prints an error code's meaning, the suggested action and the APIs that return it; or
+//! the meaning of a kind of finding.
 
 use anyhow::anyhow;
 use serde_json::json;
 
+use crate::analysis::check;
 use crate::cli::{
     Outcome,
     args::ErrorArgs,
@@ -10,11 +12,36 @@ use crate::cli::{
 };
 use crate::output::render::{fitted_width, wrap};
 use crate::protocol::explain::{ErrorCode, version_notes};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, nearest};
 
 pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let code = ErrorCode::parse(&args.code);
-    let code = code.ok_or_else(|| anyhow!(ErrorCode::not_found_message(&args.code)))?;
+    match (ErrorCode::parse(&args.code), check::meaning(&args.code)) {
+        (Some(code), _) => explain_code(code, args, output),
+        (None, Some(meaning)) => explain_kind(&meaning, args, output),
+        (None, None) => Err(not_found(&args.code)),
+    }?;
+    Ok(Outcome::Success)
+}
+
+/// Suggests a kind of finding for a name that is spelt like one, and otherwise error codes.
+fn not_found(name: &str) -> anyhow::Error {
+    let is_like_kind = name.chars().all(|c| c.is_ascii_lowercase() || c == '-');
+    match nearest(name, check::kind_names().into_iter()).filter(|_| is_like_kind) {
+        Some(kind) => anyhow!("no finding is of this kind; did you mean {kind}?"),
+        None => anyhow!(ErrorCode::not_found_message(name)),
+    }
+}
+
+fn explain_kind(meaning: &str, args: &ErrorArgs, output: &mut Output) -> anyhow::Result<()> {
+    if args.json {
+        output.json(&json!({"type": "kind", "kind": args.code, "meaning": meaning}))?;
+        return Ok(());
+    }
+    output.line(format_args!("{} (a finding of kafscope check)", args.code))?;
+    print_rows([("meaning", meaning)], output)
+}
+
+fn explain_code(code: ErrorCode, args: &ErrorArgs, output: &mut Output) -> anyhow::Result<()> {
     let retriable = code.is_retriable().unwrap_or_default();
     let meaning = code.meaning().unwrap_or_default();
     let advice = code.advice().unwrap_or_default();
@@ -34,7 +61,7 @@ pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outco
             "versions": versions,
             "apis": apis,
         }))?;
-        return Ok(Outcome::Success);
+        return Ok(());
     }
     let retriability = if retriable {
         "retriable"
@@ -60,6 +87,13 @@ pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outco
             },
         ));
     }
+    print_rows(rows, output)
+}
+
+fn print_rows<'a>(
+    rows: impl IntoIterator<Item = (&'a str, &'a str)>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let columns = fitted_width(screen::truncation(false));
     let width = columns.map_or(TEXT_WIDTH, |columns| {
         TEXT_WIDTH.min(columns - LABEL_WIDTH - 1)
@@ -71,7 +105,7 @@ pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outco
             label = "";
         }
     }
-    Ok(Outcome::Success)
+    Ok(())
 }
 
 const LABEL_WIDTH: usize = 12;

@@ -115,7 +115,7 @@ fn run_on_capture(
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     if filter.is_some() && !index.exchanges().any(|exchange| keep(&exchange)) {
-        note_no_match(index.len(), output);
+        note_no_match(filter.as_ref(), &index, output);
         return Ok(Outcome::Failure);
     }
     if (args.groups || args.transactions)

@@ -3,9 +3,10 @@
 use anyhow::Context;
 
 use super::output::Output;
+use crate::analysis::model::timestamp;
 use crate::analysis::query::{Filter, Selection, Sort};
 use crate::cli::args::{FilterArg, RowArgs};
-use crate::source::session::Session;
+use crate::source::session::{Index, Session};
 
 /// Parses and type-checks `--filter`, printing any warnings.
 pub(in crate::cli) fn parse_filter(
@@ -21,9 +22,19 @@ pub(in crate::cli) fn parse_filter(
     Ok(filter)
 }
 
-/// Reports that the filter rejected all `total` exchanges.
-pub(in crate::cli) fn note_no_match(total: usize, output: &mut Output) {
-    output.note(&format!("no exchanges match the filter ({total} total)"));
+/// Reports that the filter rejected all exchanges and, if it is about time, when they were.
+pub(in crate::cli) fn note_no_match(filter: Option<&Filter>, index: &Index, output: &mut Output) {
+    let times = index
+        .times()
+        .filter(|_| filter.is_some_and(Filter::uses_time));
+    let period = times.map(|(first, last)| {
+        let [first, last] = [first, last].map(|time| timestamp(time).strftime("%FT%T"));
+        format!("; times are in UTC, and the exchanges are from {first} to {last}")
+    });
+    let (total, period) = (index.len(), period.unwrap_or_default());
+    output.note(&format!(
+        "no exchanges match the filter ({total} total){period}"
+    ));
 }
 
 /// Warns that a filter on `topics` cannot match some exchanges by name.

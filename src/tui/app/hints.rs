@@ -126,6 +126,20 @@ fn in_detour(app: &App) -> Vec<Hint> {
             (&[Action::Edit], "edit"),
             COPY,
         ]),
+        Some(Subject::Evidence(_)) => {
+            let is_in_table = app.layout.focus == Pane::Exchanges;
+            let place = app.cited_segment().map_or("field", |_| "segment");
+            hints.extend(is_in_table.then_some::<Hint>((&[Action::Open], place)));
+            hints.extend::<[Hint; 7]>([
+                (NEXT_PREVIOUS, "evidence"),
+                (&[Action::Save], "share"),
+                (&[Action::Tab(Tab::Exchanges)], "exchange"),
+                (&[Action::NextPane], "pane"),
+                (&[Action::Segments], "segments"),
+                other_side(app.wanted_side()),
+                COPY,
+            ]);
+        }
         Some(Subject::Comparison(comparison)) => hints.extend::<[Hint; 4]>([
             (&[Action::Compare], "other message"),
             (&[Action::NextPane], "pane"),

@@ -11,6 +11,7 @@ use crate::tui::{
     },
     overlay::Overlay,
     prompt::PromptKind,
+    source::tables::findings::ROUTINE,
     tab::Tab,
 };
 
@@ -36,7 +37,7 @@ impl App {
             None if is_listed => &self.tables.top()?.selected()?.id,
             None => return None,
         };
-        self.can_save_capture().then(|| id.clone())
+        (self.can_save_capture() && id != ROUTINE).then(|| id.clone())
     }
 
     pub(super) fn can_save_capture(&self) -> bool {

@@ -246,7 +246,9 @@ fn problem(app: &App, message: &OpenMessage, problem: &Problem, parts: &mut Vec<
     let is_diagnosis = |found: &&NodeProblem| found.problem.code == Code::Diagnosis;
     if let Some(found) = message.tree.problems().iter().find(is_diagnosis) {
         let text = escape_str(&found.problem.message);
-        parts.push((format!("diagnosis: {text}"), Style::new()));
+        let key = hints::repair_hint(app).and_then(|_| app.keymap.key_of(Action::Repair));
+        let offer = key.map_or(String::new(), |key| format!(" ({} repairs)", key.name()));
+        parts.push((format!("diagnosis{offer}: {text}"), Style::new()));
     }
 }
 

@@ -14,8 +14,8 @@ use crate::tui::{Theme, source::traffic::Traffic, widgets::text_at};
 const BARS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 
 /// Draws one bar per cell of `area`. A period with errors is underlined and, unless they are
-/// harmless, red or `!`. An incident has the colour of its severity, and `!` where it begins and
-/// where traffic stops. `◆` marks the selection, and reverse video the time range.
+/// harmless, red or `!`. An incident has the colour of its severity, and `!` where it begins.
+/// `◆` marks the selection, and reverse video the time range.
 pub(super) fn draw(
     theme: Theme,
     traffic: &Traffic,
@@ -47,9 +47,7 @@ pub(super) fn draw(
             (false, false) => (bar(period.n_exchanges, peak), theme.ansi(Color::Blue)),
         };
         let (symbol, style) = match incident.filter(|_| !is_selected) {
-            Some((severity, is_start)) if is_start || period.n_exchanges == 0 => {
-                ("!", theme.severity(severity))
-            }
+            Some((severity, true)) => ("!", theme.severity(severity)),
             Some((severity, _)) if !has_errors => (symbol, theme.severity(severity)),
             _ => (symbol, style),
         };

@@ -179,8 +179,8 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
 fn shares(layout: &ScreenLayout, list_share: ListShare) -> (u16, u16) {
     let (list, grid) = match (layout.enlarged(), list_share) {
         (Pane::Exchanges, ListShare::Large) => (52, 20),
-        (Pane::Exchanges, _) => (41, 20),
-        (Pane::Tree, _) => (14, 20),
+        (Pane::Exchanges, _) => (34, 24),
+        (Pane::Tree, _) => (14, 24),
         (Pane::Grid, _) => (14, 41),
     };
     let rows = |percent: u32| {

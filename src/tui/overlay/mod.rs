@@ -11,13 +11,13 @@ use ratatui::{
     style::Style,
     widgets::{Clear, Widget},
 };
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 use super::{
     export::COPY_MENU,
     keys::Action,
     message::OpenMessage,
-    widgets::{DrawContext, text_at},
+    widgets::{DrawContext, text_at, wrap_anywhere},
 };
 use crate::analysis::model::escape_unquoted;
 use crate::output::render::cut_to_width;
@@ -371,32 +371,6 @@ fn menu_lines(ui: DrawContext<'_>, menu: &Menu) -> Vec<(String, Style)> {
         (format!("{letter}  {label}"), style)
     })
     .collect()
-}
-
-/// Wraps `text` at `width` cells, between words where possible and otherwise anywhere.
-fn wrap_anywhere(text: &str, width: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    let mut used = 0;
-    for c in text.chars() {
-        let columns = c.width().unwrap_or(0);
-        if used + columns > width {
-            let line = lines.last_mut();
-            let word = line.and_then(|line| {
-                let (before, word) = line.rsplit_once(' ')?;
-                let is_word = !before.trim().is_empty() && 2 * word.width() <= width;
-                let at = before.len() + 1;
-                is_word.then(|| line.split_off(at))
-            });
-            let word = word.unwrap_or_default();
-            used = word.width();
-            lines.push(word);
-        }
-        used += columns;
-        if let Some(line) = lines.last_mut() {
-            line.push(c);
-        }
-    }
-    lines
 }
 
 #[cfg(test)]

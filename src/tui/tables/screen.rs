@@ -58,7 +58,8 @@ impl<'a> Screen<'a> {
     pub(super) fn areas(self, area: Rect) -> Areas {
         let (siblings, body) = split(area, u16::from(!self.siblings().is_empty()));
         let view = self.table.timeline.as_ref().filter(|_| self.zoom.is_none());
-        let (timeline, body) = split(body, view.map_or(0, |view| view.height(body.height)));
+        let height = view.map_or(0, |view| view.height(body.height, MIN_HEIGHT_FOR_DETAILS));
+        let (timeline, body) = split(body, height);
         if self.table.id.is_linked() {
             // The status line has the details.
             return Areas {

@@ -58,10 +58,12 @@ impl TimelineView {
         &self.timeline
     }
 
-    /// The rows that it takes of `available`: up to two fifths, or none if no lane would fit.
-    pub(crate) fn height(&self, available: u16) -> u16 {
+    /// The rows that it takes of `available`: up to two fifths, or none if no lane would fit
+    /// and leave `reserved` rows.
+    pub(crate) fn height(&self, available: u16, reserved: u16) -> u16 {
         let n_lanes = u16::try_from(self.timeline.lanes.len()).unwrap_or(u16::MAX);
-        let limit = available.saturating_mul(2).div_ceil(5);
+        let limit =
+            (available.saturating_mul(2).div_ceil(5)).min(available.saturating_sub(reserved));
         match self.is_maximised {
             true => available,
             false if limit <= FIXED_ROWS => 0,

@@ -399,6 +399,23 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
 }
 
 #[test]
+fn equal_masks_do_not_make_a_duplicate() {
+    let retrying = |timestamp, last_value| {
+        let mut traffic = Traffic::new();
+        produce(&mut traffic, &batch(7..10), stored_at(7));
+        for (timestamp, outcome) in [(1_000, None), (timestamp, stored_at(12))] {
+            let mut masked = stamped(timestamp, -1);
+            masked["records"] = json!([record("**", "****"), record("**", last_value)]);
+            produce(&mut traffic, &masked, outcome);
+        }
+        traffic
+    };
+    assert_quiet(&retrying(1_200, "****"));
+    only(&retrying(1_000, "****"), "duplicate-writes", "10 and 12");
+    only(&retrying(1_200, "*****"), "duplicate-writes", "10 and 12");
+}
+
+#[test]
 fn a_fetched_copy_proves_a_duplicate() {
     let mut traffic = Traffic::new();
     let mut first = stamped(1_000, -1);

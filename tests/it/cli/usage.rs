@@ -205,3 +205,31 @@ fn topic_and_key_select_from_a_capture() {
         assert_ne!(selected.stdout, run(&[]).stdout, "{command:?}");
     }
 }
+
+#[test]
+fn a_period_without_exchanges_names_that_of_the_capture() {
+    let first = run("list FILE --columns time --limit 1").stdout;
+    let start = &first.lines().nth(1).unwrap()[..8];
+    for command in ["list", "stats", "show", "export --format csv"] {
+        for period in [
+            "--until 2001-01-01",
+            &format!("--since {start} --until {start}.000001"),
+        ] {
+            let stderr = run(&format!("{command} FILE {period}")).stderr;
+            assert!(stderr.contains("UTC") && stderr.contains(start), "{stderr}");
+        }
+    }
+    assert!(!run("list FILE --filter n==0").stderr.contains("UTC"));
+}
+
+#[test]
+fn error_explains_a_kind_of_finding() {
+    let explained = run("error poll-timeout");
+    assert_eq!(explained.status, 0, "{}", explained.stderr);
+    assert!(explained.stdout.contains("poll"), "{}", explained.stdout);
+    assert!(
+        run("error poll-timeou")
+            .stderr
+            .contains("did you mean poll-timeout?")
+    );
+}

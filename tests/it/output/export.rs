@@ -476,3 +476,24 @@ fn incompatible_options_are_reported() {
         assert_eq!(run.stdout, "");
     }
 }
+
+#[test]
+fn evidence_links_to_its_field_or_names_its_packet() {
+    let page = |name: &str, flags: &[&str]| {
+        let path = format!("tests/data/incidents/{name}.pcap.zst");
+        export(&[&[path.as_str(), "--format", "html"], flags].concat(), "")
+    };
+    let one_message = ["--finding", "1", "--messages", "1"];
+    for flags in [&[][..], &["--redact"], &one_message] {
+        let all = elements(&page("librdkafka-3.9.2-produce-failures", flags));
+        let link = all.iter().find(|it| it.name == "a").unwrap();
+        assert!(link.text.ends_with(".ErrorCode"), "{flags:?}: {link:?}");
+        let id = link.attributes["href"].strip_prefix('#');
+        let row = (all.iter()).skip_while(|it| it.attributes.get("id").map(String::as_str) != id);
+        let texts: Vec<&str> = row.take(3).map(|it| it.text.as_str()).collect();
+        assert_eq!(texts, ["", "", "ErrorCode"], "{flags:?}");
+    }
+    let all = elements(&page("librdkafka-3.9.2-advertised-listener", &[]));
+    let mut texts = all.iter().map(|it| &it.text);
+    assert!(texts.any(|text| text.starts_with("connection ") && text.contains(", packet ")));
+}

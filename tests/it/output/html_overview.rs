@@ -60,9 +60,10 @@ fn the_page_opens_with_findings_that_link_to_their_messages() {
     let findings = &all[at("findings")..at("charts")];
     assert!(findings.iter().any(|it| it.text == "[produce-failures]"));
     let links = findings.iter().filter_map(|it| it.attributes.get("href"));
+    let messages = links.filter_map(|href| Some(href.split_once("-n")?.0));
     assert_eq!(
-        links.collect::<Vec<_>>(),
-        ["#x301", "#x302", "#x303", "#x304", "#x305"]
+        messages.collect::<Vec<_>>(),
+        ["#x301r", "#x302r", "#x303r", "#x304r", "#x305r"]
     );
     assert_eq!(
         all.iter().filter(|it| has_class(it, "exchange")).count(),

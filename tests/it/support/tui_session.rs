@@ -301,7 +301,7 @@ impl<E: Exchanges> Session<E> {
     /// Presses space-separated keys; special keys are named in angle brackets.
     pub(crate) fn press(&mut self, keys: &str) -> Effect {
         let mut last = Effect::None;
-        for key in keys.split(' ') {
+        for key in keys.split_whitespace() {
             let (code, modifiers) = match key {
                 "<tab>" => (KeyCode::Tab, KeyModifiers::NONE),
                 "<enter>" => (KeyCode::Enter, KeyModifiers::NONE),

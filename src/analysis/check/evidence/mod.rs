@@ -11,8 +11,8 @@ pub(crate) use places::{Places, places};
 pub(crate) use segment::SegmentRef;
 pub(super) use segment::Sign;
 
-use crate::protocol::schema::{Catalogue, Direction};
-use crate::source::session::{Exchange, Index, Session};
+use crate::protocol::schema::Direction;
+use crate::source::session::Exchange;
 
 /// One piece of evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -92,23 +92,6 @@ impl Evidence {
     pub(super) fn shown_by(self, segment: SegmentRef) -> Evidence {
         let pointer = Pointer::Segment(segment);
         Evidence { pointer, ..self }
-    }
-
-    /// Decodes the message or reads the packets again. For several pieces, [`places`] is faster.
-    /// Evidence in a log segment has no place in a capture.
-    pub(crate) fn place(&self, session: &Session, index: &Index) -> Option<Place> {
-        match &self.pointer {
-            Pointer::Segment(segment) => {
-                let packet = segment.packet(session, index)?;
-                Some(Place::Segment { packet })
-            }
-            Pointer::Field(field) => {
-                let exchange = index.exchange(self.n? as usize)?;
-                let side = field.side();
-                let message = session.decode_message(Catalogue::current(), &exchange, side)?;
-                field.place(&message.tree)
-            }
-        }
     }
 
     pub(super) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {

@@ -70,11 +70,9 @@ struct Fidelity {
     has_same_words: bool,
 }
 
-/// All findings of a capture, in the order of `check`, which sums up the routine ones at the end.
+/// All findings of a capture, in the order of `check`.
 pub(crate) fn findings(session: &Session) -> Vec<Entry> {
-    let mut entries = with_index(session, |index| check_all(session, index));
-    entries.sort_by_key(Entry::is_routine);
-    entries
+    with_index(session, |index| check_all(session, index))
 }
 
 /// Tells a finding from the others, and stays the same while the capture grows.

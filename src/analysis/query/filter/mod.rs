@@ -10,6 +10,7 @@ mod clock;
 mod constants;
 mod convert;
 mod correction;
+mod dependencies;
 mod entities;
 mod functions;
 mod limits;
@@ -37,12 +38,13 @@ use self::{
     aliases::{exchange_alias, expand_aliases},
     constants::fold,
     correction::{Names, with_correction},
+    dependencies::Dependencies,
     entities::{ADDED_DEPTH, quantify},
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     references::Reads,
     source_map::SourceMap,
     syntax::syntax_error,
-    typecheck::{Dependencies, check},
+    typecheck::check,
     variables::{EvalState, Variables},
 };
 use super::error::QueryError;
@@ -118,6 +120,11 @@ impl Filter {
     /// Warnings about conditions that no exchange can meet.
     pub fn warnings(&self) -> &[QueryError] {
         &self.warnings
+    }
+
+    /// Whether the filter compares a timestamp.
+    pub(crate) fn uses_time(&self) -> bool {
+        self.dependencies.time
     }
 
     /// Whether the filter uses `topics`.

@@ -13,6 +13,7 @@ use cel::{
 
 use super::{
     clock::TimeOfDay,
+    dependencies::Dependencies,
     functions::{FUNCTIONS, Function, arithmetic_type, is_type_call, is_type_name},
     limits::MAX_WARNINGS,
     lint::{
@@ -26,21 +27,6 @@ use crate::analysis::query::{
     types::{Ty, variables},
 };
 use crate::protocol::schema::ApiKey;
-
-/// The data that a filter depends on, beyond plain index fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Dependencies {
-    /// It uses `body` or `embedded`, which refer to either message.
-    pub(super) either_message: bool,
-    /// It uses something that requires decoding a message.
-    pub(super) decoded: bool,
-    /// It uses a field that is final only at the end of the input.
-    pub(super) provisional: bool,
-    /// It uses `topics`.
-    pub(super) topics: bool,
-    /// The ids of the string literals that it compares with a timestamp.
-    pub(super) times_of_day: Vec<u64>,
-}
 
 /// Checks that `expr` is a valid boolean expression. Returns its dependencies, and warnings about
 /// conditions that no exchange can meet.
@@ -321,6 +307,7 @@ impl Checker<'_> {
 
     /// Whether `operand` is a time of day that is compared with a timestamp. If so, records it.
     fn is_time_of_day(&mut self, operand: &IdedExpr, other: &Ty) -> bool {
+        self.dependencies.time |= matches!(other, Ty::Time);
         let (Expr::Literal(LiteralValue::String(text)), Ty::Time) = (&operand.expr, other) else {
             return false;
         };

@@ -50,6 +50,8 @@ pub(crate) struct Duplicate {
     pub(crate) retry: Option<Position>,
     /// The number of records that were repeated.
     pub(crate) repeated: i64,
+    /// Whether more than the masks of a redacted capture match its retry.
+    is_distinctive: bool,
     records: i64,
     crc: [u8; 4],
 }
@@ -124,6 +126,7 @@ impl Retries {
                         error: None,
                         retry: None,
                         repeated: 0,
+                        is_distinctive: false,
                         records: count_records(records),
                         crc: crc(batch),
                     });
@@ -144,6 +147,19 @@ impl Retries {
             *unsettled.entry(attempt.partition).or_default() += attempt.records;
         }
         all.retain(|attempt| attempt.repeated >= attempt.records.max(1));
+        // Equal masks count only for a producer that is otherwise seen to repeat its records.
+        let producer = |attempt: &Duplicate| {
+            (
+                ClientKey::of(index, &attempt.first),
+                attempt.partition.topic,
+            )
+        };
+        let repeating = HashSet::from_iter(
+            all.iter()
+                .filter(|attempt| attempt.is_distinctive)
+                .map(producer),
+        );
+        all.retain(|attempt| repeating.contains(&producer(attempt)));
         let mut by_crc: HashMap<_, Vec<usize>> = HashMap::default();
         for (at, it) in all.iter().enumerate().filter(|(_, it)| it.offset.is_none()) {
             by_crc.entry((it.partition, it.crc)).or_default().push(at);
@@ -252,10 +268,14 @@ impl Pending {
     /// Notes a record of an attempt, and looks for it in the earlier ones.
     fn add(&mut self, all: &mut [Duplicate], exchange: &Exchange, record: &Record<'_>) {
         let content = FixedState::default().hash_one((record.key, record.value));
+        let bytes = || [record.key, record.value].into_iter().flatten().flatten();
+        let is_masked = bytes().next().is_some() && bytes().all(|&byte| byte == b'*');
         for (at, contents) in &mut self.attempts {
             let Some(attempt) = all.get_mut(*at) else {
                 continue;
             };
+            // All masks of a size are equal, so only timestamps or a mix of sizes tell them apart.
+            let is_distinctive = !is_masked || contents.len() > 1;
             if attempt.first.n == exchange.n {
                 contents
                     .entry(content)
@@ -271,6 +291,7 @@ impl Pending {
             {
                 timestamps.pop_front();
                 attempt.repeated += 1;
+                attempt.is_distinctive |= is_distinctive || timestamp == record.timestamp;
                 let (n, time) = (exchange.n, exchange.time());
                 attempt.retry.get_or_insert(Position { n, time, offset });
             }

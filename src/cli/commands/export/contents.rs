@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use crate::analysis::check::{Entry, Extent, Options};
+use crate::analysis::check::{Entry, Evidence, Extent, Options, Place, Pointer, places};
 use crate::output::render::html::{self, Overview};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -18,24 +18,26 @@ pub(super) struct Contents {
 
 impl Contents {
     /// Takes the first `max_rows` and `max_messages` of `numbers`. Whatever the overview links to is
-    /// also listed. With `prefers_evidence`, the findings' exchanges are included before others.
+    /// also listed. The evidence of the `preferred` findings is included before other exchanges.
     pub(super) fn new(
         numbers: &[usize],
         overview: Option<&Overview>,
         max_rows: usize,
         max_messages: usize,
-        prefers_evidence: bool,
+        preferred: &[Entry],
     ) -> Contents {
-        let selected: HashSet<usize> =
-            overview.map_or_else(HashSet::new, |_| numbers.iter().copied().collect());
-        let evidence = || {
-            let evidence = overview.into_iter().flat_map(Overview::evidence);
-            evidence
+        let entries = overview.map(|it| it.entries.as_slice()).unwrap_or_default();
+        let selected: HashSet<usize> = match entries.is_empty() && preferred.is_empty() {
+            true => HashSet::new(),
+            false => numbers.iter().copied().collect(),
+        };
+        let evidence = |entries| {
+            html::listed_exchanges(entries)
                 .map(|n| n as usize)
                 .filter(|n| selected.contains(n))
         };
         let mut included_set = HashSet::new();
-        for n in (evidence().filter(|_| prefers_evidence)).chain(numbers.iter().copied()) {
+        for n in evidence(preferred).chain(numbers.iter().copied()) {
             if included_set.len() == max_messages {
                 break;
             }
@@ -43,7 +45,7 @@ impl Contents {
         }
         let charted = overview.into_iter().flat_map(Overview::charted);
         let first = numbers.iter().copied().take(max_rows);
-        let listed_set: HashSet<usize> = (first.chain(evidence()))
+        let listed_set: HashSet<usize> = (first.chain(evidence(entries)))
             .chain(charted.map(|n| n as usize))
             .collect();
         let in_order = |set: &HashSet<usize>| {
@@ -72,7 +74,7 @@ impl Contents {
 }
 
 pub(super) const CHECK_OPTIONS: Options = Options {
-    extent: Extent::First(Overview::LINKED_EVIDENCE),
+    extent: Extent::First(html::LISTED_EVIDENCE),
     slow: None,
 };
 
@@ -92,4 +94,19 @@ pub(super) fn overview(
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
     Overview::of(session, index, exchanges, &keep, entries, CHECK_OPTIONS)
+}
+
+/// The places of the listed evidence that is a TCP segment.
+pub(super) fn segments<'e>(
+    session: &Session,
+    index: &Index,
+    entries: &'e [Entry],
+) -> Vec<(&'e Evidence, Place)> {
+    let listed = entries.iter().flat_map(html::listed_evidence);
+    let pieces = Vec::from_iter(listed.filter(|it| matches!(it.pointer, Pointer::Segment(_))));
+    let places = places(session, index, &pieces);
+    let pairs = pieces.into_iter().zip(places);
+    pairs
+        .filter_map(|(piece, place)| Some((piece, place?)))
+        .collect()
 }

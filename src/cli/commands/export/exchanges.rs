@@ -1,6 +1,6 @@
 //! Exports the exchanges of a capture as a document, JSON lines or a table.
 
-use std::{io::Write, ops::RangeInclusive, path::PathBuf};
+use std::{io::Write, ops::RangeInclusive, path::PathBuf, slice};
 
 use anyhow::Context;
 
@@ -30,7 +30,7 @@ use crate::message::tree::Secrecy;
 use crate::output::render::{
     ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
     exchange_facts, exchange_title,
-    html::{Fold, ListRow},
+    html::{EvidenceLinks, Fold, ListRow, Overview, message_anchor},
     message_facts, provenance, write_json,
 };
 use crate::parallel::write_in_order;
@@ -116,7 +116,7 @@ pub(super) fn run(
     let mut numbers = selection.numbers_among(&session, &session.index(), ranges);
     if numbers.is_empty() {
         if outcome == Outcome::Success {
-            note_no_match(len, output);
+            note_no_match(selection.filter.as_ref(), &session.index(), output);
         }
         return write_empty(output);
     }
@@ -138,7 +138,7 @@ pub(super) fn run(
         session: &session,
         numbers,
         columns,
-        finding: finding.map(|finding| finding.fact(args)),
+        finding,
         redacted_findings: args.redact.then_some((redacted_entries, &differences)),
     };
     match (format, Document::for_format(format)) {
@@ -190,7 +190,7 @@ struct SelectedExchanges<'a> {
     numbers: Vec<usize>,
     columns: Option<Vec<Column>>,
     /// The finding that selected the exchanges.
-    finding: Option<Fact>,
+    finding: Option<SelectedFinding>,
     /// Under `--redact`, these replace the findings of `session`.
     redacted_findings: Option<(Vec<Entry>, &'a Differences)>,
 }
@@ -292,17 +292,16 @@ impl SelectedExchanges<'_> {
                         true => usize::MAX,
                         false => MAX_LISTED_ROWS,
                     };
-                    // `--messages N` asks for the first N.
-                    let prefers_evidence = self.args.messages.is_none();
-                    let contents = Contents::new(
-                        numbers,
-                        overview.as_ref(),
-                        max_rows,
-                        n_written,
-                        prefers_evidence,
-                    );
+                    let preferred = match (&self.finding, &overview, self.args.messages) {
+                        (Some(finding), ..) => slice::from_ref(&finding.entry),
+                        (None, Some(overview), None) => &overview.entries,
+                        // `--messages N` asks for the first N.
+                        _ => &[],
+                    };
+                    let contents =
+                        Contents::new(numbers, overview.as_ref(), max_rows, n_written, preferred);
                     if let Some(overview) = &overview {
-                        overview.write(out, &|n| contents.anchor(n as usize))?;
+                        self.overview(out, &index, overview, &contents)?;
                     }
                     for note in differences.into_iter().flat_map(difference_notes) {
                         document.paragraph(out, &note)?;
@@ -346,7 +345,7 @@ impl SelectedExchanges<'_> {
         let exchanges = self.numbers.iter().filter_map(|&n| index.exchange(n));
         let n_failed = exchanges.filter(|it| !index.errors(it).is_empty()).count();
         facts.extend((n_failed > 0).then(|| Fact::new("With errors", n_failed)));
-        facts.extend(self.finding.clone());
+        facts.extend(self.finding.iter().map(|it| it.fact(self.args)));
         // A filter may quote a record key or value.
         let filter = self
             .args
@@ -363,6 +362,32 @@ impl SelectedExchanges<'_> {
                 .map(|sort| Fact::new("Order", sort)),
         );
         facts
+    }
+
+    /// Adds the findings and the charts.
+    fn overview(
+        &self,
+        out: &mut dyn std::fmt::Write,
+        index: &Index,
+        overview: &Overview,
+        contents: &Contents,
+    ) -> std::fmt::Result {
+        let links = EvidenceLinks {
+            anchor: &|n| contents.anchor(n as usize),
+            tree: &|n, side| {
+                let n = n as usize;
+                let is_shown = contents.includes(n) && self.args.directions().contains(&side);
+                let exchange = index.exchange(n).filter(|_| is_shown)?;
+                Some(self.open(&exchange, side)?.tree)
+            },
+            truncation: self.args.truncation(),
+            segments: match self.args.redact {
+                // The findings are those of a copy, whose packets have other numbers.
+                true => Vec::new(),
+                false => contents::segments(self.session, index, &overview.entries),
+            },
+        };
+        overview.write(out, &links)
     }
 
     /// Adds the exchange list.
@@ -410,12 +435,12 @@ impl SelectedExchanges<'_> {
             };
             let mut sheet =
                 MessageSection::new(&opened.tree, &head(&opened), self.args.truncation());
-            let (title, mark) = match direction {
-                Direction::Request => ("Request", 'q'),
-                Direction::Response => ("Response", 'r'),
+            let title = match direction {
+                Direction::Request => "Request",
+                Direction::Response => "Response",
             };
             sheet.title = title.to_owned();
-            sheet.anchor = format!("x{}{mark}", exchange.n);
+            sheet.anchor = message_anchor(exchange.n, direction);
             sheet.facts.extend(message_facts(message));
             document.message(out, &sheet, level)?;
         }

@@ -18,7 +18,7 @@ use crate::source::session::{Session, WriteOptions};
 
 /// A finding, and the others of its capture.
 pub(super) struct SelectedFinding {
-    entry: Entry,
+    pub(super) entry: Entry,
     all: Vec<Entry>,
 }
 
@@ -82,7 +82,7 @@ impl SelectedFinding {
                 format!("warning: the export shows {headline}, but check explains it differently")
             }
             None => format!(
-                "{headline} is shown by {} of {}",
+                "the export shows {headline}; it has {} of {}",
                 excerpt.exchanges.len(),
                 counted(session.index().len(), "exchange")
             ),

@@ -84,7 +84,7 @@ fn list(
         return Ok(Outcome::Failure);
     }
     if rows.n_written() == 0 && selection.filter.is_some() {
-        note_no_match(index.len(), output);
+        note_no_match(selection.filter.as_ref(), &index, output);
         return Ok(Outcome::Failure);
     }
     Ok(Outcome::Success)

@@ -61,7 +61,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
     }
     warn_unresolved(filter.as_ref(), &session, output);
     if n_shown == 0 && filter.is_some() && outcome == Outcome::Success {
-        note_no_match(len, output);
+        note_no_match(filter.as_ref(), &session.index(), output);
         outcome = Outcome::Failure;
     }
     Ok(outcome)

@@ -7,7 +7,7 @@ use super::{
     evidence::EvidenceList,
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{Entry, Root, Severity, routine_summary};
+use crate::analysis::check::{Entry, Root, Severity, excerpt::identity, routine_summary};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
 use crate::output::render::{entries_summary, entry_details, time_of_day};
 use crate::protocol::event::counted;
@@ -16,7 +16,7 @@ use crate::source::session::Index;
 use crate::tui::source::view::View;
 
 /// The id and the kind of the row that stands for all routine notes.
-const ROUTINE: &str = "routine";
+pub(crate) const ROUTINE: &str = "routine";
 
 /// Maximum number of occurrences whose own description is shown.
 const MAX_DESCRIBED: usize = 5;
@@ -102,11 +102,7 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
         Severity::Note => Tone::Dim,
     };
     let first = period(entry).map(|(start, _)| TableCell::number(time_of_day(start), start));
-    // The summary of an incident changes as its evidence grows.
-    let id = match &entry.root {
-        Root::Incident(_) => format!("{} {}", entry.kind(), entry.subject()),
-        Root::Finding(it) => format!("{} {} {}", entry.kind(), it.subject, it.detail),
-    };
+    let id = identity(entry);
     let headline = escape_unquoted(&entry.headline());
     TableRow {
         cells: vec![

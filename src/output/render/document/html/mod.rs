@@ -9,6 +9,7 @@
 
 mod code;
 mod compat;
+mod evidence;
 mod exchanges;
 mod facts;
 mod grid;
@@ -22,6 +23,9 @@ mod wire;
 
 pub use code::code;
 pub use compat::*;
+pub(crate) use evidence::{
+    EvidenceLinks, LISTED_EVIDENCE, listed_evidence, listed_exchanges, message_anchor,
+};
 pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};
 pub use facts::{facts, note};

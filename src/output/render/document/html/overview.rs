@@ -3,6 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{
+    evidence::EvidenceLinks,
     severity_class,
     timeline::{Anchor, Figures, linked},
 };
@@ -40,9 +41,6 @@ struct Charts {
 }
 
 impl Overview {
-    /// The exchanges of a finding that are linked.
-    pub(crate) const LINKED_EVIDENCE: usize = 5;
-
     /// The overview of `exchanges`, which `keep` selects. They are checked unless `entries` are given.
     pub(crate) fn of(
         session: &Session,
@@ -72,11 +70,6 @@ impl Overview {
         Overview { entries, charts }
     }
 
-    /// The exchanges that the findings link to, most important first.
-    pub(crate) fn evidence(&self) -> impl Iterator<Item = u32> {
-        self.entries.iter().flat_map(linked_evidence)
-    }
-
     /// The exchanges that the charts link to.
     pub(crate) fn charted(&self) -> impl Iterator<Item = u32> {
         self.charts.iter().flat_map(|charts| {
@@ -88,20 +81,14 @@ impl Overview {
         })
     }
 
-    pub(crate) fn write(&self, out: &mut dyn Write, anchor: Anchor<'_>) -> fmt::Result {
-        findings(out, &self.entries, anchor)?;
+    pub(crate) fn write(&self, out: &mut dyn Write, links: &EvidenceLinks<'_>) -> fmt::Result {
+        findings(out, &self.entries, links)?;
+        let anchor = links.anchor;
         (self.charts.iter()).try_for_each(|charts| charts.write(out, anchor))
     }
 }
 
-fn linked_evidence(entry: &Entry) -> Vec<u32> {
-    let numbers = entry.occurrences().iter().filter_map(|seen| seen.n);
-    let mut numbers: Vec<u32> = numbers.take(Overview::LINKED_EVIDENCE).collect();
-    numbers.dedup();
-    numbers
-}
-
-fn findings(out: &mut dyn Write, entries: &[Entry], anchor: Anchor<'_>) -> fmt::Result {
+fn findings(out: &mut dyn Write, entries: &[Entry], links: &EvidenceLinks<'_>) -> fmt::Result {
     let summary = match entries.is_empty() {
         true => "none".to_owned(),
         false => entries_summary(entries),
@@ -114,20 +101,20 @@ fn findings(out: &mut dyn Write, entries: &[Entry], anchor: Anchor<'_>) -> fmt::
     let (minor, major): (Vec<&Entry>, _) = entries.iter().partition(|entry| {
         entry.severity() == Severity::Note && matches!(entry.root, Root::Finding(_))
     });
-    finding_list(out, &major, anchor)?;
+    finding_list(out, &major, links)?;
     if !minor.is_empty() {
         let n = minor.len();
         write!(
             out,
             "<details><summary>Notes on single messages ({n})</summary>"
         )?;
-        finding_list(out, &minor, anchor)?;
+        finding_list(out, &minor, links)?;
         writeln!(out, "</details>")?;
     }
     writeln!(out, "</section>")
 }
 
-fn finding_list(out: &mut dyn Write, entries: &[&Entry], anchor: Anchor<'_>) -> fmt::Result {
+fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &EvidenceLinks<'_>) -> fmt::Result {
     if entries.is_empty() {
         return Ok(());
     }
@@ -143,22 +130,9 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], anchor: Anchor<'_>) -> 
             Markup(&escape_str(entry.subject())),
             Markup(&escape_unquoted(entry.summary())),
         )?;
-        let evidence = linked_evidence(entry);
-        if !evidence.is_empty() {
-            write!(out, "<dt>exchanges</dt><dd>")?;
-            for &n in &evidence {
-                match anchor(n) {
-                    Some(id) => write!(out, "<a href=\"#{id}\">#{n}</a> ")?,
-                    None => write!(out, "#{n} ")?,
-                }
-            }
-            if entry.count() > evidence.len() as u64 {
-                write!(out, "({} occurrences)", entry.count())?;
-            }
-            write!(out, "</dd>")?;
-        }
+        links.write(out, entry)?;
         for (label, text) in entry_details(entry) {
-            if label != DetailLabel::Evidence || evidence.is_empty() {
+            if label != DetailLabel::Evidence || entry.evidence().is_empty() {
                 let name = label.name();
                 write!(out, "<dt>{name}</dt><dd>{}</dd>", Markup(&text))?;
             }

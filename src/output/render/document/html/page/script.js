@@ -263,6 +263,7 @@
       this.path = this.span("path", this.line);
       this.range = this.span("soft", this.line);
       this.value = this.span("", this.line);
+      this.evidence = this.span("cited", this.line);
       const keys = this.span("keys");
       this.copies = [
         ["Copy hex", () => this.message.hex(this.n)],
@@ -295,6 +296,9 @@
       this.range.textContent = message.text(n, ".type") + " " + message.text(n, ".range");
       const value = message.text(n, ".value");
       this.value.textContent = value.length > 160 ? value.slice(0, 160) + "\u2026" : value;
+      const link = document.querySelector(`.evidence a[href="#${message.prefix}n${n}"]`);
+      const parts = [link?.closest("li").querySelector(".code"), link?.nextElementSibling];
+      this.evidence.textContent = parts.map((part) => part?.textContent).join(" ").trim();
     }
 
     hide() {
