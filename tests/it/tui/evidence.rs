@@ -1,12 +1,16 @@
 //! From a finding to the bytes that prove it.
 
+use std::fs;
+
 use kafscope::{
     schema::Catalogue,
     session::{Input, Options, SchemaSummariser, Session as Capture},
     tui::SessionSource,
 };
 
-use crate::support::tui_tree::Tui;
+use serde_json::Value as Json;
+
+use crate::support::{program::kafscope, tui_tree::Tui};
 
 const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 
@@ -19,4 +23,75 @@ fn open(path: &str, width: u16, height: u16) -> Tui {
         width,
         height,
     )
+}
+
+fn recording(name: &str) -> String {
+    format!("{DIRECTORY}/{name}.pcap.zst")
+}
+
+#[test]
+fn two_enters_select_what_check_names_as_most_telling() {
+    let paths = fs::read_dir(DIRECTORY)
+        .unwrap()
+        .map(|it| it.unwrap().path());
+    let paths = paths.map(|path| path.to_str().unwrap().to_owned());
+    let paths = Vec::from_iter(paths.filter(|it| it.ends_with(".zst") && !it.contains("healthy")));
+    assert!(paths.len() >= 50);
+    for path in paths {
+        let output = kafscope(&["check", "--json", &path], "").stdout;
+        let finding: Json = serde_json::from_str(output.lines().next().unwrap()).unwrap();
+        let piece = &finding["evidence"][finding["most_telling"].as_u64().unwrap() as usize];
+        let mut tui = open(&path, 200, 40);
+        tui.press("3 <enter> <enter>");
+        let screen = tui.text();
+        let subject = finding["subject"].as_str().unwrap();
+        assert!(screen.contains(&format!("{subject}: ")), "{path}\n{screen}");
+        match (piece["path"].as_str(), piece["packet"].as_u64()) {
+            (Some(field), _) => {
+                let side = piece["side"].as_str().unwrap();
+                let status = Vec::from_iter(screen.lines().skip(34)).concat();
+                let is_shown = screen.contains(&format!("▌{side}")) && status.contains(field);
+                assert!(is_shown, "{path}: {side} {field}\n{screen}");
+            }
+            (None, Some(packet)) => tui.assert_selected(&format!("{packet}  {}", hour(piece))),
+            (None, None) => panic!("{path}: {piece}"),
+        }
+    }
+}
+
+/// The hour of a piece of evidence, which follows the packet number in a row of segments.
+fn hour(piece: &Json) -> &str {
+    &piece["time"].as_str().unwrap()[11..14]
+}
+
+#[test]
+fn only_the_cited_connections_are_listed_and_going_back_retraces_the_way() {
+    let mut tui = open(&recording("python-4.4.0-tls-unknown-ca"), 80, 24);
+    let listed = tui.press("3 <enter> n").text();
+    let mut rows = listed.lines().filter(|line| line.contains("TCP segment"));
+    assert!(rows.clone().count() > 1, "{listed}");
+    assert!(rows.all(|row| row.contains("fatal alert")), "{listed}");
+    tui.press("<enter>").find("segments of connection");
+    assert_eq!(tui.press("<esc>").text(), listed);
+    tui.press("<esc>").find("findings: ");
+}
+
+#[test]
+fn a_field_stays_selected_among_all_exchanges() {
+    let mut tui = open(&recording("librdkafka-3.9.2-hanging-transaction"), 120, 40);
+    tui.press("3 <enter> <enter>")
+        .assert_selected("LastStableOffset");
+    tui.press("r").find("▌request");
+    tui.press("r").assert_selected("LastStableOffset");
+    tui.press("1").assert_selected("LastStableOffset");
+    tui.lacks(" shows");
+}
+
+#[test]
+fn routine_notes_share_a_row_and_keep_their_evidence() {
+    let mut tui = open("samples/slow-consumer.pcap.zst", 120, 40);
+    assert_eq!(tui.press("3").text().matches("routine").count(), 1);
+    tui.lacks("MEMBER_ID_REQUIRED");
+    tui.press("G").find("MEMBER_ID_REQUIRED");
+    tui.press("<enter>").find(" shows");
 }

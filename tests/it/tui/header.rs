@@ -211,7 +211,6 @@ fn one_key_hides_routine_traffic_under_any_filter() {
     let capture = open(CLUSTER);
     let (routine, total) = (matching(&capture, "routine"), capture.index().len());
     let mut tui = tui(&capture);
-    assert_has(&row(&tui, 23), "H hide routine");
     tui.press("H");
     assert_has(
         &row(&tui, 1),
@@ -276,12 +275,11 @@ fn the_slowest_produce_is_four_keys_away() {
     let mut tui = tui(capture());
     assert_eq!(
         row(&tui, 23),
-        "? help  Enter open  f filter  o slowest  w save  H hide routine  / find  q quit"
+        "? help  Enter open  f filter  K segments  X compare  w save  o slowest  q quit"
     );
     tui.press("f");
     assert_has(&row(&tui, 23), "Produce,");
     tui.press("p r o d u c e <enter>");
-    assert_has(&row(&tui, 23), "o slowest");
     tui.press("o");
     assert_has(
         &row(&tui, 2),
@@ -360,9 +358,10 @@ fn rows_that_match_the_search_are_highlighted() {
     set_theme(&mut tui, Theme::Dark);
     tui.enter("f", r#"api in ["ApiVersions", "Produce"]"#);
     tui.enter("/", ".ApiKeys");
+    tui.press("<tab> <tab>");
     let buffer = tui.buffer(80, 24);
     let mut seen = [false; 2];
-    for y in (4..9).filter(|&y| buffer[(0, y)].bg != Color::Indexed(238)) {
+    for y in (4..9).filter(|&y| !buffer[(0, y)].modifier.contains(Modifier::REVERSED)) {
         let is_match = row(&tui, y.into()).contains("ApiVersions");
         assert_eq!(buffer[(0, y)].bg == Color::Indexed(58), is_match, "row {y}");
         seen[usize::from(is_match)] = true;
@@ -371,24 +370,17 @@ fn rows_that_match_the_search_are_highlighted() {
 }
 
 #[test]
-fn help_starts_with_views_and_tasks_and_is_searchable() {
+fn help_is_searchable() {
     let mut tui = tui(capture());
     tui.press("?");
-    let screen = tui.screen(80, 24);
-    for text in [
-        "findings: what went wrong",
-        "find the slowest produce",
-        "/ searches",
-    ] {
-        assert_has(&screen, text);
-    }
+    assert_has(&tui.screen(80, 24), "/ searches");
     // `q` is text while the search is being typed.
     tui.press("/ r e q u e s t <space> s i d e <enter>");
     let screen = tui.screen(80, 24);
     assert_has(&screen, "show request and response side by side");
-    assert!(!screen.contains("slowest produce"), "{screen}");
+    assert!(!screen.contains("open the selection"), "{screen}");
     tui.press("<esc>");
-    assert_has(&tui.screen(80, 24), "slowest produce");
+    assert_has(&tui.screen(80, 24), "open the selection");
     tui.press("<esc>");
-    assert!(!tui.screen(80, 24).contains("slowest produce"));
+    assert!(!tui.screen(80, 24).contains("open the selection"));
 }

@@ -98,10 +98,7 @@ fn the_example_can_be_edited_and_copied_and_keeps_its_edits() {
     assert!(tui.line("+-- correlation_id").contains("= 42"));
     tui.press("n q").run("layout DeleteTopics:5").press("Y");
     tui.run("path correlation_id").find(", edited");
-    assert_eq!(
-        tui.session.press("y <enter>"),
-        Effect::Copy("42".to_owned())
-    );
+    assert_eq!(tui.session.press("y v"), Effect::Copy("42".to_owned()));
     assert_eq!(tui.press("q").session.press("q"), Effect::None);
 }
 

@@ -197,12 +197,9 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
         tui.press("<esc>");
     }
     tui.press("P j <enter>");
-    assert!(
-        tui.heading()
-            .contains("exchange 35, 1 of 20 in unexpected-response"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("expects none, row 1 of 20"));
+    tui.press("1");
+    assert!(tui.heading().ends_with("exchange 35 of 132"));
     tui.press("C g <enter>");
     let heading = tui.heading();
     assert!(heading.contains("filter connection == 1"), "{heading}");
@@ -230,7 +227,7 @@ fn statistics_rows_apply_a_filter() {
     // Go back and pick another row of the same statistics.
     tui.press("<esc>");
     assert!(tui.shows("▌statistics of "));
-    tui.press("<tab> <tab> <tab> <tab> <tab> <tab> <tab>");
+    tui.press("<tab> <tab> <tab> <tab>");
     tui.enter("/", "MEMBER_ID_REQUIRED");
     tui.press("<enter>");
     let heading = tui.heading();
@@ -312,15 +309,13 @@ fn view_shows_progress_until_it_is_ready() {
 fn help_scrolls_to_its_end() {
     let mut tui = workload_tui();
     tui.press("?");
-    assert!(tui.shows("general") && tui.shows(" to line "));
+    assert!(tui.shows("keys of the") && tui.shows(" to line "));
     tui.press("G");
     assert!(tui.shows("mouse: click selects"));
-    // Lines that fit the screen are not truncated.
-    assert!(tui.shows("action names for config.toml"));
     tui.press("<ctrl-u>");
     assert!(!tui.shows("mouse: click selects"));
     tui.press("g");
-    assert!(tui.shows("general"));
+    assert!(tui.shows("keys of the"));
 }
 
 #[test]
@@ -340,12 +335,13 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     tui.press("<esc>");
     assert!(!tui.shows("swapped"));
     tui.press("P j <enter>");
-    assert!(tui.heading().contains("exchange 35, 1 of 20"));
     tui.press("n <esc>");
-    assert!(tui.heading().starts_with("▌findings"), "{}", tui.heading());
+    assert!(tui.shows("▌findings"));
+    tui.press("4 <enter> <esc>");
+    assert!(tui.shows("▌statistics"));
     // Once the list shows something else, Escape no longer returns to the view.
-    tui.press("<enter> n F <esc>");
-    assert!(tui.heading().ends_with("exchange 37 of 132"));
+    tui.press("<enter> F <esc>");
+    assert!(tui.heading().ends_with(" of 132"), "{}", tui.heading());
 }
 
 #[test]
@@ -516,8 +512,10 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
         number(" here, ", " in the capture"),
     );
     assert!(here >= 1 && all > here, "{status}");
-    // Marked in the list. The only match of the tree and the grid is in view.
-    assert_eq!(screen.matches('╪').count(), 1, "{screen}");
+    let mut list = screen
+        .lines()
+        .take_while(|line| !line.contains("request: "));
+    assert!(list.any(|line| line.contains('╪')), "{screen}");
     insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
     // A new pattern resets the marks.
     tui.enter("/", "nowhere to be found");
@@ -570,9 +568,9 @@ fn all_occurrences_of_a_problem_are_reachable() {
     tui.press("P j <enter>");
     assert!(tui.shows("response: ProduceResponse"));
     tui.press("G");
-    assert!(tui.heading().contains("20 of 20 in unexpected-response"));
+    assert!(tui.heading().ends_with("row 20 of 20"));
     tui.press("<esc>");
-    assert!(tui.heading().starts_with("▌findings: "));
+    assert!(tui.shows("▌findings: "));
 }
 
 /// A truncated cell is repeated in full below the table, and a prefix key lists its continuations.

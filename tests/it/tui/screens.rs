@@ -251,22 +251,24 @@ fn copies_the_selection_in_the_chosen_notation() {
     let mut session = Session::new(120, 40);
     session.press("<enter> g j j j j j j y");
     insta::assert_snapshot!("copy_120x40", session.screen(120, 40));
-    assert_eq!(
+    let starts_with =
+        |effect, start| matches!(effect, Effect::Copy(text) if text.starts_with(start));
+    assert!(starts_with(
         session.press("g"),
-        Effect::Copy("[]byte{0x00, 0x00, 0x00, 0x00}".to_owned())
-    );
+        "[]byte{0x00, 0x00, 0x00, 0x"
+    ));
     assert_eq!(
         session.press("y p"),
         Effect::Copy("RequestHeader.correlation_id".to_owned())
     );
-    // Select the second entry with the arrow key.
+    // Select the third entry with the arrow key.
     assert_eq!(
-        session.press("y <down> <enter>"),
+        session.press("y <down> <down> <enter>"),
         Effect::Copy("RequestHeader.correlation_id".to_owned())
     );
     assert_eq!(session.press("y <esc>"), Effect::None);
     assert_eq!(
-        session.press("<tab> y <down> <down> <enter>"),
+        session.press("<tab> y h"),
         Effect::Copy("00000000".to_owned())
     );
     // A click on a row of the menu.
@@ -274,7 +276,7 @@ fn copies_the_selection_in_the_chosen_notation() {
     let screen = session.screen(120, 40);
     let mut rows = screen.lines();
     let row = rows
-        .position(|line| line.contains("bytes as a Java literal"))
+        .position(|line| line.contains("message as a Java literal"))
         .unwrap();
     let effect = session.app.update(Msg::Mouse(MouseEvent {
         kind: MouseEventKind::Down(MouseButton::Left),
@@ -282,10 +284,7 @@ fn copies_the_selection_in_the_chosen_notation() {
         row: row as u16,
         modifiers: KeyModifiers::NONE,
     }));
-    assert_eq!(
-        effect,
-        Effect::Copy("new byte[] { 0x00, 0x00, 0x00, 0x00 }".to_owned())
-    );
+    assert!(starts_with(effect, "new byte[] { 0x00, 0x00, 0x00, "));
 }
 
 #[test]

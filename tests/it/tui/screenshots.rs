@@ -15,10 +15,11 @@ use ratatui::{
 
 use crate::support::tui_session::Session;
 
-/// The name and size of each screenshot, and the commands that lead to it.
-const SCREENSHOTS: [(&str, (u16, u16), &[&str]); 2] = [
-    ("tui", (160, 36), &["36", "path Members[0].Reason"]),
-    ("findings", (80, 24), &["problems"]),
+/// The name and size of each screenshot, and the commands and then the keys that lead to it.
+const SCREENSHOTS: [(&str, (u16, u16), &[&str], &str); 3] = [
+    ("tui", (160, 42), &["36", "path Members[0].Reason"], ""),
+    ("findings", (100, 24), &[], "3"),
+    ("evidence", (100, 30), &[], "3 <enter> <enter>"),
 ];
 
 #[test]
@@ -29,13 +30,14 @@ fn screenshots_are_current() {
     )
     .unwrap();
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    for (name, (width, height), commands) in SCREENSHOTS {
+    for (name, (width, height), commands, keys) in SCREENSHOTS {
         let live = SessionSource::new(&capture, Catalogue::current());
         let mut session = Session::on(live, width, height);
         session.enter(":", "theme dark");
         for command in commands {
             session.enter(":", command);
         }
+        session.press(keys);
         let drawn = to_svg(&session.buffer(width, height));
         let file = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
         if std::env::var("TRYCMD").is_ok_and(|mode| mode == "overwrite") {

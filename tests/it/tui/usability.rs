@@ -214,8 +214,8 @@ fn one_key_lists_a_connection_and_returns() {
     let capture = open(MALFORMED);
     let mut tui = tui(&capture, 200);
     tui.enter("f", "n in [6, 15]");
-    // From a filter, a sorted filter, and the evidence of a finding.
-    for keys in ["g", "o G", "F F 3 <enter>", "o G"] {
+    // From a filter, a sorted filter, and a cell of the timeline.
+    for keys in ["g", "o G", "F F 3 <tab> <enter>", "o G"] {
         tui.press(keys);
         let before = row(&tui, 200, 2);
         tui.press("I");
