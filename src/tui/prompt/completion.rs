@@ -434,8 +434,8 @@ mod tests {
         let after_quotes = r#"client_id == "a\"b" && !('"' in topics) && api == "deletet"#;
         let (_, candidates) = complete(PromptKind::Filter, after_quotes);
         assert_eq!(candidates, ["\"DeleteTopics\""]);
-        let (_, candidates) = complete(PromptKind::Command, "tra");
-        assert_eq!(candidates, ["transactions "]);
+        let (_, candidates) = complete(PromptKind::Command, "them");
+        assert_eq!(candidates, ["theme "]);
         let (len, candidates) = complete(PromptKind::Command, "columns n,+request.body.timeout");
         assert_eq!(len, "request.body.timeout".len());
         assert!(candidates.contains(&"request.body.TimeoutMs".to_owned()));
