@@ -17,6 +17,12 @@ pub(in crate::cli) struct ProxyArgs {
     #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
     pub listen: Option<SocketAddr>,
 
+    /// The host at which the client reaches the proxy, if it is in a container or behind a tunnel
+    /// [default: the address that it has connected to]
+    #[arg(long, value_name = "HOST", help_heading = HEADING)]
+    #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
+    pub advertise: Option<String>,
+
     /// Use TLS to the brokers. The client connects to the proxy without it
     #[arg(long, requires = "proxy", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub tls: bool,

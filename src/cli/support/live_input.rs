@@ -1,7 +1,6 @@
 //! Runs a command on the traffic of `--interface` or `--proxy`, and reports what was lost.
 
 use std::{
-    net::SocketAddr,
     path::{Path, PathBuf},
     sync::mpsc::{self, RecvTimeoutError, Sender},
     thread::{self, JoinHandle},
@@ -10,21 +9,17 @@ use std::{
 
 use anyhow::anyhow;
 
-use super::{indexing, interrupt::Interrupt, output::Output};
+use super::{indexing, interrupt::Interrupt, output::Output, proxy_input::start_proxy};
 use crate::cli::args::{InputArgs, LiveArgs};
-use crate::platform;
 use crate::source::session::Session;
 use crate::traffic::capture::{
     Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, WindowSize,
 };
-use crate::traffic::proxy::{self, ProxyOptions, TlsOptions};
 
 /// The least time between two warnings about dropped packets.
 const WARNING_INTERVAL: Duration = Duration::from_secs(2);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-
-const DEFAULT_LISTEN: ([u8; 4], u16) = ([127, 0, 0, 1], 19092);
 
 /// The capture program or proxy of one command. It is started on demand, after the arguments are checked.
 pub(in crate::cli) struct LiveInput<'a> {
@@ -92,31 +87,6 @@ fn report_warnings(status: &LiveStatus, n_reported: usize) {
     for (_, text) in status.warnings.iter().skip(n_old) {
         Output::report_at_once(&format!("warning: {text}"));
     }
-}
-
-/// Starts the proxy, and returns its traffic.
-fn start_proxy(
-    args: &LiveArgs,
-    copy: Option<CopyOptions<'_>>,
-) -> std::io::Result<(LiveCapture, impl std::io::Read + Send + use<>)> {
-    // Whatever this process saves may hold credentials that TLS protected.
-    platform::make_new_files_private();
-    // Suspending the process would stall the client.
-    platform::signals::ignore_suspension()?;
-    let proxy = &args.proxy;
-    let tls = TlsOptions {
-        ca: proxy.tls_ca.as_deref(),
-        certificate: proxy.tls_cert.as_deref(),
-        key: proxy.tls_key.as_deref(),
-    };
-    proxy::start(ProxyOptions {
-        bootstrap: &proxy.proxy,
-        listen: proxy.listen.unwrap_or(SocketAddr::from(DEFAULT_LISTEN)),
-        tls: (proxy.tls || tls.ca.or(tls.certificate).is_some()).then_some(tls),
-        admits_any_user: proxy.any_user,
-        duration: args.duration,
-        copy,
-    })
 }
 
 impl LiveInput<'_> {

@@ -12,6 +12,7 @@ pub(super) mod live_input;
 pub(super) mod output;
 pub(super) mod paste_input;
 mod progress;
+mod proxy_input;
 pub(super) mod screen;
 pub(super) mod segment_input;
 pub(super) mod value_schemas;

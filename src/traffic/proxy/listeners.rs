@@ -6,6 +6,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{thread, time::Duration};
 
+use super::failure::{Failure, FailureKind};
 use super::relay::Relay;
 use super::{BrokerAddress, certificates::TlsSettings, local_user, recorder::Recorder};
 use crate::traffic::capture::PacketFeed;
@@ -85,15 +86,21 @@ impl Proxy {
             if proxy.is_private
                 && let Err(who) = local_user::check(&client)
             {
-                return proxy.recorder.warn(format!(
-                    "refused a connection from {who}, which would have used your client \
-                     certificate; --any-user allows that"
-                ));
+                let cause = format!(
+                    "refused a connection from {who}, which would have used your client certificate"
+                );
+                let failure =
+                    Failure::new(FailureKind::NotAdmitted, cause, "--any-user allows that");
+                return proxy.recorder.fail(&client, &brokers, &failure);
             }
+            let Ok(local) = client.local_addr() else {
+                return;
+            };
+            let host = local.ip().to_canonical().to_string();
             if let Some(relay) =
                 Relay::connect(client, &brokers, proxy.tls.as_ref(), &proxy.recorder)
             {
-                relay.run(&|id, broker| proxy.port_of(id, broker));
+                relay.run(&|id, broker| Ok((host.clone(), proxy.port_of(id, broker)?)));
             }
         };
         thread::Builder::new().spawn(relay).map(drop)

@@ -8,12 +8,14 @@
 
 mod address;
 mod certificates;
+mod failure;
 mod frames;
 mod listeners;
 mod local_user;
 mod recorder;
 mod relay;
 mod rewrite;
+mod tls_refusal;
 mod upstream;
 
 pub(crate) use address::BrokerAddress;
@@ -34,6 +36,8 @@ pub(crate) struct ProxyOptions<'a> {
     /// Tried in order, for each connection to `listen`.
     pub(crate) bootstrap: &'a [BrokerAddress],
     pub(crate) listen: SocketAddr,
+    /// The host to name in responses; `None` for the address that each client has connected to.
+    pub(crate) advertise: Option<&'a str>,
     pub(crate) tls: Option<TlsOptions<'a>>,
     /// Whether others may connect although the proxy holds a client certificate.
     pub(crate) admits_any_user: bool,

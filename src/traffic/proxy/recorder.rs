@@ -37,6 +37,16 @@ impl Recorder {
         }
     }
 
+    /// Reports that the connection of `client`, which was meant for one of `brokers`, has failed.
+    pub(super) fn fail(
+        &self,
+        _client: &std::net::TcpStream,
+        _brokers: &[super::BrokerAddress],
+        failure: &super::failure::Failure,
+    ) {
+        self.warn(failure.to_string());
+    }
+
     pub(super) fn warn(&self, text: String) {
         self.feed.warn(text);
     }

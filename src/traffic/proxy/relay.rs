@@ -17,13 +17,12 @@ const BUFFER_LEN: usize = 2 * MadeUpSegment::MAX_PAYLOAD;
 const TLS_HANDSHAKE: [u8; 2] = [22, 3];
 const TLS_ALERT: [u8; 2] = [21, 3];
 
-/// The local port for a node id and its address, or why there is none.
-type LocalPort<'a> = &'a (dyn Fn(i32, BrokerAddress) -> Result<u16, String> + Sync);
+/// The host and port at which this client reaches a node, given its id and address, or why there
+/// are none.
+type LocalAddress<'a> = &'a (dyn Fn(i32, BrokerAddress) -> Result<(String, u16), String> + Sync);
 
 pub(super) struct Relay<'p> {
     client: TcpStream,
-    /// The proxy's address, as this client reaches it.
-    local_host: String,
     broker: &'p BrokerAddress,
     upstream: Upstream,
     recorder: &'p Recorder,
@@ -44,7 +43,6 @@ impl<'p> Relay<'p> {
     ) -> Option<Relay<'p>> {
         let canonical = |it: SocketAddr| SocketAddr::new(it.ip().to_canonical(), it.port());
         let peer = canonical(client.peer_addr().ok()?);
-        let local_host = canonical(client.local_addr().ok()?).ip().to_string();
         let _ = client.set_nodelay(true);
         let (broker, upstream) = brokers.iter().find_map(|broker| {
             let warn =
@@ -61,7 +59,6 @@ impl<'p> Relay<'p> {
         };
         Some(Relay {
             client,
-            local_host,
             broker,
             recording: recorder.open(source, upstream.address, &broker.host),
             upstream,
@@ -73,10 +70,10 @@ impl<'p> Relay<'p> {
     }
 
     /// Forwards until both directions have ended.
-    pub(super) fn run(&self, port_of: LocalPort<'_>) {
+    pub(super) fn run(&self, local: LocalAddress<'_>) {
         thread::scope(|scope| {
             match thread::Builder::new().spawn_scoped(scope, || self.forward_requests()) {
-                Ok(_) => self.forward_responses(port_of),
+                Ok(_) => self.forward_responses(local),
                 Err(error) => self.refuse(&error.to_string()),
             }
         });
@@ -110,9 +107,8 @@ impl<'p> Relay<'p> {
         }
     }
 
-    fn forward_responses(&self, port_of: LocalPort<'_>) {
+    fn forward_responses(&self, local: LocalAddress<'_>) {
         let (mut buffer, mut responses) = (vec![0; BUFFER_LEN], Responses::default());
-        let local = |id, broker| Ok((self.local_host.clone(), port_of(id, broker)?));
         let (mut from, mut to) = (self.upstream.reader(), BufWriter::new(&self.client));
         let mut is_first = true;
         let end = loop {

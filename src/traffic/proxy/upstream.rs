@@ -6,16 +6,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use rustls::{AlertDescription as Alert, CertificateError, ClientConnection, Error};
+use rustls::ClientConnection;
 
-use super::{BrokerAddress, certificates::TlsSettings};
+use super::{BrokerAddress, certificates::TlsSettings, tls_refusal::refusal};
 
 /// For connecting, and for each step of the handshake. The default of Kafka's
 /// `socket.connection.setup.timeout.ms`.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
-
-const NEEDS_CERTIFICATE: &str =
-    "certificate required: the broker asks for a client certificate; give one with --tls-cert";
 
 pub(super) struct Upstream {
     pub(super) socket: TcpStream,
@@ -84,27 +81,8 @@ impl Upstream {
 
     /// The cause in TLS, if there is one, of a connection that ended before any data.
     pub(super) fn rejection(&self, error: Option<&io::Error>) -> Option<String> {
-        let cause = error
-            .and_then(io::Error::get_ref)
-            .and_then(|it| it.downcast_ref());
-        Some(match cause {
-            Some(Error::InvalidCertificate(cause)) => invalid_certificate(cause),
-            // A broker that only requests one may close for any other reason.
-            _ if error.is_some() && self.lacks_certificate.load(Ordering::Relaxed) => {
-                NEEDS_CERTIFICATE.to_owned()
-            }
-            Some(Error::AlertReceived(
-                alert @ (Alert::BadCertificate
-                | Alert::CertificateExpired
-                | Alert::CertificateRequired
-                | Alert::CertificateRevoked
-                | Alert::CertificateUnknown
-                | Alert::UnknownCA
-                | Alert::UnsupportedCertificate),
-            )) => format!("the broker rejects the client certificate ({alert:?})"),
-            Some(Error::InvalidMessage(_)) | None => return None,
-            Some(other) => format!("TLS failed: {other}"),
-        })
+        let lacks_certificate = self.lacks_certificate.load(Ordering::Relaxed);
+        refusal(error, lacks_certificate).map(|failure| failure.to_string())
     }
 
     fn tls(&self) -> Option<MutexGuard<'_, ClientConnection>> {
@@ -171,20 +149,5 @@ impl Read for UpstreamReader<'_> {
             }
         }
         socket.read(to)
-    }
-}
-
-fn invalid_certificate(cause: &CertificateError) -> String {
-    match cause {
-        CertificateError::UnknownIssuer => {
-            "its certificate has an unknown issuer; give the cluster's CA with --tls-ca".to_owned()
-        }
-        CertificateError::Expired | CertificateError::ExpiredContext { .. } => {
-            "its certificate has expired".to_owned()
-        }
-        CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
-            format!("wrong name: {cause}")
-        }
-        _ => format!("its certificate is invalid: {cause}"),
     }
 }

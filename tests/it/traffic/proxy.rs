@@ -1,6 +1,9 @@
 //! `--proxy` between a scripted client and scripted brokers on loopback.
 
+mod config;
+mod failures;
 mod harness;
+mod ports;
 mod tls;
 
 use std::io::{ErrorKind, Read, Write};
