@@ -17,6 +17,12 @@ pub(super) enum FailureKind {
     Tls,
     /// The proxy did not admit the client.
     NotAdmitted,
+    /// The proxy has as many connections as it can take.
+    TooMany,
+    /// The proxy could not open a local port for a broker.
+    NoPort,
+    /// The client got Metadata, but never connected to a broker's local port.
+    NeverConnected,
 }
 
 impl Failure {
