@@ -25,8 +25,15 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 pub(in crate::cli) struct LiveInput<'a> {
     args: &'a LiveArgs,
     capture: Option<LiveCapture>,
-    /// The thread that prints warnings. It ends when the sender is dropped, and returns their number.
-    reporter: Option<(Sender<()>, JoinHandle<usize>)>,
+    /// The thread that prints warnings. It ends when the sender is dropped.
+    reporter: Option<(Sender<()>, JoinHandle<Reported>)>,
+}
+
+/// How many of the source's messages have been printed.
+#[derive(Default)]
+struct Reported {
+    n_information: usize,
+    n_warnings: usize,
 }
 
 /// Runs `command`, then ends the capture program if it was started and reports on it.
@@ -41,14 +48,14 @@ pub(in crate::cli) fn scope<T>(
         reporter: None,
     };
     let result = command(&mut input, output);
-    let n_reported = input.reporter.and_then(|(sender, reporter)| {
+    let reported = input.reporter.and_then(|(sender, reporter)| {
         drop(sender);
         reporter.join().ok()
     });
     let Some(status) = input.capture.map(LiveCapture::finish) else {
         return result;
     };
-    report_warnings(&status, n_reported.unwrap_or(0));
+    reported.unwrap_or_default().catch_up(&status);
     match (status.drop_warning(), &status.source) {
         (Some(warning), _) => {
             output.report(&format!("warning: {warning}; the capture is incomplete"))
@@ -81,11 +88,17 @@ pub(in crate::cli) fn scope<T>(
     result
 }
 
-/// Prints the source's warnings after the first `n_reported`.
-fn report_warnings(status: &LiveStatus, n_reported: usize) {
-    let n_old = (status.warnings.len()).saturating_sub(status.n_warnings - n_reported);
-    for (_, text) in status.warnings.iter().skip(n_old) {
-        Output::report_at_once(&format!("warning: {text}"));
+impl Reported {
+    /// Prints the messages that are new.
+    fn catch_up(&mut self, status: &LiveStatus) {
+        for text in status.information.iter().skip(self.n_information) {
+            Output::report_at_once(text);
+        }
+        let n_old = (status.warnings.len()).saturating_sub(status.n_warnings - self.n_warnings);
+        for (_, text) in status.warnings.iter().skip(n_old) {
+            Output::report_at_once(&format!("warning: {text}"));
+        }
+        (self.n_information, self.n_warnings) = (status.information.len(), status.n_warnings);
     }
 }
 
@@ -178,11 +191,11 @@ impl LiveInput<'_> {
         });
         let (sender, receiver) = mpsc::channel();
         let reporter = thread::spawn(move || {
-            let (mut reported, mut last_check, mut n_reported) = (None, Instant::now(), 0);
+            let (mut reported, mut last_check) = (None, Instant::now());
+            let mut messages = Reported::default();
             while receiver.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let status = monitor.status();
-                report_warnings(&status, n_reported);
-                n_reported = status.n_warnings;
+                messages.catch_up(&status);
                 if last_check.elapsed() >= WARNING_INTERVAL {
                     let warning = status.drop_warning();
                     if let Some(text) = warning.as_ref().filter(|_| warning != reported) {
@@ -191,7 +204,7 @@ impl LiveInput<'_> {
                     (reported, last_check) = (warning, Instant::now());
                 }
             }
-            n_reported
+            messages
         });
         self.reporter = Some((sender, reporter));
         Ok(())

@@ -21,6 +21,9 @@ const WARNING_LIFETIME: Duration = Duration::from_secs(30);
 
 const MAX_WARNINGS: usize = 32;
 
+/// A line for each broker of a large cluster.
+const MAX_INFORMATION: usize = 1024;
+
 /// Takes packets and warnings from any thread.
 pub(crate) struct PacketFeed {
     link: LinkType,
@@ -108,7 +111,15 @@ impl PacketFeed {
         let _ = lock(&self.writer).host(address, name);
     }
 
-    /// Tells the user, unless that has just been done. Clients retry several times a second.
+    /// Gives the user a line of information, once.
+    pub(crate) fn inform(&self, text: String) {
+        let lines = &mut self.monitor.lock().information;
+        if lines.len() < MAX_INFORMATION && !lines.contains(&text) {
+            lines.push(text);
+        }
+    }
+
+    /// Warns the user, unless that has just been done. Clients retry several times a second.
     pub(crate) fn warn(&self, text: String) {
         let mut status = self.monitor.lock();
         let is_new = status.warnings.iter().all(|(_, earlier)| *earlier != text);

@@ -26,6 +26,8 @@ pub(crate) struct LiveStatus {
     pub(crate) n_skipped: u64,
     /// The names of the oldest and the newest file that was written.
     pub(crate) files: Option<(String, String)>,
+    /// What the source has told the user, such as the ports that it has opened. It only grows.
+    pub(crate) information: Vec<String>,
     /// The recent warnings of the source, and the number of all.
     pub(crate) warnings: Vec<(Instant, String)>,
     pub(crate) n_warnings: usize,
@@ -58,6 +60,7 @@ impl LiveStatus {
             n_dropped: None,
             n_skipped: 0,
             files: None,
+            information: Vec::new(),
             warnings: Vec::new(),
             n_warnings: 0,
             failure: None,
