@@ -47,6 +47,10 @@ impl Recorder {
         self.warn(failure.to_string());
     }
 
+    pub(super) fn inform(&self, text: String) {
+        self.feed.inform(text);
+    }
+
     pub(super) fn warn(&self, text: String) {
         self.feed.warn(text);
     }

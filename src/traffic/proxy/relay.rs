@@ -7,6 +7,7 @@ use std::thread;
 
 use super::frames::{Pending, Requests, Responses};
 use super::recorder::{Recorder, Recording, Sender};
+use super::rewrite::LocalAddress;
 use super::{BrokerAddress, certificates::TlsSettings, upstream::Upstream};
 use crate::platform::abort_connection;
 use crate::traffic::capture::{MadeUpSegment, SegmentKind};
@@ -16,10 +17,6 @@ const BUFFER_LEN: usize = 2 * MadeUpSegment::MAX_PAYLOAD;
 /// The first bytes of a TLS handshake record and of an alert.
 const TLS_HANDSHAKE: [u8; 2] = [22, 3];
 const TLS_ALERT: [u8; 2] = [21, 3];
-
-/// The host and port at which this client reaches a node, given its id and address, or why there
-/// are none.
-type LocalAddress<'a> = &'a (dyn Fn(i32, BrokerAddress) -> Result<(String, u16), String> + Sync);
 
 pub(super) struct Relay<'p> {
     client: TcpStream,
@@ -128,7 +125,7 @@ impl<'p> Relay<'p> {
                     written = to.write_all(bytes);
                 }
             };
-            let rewritten = responses.push(bytes, (&self.pending, &local), &mut forward);
+            let rewritten = responses.push(bytes, (&self.pending, local), &mut forward);
             if written.and_then(|()| to.flush()).is_err() {
                 return self.is_reset(Sender::Client).store(true, Ordering::Relaxed);
             }

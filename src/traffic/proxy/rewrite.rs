@@ -24,7 +24,8 @@ const WITH_ADDRESSES: [ApiKey; 7] = [
 ];
 
 /// The local host and port for a node id and its address, or why there are none.
-pub(super) type LocalAddress<'a> = &'a dyn Fn(i32, BrokerAddress) -> Result<(String, u16), String>;
+pub(super) type LocalAddress<'a> =
+    &'a (dyn Fn(i32, BrokerAddress) -> Result<(String, u16), String> + Sync);
 
 /// The newest version of an API that the client may use; `None` for any.
 fn max_version(api: ApiKey) -> Option<i16> {
