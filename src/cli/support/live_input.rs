@@ -124,10 +124,8 @@ impl LiveInput<'_> {
         });
         let open = || {
             let Some(interface) = &self.args.interface else {
-                let (capture, packets) = start_proxy(self.args, copy)?;
+                let (name, capture, packets) = start_proxy(self.args, copy)?;
                 self.capture = Some(capture);
-                let brokers = self.args.proxy.proxy.iter().map(ToString::to_string);
-                let name = format!("proxy to {}", Vec::from_iter(brokers).join(","));
                 return Ok(Capture::from_pipe(name, packets, window)?);
             };
             let (capture, packets) = LiveCapture::start(LiveOptions {
@@ -185,7 +183,7 @@ impl LiveInput<'_> {
             LiveSource::Proxy { listener } => {
                 format!(
                     "give the client {}; Ctrl-C stops",
-                    LiveSource::client_settings(listener)
+                    monitor.status().client_settings(listener)
                 )
             }
         });

@@ -9,11 +9,11 @@ use crate::traffic::proxy::{self, ProxyOptions, TlsOptions};
 
 const DEFAULT_LISTEN: ([u8; 4], u16) = ([127, 0, 0, 1], 19092);
 
-/// Starts the proxy, and returns its traffic.
+/// Starts the proxy, and returns its name and its traffic.
 pub(super) fn start_proxy(
     args: &LiveArgs,
     copy: Option<CopyOptions<'_>>,
-) -> std::io::Result<(LiveCapture, impl std::io::Read + Send + use<>)> {
+) -> std::io::Result<(String, LiveCapture, impl std::io::Read + Send + use<>)> {
     // Whatever this process saves may hold credentials that TLS protected.
     platform::make_new_files_private();
     // Suspending the process would stall the client.
@@ -24,7 +24,7 @@ pub(super) fn start_proxy(
         certificate: proxy.tls_cert.as_deref(),
         key: proxy.tls_key.as_deref(),
     };
-    proxy::start(ProxyOptions {
+    let (capture, packets) = proxy::start(ProxyOptions {
         bootstrap: &proxy.proxy,
         listen: proxy.listen.unwrap_or(SocketAddr::from(DEFAULT_LISTEN)),
         tls: (proxy.tls || tls.ca.or(tls.certificate).is_some()).then_some(tls),
@@ -32,5 +32,7 @@ pub(super) fn start_proxy(
         admits_any_user: proxy.any_user,
         duration: args.duration,
         copy,
-    })
+    })?;
+    let brokers = Vec::from_iter(proxy.proxy.iter().map(ToString::to_string));
+    Ok((format!("proxy to {}", brokers.join(",")), capture, packets))
 }

@@ -25,7 +25,7 @@ impl BrokerAddress {
     }
 
     /// Whether connecting to it would reach the local socket `listener`.
-    pub(super) fn leads_to(&self, listener: SocketAddr) -> bool {
+    pub(crate) fn leads_to(&self, listener: SocketAddr) -> bool {
         let is_same = |address: &SocketAddr| {
             *address == listener || listener.ip().is_unspecified() && address.ip().is_loopback()
         };

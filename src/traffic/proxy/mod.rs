@@ -7,7 +7,7 @@
 //! Invariant: forwarding never waits for recording or for output.
 
 mod address;
-mod certificates;
+pub(crate) mod certificates;
 mod failure;
 mod frames;
 mod listeners;

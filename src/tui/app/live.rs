@@ -146,7 +146,7 @@ impl LiveState {
             LiveSource::Proxy { listener } => {
                 format!(
                     "waiting for a client; give it {}",
-                    LiveSource::client_settings(*listener)
+                    status.client_settings(*listener)
                 )
             }
         })

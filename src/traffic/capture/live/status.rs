@@ -20,6 +20,8 @@ pub(crate) enum LiveSource {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LiveStatus {
     pub(crate) source: LiveSource,
+    /// The `security.protocol` that a client of the proxy needs, if its configuration is known.
+    client_protocol: Option<&'static str>,
     /// Packets that never reached the capture; `None` until the source reports them.
     pub(crate) n_dropped: Option<u64>,
     /// Packets that are only in the file, because their analysis fell behind.
@@ -43,20 +45,11 @@ pub(crate) struct LiveStatus {
 #[derive(Clone, Debug)]
 pub(crate) struct LiveMonitor(pub(super) Arc<Mutex<LiveStatus>>);
 
-impl LiveSource {
-    /// What a client of the proxy has to be given.
-    pub(crate) fn client_settings(listener: SocketAddr) -> String {
-        format!(
-            "bootstrap.servers={listener} and security.protocol=PLAINTEXT (SASL_PLAINTEXT if it \
-             uses SASL)"
-        )
-    }
-}
-
 impl LiveStatus {
     pub(super) fn new(source: LiveSource) -> LiveStatus {
         LiveStatus {
             source,
+            client_protocol: None,
             n_dropped: None,
             n_skipped: 0,
             files: None,
@@ -67,6 +60,15 @@ impl LiveStatus {
             is_copy_incomplete: false,
             has_ended: false,
         }
+    }
+
+    /// What a client of the proxy has to be given.
+    pub(crate) fn client_settings(&self, listener: SocketAddr) -> String {
+        let protocol = match self.client_protocol {
+            Some(protocol) => format!("{protocol} in a copy of its configuration"),
+            None => "PLAINTEXT (SASL_PLAINTEXT if it uses SASL)".to_owned(),
+        };
+        format!("bootstrap.servers={listener} and security.protocol={protocol}")
     }
 
     pub(crate) fn is_proxy(&self) -> bool {
@@ -97,6 +99,16 @@ impl LiveStatus {
 impl LiveMonitor {
     pub(crate) fn status(&self) -> LiveStatus {
         self.lock().clone()
+    }
+
+    /// Adds what the proxy's options and the configuration of its client have shown.
+    pub(crate) fn advise(&self, client_protocol: Option<&'static str>, warnings: Vec<String>) {
+        let mut status = self.lock();
+        status.client_protocol = client_protocol;
+        for text in warnings {
+            status.warnings.push((Instant::now(), text));
+            status.n_warnings += 1;
+        }
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, LiveStatus> {
