@@ -3,6 +3,7 @@
 //!
 //! Invariant: no other module uses `std::os` or a crate of system calls.
 
+mod sockets;
 #[cfg(unix)]
 mod unix;
 #[cfg(windows)]
@@ -15,6 +16,8 @@ use windows as os;
 
 #[cfg(windows)]
 pub(crate) use windows::legacy_console;
+
+pub(crate) use sockets::{SocketEntry, closing_sockets_keep_owner, find_socket};
 
 pub(crate) use os::{
     CONFIG_LOCATION, HOME_VARIABLE, SHELL_EXPANDS_WILDCARDS, TEMPORARY_DIR_VARIABLE, config_dir,

@@ -1,10 +1,15 @@
 //! The address of a broker, as a user or a broker states it.
 
-use std::net::{SocketAddr, ToSocketAddrs};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs, UdpSocket};
 use std::{fmt, io, str::FromStr};
 
+use serde::{Deserialize, Serialize};
+
+/// The longest name in the DNS.
+const MAX_HOST_LEN: usize = 253;
+
 /// A host name or IP address, and a port.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct BrokerAddress {
     pub(super) host: String,
     pub(super) port: u16,
@@ -26,11 +31,38 @@ impl BrokerAddress {
 
     /// Whether connecting to it would reach the local socket `listener`.
     pub(crate) fn leads_to(&self, listener: SocketAddr) -> bool {
-        let is_same = |address: &SocketAddr| {
-            *address == listener || listener.ip().is_unspecified() && address.ip().is_loopback()
+        let own = listener.ip().to_canonical();
+        let is_same = |address: &SocketAddr| match address.ip().to_canonical() {
+            ip if ip == own => true,
+            // A listener on `::` takes IPv4 too.
+            ip if ip.is_ipv6() && own.is_ipv4() => false,
+            // Only an address of this host can be bound.
+            ip if own.is_unspecified() => ip.is_loopback() || UdpSocket::bind((ip, 0)).is_ok(),
+            ip => ip.is_unspecified() && own.is_loopback(),
         };
         self.port == listener.port() && self.resolve().is_ok_and(|all| all.iter().any(is_same))
     }
+}
+
+/// The value of `--advertise` as it goes into a response, where IPv6 has no brackets.
+pub(super) fn advertised_host(text: &str) -> Result<String, String> {
+    let bare = (text.strip_prefix('[')).and_then(|rest| rest.strip_suffix(']'));
+    let is_label = |label: &str| {
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        !label.is_empty() && label.bytes().all(is_allowed)
+    };
+    let name = text.strip_suffix('.').unwrap_or(text);
+    let is_numeric = name.split('.').all(|label| label.parse::<u64>().is_ok());
+    let cause = match bare.unwrap_or(text).parse::<IpAddr>() {
+        Ok(ip) if ip.is_unspecified() => "a client cannot connect to the wildcard address",
+        Ok(ip) => return Ok(ip.to_string()),
+        Err(_) if name.len() <= MAX_HOST_LEN && name.split('.').all(is_label) && !is_numeric => {
+            return Ok(text.to_owned());
+        }
+        Err(_) => "expected a host name or an IP address without a port, e.g. host.docker.internal",
+    };
+    let text = text.escape_debug();
+    Err(format!("invalid value '{text}' for --advertise: {cause}"))
 }
 
 impl FromStr for BrokerAddress {

@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use super::lookups::Purpose;
 use super::rewrite::{LocalAddress, needs_rewriting, rewrite};
 use crate::protocol::decode::{self, Framing};
 use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
@@ -26,13 +27,21 @@ const MAX_PENDING_REQUESTS: usize = 1 << 20;
 /// The SASL mechanisms that sign the broker's host name, which the client no longer knows.
 const HOST_BOUND_MECHANISMS: [&str; 2] = ["GSSAPI", "AWS_MSK_IAM"];
 
-/// The correlation id, API and version of each request that awaits a response.
+/// What the responses of a connection need to know about its requests.
 #[derive(Default)]
-pub(super) struct Pending(Mutex<VecDeque<(i32, (ApiKey, i16))>>);
+pub(super) struct Pending {
+    /// The correlation id, API and version of each request that awaits a response.
+    requests: Mutex<VecDeque<(i32, (ApiKey, i16))>>,
+    purpose: Mutex<Purpose>,
+}
 
 impl Pending {
     fn lock(&self) -> MutexGuard<'_, VecDeque<(i32, (ApiKey, i16))>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn purpose(&self) -> MutexGuard<'_, Purpose> {
+        self.purpose.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Removes a request and those before it, which a broker would have answered first.
@@ -135,6 +144,7 @@ impl Requests {
                      proxy; capture with --interface and --keylog instead (docs/TLS.md)"
                 )
             }));
+            pending.purpose().note(api.0, &head);
             let mut requests = pending.lock();
             if requests.len() == MAX_PENDING_REQUESTS {
                 requests.pop_front();
@@ -176,7 +186,8 @@ impl Responses {
             }
             let mut head = self.splitter.take_head();
             if let Some(api) = self.held.take() {
-                rewrite(&mut head, api, local)?;
+                let purpose = *pending.purpose();
+                rewrite(&mut head, api, (local, purpose))?;
             }
             forward(&head);
         }

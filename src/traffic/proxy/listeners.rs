@@ -1,135 +1,245 @@
-//! Opens a local port for each broker, and accepts the connections to it.
+//! Accepts the connections to the bootstrap port and to each broker's port.
 
-use std::collections::HashMap;
 use std::io;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::{thread, time::Duration};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
 
 use super::failure::{Failure, FailureKind};
-use super::relay::Relay;
+use super::lookups::Lookups;
+use super::ports::{Ports, Route};
 use super::{BrokerAddress, certificates::TlsSettings, local_user, recorder::Recorder};
+use super::{ports_file::PortsFile, relay::Relay, rewrite::Advertised};
 use crate::traffic::capture::PacketFeed;
 
-/// Each takes two threads and two sockets.
+/// Each takes two threads and three file descriptors.
 pub(super) const MAX_CONNECTIONS: usize = 1024;
 
-/// Each takes a thread and a port.
-const MAX_BROKERS: usize = 1024;
+/// How the proxy faces its clients.
+pub(super) struct Front {
+    /// As the user gave it: with port 0, the system chooses all ports.
+    pub(super) listen: SocketAddr,
+    /// The host to name in responses; `None` for the address that each client has connected to.
+    pub(super) advertise: Option<String>,
+    /// Whether only this user may connect.
+    pub(super) is_private: bool,
+}
 
 /// The state that all connections share.
 pub(super) struct Proxy {
-    /// As the user gave it: with port 0, the system chooses all ports.
-    listen: SocketAddr,
+    front: Front,
+    bootstrap: Vec<BrokerAddress>,
+    bootstrap_port: u16,
     tls: Option<TlsSettings>,
-    /// Whether only this user may connect.
-    is_private: bool,
     recorder: Recorder,
-    ports: Mutex<HashMap<BrokerAddress, u16>>,
+    ports: Mutex<Ports>,
+    file: Option<PortsFile>,
+    /// Whether any client has connected to a broker's port.
+    is_reached: AtomicBool,
     /// Cloned by each connection.
     slots: Arc<()>,
 }
 
 impl Proxy {
-    pub(super) fn new(
-        listen: SocketAddr,
+    /// Forwards the connections to `listener`, and to the brokers' ports of the previous run.
+    pub(super) fn start(
+        (listener, front): (TcpListener, Front),
+        bootstrap: &[BrokerAddress],
         tls: Option<TlsSettings>,
-        is_private: bool,
         feed: PacketFeed,
-    ) -> Arc<Proxy> {
-        Arc::new(Proxy {
-            listen,
+    ) -> io::Result<()> {
+        let recorder = Recorder::new(feed);
+        // No client finds a port again that the system has chosen.
+        let file = (front.listen.port() != 0).then(|| PortsFile::new(front.listen, bootstrap));
+        let file = file.and_then(|file| file.map_err(|warning| recorder.warn(warning)).ok());
+        let proxy = Arc::new(Proxy {
+            ports: Mutex::new(Ports::new(front.listen, bootstrap)),
+            front,
+            bootstrap: bootstrap.to_vec(),
+            bootstrap_port: listener.local_addr()?.port(),
             tls,
-            is_private,
-            recorder: Recorder::new(feed),
-            ports: Mutex::default(),
+            recorder,
+            file,
+            is_reached: AtomicBool::new(false),
             slots: Arc::default(),
-        })
+        });
+        if proxy.front.advertise.is_some() {
+            let address = proxy.advertised(proxy.bootstrap_port);
+            (proxy.recorder).inform(format!("the client's bootstrap server is {address}"));
+        }
+        proxy.reopen_ports();
+        proxy.serve(listener)
     }
 
-    /// Forwards the connections to `listener` to the first of `brokers` that can be reached.
-    pub(super) fn serve(
-        self: &Arc<Self>,
-        listener: TcpListener,
-        brokers: Vec<BrokerAddress>,
-    ) -> io::Result<()> {
-        let (proxy, brokers) = (Arc::clone(self), Arc::from(brokers));
+    fn reopen_ports(self: &Arc<Self>) {
+        let saved = match self.file.as_ref().map(PortsFile::read) {
+            Some(Ok(saved)) => saved,
+            Some(Err(warning)) => return self.recorder.warn(warning),
+            None => return,
+        };
+        let mut ports = self.ports();
+        for (route, cause) in ports.reopen(&saved, &|listener| self.serve(listener)) {
+            self.recorder.warn(format!(
+                "cannot open port {} for broker {} again: {cause}; restart the client if it is \
+                 running",
+                route.local_port, route.node_id
+            ));
+        }
+        ports.routes().iter().for_each(|route| self.announce(route));
+    }
+
+    fn serve(self: &Arc<Self>, listener: TcpListener) -> io::Result<()> {
+        let (proxy, port) = (Arc::clone(self), listener.local_addr()?.port());
         let accept = move || {
             for client in listener.incoming() {
-                if let Err(error) = client.and_then(|client| proxy.admit(client, &brokers)) {
-                    proxy
-                        .recorder
-                        .warn(format!("cannot accept a connection: {error}"));
-                    // The cause, such as too many open files, is likely to last.
-                    thread::sleep(Duration::from_millis(10));
+                match client {
+                    Ok(client) => proxy.admit(client, port),
+                    Err(error) => {
+                        (proxy.recorder).warn(format!("cannot accept a connection: {error}"));
+                        // The cause, such as too many open files, is likely to last.
+                        thread::sleep(Duration::from_millis(10));
+                    }
                 }
             }
         };
         thread::Builder::new().spawn(accept).map(drop)
     }
 
-    fn admit(
-        self: &Arc<Self>,
-        client: TcpStream,
-        brokers: &Arc<[BrokerAddress]>,
-    ) -> io::Result<()> {
-        let (proxy, brokers, slot) = (
-            Arc::clone(self),
-            Arc::clone(brokers),
-            Arc::clone(&self.slots),
-        );
-        if Arc::strong_count(&slot) > MAX_CONNECTIONS + 1 {
-            return Err(io::Error::other(format!("{MAX_CONNECTIONS} are open")));
-        }
-        let relay = move || {
-            let _slot = slot;
-            if proxy.is_private
-                && let Err(who) = local_user::check(&client)
-            {
-                let cause = format!(
-                    "refused a connection from {who}, which would have used your client certificate"
-                );
-                let failure =
-                    Failure::new(FailureKind::NotAdmitted, cause, "--any-user allows that");
-                return proxy.recorder.fail(&client, &brokers, &failure);
+    /// Starts to forward a connection to the local `port`, or reports why not.
+    fn admit(self: &Arc<Self>, client: TcpStream, port: u16) {
+        // At once, because the owner of a closed socket is soon forgotten.
+        let refusal = self.front.is_private.then(|| local_user::check(&client));
+        let brokers = match self.ports().broker_at(port) {
+            Some(broker) => {
+                self.is_reached.store(true, Ordering::Relaxed);
+                vec![broker.clone()]
             }
-            let Ok(local) = client.local_addr() else {
-                return;
-            };
-            let host = local.ip().to_canonical().to_string();
-            if let Some(relay) =
-                Relay::connect(client, &brokers, proxy.tls.as_ref(), &proxy.recorder)
-            {
-                relay.run(&|id, broker| Ok((host.clone(), proxy.port_of(id, broker)?)));
-            }
+            None => self.bootstrap.clone(),
         };
-        thread::Builder::new().spawn(relay).map(drop)
+        let fail = |failure: &Failure| self.recorder.fail(&client, &brokers, failure);
+        if let Some(Err(failure)) = refusal {
+            return failure.iter().for_each(fail);
+        }
+        let too_many = |cause: String| {
+            let cause = format!("refused a connection: {cause}");
+            let fix = "send fewer clients through the proxy";
+            fail(&Failure::new(FailureKind::TooMany, cause, fix));
+        };
+        let slot = Arc::clone(&self.slots);
+        if Arc::strong_count(&slot) > MAX_CONNECTIONS + 1 {
+            return too_many(format!("{MAX_CONNECTIONS} are open"));
+        }
+        let (proxy, brokers) = (Arc::clone(self), brokers.clone());
+        let started = client.try_clone().and_then(|client| {
+            thread::Builder::new().spawn(move || {
+                let _slot = slot;
+                proxy.forward(&client, brokers);
+            })
+        });
+        if let Err(error) = started {
+            too_many(error.to_string());
+        }
     }
 
-    /// The local port of a broker. It follows from the node id if that port is free, so that it is
-    /// also the same when the proxy is started again.
-    fn port_of(self: &Arc<Self>, node_id: i32, broker: BrokerAddress) -> Result<u16, String> {
-        let mut ports = self.ports.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(&port) = ports.get(&broker) {
-            return Ok(port);
+    fn forward(self: &Arc<Self>, client: &TcpStream, mut brokers: Vec<BrokerAddress>) {
+        for own in brokers.extract_if(.., |broker| self.is_own(broker)) {
+            let cause = format!("a broker advertises {own}, which is a port of the proxy");
+            let fix = "choose another port with --listen";
+            let failure = Failure::new(FailureKind::NoPort, cause, fix);
+            self.recorder.fail(client, &[own], &failure);
         }
-        if ports.len() >= MAX_BROKERS {
-            return Err(format!("there are more than {MAX_BROKERS} brokers"));
+        if brokers.is_empty() {
+            return;
         }
-        let offset = u16::try_from(node_id)
-            .ok()
-            .filter(|_| self.listen.port() != 0);
-        let preferred = offset.and_then(|it| self.listen.port().checked_add(it)?.checked_add(1));
-        // A broker on this host needs its own port again when it restarts.
-        let is_unused = |port: &u16| ports.keys().chain([&broker]).all(|it| it.port != *port);
-        let candidates = [preferred.filter(is_unused).unwrap_or(0), 0];
-        let candidates = candidates.map(|port| SocketAddr::new(self.listen.ip(), port));
-        let port = TcpListener::bind(candidates.as_slice()).and_then(|listener| {
-            let port = listener.local_addr()?.port();
-            self.serve(listener, vec![broker.clone()]).map(|()| port)
-        });
-        let port = port.map_err(|error| format!("cannot open a port for {broker}: {error}"))?;
-        ports.insert(broker, port);
-        Ok(port)
+        let (local, relayed) = match (client.local_addr(), client.try_clone()) {
+            (Ok(local), Ok(relayed)) => (local.ip().to_canonical().to_string(), relayed),
+            (Err(error), _) | (_, Err(error)) => {
+                let cause = format!("refused a connection: {error}");
+                let failure = Failure::new(FailureKind::TooMany, cause, "");
+                return self.recorder.fail(client, &brokers, &failure);
+            }
+        };
+        let host = self.front.advertise.clone().unwrap_or(local);
+        let lookups = Mutex::new(Lookups::default());
+        let local_addresses = |response: Advertised<'_>| {
+            let ports = self.ports_of(response.nodes)?;
+            if !self.is_reached.load(Ordering::Relaxed)
+                && (response.is_lookup)()
+                && lock(&lookups).add(Instant::now())
+            {
+                (self.recorder).fail(client, &brokers, &self.never_connected(&host));
+            }
+            Ok((host.clone(), ports))
+        };
+        if let Some(relay) = Relay::connect(relayed, &brokers, self.tls.as_ref(), &self.recorder) {
+            relay.run(&local_addresses);
+        }
     }
+
+    /// Whether a connection to `broker` would come back to the proxy.
+    fn is_own(&self, broker: &BrokerAddress) -> bool {
+        let ports = self.ports();
+        let is_open = broker.port == self.bootstrap_port || ports.broker_at(broker.port).is_some();
+        let listener = ports.address(broker.port);
+        // Resolving the name may take long.
+        drop(ports);
+        is_open && broker.leads_to(listener)
+    }
+
+    /// The local ports of the nodes of a response. They are saved before the client learns them.
+    fn ports_of(self: &Arc<Self>, nodes: &[(i32, BrokerAddress)]) -> Result<Vec<u16>, String> {
+        let mut ports = self.ports();
+        let (assigned, added) = ports.assign(nodes, &|listener| self.serve(listener));
+        added.iter().for_each(|route| self.announce(route));
+        if !added.is_empty()
+            && let Some(file) = &self.file
+            && let Err(warning) = file.write(ports.routes())
+        {
+            self.recorder.warn(warning);
+        }
+        assigned
+    }
+
+    fn announce(&self, route: &Route) {
+        let (node_id, broker) = (route.node_id, &route.broker);
+        let local = self.advertised(route.local_port);
+        (self.recorder).inform(format!(
+            "broker {node_id} at {broker} is proxied on {local}"
+        ));
+    }
+
+    /// A local port with the host that clients are given, or else with the listening address.
+    fn advertised(&self, port: u16) -> BrokerAddress {
+        let listening = self.front.listen.ip().to_string();
+        BrokerAddress::new(self.front.advertise.as_ref().unwrap_or(&listening), port)
+    }
+
+    fn never_connected(&self, host: &str) -> Failure {
+        let mut ports = Vec::from_iter(self.ports().routes().iter().map(|route| route.local_port));
+        ports.sort_unstable();
+        let noun = if ports.len() == 1 { "port" } else { "ports" };
+        let ports = Vec::from_iter(ports.iter().map(u16::to_string)).join(", ");
+        Failure::new(
+            FailureKind::NeverConnected,
+            format!(
+                "the client keeps getting Metadata, but has never connected to a broker's port at \
+                 {host}"
+            ),
+            format!(
+                "if it is in a container or behind a tunnel, set --advertise to the host at which \
+                 it reaches the proxy, and forward {noun} {ports} as well as {}",
+                self.bootstrap_port
+            ),
+        )
+    }
+
+    fn ports(&self) -> MutexGuard<'_, Ports> {
+        lock(&self.ports)
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -12,6 +12,9 @@ mod failure;
 mod frames;
 mod listeners;
 mod local_user;
+mod lookups;
+mod ports;
+mod ports_file;
 mod recorder;
 mod relay;
 mod rewrite;
@@ -28,7 +31,7 @@ use std::time::Duration;
 use crate::platform::raise_file_limit;
 use crate::traffic::capture::{CopyOptions, LiveCapture, LiveSource, MadeUpSegment, PacketFeed};
 use certificates::TlsSettings;
-use listeners::Proxy;
+use listeners::{Front, Proxy};
 
 /// What to forward, and how to record it.
 #[derive(Clone, Copy, Debug)]
@@ -52,6 +55,8 @@ pub(crate) struct ProxyOptions<'a> {
 pub(crate) fn start(
     options: ProxyOptions<'_>,
 ) -> io::Result<(LiveCapture, impl Read + Send + use<>)> {
+    let advertise = options.advertise.map(address::advertised_host).transpose();
+    let advertise = advertise.map_err(io::Error::other)?;
     let tls = options.tls.map(TlsSettings::load).transpose();
     let tls = tls.map_err(io::Error::other)?;
     let is_private =
@@ -74,7 +79,7 @@ pub(crate) fn start(
             "{own} is the proxy's own address; choose another with --listen"
         )));
     }
-    raise_file_limit(2 * listeners::MAX_CONNECTIONS);
+    raise_file_limit(3 * listeners::MAX_CONNECTIONS);
     let source = (LiveSource::Proxy { listener: address }, MadeUpSegment::LINK);
     let (feed, capture, packets) = PacketFeed::start(source, options.copy, options.duration)?;
     if !address.ip().to_canonical().is_loopback() {
@@ -83,7 +88,11 @@ pub(crate) fn start(
              proxy, and their traffic to it is not encrypted"
         ));
     }
-    Proxy::new(options.listen, tls, is_private, feed)
-        .serve(listener, options.bootstrap.to_vec())?;
+    let front = Front {
+        listen: options.listen,
+        advertise,
+        is_private,
+    };
+    Proxy::start((listener, front), options.bootstrap, tls, feed)?;
     Ok((capture, packets))
 }

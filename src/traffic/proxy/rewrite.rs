@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::BrokerAddress;
+use super::{BrokerAddress, lookups::Purpose};
 use crate::protocol::decode::{self, Framing};
 use crate::protocol::encode::Writer;
 use crate::protocol::event::{Descend, DynSink, Node, Prefix, Problem, Role, Sink, Value};
@@ -23,9 +23,17 @@ const WITH_ADDRESSES: [ApiKey; 7] = [
     ApiKey::SHARE_ACKNOWLEDGE,
 ];
 
-/// The local host and port for a node id and its address, or why there are none.
+/// The addresses in one response.
+pub(super) struct Advertised<'a> {
+    /// Each with its node id.
+    pub(super) nodes: &'a [(i32, BrokerAddress)],
+    /// Evaluates [`Purpose::is_lookup`], which decodes the whole response.
+    pub(super) is_lookup: &'a dyn Fn() -> bool,
+}
+
+/// The local host, and the local port of each node of a response, or why there are none.
 pub(super) type LocalAddress<'a> =
-    &'a (dyn Fn(i32, BrokerAddress) -> Result<(String, u16), String> + Sync);
+    &'a (dyn Fn(Advertised<'_>) -> Result<(String, Vec<u16>), String> + Sync);
 
 /// The newest version of an API that the client may use; `None` for any.
 fn max_version(api: ApiKey) -> Option<i16> {
@@ -73,31 +81,33 @@ fn has_role(plan: &StructPlan, role: Role) -> bool {
 pub(super) fn rewrite(
     frame: &mut Vec<u8>,
     (api, version): (ApiKey, i16),
-    local: LocalAddress<'_>,
+    (local, purpose): (LocalAddress<'_>, Purpose),
 ) -> Result<(), String> {
     // A client may try a newer ApiVersions than it is offered. Its list has always come first.
     let version = version.min(max_version(api).unwrap_or(version));
-    let mut finder = EditFinder {
-        local,
-        edits: Vec::new(),
-        open: Vec::new(),
-        node_id: -1,
-        host: None,
-        api: ApiKey::UNKNOWN,
-        failure: None,
+    let find = |host: &str, ports: &[u16]| {
+        let mut finder = EditFinder {
+            local: (host, ports),
+            nodes: Vec::new(),
+            edits: Vec::new(),
+            open: Vec::new(),
+            node_id: -1,
+            host: None,
+            api: ApiKey::UNKNOWN,
+        };
+        let (catalogue, sink) = (Catalogue::current(), &mut DynSink(&mut finder));
+        decode::response(catalogue, Framing::Sized, frame, api, version, sink);
+        (finder.nodes, finder.edits)
     };
-    let sink = &mut DynSink(&mut finder);
-    decode::response(
-        Catalogue::current(),
-        Framing::Sized,
-        frame,
-        api,
-        version,
-        sink,
-    );
-    let EditFinder {
-        mut edits, failure, ..
-    } = finder;
+    // Ports are chosen once all addresses are known.
+    let (nodes, mut edits) = find("", &[]);
+    if !nodes.is_empty() {
+        let (host, ports) = local(Advertised {
+            nodes: &nodes,
+            is_lookup: &|| purpose.is_lookup(frame, (api, version)),
+        })?;
+        (_, edits) = find(&host, &ports);
+    }
     edits.sort_by_key(|(range, _)| range.start);
     for (range, bytes) in edits.into_iter().rev() {
         frame.splice(range, bytes);
@@ -106,12 +116,14 @@ pub(super) fn rewrite(
     if let Some(prefix) = frame.first_chunk_mut() {
         *prefix = size.to_be_bytes();
     }
-    failure.map_or(Ok(()), Err)
+    Ok(())
 }
 
 /// Collects the byte ranges to replace, and their replacements.
 struct EditFinder<'a> {
-    local: LocalAddress<'a>,
+    /// The host and ports that replace the addresses, in order.
+    local: (&'a str, &'a [u16]),
+    nodes: Vec<(i32, BrokerAddress)>,
     edits: Vec<(Range<usize>, Vec<u8>)>,
     /// For each open compound that is a tagged field: its size, and the edits before it.
     open: Vec<Option<(Span, u32, usize)>>,
@@ -120,7 +132,6 @@ struct EditFinder<'a> {
     host: Option<(String, Prefix, Span)>,
     /// The field that precedes a range of versions.
     api: ApiKey,
-    failure: Option<String>,
 }
 
 impl EditFinder<'_> {
@@ -137,9 +148,11 @@ impl EditFinder<'_> {
         else {
             return;
         };
-        let (host, port) = match (self.local)(self.node_id, BrokerAddress::new(&host, port)) {
-            Ok(local) => local,
-            Err(failure) => return self.failure = Some(failure),
+        let (idx, broker) = (self.nodes.len(), BrokerAddress::new(&host, port));
+        self.nodes.push((self.node_id, broker));
+        let (host, ports) = self.local;
+        let Some(&port) = ports.get(idx) else {
+            return;
         };
         self.replace(span, |writer| {
             match prefix {

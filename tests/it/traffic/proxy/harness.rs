@@ -97,13 +97,21 @@ impl Proxy {
             line.split(' ')
                 .map(|word| word.replace("CERTS", certificates)),
         );
-        command.args(["--listen=127.0.0.1:0", "--duration=100"]);
+        if !line.contains("--listen") {
+            command.arg("--listen=127.0.0.1:0");
+        }
+        command.arg("--duration=100");
+        command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
         command.env("KAFSCOPE_TLS_PASSWORD", "secret");
         command
     }
 
     pub(super) fn start(line: &str) -> Proxy {
-        let (dir, mut command) = (tempfile::tempdir().unwrap(), Proxy::command(line));
+        Proxy::spawn(Proxy::command(line))
+    }
+
+    pub(super) fn spawn(mut command: Command) -> Proxy {
+        let dir = tempfile::tempdir().unwrap();
         let command = command.current_dir(&dir).stdout(Stdio::piped());
         let mut child = command.stderr(Stdio::piped()).spawn().unwrap();
         let stderr = BufReader::new(child.stderr.take().unwrap());
@@ -132,10 +140,13 @@ impl Proxy {
         self.dir.path().join(name)
     }
 
-    /// The next line of standard error, which must contain `text`.
+    /// The next line of standard error, which must contain `text`. Skips those about other ports.
     pub(super) fn wait_for(&mut self, text: &str) -> String {
         let mut line = String::new();
         self.stderr.read_line(&mut line).unwrap();
+        if line.contains(" is proxied on ") && !line.contains(text) {
+            return self.wait_for(text);
+        }
         assert!(line.contains(text), "no {text} in {line}");
         line
     }
