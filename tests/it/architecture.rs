@@ -32,7 +32,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("message/annotate", "wire event schema decode tree"),
     ("traffic/capture", "platform files wire"),
     ("traffic/net", "capture"),
-    ("traffic/flow", "wire net"),
+    ("traffic/flow", "wire capture net"),
     ("traffic/tls", "wire"),
     ("traffic/kafka", "wire schema records"),
     ("traffic/proxy", "platform files wire event schema decode encode capture"),

@@ -9,6 +9,7 @@ use super::{
     summary::SummaryWorker,
     tls::DecryptedRecords,
 };
+use crate::protocol::event::counted;
 
 /// Batches of packets that are searched for servers on other ports.
 const PROBED_BATCHES: usize = 32;
@@ -23,6 +24,14 @@ impl Session {
             && self.capture.is_live()
         {
             return format!("no Kafka messages: {name} had no traffic");
+        }
+        let numbers = index.numbered_connections().map(|(_, n)| n);
+        let n_failed = numbers.filter(|&n| index.is_not_forwarded(n)).count();
+        if n_failed > 0 {
+            let failed = counted(n_failed, "connection");
+            return format!(
+                "no Kafka messages: the proxy could not forward {failed}; check says why"
+            );
         }
         let connections = index.connections().len();
         let mut protocols: Vec<String> = index

@@ -373,11 +373,14 @@ struct StreamState<'a> {
 impl<'a> StreamState<'a> {
     /// Whether `segment` closes the stream directly after the selected bytes.
     fn is_ended_by(&self, segment: &Segment) -> bool {
-        is_fin_or_rst(segment) && segment.payload.len == 0 && self.end == Some(segment.seq)
+        // The payload of a RST is its cause.
+        let has_data = segment.payload.len > 0 && !segment.flags.has(Flags::RST);
+        is_fin_or_rst(segment) && !has_data && self.end == Some(segment.seq)
     }
 
     fn observe(&mut self, segment: &Segment, packet: Packet<'a>) {
-        self.has_data |= segment.payload.len > 0 || segment.missing > 0;
+        self.has_data |=
+            (segment.payload.len > 0 || segment.missing > 0) && !segment.flags.has(Flags::RST);
         if is_fin_or_rst(segment) {
             self.close = Some(packet);
         }

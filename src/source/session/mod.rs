@@ -60,6 +60,7 @@ pub use crate::protocol::schema::Direction;
 pub use crate::traffic::capture::{
     BOOKMARKS_EXTENSION, Capture, CaptureWarning, Error, Finder, FoundInputs, Input, MappedFile,
 };
+pub(crate) use crate::traffic::capture::{FailureKind, ResetCause};
 pub(crate) use crate::traffic::flow::{
     Close, End, Handshake, MAX_STALLS, Stall, StallCause, Timeline,
 };

@@ -1,7 +1,7 @@
 //! Wraps bytes that were not captured as packets in made-up TCP segments.
 //!
-//! Send the SYN and SYN-ACK at the same time, and no bare ACK. A round trip is then never measured,
-//! and nothing is concluded about TCP.
+//! Send the SYN and SYN-ACK at the same time, and a bare ACK only for a receiver that does not read.
+//! A round trip is then never measured, and nothing is concluded about the network.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -25,6 +25,8 @@ pub(crate) enum SegmentKind {
     Syn,
     SynAck,
     Data,
+    /// A bare ACK that closes the receive window.
+    ZeroWindow,
     Fin,
     Reset,
 }
@@ -32,7 +34,10 @@ pub(crate) enum SegmentKind {
 impl SegmentKind {
     /// The sequence numbers that its flags take.
     pub(crate) fn n_flags(self) -> usize {
-        usize::from(!matches!(self, SegmentKind::Data | SegmentKind::Reset))
+        usize::from(matches!(
+            self,
+            SegmentKind::Syn | SegmentKind::SynAck | SegmentKind::Fin
+        ))
     }
 }
 
@@ -58,10 +63,14 @@ impl MadeUpSegment {
             }
             (from, to) => PacketBuilder::ipv6(ipv6_octets(from), ipv6_octets(to), 64),
         };
-        let tcp = ip.tcp(self.from.port(), self.to.port(), self.seq, u16::MAX);
+        let window = match self.kind {
+            SegmentKind::ZeroWindow => 0,
+            _ => u16::MAX,
+        };
+        let tcp = ip.tcp(self.from.port(), self.to.port(), self.seq, window);
         let tcp = match self.kind {
             SegmentKind::Syn | SegmentKind::SynAck => tcp.syn(),
-            SegmentKind::Data => tcp,
+            SegmentKind::Data | SegmentKind::ZeroWindow => tcp,
             SegmentKind::Fin => tcp.fin(),
             SegmentKind::Reset => tcp.rst(),
         };

@@ -19,6 +19,7 @@ mod live;
 mod made_up;
 mod note;
 mod reader;
+mod reset_cause;
 mod window;
 mod writer;
 
@@ -40,6 +41,7 @@ pub(crate) use live::{
 pub(crate) use made_up::{MadeUpSegment, SegmentKind};
 pub use note::{CaptureWarning, Note};
 pub use reader::PacketReader;
+pub(crate) use reset_cause::{Failure, FailureKind, ResetCause};
 pub(crate) use window::Horizon;
 pub use writer::{CaptureWriter, WriterProfile};
 

@@ -10,6 +10,7 @@ use super::acks::{Acks, MIN_ACK_DELAY};
 use super::half_stream::seq_precedes;
 use super::sizes::Sizes;
 use super::{Both, Close, End, FileOffset, Receiver, StreamStats};
+use crate::traffic::capture::{FailureKind, ResetCause};
 use crate::traffic::net::{Flags, Segment};
 
 /// The shortest retransmission timeout (`TCP_RTO_MIN` in Linux). Earlier copies are tail-loss
@@ -43,6 +44,8 @@ pub(crate) struct Timeline {
     pub(crate) lacks_syn: bool,
     /// The first FIN or RST.
     pub(crate) close: Option<(i64, End, Close)>,
+    /// Why the proxy ended the connection.
+    pub(crate) reset_cause: Option<Box<ResetCause>>,
     /// When each end last sent new data.
     pub(crate) last_data: Both<Option<i64>>,
     /// The first bytes of each stream, if its start was captured.
@@ -196,6 +199,9 @@ impl TimelineRecorder {
                 timeline.handshake = Handshake::Refused;
             }
             timeline.close.get_or_insert((time, from, Close::Reset));
+            if segment.payload.len > 0 {
+                self.record_reset_cause(capture.bytes(segment.payload.place, segment.payload.len));
+            }
         } else if flags.has(Flags::SYN) {
             self.record_syn(segment, from);
         } else {
@@ -212,6 +218,18 @@ impl TimelineRecorder {
                 self.record_established(segment, from, capture);
             }
         }
+    }
+
+    #[cold]
+    fn record_reset_cause(&mut self, payload: &[u8]) {
+        let Some(cause) = ResetCause::parse(payload) else {
+            return;
+        };
+        if cause.failure.kind == FailureKind::TimedOut && self.timeline.handshake == Handshake::Sent
+        {
+            self.timeline.handshake = Handshake::TimedOut;
+        }
+        self.timeline.reset_cause = Some(Box::new(cause));
     }
 
     fn record_syn(&mut self, segment: &Segment, from: End) {

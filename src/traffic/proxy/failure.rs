@@ -1,49 +1,17 @@
 //! Why the proxy could not forward a connection.
 
-use std::fmt;
+use std::io::ErrorKind;
+use std::net::TcpStream;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Failure {
-    pub(super) kind: FailureKind,
-    /// What happened: a clause without a final full stop.
-    pub(super) cause: String,
-    /// The way forward, as an imperative clause; may be empty.
-    pub(super) fix: String,
-}
+pub(super) use crate::traffic::capture::{Failure, FailureKind};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum FailureKind {
-    /// TLS between the proxy and the broker failed.
-    Tls,
-    /// The proxy did not admit the client.
-    NotAdmitted,
-    /// The proxy has as many connections as it can take.
-    TooMany,
-    /// The proxy could not open a local port for a broker.
-    NoPort,
-    /// The client got Metadata, but never connected to a broker's local port.
-    NeverConnected,
-}
-
-impl Failure {
-    pub(super) fn new(
-        kind: FailureKind,
-        cause: impl Into<String>,
-        fix: impl Into<String>,
-    ) -> Failure {
-        Failure {
-            kind,
-            cause: cause.into(),
-            fix: fix.into(),
-        }
-    }
-}
-
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.fix.is_empty() {
-            true => f.write_str(&self.cause),
-            false => write!(f, "{}; {}", self.cause, self.fix),
-        }
+/// Whether a client has closed its connection without sending, so that no failure can harm it.
+/// Nothing may have been read from `client`, and no other thread may be using it.
+pub(super) fn has_left(client: &TcpStream) -> bool {
+    let peeked = (client.set_nonblocking(true)).and_then(|()| client.peek(&mut [0]));
+    let _ = client.set_nonblocking(false);
+    match peeked {
+        Ok(len) => len == 0,
+        Err(error) => error.kind() == ErrorKind::ConnectionReset,
     }
 }

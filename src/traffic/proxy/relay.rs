@@ -1,16 +1,19 @@
 //! Forwards one connection, with a thread for each direction. A FIN or RST is passed on as such.
 
-use std::io::{self, BufWriter, Read, Write};
-use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread;
+mod race;
 
+use std::io::{self, BufWriter, Read, Write};
+use std::net::{Shutdown, TcpStream};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{sync::Arc, thread, time::Duration};
+
+use super::failure::{Failure, FailureKind};
 use super::frames::{Pending, Requests, Responses};
 use super::recorder::{Recorder, Recording, Sender};
 use super::rewrite::LocalAddress;
 use super::{BrokerAddress, certificates::TlsSettings, upstream::Upstream};
 use crate::platform::abort_connection;
-use crate::traffic::capture::{MadeUpSegment, SegmentKind};
+use crate::traffic::capture::{MadeUpSegment, ResetCause, SegmentKind};
 
 const BUFFER_LEN: usize = 2 * MadeUpSegment::MAX_PAYLOAD;
 
@@ -23,46 +26,41 @@ pub(super) struct Relay<'p> {
     broker: &'p BrokerAddress,
     upstream: Upstream,
     recorder: &'p Recorder,
-    recording: Recording<'p>,
+    recording: Arc<Recording>,
     pending: Pending,
     /// Whether a write has seen the RST of the client or of the broker. A read then sees only the end.
     is_reset: [AtomicBool; 2],
     is_aborted: AtomicBool,
+    has_client_sent: AtomicBool,
+    has_broker_sent: AtomicBool,
+    /// Whether the client has closed its connection without sending.
+    has_client_left: AtomicBool,
 }
 
 impl<'p> Relay<'p> {
-    /// Connects to the first of `brokers` that can be reached, and warns about the others.
+    /// Connects to one of `brokers`, and reports those that failed.
     pub(super) fn connect(
         client: TcpStream,
         brokers: &'p [BrokerAddress],
         tls: Option<&TlsSettings>,
         recorder: &'p Recorder,
     ) -> Option<Relay<'p>> {
-        let canonical = |it: SocketAddr| SocketAddr::new(it.ip().to_canonical(), it.port());
-        let peer = canonical(client.peer_addr().ok()?);
         let _ = client.set_nodelay(true);
-        let (broker, upstream) = brokers.iter().find_map(|broker| {
-            let warn =
-                |cause: &String| recorder.warn(format!("cannot connect to {broker}: {cause}"));
-            Some((
-                broker,
-                Upstream::connect(broker, tls).inspect_err(warn).ok()?,
-            ))
-        })?;
-        // The addresses of a packet have one family.
-        let source = match peer.is_ipv4() == upstream.address.is_ipv4() {
-            true => peer,
-            false => upstream.socket.local_addr().unwrap_or(peer),
-        };
+        let winner = race::connect(&client, brokers, tls, recorder)?;
+        let pending = Pending::default();
+        Requests::default().push(&winner.greeting, &pending);
         Some(Relay {
             client,
-            broker,
-            recording: recorder.open(source, upstream.address, &broker.host),
-            upstream,
+            broker: winner.broker,
+            upstream: winner.upstream,
             recorder,
-            pending: Pending::default(),
+            recording: winner.recording,
+            pending,
             is_reset: Default::default(),
             is_aborted: AtomicBool::new(false),
+            has_client_sent: AtomicBool::new(!winner.greeting.is_empty()),
+            has_broker_sent: AtomicBool::new(false),
+            has_client_left: AtomicBool::new(false),
         })
     }
 
@@ -71,14 +69,15 @@ impl<'p> Relay<'p> {
         thread::scope(|scope| {
             match thread::Builder::new().spawn_scoped(scope, || self.forward_requests()) {
                 Ok(_) => self.forward_responses(local),
-                Err(error) => self.refuse(&error.to_string()),
+                Err(error) => {
+                    self.refuse(Failure::with_cause(FailureKind::TooMany, error.to_string()))
+                }
             }
         });
     }
 
     fn forward_requests(&self) {
         let (mut buffer, mut requests) = (vec![0; BUFFER_LEN], Requests::default());
-        let mut is_first = true;
         let end = loop {
             let bytes = match read(&mut &self.client, &mut buffer) {
                 Ok([]) => break Ok(()),
@@ -86,11 +85,9 @@ impl<'p> Relay<'p> {
                 Err(error) => break Err(error),
             };
             // The broker's addresses would reach the client inside its own TLS.
-            if std::mem::take(&mut is_first) && bytes.starts_with(&TLS_HANDSHAKE) {
-                return self.refuse(
-                    "the client uses TLS; set security.protocol to PLAINTEXT or SASL_PLAINTEXT, \
-                     and leave TLS to --tls",
-                );
+            let is_first = !self.has_client_sent.swap(true, Ordering::Relaxed);
+            if is_first && bytes.starts_with(&TLS_HANDSHAKE) {
+                return self.refuse(Failure::of_kind(FailureKind::ClientUsesTls));
             }
             self.recording.data(Sender::Client, bytes);
             let warning = requests.push(bytes, &self.pending);
@@ -99,6 +96,13 @@ impl<'p> Relay<'p> {
                 return self.is_reset(Sender::Broker).store(true, Ordering::Relaxed);
             }
         };
+        match self.has_client_sent.load(Ordering::Relaxed) {
+            false => self.has_client_left.store(true, Ordering::Relaxed),
+            true if !self.has_broker_sent.load(Ordering::Relaxed) => {
+                self.recorder.distrust(self.broker);
+            }
+            true => {}
+        }
         if self.end(Sender::Client, &end) {
             self.upstream.close();
         }
@@ -106,19 +110,18 @@ impl<'p> Relay<'p> {
 
     fn forward_responses(&self, local: LocalAddress<'_>) {
         let (mut buffer, mut responses) = (vec![0; BUFFER_LEN], Responses::default());
-        let (mut from, mut to) = (self.upstream.reader(), BufWriter::new(&self.client));
-        let mut is_first = true;
+        let (mut from, mut to) = (self.upstream.reader(), BufWriter::new(ToClient(self)));
         let end = loop {
             let bytes = match read(&mut from, &mut buffer) {
                 Ok([]) => break Ok(()),
                 Ok(bytes) => bytes,
                 Err(error) => break Err(error),
             };
-            if std::mem::take(&mut is_first) && bytes.starts_with(&TLS_ALERT) {
-                self.recorder
-                    .warn(format!("{} expects TLS; add --tls", self.broker));
-            }
             self.recording.data(Sender::Broker, bytes);
+            let is_first = !self.has_broker_sent.swap(true, Ordering::Relaxed);
+            if is_first && bytes.starts_with(&TLS_ALERT) {
+                self.report(Sender::Broker, Failure::of_kind(FailureKind::BrokerUsesTls));
+            }
             let mut written = Ok(());
             let mut forward = |bytes: &[u8]| {
                 if written.is_ok() {
@@ -130,21 +133,32 @@ impl<'p> Relay<'p> {
                 return self.is_reset(Sender::Client).store(true, Ordering::Relaxed);
             }
             if let Err(cause) = rewritten {
-                return self.refuse(&cause);
+                return self.refuse(Failure::with_cause(FailureKind::NotRewritten, cause));
             }
         };
-        // In TLS 1.3, a broker rejects the client's certificate after the handshake.
-        if let Some(cause) = self
-            .upstream
-            .rejection(end.as_ref().err())
-            .filter(|_| is_first)
-        {
-            self.recorder
-                .warn(format!("cannot connect to {}: {cause}", self.broker));
+        if !self.has_broker_sent.load(Ordering::Relaxed) {
+            self.explain_silence(end.as_ref().err());
         }
         let _ = to.write_all(&responses.finish()).and_then(|()| to.flush());
         if self.end(Sender::Broker, &end) {
             let _ = self.client.shutdown(Shutdown::Write);
+        }
+    }
+
+    /// Reports why the broker ended a connection before any data, if it is known. In TLS 1.3, a
+    /// broker rejects the client's certificate after the handshake.
+    fn explain_silence(&self, error: Option<&io::Error>) {
+        if self.has_client_left.load(Ordering::Relaxed) {
+            return;
+        }
+        self.recorder.distrust(self.broker);
+        let reset = io::Error::from(io::ErrorKind::ConnectionReset);
+        let is_reset = self.is_reset(Sender::Broker).load(Ordering::Relaxed);
+        if let Some(failure) = self
+            .upstream
+            .rejection(error.or(is_reset.then_some(&reset)))
+        {
+            self.report(Sender::Broker, failure);
         }
     }
 
@@ -169,10 +183,25 @@ impl<'p> Relay<'p> {
         is_orderly
     }
 
-    fn refuse(&self, cause: &str) {
-        self.recorder
-            .warn(format!("closed a connection to {}: {cause}", self.broker));
+    fn refuse(&self, failure: Failure) {
+        self.report(Sender::Client, failure);
         self.abort(Sender::Client);
+    }
+
+    /// Ends the recording with a RST from `sender` that has the failure, and warns about it.
+    fn report(&self, sender: Sender, failure: Failure) {
+        let warning = match sender {
+            Sender::Client => format!("closed a connection to {}: {failure}", self.broker),
+            Sender::Broker => format!("cannot connect to {}: {failure}", self.broker),
+        };
+        let cause = ResetCause {
+            failure,
+            broker: self.broker.to_string(),
+            wait: Duration::ZERO,
+            is_skipped: false,
+        };
+        self.recording.fail(sender, &cause);
+        self.recorder.warn(warning);
     }
 
     /// Ends both directions. The sockets send a RST when they are closed.
@@ -183,6 +212,20 @@ impl<'p> Relay<'p> {
         self.recording.segment(sender, SegmentKind::Reset, &[]);
         abort_connection(&self.client);
         abort_connection(&self.upstream.socket);
+    }
+}
+
+/// Writes to the client, and records the time for which that blocks.
+struct ToClient<'r, 'p>(&'r Relay<'p>);
+
+impl Write for ToClient<'_, '_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let ToClient(relay) = self;
+        relay.recording.writing(|| (&relay.client).write(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
     }
 }
 

@@ -8,11 +8,15 @@ use std::time::Duration;
 
 use rustls::ClientConnection;
 
+use super::failure::{Failure, FailureKind};
 use super::{BrokerAddress, certificates::TlsSettings, tls_refusal::refusal};
 
-/// For connecting, and for each step of the handshake. The default of Kafka's
-/// `socket.connection.setup.timeout.ms`.
-const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
+/// Allows for the SYNs at 0, 1 and 3 s (RFC 6298). The client's own retry comes sooner than the
+/// next one would, and a short recording still shows the failure.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// For each step of the handshake. The default of Kafka's `socket.connection.setup.timeout.ms`.
+pub(super) const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Upstream {
     pub(super) socket: TcpStream,
@@ -23,50 +27,93 @@ pub(super) struct Upstream {
     lacks_certificate: Arc<AtomicBool>,
 }
 
-impl Upstream {
-    /// Connects and completes the TLS handshake, or says why that failed.
-    pub(super) fn connect(
+/// All that is needed to connect to a broker, on any thread.
+pub(super) struct Dialer {
+    broker: BrokerAddress,
+    tls: Option<ClientConnection>,
+    lacks_certificate: Arc<AtomicBool>,
+}
+
+/// A broker to which there is no connection.
+pub(super) struct Unreached {
+    /// `None` if no address was tried.
+    pub(super) address: Option<SocketAddr>,
+    pub(super) failure: Failure,
+}
+
+impl From<Failure> for Unreached {
+    fn from(failure: Failure) -> Unreached {
+        Unreached {
+            address: None,
+            failure,
+        }
+    }
+}
+
+impl Dialer {
+    pub(super) fn new(
         broker: &BrokerAddress,
         tls: Option<&TlsSettings>,
-    ) -> Result<Upstream, String> {
-        let addresses = broker
-            .resolve()
-            .map_err(|error| format!("unknown host: {error}"))?;
-        let mut connected = Err(ErrorKind::AddrNotAvailable.into());
-        for address in addresses {
-            let connect = |_| {
-                Ok((
-                    TcpStream::connect_timeout(&address, SETUP_TIMEOUT)?,
-                    address,
-                ))
-            };
-            connected = connected.or_else(connect);
-        }
-        let (socket, address) = connected.map_err(|error: io::Error| match error.kind() {
-            ErrorKind::ConnectionRefused => "connection refused".to_owned(),
-            _ => error.to_string(),
-        })?;
+    ) -> Result<Dialer, Failure> {
+        let lacks_certificate = Arc::default();
+        let tls = tls.map(|settings| settings.connection(&broker.host, &lacks_certificate));
+        let tls = (tls.transpose()).map_err(|cause| Failure::new(FailureKind::Tls, cause, ""))?;
+        Ok(Dialer {
+            broker: broker.clone(),
+            tls,
+            lacks_certificate,
+        })
+    }
+
+    /// Connects and completes the TLS handshake.
+    pub(super) fn connect(self) -> Result<Upstream, Unreached> {
+        let (socket, address) = connect_tcp(&self.broker)?;
         let _ = socket.set_nodelay(true);
         let mut upstream = Upstream {
             socket,
             address,
             tls: None,
-            lacks_certificate: Arc::default(),
+            lacks_certificate: self.lacks_certificate,
         };
-        if let Some(settings) = tls {
-            let mut tls = settings.connection(&broker.host, &upstream.lacks_certificate)?;
+        if let Some(mut tls) = self.tls {
             // The writer's thread sends everything at once.
             tls.set_buffer_limit(None);
-            upstream.shake_hands(&mut tls).map_err(|error| {
-                upstream.rejection(Some(&error)).unwrap_or_else(|| {
-                    format!("the TLS handshake failed: {error}; does this listener use TLS?")
-                })
+            upstream.shake_hands(&mut tls).map_err(|error| Unreached {
+                address: Some(address),
+                failure: upstream.handshake_failure(&error),
             })?;
             upstream.tls = Some(Mutex::new(tls));
         }
         Ok(upstream)
     }
+}
 
+/// Tries each address of a broker. If all fail, the failure is that of the first IPv4 address,
+/// since many hosts cannot use the others.
+fn connect_tcp(broker: &BrokerAddress) -> Result<(TcpStream, SocketAddr), Unreached> {
+    let addresses = broker.resolve().map_err(|error| {
+        Failure::with_cause(FailureKind::UnknownHost, format!("unknown host: {error}"))
+    })?;
+    let mut errors = Vec::new();
+    for address in addresses {
+        match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
+            Ok(socket) => return Ok((socket, address)),
+            Err(error) => errors.push((address, error)),
+        }
+    }
+    let clearest = errors.iter().min_by_key(|(address, _)| address.is_ipv6());
+    let (address, error) = clearest.ok_or_else(|| Failure::of_kind(FailureKind::UnknownHost))?;
+    Err(Unreached {
+        address: Some(*address),
+        failure: match error.kind() {
+            ErrorKind::ConnectionRefused => Failure::of_kind(FailureKind::Refused),
+            ErrorKind::TimedOut => Failure::of_kind(FailureKind::TimedOut),
+            _ => Failure::with_cause(FailureKind::Unreachable, error.to_string()),
+        },
+    })
+}
+
+impl Upstream {
     fn shake_hands(&self, tls: &mut ClientConnection) -> io::Result<()> {
         self.socket.set_read_timeout(Some(SETUP_TIMEOUT))?;
         while tls.is_handshaking() || tls.wants_write() {
@@ -80,9 +127,19 @@ impl Upstream {
     }
 
     /// The cause in TLS, if there is one, of a connection that ended before any data.
-    pub(super) fn rejection(&self, error: Option<&io::Error>) -> Option<String> {
-        let lacks_certificate = self.lacks_certificate.load(Ordering::Relaxed);
-        refusal(error, lacks_certificate).map(|failure| failure.to_string())
+    pub(super) fn rejection(&self, error: Option<&io::Error>) -> Option<Failure> {
+        refusal(error, self.lacks_certificate.load(Ordering::Relaxed))
+    }
+
+    fn handshake_failure(&self, error: &io::Error) -> Failure {
+        if error.kind() == ErrorKind::TimedOut {
+            return Failure::with_cause(FailureKind::Unanswered, "the TLS handshake timed out");
+        }
+        self.rejection(Some(error)).unwrap_or_else(|| {
+            let cause = format!("the TLS handshake failed: {error}");
+            let fix = "check that this listener uses TLS, and leave out --tls if it does not";
+            Failure::new(FailureKind::Tls, cause, fix)
+        })
     }
 
     fn tls(&self) -> Option<MutexGuard<'_, ClientConnection>> {

@@ -12,6 +12,7 @@ pub(crate) enum IncidentKind {
     AuthFailures,
     SaslSessionExpiry,
     BrokerUnavailable,
+    NotForwarded,
     SlowBroker,
     SlowReplication,
     RequestTooLarge,
@@ -44,6 +45,7 @@ pub(crate) enum IncidentKind {
     ConsumerLag,
     LongWait,
     ConnectionChurn,
+    SkippedBroker,
     PartitionerMismatch,
     NewGroupSkip,
     CommitOffByOne,
@@ -85,6 +87,8 @@ impl IncidentKind {
             Self::AuthFailures => "auth-failures",
             Self::SaslSessionExpiry => "sasl-session-expiry",
             Self::BrokerUnavailable => "broker-unavailable",
+            Self::NotForwarded => "not-forwarded",
+            Self::SkippedBroker => "skipped-broker",
             Self::OfflinePartition => "offline-partition",
             Self::SlowBroker => "slow-broker",
             Self::SlowReplication => "slow-replication",
@@ -201,7 +205,7 @@ impl IncidentKind {
             NetworkStall if matches!(effect, StuckConsumer | PollTimeout) => return true,
             // These name harm, not its cause, so any failure can account for them.
             _ if matches!(effect, PersistentError | LongWait) => return true,
-            Tls | SecurityMismatch | AdvertisedListener | AuthFailures => &[
+            Tls | SecurityMismatch | AdvertisedListener | AuthFailures | NotForwarded => &[
                 BrokerUnavailable,
                 StaleLeader,
                 ProduceFailures,

@@ -62,6 +62,9 @@ impl Link<'_> {
     pub(super) fn failed_attempt(&self) -> Evidence {
         let (outcome, segment) = match self.tcp.handshake {
             Handshake::Refused => ("was refused", SegmentRef::close(self.n)),
+            Handshake::TimedOut if self.tcp.reset_cause.is_some() => {
+                ("timed out", SegmentRef::close(self.n))
+            }
             Handshake::TimedOut => (
                 "timed out",
                 SegmentRef::first(self.n, Sign::Retransmission, None),

@@ -178,6 +178,12 @@ impl<'a> Link<'a> {
         matches!(self.tcp.handshake, Handshake::Refused | Handshake::TimedOut)
     }
 
+    /// Whether it looks as it would without the proxy: it did not fail there, or only in TCP.
+    pub(crate) fn is_like_direct(&self) -> bool {
+        let cause = self.tcp.reset_cause.as_ref();
+        cause.is_none_or(|cause| self.has_failed() && !cause.is_skipped)
+    }
+
     /// Whether the server answered a ClientHello.
     pub(crate) fn has_tls_session(&self) -> bool {
         self.connection.tls.is_some_and(|tls| tls.chosen.is_some())

@@ -5,7 +5,7 @@ use std::{cell::LazyCell, collections::HashMap, fmt};
 use super::{Link, MAX_REACTION, Mismatch, Outcome, TlsFailure};
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Close, Message};
+use crate::source::session::{Close, FailureKind, Message};
 
 /// Even a connection in constant use is silent for `heartbeat.interval.ms`.
 const MIN_IDLE: i64 = 3 * SECOND;
@@ -21,6 +21,8 @@ pub(crate) enum Reason {
     /// Also whether the connection proves it without being repeated.
     Mismatch(Mismatch, bool),
     Tls(TlsFailure),
+    /// The proxy recorded it as failed.
+    NotForwarded(FailureKind),
     /// The request has a version that Kafka 4 removed.
     RemovedVersion,
     /// The broker's ApiVersions response does not list the version of the request.
@@ -148,8 +150,12 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
             .or(idle_timeout)
     };
     let known = |link: &Link<'_>| {
+        let cause = link.tcp.reset_cause.as_ref();
+        let recorded = cause.map(|cause| Reason::NotForwarded(cause.failure.kind));
         link.ending
             .reason
+            .filter(|&reason| cause.is_none() || reason == Reason::Shutdown && link.has_failed())
+            .or(recorded)
             .or_else(|| TlsFailure::of(link).map(Reason::Tls))
     };
     Vec::from_iter(
@@ -188,6 +194,7 @@ impl Reason {
             Reason::Shutdown => "shutdown",
             Reason::Mismatch(..) => "security-mismatch",
             Reason::Tls(_) => "tls",
+            Reason::NotForwarded(_) => "not-forwarded",
             Reason::RemovedVersion => "removed-version",
             Reason::UnofferedVersion => "unsupported-version",
             Reason::SessionExpired { .. } => "sasl-session-expiry",
@@ -206,6 +213,7 @@ impl fmt::Display for Reason {
             Reason::Mismatch(mismatch, true) => return mismatch.fmt(f),
             Reason::Mismatch(mismatch, false) => return write!(f, "probably {mismatch}"),
             Reason::Tls(failure) => return failure.fmt(f),
+            Reason::NotForwarded(kind) => kind.texts().0,
             Reason::Shutdown => "controlled shutdown",
             Reason::RemovedVersion => "removed version",
             Reason::UnofferedVersion => "unsupported version",

@@ -199,6 +199,12 @@ impl Index {
         self.timelines.get(n.checked_sub(1)? as usize)
     }
 
+    /// Whether the proxy recorded connection `n` as failed.
+    pub(super) fn is_not_forwarded(&self, n: u32) -> bool {
+        self.timeline(n)
+            .is_some_and(|tcp| tcp.reset_cause.is_some())
+    }
+
     /// Whether no other server with exchanges has the port of `server`.
     pub(super) fn is_sole_server_on_port(&self, server: Endpoint) -> bool {
         self.servers.get(&server.port) == Some(&Some(server.addr))

@@ -172,6 +172,7 @@ fn connections(session: &Session, selection: &Selection) -> Vec<Connection> {
             let mut connection = Connection::new(info, index.timeline(n));
             // For other protocols, either endpoint may be the server.
             connection.is_kept = selection.connections.contains(&n)
+                || selection.is_whole_capture && index.is_not_forwarded(n)
                 || ports.contains(&info.server.port)
                 || !info.from_start && ports.contains(&info.client.port);
             connection

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::message::redact::Serialized;
 use crate::source::session::{Direction, Exchange, Origin, Timeline};
-use crate::traffic::capture::{Capture, Packet};
+use crate::traffic::capture::{Capture, Packet, ResetCause};
 use crate::traffic::net::{Ends, Flags, Segment};
 
 /// Bounds the uncaptured length that one segment may claim; above any offloaded segment.
@@ -183,9 +183,14 @@ impl Connection {
             return Ok(false);
         }
         let is_ack = segment.payload.len == 0 && segment.missing == 0;
-        let mut payloads = match &mut stream.skeleton {
-            Some(skeleton) if !is_ack && !tcp.rst => {
-                let bytes = capture.bytes(segment.payload.place, segment.payload.len as usize);
+        let bytes = capture.bytes(segment.payload.place, segment.payload.len as usize);
+        let cause = tcp.rst.then(|| ResetCause::parse(bytes)).flatten();
+        let mut payloads = match (&mut stream.skeleton, cause) {
+            (_, Some(cause)) => {
+                let bytes = cause.redacted().payload();
+                vec![(placement.start, Payload { bytes, missing: 0 })]
+            }
+            (Some(skeleton), _) if !is_ack && !tcp.rst => {
                 let payload = Payload {
                     bytes: skeleton.redact(placement.start, bytes),
                     missing: MAX_MISSING.min(segment.missing as usize),

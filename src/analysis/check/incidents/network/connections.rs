@@ -17,6 +17,7 @@ pub(super) struct Connections<'a> {
 impl<'a> Connections<'a> {
     pub(super) fn of(traffic: &Traffic<'a>) -> Connections<'a> {
         let mut links = traffic.endings.links.clone();
+        links.retain(|link| link.is_like_direct() || link.last_heard().is_some());
         // A client tries every address of a name such as `localhost`, although the broker may
         // listen on only one address family.
         let family = |link: &Link<'_>| {

@@ -7,6 +7,7 @@ mod connection_churn;
 mod connections;
 mod delays;
 mod network_stall;
+mod not_forwarded;
 mod offline_partition;
 mod outages;
 mod security_mismatch;
@@ -29,5 +30,6 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     slow_brokers::detect(traffic, &connections, &mut incidents);
     incidents.extend(network_stall::detect(traffic, &connections));
     incidents.extend(connection_churn::detect(traffic, &connections));
+    incidents.extend(not_forwarded::detect(traffic, &incidents));
     incidents
 }

@@ -1,0 +1,121 @@
+//! `not-forwarded` and `skipped-broker`: connections that the proxy recorded as failed. Those that
+//! failed over TLS are `tls` or `security-mismatch`.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use super::connections::{Link, scope_of};
+use crate::analysis::check::{
+    evidence::{Evidence, SegmentRef, Sign},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
+};
+use crate::analysis::stats::endings::Reason;
+use crate::protocol::event::{MILLISECOND, counted};
+use crate::source::session::{FailureKind, ResetCause};
+
+/// The clients' shortest pause between attempts (`retry.backoff.ms`).
+const MIN_NOTICEABLE_WAIT: i64 = 100 * MILLISECOND;
+
+type Failed<'l> = (&'l Link<'l>, &'l ResetCause);
+
+/// Reports the failures that none of `others` accounts for.
+pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident> {
+    let outages = others.iter().filter(|other| {
+        matches!(
+            other.kind,
+            IncidentKind::AdvertisedListener | IncidentKind::BrokerUnavailable
+        )
+    });
+    let explained = outages.flat_map(|outage| &outage.explained_connections);
+    let explained: HashSet<u32> = explained.copied().collect();
+    let mut groups: BTreeMap<_, Vec<Failed<'_>>> = BTreeMap::new();
+    for link in &traffic.endings.links {
+        let Some(cause) = link.tcp.reset_cause.as_deref() else {
+            continue;
+        };
+        if !(link.is_like_direct() && explained.contains(&link.n)) {
+            let (kind, server) = (kind_of(link, cause), link.connection.server);
+            let key = (kind, server, cause.failure.kind, &cause.broker);
+            groups.entry(key).or_default().push((link, cause));
+        }
+    }
+    let groups = groups.into_iter();
+    groups
+        .filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed))
+        .collect()
+}
+
+fn kind_of(link: &Link<'_>, cause: &ResetCause) -> IncidentKind {
+    match cause.failure.kind {
+        _ if cause.is_skipped || link.ending.reason == Some(Reason::Shutdown) => {
+            IncidentKind::SkippedBroker
+        }
+        FailureKind::Tls => IncidentKind::Tls,
+        FailureKind::BrokerUsesTls | FailureKind::ClientUsesTls => IncidentKind::SecurityMismatch,
+        _ => IncidentKind::NotForwarded,
+    }
+}
+
+fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) -> Option<Incident> {
+    let &(first, cause) = failed.first()?;
+    let server = first.connection.server;
+    let broker = match cause.broker.as_str() {
+        "" => server.to_string(),
+        named => named.to_owned(),
+    };
+    let wait = |cause: &ResetCause| cause.wait.as_nanos() as i64;
+    let starts = failed.iter();
+    let start = (starts.map(|(link, cause)| link.tcp.end.saturating_sub(wait(cause)))).min()?;
+    let end = failed.iter().map(|(link, _)| link.tcp.end).max()?;
+    let longest_wait = failed.iter().map(|(_, cause)| wait(cause)).max()?;
+    let causes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.cause()));
+    let fixes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.fix()));
+
+    let (causes, elapsed) = (list(causes), end.saturating_sub(start));
+    let mut connections = format!("{} to {broker}", counted(failed.len(), "connection"));
+    if failed.len() > 1 {
+        connections += &format!(" in {}", duration(elapsed));
+    }
+    let mut summary = match cause.failure.kind {
+        FailureKind::NeverConnected => format!("{causes} ({connections})"),
+        _ if cause.is_skipped => {
+            format!("the proxy used another bootstrap server for {connections}: {causes}")
+        }
+        _ if kind == IncidentKind::SkippedBroker => {
+            format!("{connections} failed after its controlled shutdown: {causes}")
+        }
+        _ => format!("the proxy could not forward {connections}: {causes}"),
+    };
+    if longest_wait >= MIN_NOTICEABLE_WAIT {
+        summary += &format!("; a client waited up to {}", duration(longest_wait));
+    }
+
+    let links = Vec::from_iter(failed.iter().map(|&(link, _)| link));
+    let mut scope = scope_of(traffic, &links);
+    // A connection that carried nothing has no client id, but Metadata shows who was sent there.
+    let views = traffic.history.topology.views.iter();
+    let sent_there = views.filter(|view| view.time <= end && !view.listeners_at(server).is_empty());
+    let sent_there = traffic.scope_without_topics(sent_there.map(|view| &view.exchange));
+    scope.client_ids.extend(sent_there.client_ids);
+    let evidence = failed.iter().map(|(link, cause)| {
+        let reset = SegmentRef::next(link.n, Sign::Close, None, link.tcp.end);
+        Evidence::segment(reset, Some(link.tcp.end), cause.failure.cause().to_owned())
+    });
+    Some(Incident {
+        summary,
+        advice: Vec::from_iter(fixes).join("; "),
+        scope,
+        figures: vec![
+            ("connections", failed.len() as i64),
+            ("duration_ms", elapsed / MILLISECOND),
+            ("longest_wait_ms", longest_wait / MILLISECOND),
+        ],
+        periods: vec![(start, end)],
+        explained_connections: links.iter().map(|link| link.n).collect(),
+        ..Incident::new(kind, format!("listener {server}"), evidence.collect())
+    })
+}
