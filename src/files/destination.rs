@@ -84,7 +84,8 @@ pub(crate) fn open_stream(path: &Path) -> io::Result<File> {
     Destination::of(path)?.open(path)
 }
 
-pub(super) fn directory_of(path: &Path) -> &Path {
+/// The directory that holds `path`.
+pub(crate) fn directory_of(path: &Path) -> &Path {
     let parent = path.parent().filter(|parent| *parent != Path::new(""));
     parent.unwrap_or(Path::new("."))
 }

@@ -2,10 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use super::{
+    Severity,
+    collector::{Findings, Sighting},
+    findings::Kind,
+};
 use crate::analysis::stats::{
     encrypted,
     topology::{Node, Topology},
 };
+use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,7 +33,53 @@ pub(crate) struct Coverage {
     pub(crate) n_one_sided_connections: usize,
 }
 
+/// Traffic that is known to be missing from the analysis or from its file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Loss {
+    pub(crate) severity: Severity,
+    pub(crate) subject: &'static str,
+    pub(crate) text: String,
+}
+
+/// Reports each [`Loss`], so that the result cannot be taken for an all-clear.
+pub(super) fn check(session: &Session, index: &Index, findings: &mut Findings) {
+    for loss in Coverage::losses(session, index) {
+        let (subject, seen) = (loss.subject.to_owned(), Sighting::of_file(String::new()));
+        findings.add(loss.severity, Kind::Capture, subject, seen, || loss.text);
+    }
+}
+
 impl Coverage {
+    /// The losses that the source of the packets or the window has reported.
+    pub(crate) fn losses(session: &Session, index: &Index) -> Vec<Loss> {
+        let capture = session.capture();
+        let dropped = capture.live_drop_warning().or_else(|| {
+            let n_dropped = Some(capture.n_dropped()).filter(|&n| n > 0)?;
+            Some(counted(n_dropped, "packet") + " dropped while capturing")
+        });
+        let dropped = dropped.map(|text| text + ", so the results are incomplete");
+        let discarded = Some(index.n_discarded()).filter(|&n| n > 0).map(|n| {
+            let exchanges = counted(n, "exchange");
+            format!("the results lack the oldest {exchanges}; raise --window")
+        });
+        let discarded = discarded.or_else(|| session.window_warning());
+        let end = capture.premature_end(index.times());
+        let losses = [
+            (Severity::Error, "recording", end),
+            (Severity::Error, "--write", capture.abandoned_copy()),
+            (Severity::Warning, "packet loss", dropped),
+            (Severity::Warning, "window", discarded),
+        ];
+        let present = losses.into_iter().filter_map(|(severity, subject, text)| {
+            Some(Loss {
+                severity,
+                subject,
+                text: text?,
+            })
+        });
+        present.collect()
+    }
+
     pub(crate) fn of(session: &Session, index: &Index) -> Coverage {
         let (cluster, encrypted) = (session.cluster(), encrypted(index));
         let decoded = index.connections().iter().filter(|it| it.n_exchanges > 0);

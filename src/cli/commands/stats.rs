@@ -2,9 +2,11 @@
 
 use anyhow::anyhow;
 use clap::ValueEnum;
+use serde_json::json;
 
 use super::segment;
-use crate::analysis::check::{Extent, Options, check_with_history, timeline::spans};
+use crate::analysis::check::{Coverage, Extent, Options, check_with_history, timeline::spans};
+use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::{
     By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, endings::Endings,
@@ -104,6 +106,7 @@ fn run_on_capture(
     capture_notes::print(&session, output);
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
+    print_losses(args, &session, &index, output)?;
     // Connections end, and fail, even if they have no exchanges.
     if index.is_empty() && !tables.contains(&StatsBy::Endings) && !args.timeline {
         output.note(&session.explain_no_exchanges());
@@ -149,6 +152,24 @@ fn run_on_capture(
         has_output |= print_account(args, &build(&session, &index, &keep), has_output, output)?;
     }
     Ok(outcome(has_output))
+}
+
+/// Says what the numbers that follow leave out.
+fn print_losses(
+    args: &StatsArgs,
+    session: &Session,
+    index: &Index,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    for loss in Coverage::losses(session, index) {
+        let (severity, message) = (loss.severity.name(), loss.text);
+        if args.json {
+            output.json(&json!({"type": "loss", "severity": severity, "message": message}))?;
+        } else {
+            output.line(format_args!("{severity}: {}", escape_user_input(&message)))?;
+        }
+    }
+    Ok(())
 }
 
 fn outcome(has_output: bool) -> Outcome {

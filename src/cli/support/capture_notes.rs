@@ -18,6 +18,9 @@ pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
         .window_warning()
         .inspect(|warning| output.note(warning));
     let index = session.index();
+    if let Some(end) = session.capture().premature_end(index.times()) {
+        output.report(&format!("warning: {end}"));
+    }
     let lines = group_by_kind(index.notes());
     for line in lines.iter().take(MAX_PRINTED) {
         output.note(line);

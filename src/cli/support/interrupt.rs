@@ -54,6 +54,10 @@ impl Interrupt {
         if !self.has_grace_period_passed() {
             return;
         }
+        // Such a source delivers its last packets and then ends the input itself.
+        if let Some(monitor) = session.capture().monitor() {
+            return monitor.stop();
+        }
         let (progress, now) = (session.progress(), Instant::now());
         let backlog = self.backlog.get_or_insert(Backlog {
             end: progress.total,

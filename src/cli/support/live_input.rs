@@ -1,6 +1,7 @@
 //! Runs a command on the traffic of `--interface` or `--proxy`, and reports what was lost.
 
 use std::{
+    mem,
     path::{Path, PathBuf},
     sync::mpsc::{self, RecvTimeoutError, Sender},
     thread::{self, JoinHandle},
@@ -10,7 +11,11 @@ use std::{
 use anyhow::anyhow;
 
 use super::{indexing, interrupt::Interrupt, output::Output, proxy_input::start_proxy};
-use crate::cli::args::{InputArgs, LiveArgs};
+use crate::cli::{
+    args::{InputArgs, LiveArgs},
+    is_closed_pipe,
+};
+use crate::platform;
 use crate::source::session::Session;
 use crate::traffic::capture::{
     Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, WindowSize,
@@ -34,6 +39,7 @@ pub(in crate::cli) struct LiveInput<'a> {
 struct Reported {
     n_information: usize,
     n_warnings: usize,
+    has_copy_failure: bool,
 }
 
 /// Runs `command`, then ends the capture program if it was started and reports on it.
@@ -48,11 +54,16 @@ pub(in crate::cli) fn scope<T>(
         reporter: None,
     };
     let result = command(&mut input, output);
+    let incomplete = output.inputs.ensure_complete().err();
+    let error = result.as_ref().err().filter(|error| !is_closed_pipe(error));
+    if let Some(cause) = incomplete.as_ref().or(error) {
+        input.keep_forwarding(cause, output)?;
+    }
     let reported = input.reporter.and_then(|(sender, reporter)| {
         drop(sender);
         reporter.join().ok()
     });
-    let Some(status) = input.capture.map(LiveCapture::finish) else {
+    let Some(status) = input.capture.as_mut().map(LiveCapture::finish) else {
         return result;
     };
     reported.unwrap_or_default().catch_up(&status);
@@ -66,26 +77,29 @@ pub(in crate::cli) fn scope<T>(
             output.report(&format!("{program} did not report dropped packets"));
         }
     }
-    if let Some(failure) = status.failure {
-        if let Err(error) = result {
-            output.report(&format!("{error:#}"));
-        }
-        return Err(anyhow!(failure));
+    if let Some((first, last)) = &status.files {
+        let packets = match status.copy_failure {
+            Some(_) => "the earlier packets",
+            None => "the packets",
+        };
+        output.report(&match first == last {
+            true => format!("wrote {packets} to {first}"),
+            false => format!("wrote {packets} to the files from {first} to {last}"),
+        });
     }
-    let Some((first, last)) = status.files else {
-        return result;
-    };
-    output.report(&match first == last {
-        true => format!("wrote the packets to {first}"),
-        false => format!("wrote the packets to the files from {first} to {last}"),
-    });
-    if args.is_proxy() {
+    if status.is_proxy() && (status.files.is_some() || status.is_saved) {
         output.report(
-            "warning: these packets are not encrypted, and hold any credentials and records that the \
-             client sent; export --redact makes a copy to share",
+            "warning: the saved packets are not encrypted, and hold any credentials and records that \
+             the client sent; export --redact makes a copy to share",
         );
     }
-    result
+    let Some(failure) = status.failure.or(status.copy_failure) else {
+        return result;
+    };
+    if let Some(error) = result.err().or(incomplete) {
+        output.report(&format!("{error:#}"));
+    }
+    Err(anyhow!(failure))
 }
 
 impl Reported {
@@ -97,6 +111,13 @@ impl Reported {
         let n_old = (status.warnings.len()).saturating_sub(status.n_warnings - self.n_warnings);
         for (_, text) in status.warnings.iter().skip(n_old) {
             Output::report_at_once(&format!("warning: {text}"));
+        }
+        if let Some(failure) = status.copy_failure.as_ref().filter(|_| !status.has_ended)
+            && !mem::replace(&mut self.has_copy_failure, true)
+        {
+            Output::report_at_once(&format!(
+                "warning: {failure}, but are still forwarded and analysed"
+            ));
         }
         (self.n_information, self.n_warnings) = (status.information.len(), status.n_warnings);
     }
@@ -125,9 +146,11 @@ impl LiveInput<'_> {
         let open = || {
             let Some(interface) = &self.args.interface else {
                 let (name, capture, packets) = start_proxy(self.args, copy)?;
-                self.capture = Some(capture);
-                return Ok(Capture::from_pipe(name, packets, window)?);
+                let monitor = self.capture.insert(capture).monitor();
+                return Ok(Capture::from_pipe(name, packets, window)?.monitored_by(monitor));
             };
+            // Such a capture is usually taken as root, and holds any passwords sent without TLS.
+            platform::make_new_files_private();
             let (capture, packets) = LiveCapture::start(LiveOptions {
                 interface,
                 filter: self.args.capture_filter.as_deref(),
@@ -135,9 +158,9 @@ impl LiveInput<'_> {
                 duration: self.args.duration,
                 copy,
             })?;
-            self.capture = Some(capture);
+            let monitor = self.capture.insert(capture).monitor();
             let name = format!("interface {interface}");
-            Ok(Capture::from_pipe(name, packets, window)?)
+            Ok(Capture::from_pipe(name, packets, window)?.monitored_by(monitor))
         };
         indexing::new_session(args, output, open).map(Some)
     }
@@ -153,13 +176,40 @@ impl LiveInput<'_> {
         let Some(session) = self.open(args, None, output)? else {
             return indexing::index_quietly(paths, args, output);
         };
-        let interrupt = Interrupt::register()?;
+        let mut interrupt = Interrupt::register()?;
         self.announce(output)?;
         indexing::run_in_background(&session, |done| {
-            while !done.wait(POLL_INTERVAL) && !interrupt.is_signalled() {}
-            self.capture.iter().for_each(LiveCapture::stop);
+            while !done.wait(POLL_INTERVAL) {
+                interrupt.poll(&session);
+            }
         });
+        // The report needs the final status. A proxy whose analysis has failed still fills its file.
+        let has_failed = session.capture().limit_report().message().is_some();
+        if let Some(capture) = &mut self.capture
+            && !(has_failed && capture.monitor().status().is_proxy())
+        {
+            capture.finish();
+        }
         Ok(session)
+    }
+
+    /// Serves the clients of an announced proxy until an interrupt or the end of `--duration`,
+    /// although `cause` has ended the command.
+    fn keep_forwarding(&self, cause: &anyhow::Error, output: &mut Output) -> anyhow::Result<()> {
+        let Some(monitor) = self.monitor().filter(|_| self.reporter.is_some()) else {
+            return Ok(());
+        };
+        let interrupt = Interrupt::register()?;
+        let goes_on = || !interrupt.is_signalled() && !monitor.status().has_ended;
+        if monitor.status().is_proxy() && goes_on() {
+            output.report(&format!(
+                "warning: {cause:#}; nothing more is analysed, but the proxy forwards until Ctrl-C"
+            ));
+            while goes_on() {
+                thread::sleep(POLL_INTERVAL);
+            }
+        }
+        Ok(())
     }
 
     pub(in crate::cli) fn monitor(&self) -> Option<LiveMonitor> {

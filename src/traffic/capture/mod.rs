@@ -16,6 +16,7 @@ mod follow;
 mod format;
 mod input;
 mod live;
+mod loss;
 mod made_up;
 mod note;
 mod reader;
@@ -146,6 +147,7 @@ pub struct Capture {
     derived: DerivedStore,
     rereads: Rereads,
     horizons: Horizons,
+    monitor: Option<LiveMonitor>,
 }
 
 impl Capture {
@@ -285,6 +287,7 @@ impl Capture {
                 .map(|source| OnceLock::from(Box::new(source)))
                 .collect(),
             skipped: Vec::new(),
+            monitor: None,
             checkpoints: Checkpoints::default(),
             scheduler,
             follower: None,

@@ -4,7 +4,7 @@ use super::App;
 use crate::analysis::model::escape_user_input;
 use crate::platform::signals::CAN_SUSPEND;
 use crate::source::session::Session;
-use crate::traffic::capture::{LiveSource, LiveStatus, WindowSize, size_text};
+use crate::traffic::capture::{LiveMonitor, LiveSource, LiveStatus, WindowSize, size_text};
 use crate::tui::{Effect, Launch, Pane, Side};
 
 /// The state that comes from a [`Launch`].
@@ -16,7 +16,10 @@ pub(super) struct LiveState {
     follows_by_default: bool,
     /// Whether the input is a pipe or a followed file, which may never end.
     pub(super) is_live: bool,
+    pub(super) monitor: Option<LiveMonitor>,
     status: Option<LiveStatus>,
+    /// From when, and why, nothing was recorded.
+    premature_end: Option<String>,
     /// The size of the window, and what it has cost.
     window: Option<WindowSize>,
     window_warning: Option<String>,
@@ -27,6 +30,7 @@ impl App {
     pub(in crate::tui) fn launch(&mut self, launch: &Launch) -> Effect {
         self.saver.input_files = launch.input_files.clone();
         self.saver.is_volatile = launch.is_volatile;
+        self.live.monitor.clone_from(&launch.live);
         self.live.wanted_exchange = launch.exchange;
         self.live.follows_by_default = launch.follows;
         self.list.follows = launch.follows;
@@ -69,12 +73,17 @@ impl App {
     pub(in crate::tui) fn set_live_status(&mut self, status: Option<LiveStatus>) -> bool {
         let has_changed = self.live.status != status;
         // If the file of `--write` is incomplete, the spool has the only copy.
-        self.saver.is_volatile |= status.as_ref().is_some_and(|it| it.is_copy_incomplete);
+        self.saver.is_volatile |= status.as_ref().is_some_and(|it| it.copy_failure.is_some());
+        let n_known = self.live.information().len();
         self.live.status = status;
+        let news = self.live.information().get(n_known..).unwrap_or_default();
+        if !news.is_empty() {
+            self.notify(news.join("; "));
+        }
         has_changed
     }
 
-    /// Records how far a live input has come. Returns whether exchanges have been discarded.
+    /// Records how far a live input has come. Returns whether more traffic has been lost.
     pub(in crate::tui) fn follow_live_input(&mut self, session: &Session) -> bool {
         let index = session.index();
         self.live.is_live = true;
@@ -86,7 +95,10 @@ impl App {
         if has_changed {
             self.search.update_list_marks(&self.list);
         }
-        has_changed
+        let premature_end = session.capture().premature_end(index.times());
+        let has_ended = self.live.premature_end != premature_end;
+        self.live.premature_end = premature_end;
+        has_changed || has_ended
     }
 
     /// Whether the process may be suspended. If not, says why.
@@ -112,19 +124,38 @@ impl App {
 }
 
 impl LiveState {
-    /// Whether a capture program is delivering packets.
+    /// Whether the packets of a capture program or the proxy are being recorded.
     pub(super) fn is_capturing(&self) -> bool {
-        self.status.as_ref().is_some_and(|it| !it.has_ended)
+        self.premature_end.is_none() && self.status.as_ref().is_some_and(|it| !it.has_ended)
     }
 
-    /// Why the capture program stopped.
+    /// Whether the proxy serves its clients without recording them.
+    pub(super) fn is_only_forwarding(&self) -> bool {
+        self.status.as_ref().is_some_and(LiveStatus::is_proxy) && !self.is_capturing()
+    }
+
+    /// Why traffic is no longer recorded or saved, unless a capture program has ended as planned.
     pub(super) fn failure(&self) -> Option<String> {
-        Some(escape_user_input(self.status.as_ref()?.failure.as_ref()?))
+        let text = match (&self.premature_end, self.is_only_forwarding()) {
+            (Some(end), true) => format!("the proxy still forwards, but {end}"),
+            (Some(end), false) => end.clone(),
+            (None, true) => {
+                "--duration has passed: the proxy forwards until you quit, but records nothing"
+                    .to_owned()
+            }
+            (None, false) => self.status.as_ref()?.copy_failure.clone()?,
+        };
+        Some(escape_user_input(&text))
     }
 
     /// The latest warning of the source.
     pub(super) fn warning(&self) -> Option<String> {
         Some(escape_user_input(&self.status.as_ref()?.warnings.last()?.1))
+    }
+
+    /// What the source has told the user, such as its ports.
+    pub(super) fn information(&self) -> &[String] {
+        self.status.as_ref().map_or(&[], |it| &it.information)
     }
 
     pub(super) fn drop_warning(&self) -> Option<String> {
@@ -134,7 +165,7 @@ impl LiveState {
 
     /// What an empty list says while the capture program is running.
     pub(super) fn placeholder(&self) -> Option<String> {
-        let status = self.status.as_ref().filter(|it| !it.has_ended)?;
+        let status = self.status.as_ref().filter(|_| self.is_capturing())?;
         Some(match &status.source {
             LiveSource::Interface {
                 name,

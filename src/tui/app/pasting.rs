@@ -11,6 +11,7 @@ use ratatui::{
 };
 
 use super::{App, screen::Screen};
+use crate::analysis::model::escape_user_input;
 use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
@@ -58,7 +59,10 @@ impl App {
 
     /// Adds the notes of [`Self::describe_input`] to those about the capture.
     pub(super) fn add_input_notes(&self, text: &mut ViewText) {
-        let notes = self.stack.notes.iter().flat_map(|note| self.wrapped(note));
+        let information = self.live.information().iter();
+        let information = Vec::from_iter(information.map(|line| escape_user_input(line)));
+        let notes = self.stack.notes.iter().chain(&information);
+        let notes = notes.flat_map(|note| self.wrapped(note));
         text.lines.splice(0..0, notes);
     }
 

@@ -168,6 +168,15 @@ impl App {
     }
 
     pub(super) fn on_saved(&mut self, name: &str, result: io::Result<usize>) -> Effect {
+        let has_packets = self.saver.choice.is_some_and(|choice| !choice.is_redacted);
+        if let Some(monitor) = self
+            .live
+            .monitor
+            .as_ref()
+            .filter(|_| has_packets && result.is_ok())
+        {
+            monitor.set_saved();
+        }
         match self.saver.finish(name, result) {
             SaveOutcome::Finished(notice) => self.notify(notice),
             SaveOutcome::ReadyToQuit(notice) => {

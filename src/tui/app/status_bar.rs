@@ -289,6 +289,7 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         Some(failure) => escape_user_input(failure),
         None if app.pastes.is_shown() => count,
         None if app.live.is_capturing() => format!("live, {count}"),
+        None if app.live.is_only_forwarding() => format!("not recording, {count}"),
         // The input has been read to its current end, and more may follow.
         None if (0.999..1.0).contains(&status.progress) => {
             format!("waiting for more, {count}")

@@ -3,7 +3,7 @@
 use std::{
     fs,
     io::{BufRead, BufReader, Read},
-    os::unix::fs::symlink,
+    os::unix::fs::{PermissionsExt, symlink},
     path::PathBuf,
     process::{Child, Command, Stdio},
     thread,
@@ -388,6 +388,56 @@ fn check_and_stats_report_after_the_duration_or_an_interrupt() {
             );
         }
     }
+}
+
+/// dumpcap delivers a packet up to 250 ms late, and completes its output when it is ended.
+#[test]
+fn every_command_gets_the_packets_that_the_program_delivers_last() {
+    let script = format!("trap 'tail -c +25 {TOPICS}; exit' TERM; head -c 24 {TOPICS}; {IDLE}");
+    for command in ["list --json", "check --json", "stats --json"] {
+        let programs = Programs::new(&[("dumpcap", &script)]);
+        let expected = programs.run(&format!("{command} {TOPICS}"));
+        let mut child = programs.spawn(&format!("{command} -i lo"));
+        read_until(child.stderr.as_mut().unwrap(), "Ctrl-C stops");
+        signal("INT", child.id());
+        let run = finish(child);
+        let n_lines = |run: &Run| run.stdout.lines().count();
+        assert_eq!(
+            n_lines(&run),
+            n_lines(&expected),
+            "{command}: {}",
+            run.stderr
+        );
+    }
+}
+
+#[test]
+fn a_later_rotation_continues_the_numbers_and_keeps_earlier_files() {
+    let programs = Programs::new(&[("dumpcap", &format!("cat {TOPICS}"))]);
+    let others = [
+        "k2_00003.pcap",
+        "k2_00007.pcap",
+        "k2_00050.txt",
+        "k2_60.pcap",
+    ];
+    for name in others {
+        fs::write(programs.path(name), "precious").unwrap();
+    }
+    let run = programs.run("list -i lo -w k2.pcap --rotate-size 2K --rotate-files 2");
+    assert_eq!(run.status, 0, "{}", run.stderr);
+    assert!(
+        run.stderr.contains("starts at k2_00008.pcap"),
+        "{}",
+        run.stderr
+    );
+    for name in others {
+        assert_eq!(programs.read(name), "precious");
+    }
+    let paths = (8..50).map(|number| programs.path(&format!("k2_{number:05}.pcap")));
+    let modes = paths
+        .flat_map(fs::metadata)
+        .map(|it| it.permissions().mode() & 0o777);
+    assert_eq!(Vec::from_iter(modes), [0o600; 2]);
 }
 
 #[test]

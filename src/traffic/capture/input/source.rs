@@ -74,6 +74,8 @@ pub(crate) struct Source {
     sections: Mutex<Vec<Arc<Section>>>,
     secrets: Mutex<Vec<Secret>>,
     hosts: Mutex<Hosts>,
+    /// The number of dropped packets, by the offset of an interface's description block.
+    drops: Mutex<HashMap<u64, u64>>,
 }
 
 impl Source {
@@ -111,6 +113,7 @@ impl Source {
             sections: Mutex::default(),
             secrets: Mutex::default(),
             hosts: Mutex::default(),
+            drops: Mutex::default(),
         })
     }
 
@@ -349,6 +352,19 @@ impl Source {
         }
         hosts.last = at;
         hosts.names.entry(address).or_insert(name);
+    }
+
+    /// Records the statistics of the interface described at `interface_at`. They are cumulative.
+    pub(crate) fn add_drops(&self, interface_at: u64, n_dropped: u64) {
+        let mut drops = self.drops.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = drops.entry(interface_at).or_default();
+        *known = n_dropped.max(*known);
+    }
+
+    /// The packets dropped on all interfaces, according to the blocks read so far.
+    pub(crate) fn n_dropped(&self) -> u64 {
+        let drops = self.drops.lock().unwrap_or_else(PoisonError::into_inner);
+        drops.values().copied().fold(0, u64::saturating_add)
     }
 
     pub(crate) fn host(&self, address: IpAddr) -> Option<String> {

@@ -5,7 +5,6 @@
 
 use std::io::{self, Read};
 use std::net::IpAddr;
-use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
@@ -56,13 +55,13 @@ impl PacketFeed {
             ),
         };
         let deadline = duration.and_then(|it| Instant::now().checked_add(it));
-        let (stop, stopped) = mpsc::channel();
         let (own_monitor, own_writer) = (monitor.clone(), Arc::clone(&writer));
         let supervisor = thread::spawn(move || {
-            while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout)
+            while !own_monitor.lock().is_stopping
                 && deadline.is_none_or(|deadline| Instant::now() < deadline)
                 && pump.as_ref().is_none_or(|pump| !pump.is_finished())
             {
+                thread::sleep(POLL_INTERVAL);
                 let warnings = &mut own_monitor.lock().warnings;
                 warnings.retain(|(time, _)| time.elapsed() < WARNING_LIFETIME);
             }
@@ -74,7 +73,6 @@ impl PacketFeed {
         });
         let capture = LiveCapture {
             monitor: monitor.clone(),
-            stop,
             supervisor: Some(supervisor),
         };
         let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();

@@ -16,7 +16,6 @@ mod status;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 use std::process::{ChildStderr, Command, ExitStatus, Stdio};
-use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -32,7 +31,7 @@ use program::{LogLine, NOT_INSTALLED, Program, StartError, capture_filter};
 use queue::{QueueReader, QueueWriter};
 pub(crate) use status::{LiveMonitor, LiveSource, LiveStatus};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// How often the program is asked for its statistics.
 const STATISTICS_INTERVAL: Duration = Duration::from_secs(1);
@@ -55,7 +54,6 @@ pub(crate) struct LiveOptions<'a> {
 #[derive(Debug)]
 pub(crate) struct LiveCapture {
     monitor: LiveMonitor,
-    stop: Sender<()>,
     supervisor: Option<JoinHandle<()>>,
 }
 
@@ -87,12 +85,10 @@ impl LiveCapture {
         let deadline = options
             .duration
             .and_then(|it| Instant::now().checked_add(it));
-        let (stop, stopped) = mpsc::channel();
         let capture = LiveCapture {
             monitor,
-            stop,
             supervisor: Some(thread::spawn(move || {
-                running.supervise(&stopped, deadline, (&pump, &spool))
+                running.supervise(deadline, (&pump, &spool))
             })),
         };
         Ok((capture, reader))
@@ -102,24 +98,17 @@ impl LiveCapture {
         self.monitor.clone()
     }
 
-    /// Asks the program to end. The reader still yields its last packets.
-    pub(crate) fn stop(&self) {
-        // Fails only if the supervisor has already ended.
-        let _ = self.stop.send(());
-    }
-
     /// Ends the program, completes the file and returns the final status.
-    pub(crate) fn finish(self) -> LiveStatus {
-        let monitor = self.monitor();
-        drop(self);
-        monitor.status()
+    pub(crate) fn finish(&mut self) -> LiveStatus {
+        self.monitor.stop();
+        let _ = self.supervisor.take().map(JoinHandle::join);
+        self.monitor.status()
     }
 }
 
 impl Drop for LiveCapture {
     fn drop(&mut self) {
-        self.stop();
-        let _ = self.supervisor.take().map(JoinHandle::join);
+        self.finish();
     }
 }
 
@@ -191,25 +180,27 @@ impl Running {
         Ok((running, header))
     }
 
-    /// Runs until the program ends, `stop` receives or `deadline` passes, and completes the status.
+    /// Runs until the program ends, a stop is requested or `deadline` passes, and completes the status.
     fn supervise(
         mut self,
-        stop: &Receiver<()>,
         deadline: Option<Instant>,
         (pump, queue): (&JoinHandle<()>, &QueueWriter),
     ) {
         let mut last_request = Instant::now();
         let exit = loop {
-            let is_stopping = stop.recv_timeout(POLL_INTERVAL) != Err(RecvTimeoutError::Timeout)
-                || deadline.is_some_and(|deadline| Instant::now() >= deadline);
+            thread::sleep(POLL_INTERVAL);
             let status = self.monitor.status();
             // A program that has closed its output is about to say why.
             let exit = self.group.wait(match status.failure {
-                None if status.has_ended => EXIT_TIMEOUT,
+                None if status.has_ended && status.copy_failure.is_none() => EXIT_TIMEOUT,
                 _ => Duration::ZERO,
             });
-            if exit.is_some() || is_stopping || status.has_ended {
+            if exit.is_some() || status.has_ended {
                 break exit;
+            }
+            if status.is_stopping || deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+                queue.drain();
+                break self.group.wait(self.program.delivery_time());
             }
             if self.program.reports_on_request()
                 && last_request.elapsed() >= STATISTICS_INTERVAL
@@ -229,6 +220,8 @@ impl Running {
         };
         let mut status = self.monitor.lock();
         status.failure = status.failure.take().or(failure);
+        // Another process may still hold the program's output open.
+        queue.close();
     }
 }
 

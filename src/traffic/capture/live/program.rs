@@ -2,7 +2,7 @@
 //! failures.
 
 use std::path::{Path, PathBuf};
-use std::{env, fs, io};
+use std::{env, fs, io, time::Duration};
 
 use crate::platform::is_root;
 
@@ -52,6 +52,15 @@ impl Program {
     /// Whether SIGUSR1 makes the program print its statistics. dumpcap prints them only at the end.
     pub(super) fn reports_on_request(&self) -> bool {
         self.name == "tcpdump"
+    }
+
+    /// How long the kernel may hold a packet back. dumpcap discards such packets when it is ended,
+    /// and its packet buffer timeout is 250 ms. tcpdump runs in immediate mode.
+    pub(super) fn delivery_time(&self) -> Duration {
+        match self.name {
+            "dumpcap" => Duration::from_millis(300),
+            _ => Duration::ZERO,
+        }
     }
 
     /// The arguments that write each packet to standard output as soon as it is captured.

@@ -2,10 +2,14 @@
 //!
 //! Without a file, a full spool pauses the copy, and the kernel counts what it then drops. The file
 //! never waits for the spool: while that is full, packets go only to the file.
+//!
+//! If the file cannot be written, a capture program is ended. The proxy has clients to serve, so its
+//! packets go on to the spool.
 
 use std::io::{self, Read};
 use std::thread::{self, JoinHandle};
 
+use jiff::Timestamp;
 use pcap_parser::{DSB_MAGIC, IDB_MAGIC, NRB_MAGIC, SHB_MAGIC};
 
 use super::{LiveMonitor, copy_file::CopyFile, queue::QueueWriter};
@@ -35,11 +39,12 @@ pub(super) fn spawn(
     monitor: &LiveMonitor,
 ) -> JoinHandle<()> {
     let (spool, monitor) = (spool.clone(), monitor.clone());
+    let notice = copy.as_ref().and_then(CopyFile::continuation_notice);
+    monitor.lock().information.extend(notice);
     thread::spawn(move || {
         let result = run(packets, &spool, copy, &monitor);
         // The status is complete before the spool sees the end of its input.
         let mut status = monitor.lock();
-        status.is_copy_incomplete = result.is_err();
         status.failure = result.err().or(status.failure.take());
         status.has_ended = true;
         spool.close();
@@ -60,7 +65,7 @@ fn run(
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => return Err(format!("cannot read the captured packets: {error}")),
         };
-        if let Some(copy) = &mut copy {
+        if let Some(file) = &mut copy {
             if chunk.is_empty() {
                 splitter = Splitter::Unparsed;
             }
@@ -68,17 +73,28 @@ fn run(
             let (mut rest, is_behind) = (unsplit.as_slice(), spool.is_full());
             let (mut written, mut n_skipped) = (Ok(()), 0);
             while let Some((part, bytes)) = splitter.next(&mut rest) {
-                written = written.and_then(|()| copy.write(part, bytes));
+                written = written.and_then(|()| file.write(part, bytes));
                 match part {
                     Part::Packet if is_behind => n_skipped += 1,
                     _ => spool.push(bytes),
                 }
             }
             unsplit.drain(..unsplit.len() - rest.len());
-            written.and_then(|()| copy.flush())?;
+            let written = written.and_then(|()| file.flush());
             let mut status = monitor.lock();
             status.n_skipped += n_skipped;
-            status.files = Some(copy.names());
+            status.files = Some(file.names());
+            if let Err(cause) = written {
+                let time = Timestamp::now().strftime("%T");
+                let failure = format!("{cause}; the packets from {time} UTC on are not saved");
+                status.copy_failure = Some(failure);
+                if !status.is_proxy() {
+                    status.has_ended = true;
+                    return Ok(());
+                }
+                spool.push(&unsplit);
+                copy = None;
+            }
         } else {
             spool.wait_for_room();
             spool.push(chunk);

@@ -33,15 +33,18 @@ pub(crate) struct LiveStatus {
     /// The recent warnings of the source, and the number of all.
     pub(crate) warnings: Vec<(Instant, String)>,
     pub(crate) n_warnings: usize,
-    /// Why capturing or writing stopped prematurely.
+    /// Why capturing stopped prematurely.
     pub(crate) failure: Option<String>,
-    /// Whether the file lacks packets that the spool received.
-    pub(crate) is_copy_incomplete: bool,
+    /// Why the file lacks packets that the spool received, and since when.
+    pub(crate) copy_failure: Option<String>,
+    /// Whether the user has saved packets, unredacted, to another file.
+    pub(crate) is_saved: bool,
+    pub(super) is_stopping: bool,
     /// Whether the packets have ended.
     pub(crate) has_ended: bool,
 }
 
-/// A handle for reading the [`LiveStatus`] on any thread.
+/// A handle for reading the [`LiveStatus`], and stopping the source, on any thread.
 #[derive(Clone, Debug)]
 pub(crate) struct LiveMonitor(pub(super) Arc<Mutex<LiveStatus>>);
 
@@ -57,7 +60,9 @@ impl LiveStatus {
             warnings: Vec::new(),
             n_warnings: 0,
             failure: None,
-            is_copy_incomplete: false,
+            copy_failure: None,
+            is_saved: false,
+            is_stopping: false,
             has_ended: false,
         }
     }
@@ -109,6 +114,16 @@ impl LiveMonitor {
             status.warnings.push((Instant::now(), text));
             status.n_warnings += 1;
         }
+    }
+
+    /// Asks the source to end. The reader still yields its last packets.
+    pub(crate) fn stop(&self) {
+        self.lock().is_stopping = true;
+    }
+
+    /// Records that the user has saved packets without redacting them.
+    pub(crate) fn set_saved(&self) {
+        self.lock().is_saved = true;
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, LiveStatus> {
