@@ -123,6 +123,7 @@ fn collect(
     findings: &mut collector::Findings,
 ) {
     messages::check_completeness(index, keep, findings);
+    coverage::check(session, index, findings);
     notes::check(index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);

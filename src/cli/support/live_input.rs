@@ -143,6 +143,7 @@ impl LiveInput<'_> {
             max_len: self.args.rotate_size,
             max_files: self.args.rotate_files,
         });
+        platform::signals::survive_file_size_limit()?;
         let open = || {
             let Some(interface) = &self.args.interface else {
                 let (name, capture, packets) = start_proxy(self.args, copy)?;

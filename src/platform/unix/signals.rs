@@ -43,6 +43,11 @@ pub(crate) fn suspend() -> io::Result<()> {
     signal_hook::low_level::emulate_default_handler(SIGTSTP)
 }
 
+/// Makes a write beyond `ulimit -f` fail instead of ending the process.
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+    flag::register(SIGXFSZ, Arc::default()).map(drop)
+}
+
 /// Keeps Ctrl-Z from stopping the process.
 pub(crate) fn ignore_suspension() -> io::Result<()> {
     flag::register(SIGTSTP, Arc::default()).map(drop)

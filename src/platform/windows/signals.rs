@@ -50,6 +50,10 @@ pub(crate) fn suspend() -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+    Ok(())
+}
+
 pub(crate) fn ignore_suspension() -> io::Result<()> {
     Ok(())
 }

@@ -73,9 +73,10 @@ pub(crate) fn write_all_packets(
 ) -> io::Result<()> {
     let mut scan = PacketScan::new(session);
     let mut profile = WriterProfile::default().prefer(options.format);
-    let mut n_packets = 0;
+    let (mut n_packets, mut end) = (0, 0);
     for packet in scan.packets().take_while(|_| !(options.stop)()) {
         profile.observe(&packet);
+        end = packet.time.max(end);
         (scan.n_indexed, n_packets) = (packet.number, n_packets + 1);
     }
     let capture = session.capture();
@@ -95,5 +96,6 @@ pub(crate) fn write_all_packets(
     for packet in scan.packets().take(n_packets) {
         writer.packet(&packet)?;
     }
+    writer.drops(end, capture.n_dropped())?;
     writer.finish()
 }

@@ -65,9 +65,11 @@ const SNAP_LEN: u32 = 262_144;
 const SECTION: u32 = 0x0a0d_0d0a;
 const INTERFACE: u32 = 1;
 const NAMES: u32 = 4;
+const STATISTICS: u32 = 5;
 const PACKET: u32 = 6;
 const SECRETS: u32 = 10;
 const TIME_RESOLUTION: u16 = 9;
+const INTERFACE_DROPS: u16 = 5;
 
 impl<W: Write> CaptureWriter<W> {
     /// Writes the file header for the packets in `profile`, followed by `secrets`, each with its
@@ -198,6 +200,25 @@ impl<W: Write> CaptureWriter<W> {
             &[0; 5],
         ];
         self.block(NAMES, &parts)
+    }
+
+    /// States how many packets had been dropped by `time`, if any were and the format is pcapng.
+    pub(crate) fn drops(&mut self, time: i64, n_dropped: u64) -> io::Result<()> {
+        if n_dropped == 0 || self.format != Format::Pcapng || self.links.is_empty() {
+            return Ok(());
+        }
+        let time = u64::try_from(time).unwrap_or(0);
+        let mut statistics = Vec::new();
+        // The first interface stands for all.
+        statistics.put_u32_le(0);
+        statistics.put_u32_le((time >> 32) as u32);
+        statistics.put_u32_le(time as u32);
+        statistics.put_u16_le(INTERFACE_DROPS);
+        statistics.put_u16_le(8);
+        statistics.put_u64_le(n_dropped);
+        // The end of the options.
+        statistics.put_u32_le(0);
+        self.block(STATISTICS, &[&statistics])
     }
 
     /// Flushes the output.

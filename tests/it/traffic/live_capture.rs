@@ -390,6 +390,54 @@ fn check_and_stats_report_after_the_duration_or_an_interrupt() {
     }
 }
 
+#[test]
+fn losses_are_in_the_reports_themselves() {
+    let failing = format!("cat {TOPICS}; echo dumpcap: The interface disappeared >&2; exit 1");
+    for (script, expected, status) in [
+        (dumpcap(3), "3 packets dropped by the kernel", 1),
+        (
+            failing,
+            "UTC was recorded: dumpcap stopped: The interface",
+            2,
+        ),
+    ] {
+        let programs = Programs::new(&[("dumpcap", &script)]);
+        for command in ["check --wide", "check --json", "stats", "stats --json"] {
+            let run = programs.run(&format!("{command} -i lo --duration 0.2"));
+            assert!(run.stdout.contains(expected), "{command}: {}", run.stdout);
+            assert!(run.status == status || command.starts_with("stats"));
+        }
+    }
+}
+
+#[test]
+fn a_pcapng_file_keeps_the_number_of_dropped_packets() {
+    let programs = Programs::new(&[("tcpdump", &tcpdump())]);
+    let mut terminal = programs.terminal("-i lo");
+    terminal.wait_for("exchange 24 of 24");
+    terminal.wait_for("7 packets dropped by the kernel");
+    terminal.send("qy\x15k.pcapng\r");
+    assert!(terminal.end().success());
+    let assert_dropped = |expected: &str| {
+        let run = programs.run("check --json k.pcapng");
+        assert!(
+            run.status == 1 && run.stdout.contains(expected),
+            "{}",
+            run.stdout
+        );
+    };
+    assert_dropped("\"7 packets dropped");
+
+    let mut bytes = fs::read(programs.path("k.pcapng")).unwrap();
+    // Interface statistics are cumulative, and the file has no second interface.
+    for (interface, n_dropped) in [(0, 9), (0, 11), (1, 100)] {
+        let words = [5, 40, interface, 0, 0, (8 << 16) | 5, n_dropped, 0, 0, 40];
+        bytes.extend(words.into_iter().flat_map(u32::to_le_bytes));
+    }
+    fs::write(programs.path("k.pcapng"), bytes).unwrap();
+    assert_dropped("\"11 packets dropped");
+}
+
 /// dumpcap delivers a packet up to 250 ms late, and completes its output when it is ended.
 #[test]
 fn every_command_gets_the_packets_that_the_program_delivers_last() {

@@ -4,6 +4,7 @@ mod config;
 mod failures;
 mod harness;
 mod ports;
+mod recording;
 mod tls;
 
 use std::io::{ErrorKind, Read, Write};

@@ -63,6 +63,21 @@ impl<'a> Options<'a> {
         self.texts(OptionCode::IfName).next()
     }
 
+    /// The sum of `isb_ifdrop` and `isb_osdrop` of an interface statistics block.
+    pub(super) fn n_dropped(self) -> u64 {
+        let is_drop = |code| code == OptionCode::IsbIfDrop || code == OptionCode::IsbOsDrop;
+        let values = self.iter().filter(|&(code, _)| is_drop(code));
+        let counts = values.filter_map(|(_, value)| value.try_into().ok());
+        let counts = counts.map(match self.big_endian {
+            true => u64::from_be_bytes,
+            false => u64::from_le_bytes,
+        });
+        // Some writers store all ones for a count that they do not know.
+        counts
+            .filter(|&n| n != u64::MAX)
+            .fold(0, u64::saturating_add)
+    }
+
     fn texts(self, wanted: OptionCode) -> impl Iterator<Item = String> {
         let values = self.iter().filter(move |&(code, _)| code == wanted);
         values.map(|(_, value)| {

@@ -34,6 +34,7 @@ const MAX_INTERFACES: usize = 65_536;
 // Offsets of the variable-length part within each type of block.
 const SECTION_OPTIONS_AT: usize = 24;
 const INTERFACE_OPTIONS_AT: usize = 16;
+const STATISTICS_OPTIONS_AT: usize = 20;
 pub(super) const PACKET_DATA_AT: usize = 28;
 pub(super) const SIMPLE_PACKET_DATA_AT: usize = 12;
 pub(crate) const SECRETS_DATA_AT: usize = 16;
@@ -76,6 +77,11 @@ pub(crate) enum Block<'a> {
     Secrets {
         kind: u32,
         len: u32,
+    },
+    /// The packets that were dropped on an interface since the start of the capture.
+    Statistics {
+        interface: u32,
+        n_dropped: u64,
     },
     Other,
 }
@@ -173,6 +179,10 @@ impl Section {
             ParsedBlock::DecryptionSecrets(dsb) => Block::Secrets {
                 kind: dsb.secrets_type.0,
                 len: dsb.secrets_len,
+            },
+            ParsedBlock::InterfaceStatistics(isb) => Block::Statistics {
+                interface: isb.if_id,
+                n_dropped: Options::new(block, STATISTICS_OPTIONS_AT, self.big_endian).n_dropped(),
             },
             _ => Block::Other,
         })

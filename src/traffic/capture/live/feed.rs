@@ -66,8 +66,13 @@ impl PacketFeed {
                 warnings.retain(|(time, _)| time.elapsed() < WARNING_LIFETIME);
             }
             spool.drain();
-            // Between two blocks.
-            lock(&own_writer).output().close();
+            let n_dropped = own_monitor.lock().n_dropped.unwrap_or(0);
+            let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+            // The lock is free only between two blocks.
+            let mut writer = lock(&own_writer);
+            let _ = writer.drops(now.as_nanos() as i64, n_dropped);
+            writer.output().close();
+            drop(writer);
             let _ = pump.map(thread::JoinHandle::join);
             own_monitor.lock().has_ended = true;
         });

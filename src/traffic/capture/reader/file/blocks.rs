@@ -85,6 +85,14 @@ impl FileReader {
                 let place = self.position().plus(SECRETS_DATA_AT as u64);
                 source.add_secret(Secret { kind, place, len });
             }
+            Block::Statistics {
+                interface,
+                n_dropped,
+            } => {
+                if let Some(at) = section.interface_offset(interface) {
+                    source.add_drops(at, n_dropped);
+                }
+            }
             Block::Other => {}
         }
         self.offset += u64::from(header.len);
