@@ -25,8 +25,7 @@ impl Session {
         {
             return format!("no Kafka messages: {name} had no traffic");
         }
-        let numbers = index.numbered_connections().map(|(_, n)| n);
-        let n_failed = numbers.filter(|&n| index.is_not_forwarded(n)).count();
+        let n_failed = index.failed_connections().count();
         if n_failed > 0 {
             let failed = counted(n_failed, "connection");
             return format!(

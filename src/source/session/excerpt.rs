@@ -12,7 +12,6 @@
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
     io::{self, BufWriter, Write},
-    iter,
     ops::RangeInclusive,
 };
 
@@ -58,7 +57,8 @@ struct Selection {
 }
 
 impl<'s> Excerpt<'s> {
-    /// The packets of these exchanges.
+    /// The packets of these exchanges. If they are all, also the connections that the proxy
+    /// recorded as failed.
     pub fn new(session: &'s Session, exchanges: impl Iterator<Item = Exchange>) -> Excerpt<'s> {
         Excerpt::with_options(session, exchanges, WriteOptions::default())
     }
@@ -69,7 +69,13 @@ impl<'s> Excerpt<'s> {
         exchanges: impl Iterator<Item = Exchange>,
         options: WriteOptions<'_>,
     ) -> Excerpt<'s> {
-        Excerpt::with_connections(session, exchanges, iter::empty(), 0..=0, options)
+        let exchanges = Vec::from_iter(exchanges);
+        let index = session.index();
+        let is_whole = exchanges.len() >= index.numbers().count();
+        let failed = Vec::from_iter(index.failed_connections().filter(|_| is_whole));
+        drop(index);
+        let (exchanges, always) = (exchanges.into_iter(), i64::MIN..=i64::MAX);
+        Excerpt::with_connections(session, exchanges, failed.into_iter(), always, options)
     }
 
     /// Like [`Excerpt::with_options`], and every packet of these connections during `period`.

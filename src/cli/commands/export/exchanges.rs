@@ -88,11 +88,8 @@ pub(super) fn run(
     };
     if len == 0 {
         // Failed connections are worth reporting too.
-        let is_redacted_capture = args.redact && format == ExportFormat::Pcap;
-        if is_redacted_capture
-            && ranges.is_empty()
-            && pcap::write_redacted(args, &session, &[], output)?
-        {
+        let is_whole_capture = format == ExportFormat::Pcap && ranges.is_empty();
+        if is_whole_capture && pcap::write(args, &session, &[], output)? {
             return Ok(Outcome::Success);
         }
         output.note(&session.explain_no_exchanges());
@@ -144,7 +141,9 @@ pub(super) fn run(
     match (format, Document::for_format(format)) {
         (_, Some(document)) => selected.document(document, format, &source_name(inputs), output)?,
         (ExportFormat::Csv, _) => selected.csv(args.target(output)?)?,
-        (ExportFormat::Pcap, _) => pcap::write(args, &session, &selected.numbers, output)?,
+        (ExportFormat::Pcap, _) => {
+            pcap::write(args, &session, &selected.numbers, output)?;
+        }
         _ => match &table {
             Some(table) => {
                 parquet::write(table, &session, &selected.numbers, args.target(output)?)?;

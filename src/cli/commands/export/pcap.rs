@@ -13,19 +13,23 @@ use crate::source::session::{
 /// Findings beyond this number are only counted.
 const MAX_NAMED_FINDINGS: usize = 10;
 
-/// Writes the packets of the exchanges with these numbers.
+/// Writes the packets of the exchanges with these numbers. Returns false, and writes nothing, if
+/// there are neither exchanges nor failed connections.
 pub(super) fn write(
     args: &ExportArgs,
     session: &Session,
     numbers: &[usize],
     output: &mut Output,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<bool> {
     warn_of_unused_flags(args, output);
     if args.redact {
-        return write_redacted(args, session, numbers, output).map(drop);
+        return write_redacted(args, session, numbers, output);
     }
     let excerpt = Excerpt::new(session, exchanges(session, numbers).into_iter());
-    write_excerpt(args, session, &excerpt, numbers, output)
+    if excerpt.is_empty() && numbers.is_empty() {
+        return Ok(false);
+    }
+    write_excerpt(args, session, &excerpt, numbers, output).map(|()| true)
 }
 
 pub(super) fn warn_of_unused_flags(args: &ExportArgs, output: &mut Output) {
@@ -43,7 +47,7 @@ pub(super) fn warn_of_unused_flags(args: &ExportArgs, output: &mut Output) {
 
 /// Writes the exchanges with these numbers, redacted. Returns false, and writes nothing, if no
 /// packet would remain.
-pub(super) fn write_redacted(
+fn write_redacted(
     args: &ExportArgs,
     session: &Session,
     numbers: &[usize],

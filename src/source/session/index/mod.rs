@@ -199,10 +199,13 @@ impl Index {
         self.timelines.get(n.checked_sub(1)? as usize)
     }
 
-    /// Whether the proxy recorded connection `n` as failed.
-    pub(super) fn is_not_forwarded(&self, n: u32) -> bool {
-        self.timeline(n)
-            .is_some_and(|tcp| tcp.reset_cause.is_some())
+    /// The numbers of the connections that the proxy recorded as failed.
+    pub(super) fn failed_connections(&self) -> impl Iterator<Item = u32> {
+        let numbers = self.numbered_connections().map(|(_, n)| n);
+        numbers.filter(|&n| {
+            self.timeline(n)
+                .is_some_and(|tcp| tcp.reset_cause.is_some())
+        })
     }
 
     /// Whether no other server with exchanges has the port of `server`.

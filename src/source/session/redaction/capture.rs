@@ -167,12 +167,13 @@ fn connections(session: &Session, selection: &Selection) -> Vec<Connection> {
         .map(|(info, _)| info.server.port)
         .filter(|_| selection.is_whole_capture)
         .collect();
+    let failed: HashSet<u32> = index.failed_connections().collect();
     numbered()
         .map(|(info, n)| {
             let mut connection = Connection::new(info, index.timeline(n));
             // For other protocols, either endpoint may be the server.
             connection.is_kept = selection.connections.contains(&n)
-                || selection.is_whole_capture && index.is_not_forwarded(n)
+                || selection.is_whole_capture && failed.contains(&n)
                 || ports.contains(&info.server.port)
                 || !info.from_start && ports.contains(&info.client.port);
             connection

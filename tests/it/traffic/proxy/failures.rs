@@ -6,7 +6,7 @@ use std::{fs, net::Shutdown, thread, time::Duration};
 use serde_json::{Value as Json, json};
 
 use super::harness::{Broker, Proxy, connect, discover, pass, read_frame, request, response};
-use crate::support::{capture_builder::lines, program::kafscope};
+use crate::support::{capture_builder::lines, program::kafscope, random::Random};
 
 const API_VERSIONS: (&str, i16) = ("ApiVersions", 0);
 
@@ -57,7 +57,8 @@ fn failures_without_any_exchange_are_counted_and_survive_export() {
 
     let saved = path(&proxy, "s.pcapng");
     for (name, options, has_name) in [
-        ("finding.pcap", &["--finding", "1"][..], true),
+        ("all.pcap", &[][..], true),
+        ("finding.pcap", &["--finding", "1"], true),
         ("redacted.pcap", &["--finding", "1", "--redact"], false),
     ] {
         let copy = path(&proxy, name);
@@ -81,6 +82,35 @@ fn a_refusing_broker_is_one_finding_however_often_it_is_tried() {
         let port = discover(&mut client, &mut server, closed_port());
         (0..n_attempts).for_each(|_| fail(port, b"request"));
         assert_eq!(only_finding(&mut proxy, 1)["kind"], kind);
+    }
+}
+
+#[test]
+fn every_failure_is_counted_once_in_any_mix_and_any_copy() {
+    for seed in 0..3 {
+        let (mut random, broker) = (Random(seed), Broker::new());
+        let mut proxy = start(&format!("localhost:{}", broker.port()));
+        let (mut client, mut server) = (connect(proxy.port), broker.accept());
+        let refusing = discover(&mut client, &mut server, closed_port());
+        let n_failures = 1 + random.below(12);
+        for _ in 0..n_failures {
+            fail([refusing, proxy.port][random.below(2)], &[22, 3, 1, 0, 200]);
+        }
+        let mut runs = vec![proxy.stop()];
+        for options in [&[][..], &["--redact"]] {
+            let (saved, copy) = (path(&proxy, "s.pcapng"), path(&proxy, "copy.pcap"));
+            kafscope(&[&["export", &saved, "-o", &copy], options].concat(), "");
+            runs.push(kafscope(&["check", "--json", &copy], ""));
+            fs::remove_file(copy).unwrap();
+        }
+        for run in runs {
+            let counts = lines(&run).into_iter().filter_map(|finding| {
+                let figures = &finding["figures"];
+                (figures["connections"].as_u64()).or(figures["failed_attempts"].as_u64())
+            });
+            let found = (run.status, counts.sum::<u64>());
+            assert_eq!(found, (1, n_failures as u64), "{}", run.stdout);
+        }
     }
 }
 
