@@ -178,6 +178,13 @@ impl<'a> Link<'a> {
         matches!(self.tcp.handshake, Handshake::Refused | Handshake::TimedOut)
     }
 
+    /// When the client began to connect. The proxy records a failed attempt only at its end.
+    pub(crate) fn attempt_start(&self) -> i64 {
+        let cause = self.tcp.reset_cause.as_ref();
+        let wait = cause.map_or(0, |cause| cause.wait.as_nanos() as i64);
+        self.tcp.start.saturating_sub(wait)
+    }
+
     /// Whether it looks as it would without the proxy: it did not fail there, or only in TCP.
     pub(crate) fn is_like_direct(&self) -> bool {
         let cause = self.tcp.reset_cause.as_ref();

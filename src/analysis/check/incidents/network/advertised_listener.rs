@@ -136,7 +136,7 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let subject = format!("listener {}", list(&scope.brokers));
     scope.brokers.extend(advertised.iter().cloned());
 
-    let start = attempts.iter().map(|link| link.tcp.start).min();
+    let start = attempts.iter().map(|link| link.attempt_start()).min();
     let end = attempts.iter().map(|link| link.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
     let listings = group.iter().filter_map(|found| {
