@@ -6,6 +6,7 @@ use crate::traffic::capture::{WindowSize, parse_size};
 
 /// The options of a live capture.
 #[derive(Clone, Debug, Default, clap::Args)]
+#[command(group(clap::ArgGroup::new("live").multiple(true)))]
 pub(in crate::cli) struct LiveArgs {
     /// Capture on a network interface, such as lo, eth0 or any, with dumpcap or else tcpdump.
     /// --port becomes the capture filter; without it, all TCP ports except 22 are captured
@@ -24,7 +25,7 @@ pub(in crate::cli) struct LiveArgs {
         long,
         value_name = "BPF",
         requires = "interface",
-        conflicts_with_all = ["inputs", "proxy"]
+        conflicts_with_all = ["inputs", "proxy", "command_config"]
     )]
     pub capture_filter: Option<String>,
 
@@ -56,11 +57,17 @@ impl LiveArgs {
     /// The first of these options that is given. The others require one of them.
     pub(super) fn given(&self) -> Option<&'static str> {
         let write = self.write.as_ref().map(|_| "--write");
-        let proxy = self.is_proxy().then_some("--proxy");
+        let proxy = (!self.proxy.proxy.is_empty()).then_some("--proxy");
+        let config = self
+            .proxy
+            .command_config
+            .as_ref()
+            .map(|_| "--command-config");
         self.interface
             .as_ref()
             .map(|_| "--interface")
             .or(proxy)
+            .or(config)
             .or(write)
     }
 
@@ -70,7 +77,7 @@ impl LiveArgs {
     }
 
     pub(in crate::cli) fn is_proxy(&self) -> bool {
-        !self.proxy.proxy.is_empty()
+        !self.proxy.proxy.is_empty() || self.proxy.command_config.is_some()
     }
 }
 

@@ -41,6 +41,7 @@ pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;
 pub(super) use input::InputArgs;
 pub(super) use live::{LiveArgs, WindowArg};
+pub(super) use proxy::ProxyArgs;
 pub(super) use records::RecordsArgs;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,

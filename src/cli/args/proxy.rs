@@ -2,56 +2,93 @@
 
 use std::{net::SocketAddr, net::ToSocketAddrs, path::PathBuf};
 
+use clap::ArgGroup;
+use rustls::pki_types::ServerName;
+
 use crate::traffic::proxy::BrokerAddress;
 
 #[derive(Clone, Debug, Default, clap::Args)]
+#[command(group(ArgGroup::new("proxied").args(["proxy", "command_config"]).multiple(true)))]
+#[command(group(ArgGroup::new("identity").args(["tls_cert", "command_config"]).multiple(true)))]
 pub(in crate::cli) struct ProxyArgs {
     /// Forward a client's connections to these bootstrap servers and their cluster, and capture
     /// them. Needs no privileges, and sees inside TLS
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', help_heading = HEADING)]
-    #[arg(group = "live", conflicts_with = "inputs")]
+    #[arg(group = "live", conflicts_with_all = OTHER_SOURCES)]
     pub proxy: Vec<BrokerAddress>,
+
+    /// Take the bootstrap servers and TLS settings from the client's Java properties or librdkafka
+    /// configuration. Implies --proxy; flags override it
+    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    #[arg(group = "live", conflicts_with_all = OTHER_SOURCES)]
+    pub command_config: Option<PathBuf>,
 
     /// The address for the client. Each broker gets a further port [default: 127.0.0.1:19092]
     #[arg(long, value_name = "ADDRESS:PORT", value_parser = parse_listen, help_heading = HEADING)]
-    #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub listen: Option<SocketAddr>,
 
     /// The host at which the client reaches the proxy, if it is in a container or behind a tunnel
     /// [default: the address that it has connected to]
     #[arg(long, value_name = "HOST", help_heading = HEADING)]
-    #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub advertise: Option<String>,
 
     /// Use TLS to the brokers. The client connects to the proxy without it
-    #[arg(long, requires = "proxy", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
+    #[arg(long, requires = "proxied", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub tls: bool,
 
-    /// Verify the brokers with these CA certificates, in PEM or PKCS#12, instead of the system's.
-    /// Implies --tls
+    /// Verify the brokers with these certificates instead of the system's: PEM, DER, PKCS#12 or
+    /// JKS, with any password in KAFSCOPE_TLS_CA_PASSWORD. Implies --tls
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
-    #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub tls_ca: Option<PathBuf>,
 
-    /// A client certificate, in PEM or PKCS#12, whose password is in KAFSCOPE_TLS_PASSWORD. Implies
-    /// --tls
+    /// A client certificate, in the same formats, with any password in KAFSCOPE_TLS_PASSWORD.
+    /// Implies --tls
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
-    #[arg(requires = "proxy", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub tls_cert: Option<PathBuf>,
 
-    /// The key of the client certificate, if it is in another file
+    /// The key of the client certificate, if it is in another file. A password of its own goes in
+    /// KAFSCOPE_TLS_KEY_PASSWORD
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
-    #[arg(requires = "tls_cert", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(requires = "identity", conflicts_with_all = OTHER_SOURCES)]
     pub tls_key: Option<PathBuf>,
 
+    /// Expect one of these names in the brokers' certificates instead of their hosts, e.g. through
+    /// a tunnel. Implies --tls
+    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = parse_name)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
+    pub tls_name: Vec<ServerName<'static>>,
+
+    /// Verify the brokers' certificate chains, but not their names. Implies --tls
+    #[arg(long, conflicts_with = "tls_name", help_heading = HEADING)]
+    #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
+    pub tls_any_name: bool,
+
     /// Let other users and hosts use the client certificate through the proxy
-    #[arg(long, requires = "tls_cert", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
+    #[arg(long, requires = "identity", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub any_user: bool,
+}
+
+impl ProxyArgs {
+    pub(in crate::cli) fn implies_tls(&self) -> bool {
+        let files = [&self.tls_ca, &self.tls_cert, &self.tls_key];
+        self.tls
+            || self.tls_any_name
+            || !self.tls_name.is_empty()
+            || files.iter().any(|file| file.is_some())
+    }
 }
 
 const HEADING: &str = "Proxy";
 
 const OTHER_SOURCES: [&str; 2] = ["inputs", "interface"];
+
+fn parse_name(text: &str) -> Result<ServerName<'static>, &'static str> {
+    ServerName::try_from(text.to_owned()).or(Err("expected a host name or an IP address"))
+}
 
 /// A port alone is on loopback.
 fn parse_listen(text: &str) -> Result<SocketAddr, &'static str> {

@@ -1,6 +1,7 @@
 //! Code shared by the commands: reading inputs, indexing captures, printing, and handling signals.
 
 pub(super) mod capture_notes;
+mod client_config;
 pub(super) mod entity_selection;
 pub(super) mod filter;
 pub(super) mod index_input;

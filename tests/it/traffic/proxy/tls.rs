@@ -5,14 +5,27 @@ use std::{net::TcpStream, sync::Arc, thread};
 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject};
 use rustls::server::WebPkiClientVerifier;
-use rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::version::{TLS12, TLS13};
+use rustls::{
+    RootCertStore, ServerConfig, ServerConnection, StreamOwned, SupportedProtocolVersion,
+};
 
 use super::harness::{Broker, Proxy, connect, discover, pass};
 
 /// Accepts a connection with the certificate in `name`. `None` if the handshake fails.
-fn accept(
+pub(super) fn accept(
     broker: &Broker,
     name: &str,
+    is_mutual: bool,
+) -> Option<StreamOwned<ServerConnection, TcpStream>> {
+    accept_with(broker, (name, name), &TLS13, is_mutual)
+}
+
+fn accept_with(
+    broker: &Broker,
+    (name, key): (&str, &str),
+    version: &'static SupportedProtocolVersion,
     is_mutual: bool,
 ) -> Option<StreamOwned<ServerConnection, TcpStream>> {
     let path = |name| format!("{}/tests/data/proxy/{name}", env!("CARGO_MANIFEST_DIR"));
@@ -26,13 +39,12 @@ fn accept(
         true => verifier.build().unwrap(),
         false => WebPkiClientVerifier::no_client_auth(),
     };
-    let builder =
-        ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+    let key = PrivateKeyDer::from_pem_file(path(key)).unwrap();
+    let key = provider.key_provider.load_private_key(key).unwrap();
+    let identity = SingleCertAndKey::from(CertifiedKey::new(vec![certificate(name)], key));
+    let builder = ServerConfig::builder_with_provider(provider).with_protocol_versions(&[version]);
     let builder = builder.unwrap().with_client_cert_verifier(verifier);
-    let key = PrivateKeyDer::from_pem_file(path(name)).unwrap();
-    let config = builder
-        .with_single_cert(vec![certificate(name)], key)
-        .unwrap();
+    let config = builder.with_cert_resolver(Arc::new(identity));
     let (mut tls, mut socket) = (
         ServerConnection::new(config.into()).unwrap(),
         broker.accept(),
@@ -139,7 +151,27 @@ fn unusable_certificate_files_are_explained() {
             "",
             "has no certificate for the key",
         ),
-        ("--tls-cert CERTS/README.md", "", "as PEM or PKCS#12"),
+        (
+            "--tls-cert CERTS/README.md",
+            "",
+            "as PEM, DER, PKCS#12 or JKS",
+        ),
+        (
+            "--tls-cert CERTS/keystore.jks",
+            "",
+            "set KAFSCOPE_TLS_PASSWORD",
+        ),
+        (
+            "--tls-cert CERTS/keystore.p12",
+            "store-secret",
+            "set KAFSCOPE_TLS_KEY_PASSWORD",
+        ),
+        (
+            "--tls-cert CERTS/client.pem --tls-key CERTS/client-aes.key",
+            "wrong",
+            "set KAFSCOPE_TLS_KEY_PASSWORD",
+        ),
+        ("--tls-cert CERTS/p521.pem", "", "not P-521"),
     ] {
         let mut command =
             Proxy::command(&format!("list --proxy b:1 --tls-ca CERTS/ca.pem {options}"));
@@ -153,4 +185,115 @@ fn unusable_certificate_files_are_explained() {
             "{stderr}"
         );
     }
+}
+
+#[test]
+fn certificates_that_clients_accept_are_accepted() {
+    for (options, certificate) in [
+        ("self-signed.pem", "self-signed.pem"),
+        ("broker.pem", "broker.pem"),
+        ("ca.cer", "broker.pem"),
+        ("ca2.pem", "version-1.pem"),
+        ("ca2.pem", "common-name.pem"),
+        (
+            "ca2.pem --tls-name a.invalid,kafka.invalid",
+            "other-name.pem",
+        ),
+    ] {
+        for version in [&TLS12, &TLS13] {
+            let broker = Broker::new();
+            let port = broker.port();
+            let proxy = Proxy::start(&format!(
+                "check --proxy localhost:{port} --tls-ca CERTS/{options}"
+            ));
+            let mut client = connect(proxy.port);
+            let server = accept_with(&broker, (certificate, certificate), version, false);
+            pass(&mut client, &mut server.expect(options), b"bytes");
+        }
+    }
+}
+
+#[test]
+fn no_option_skips_the_chain_the_period_or_the_handshake_signature() {
+    for (options, certificate, key, expected) in [
+        (
+            "ca.pem --tls-any-name",
+            "other-name.pem",
+            None,
+            "unknown issuer",
+        ),
+        (
+            "ca.pem --tls-any-name",
+            "self-signed.pem",
+            None,
+            "not signed directly",
+        ),
+        ("ca.pem", "version-1.pem", None, "not signed directly"),
+        ("ca2.pem --tls-any-name", "forged.pem", None, "signature"),
+        (
+            "expired.pem --tls-any-name",
+            "expired.pem",
+            None,
+            "has expired",
+        ),
+        (
+            "self-signed.pem",
+            "self-signed.pem",
+            Some("broker.pem"),
+            "signature",
+        ),
+        ("ca2.pem", "version-1.pem", Some("broker.pem"), "signature"),
+        (
+            "self-signed.pem --tls-name b",
+            "self-signed.pem",
+            None,
+            "for localhost, not for b",
+        ),
+        (
+            "ca2.pem --tls-name b",
+            "version-1.pem",
+            None,
+            "for localhost, not for b",
+        ),
+        // CN counts neither beside a DNS name nor under name constraints.
+        (
+            "ca2.pem",
+            "other-name.pem",
+            None,
+            "for kafka.invalid, not for localhost",
+        ),
+        (
+            "constrained-ca.pem",
+            "constrained.pem",
+            None,
+            "no name that can be verified",
+        ),
+        ("p521.pem", "p521.pem", Some("broker.pem"), "P-521 key"),
+    ] {
+        for version in [&TLS12, &TLS13] {
+            let broker = Broker::new();
+            let port = broker.port();
+            let mut proxy = Proxy::start(&format!(
+                "check --proxy localhost:{port} --tls-ca CERTS/{options}"
+            ));
+            if options.contains("--tls-any-name") {
+                proxy.wait_for("names are not verified");
+            }
+            let _client = connect(proxy.port);
+            let identity = (certificate, key.unwrap_or(certificate));
+            assert!(
+                accept_with(&broker, identity, version, false).is_none(),
+                "{options}"
+            );
+            proxy.wait_for(expected);
+        }
+    }
+}
+
+#[test]
+fn an_answer_in_plaintext_is_refused_in_words() {
+    let broker = Broker::new();
+    let (mut proxy, _client, mut server) = Proxy::connected("check --tls-ca CERTS/ca.pem", &broker);
+    server.write_all(&[0; 16]).unwrap();
+    proxy.wait_for("the broker's answer is not TLS");
 }

@@ -1,0 +1,22 @@
+//! What a store holds, in any format.
+
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+
+pub(super) struct Contents {
+    pub(super) certificates: Vec<CertificateDer<'static>>,
+    /// Unreadable keys do not matter in a trust store.
+    pub(super) keys: Result<Vec<PrivateKeyDer<'static>>, Fault>,
+}
+
+/// Why a store cannot be read. It quotes nothing from the store.
+#[derive(Clone, Copy)]
+pub(super) enum Fault {
+    Password,
+    KeyPassword,
+    /// The encryption is unsupported, or its key derivation is unreasonably costly.
+    Encryption,
+    /// The store is not valid in the named format.
+    Damaged(&'static str),
+    Jceks,
+    UnknownFormat,
+}

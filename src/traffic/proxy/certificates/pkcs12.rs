@@ -1,0 +1,111 @@
+//! Reads PKCS#12 stores, and encrypted PKCS#8 keys, which use the same ciphers.
+
+use der::asn1::ObjectIdentifier;
+use der::{Any, Decode, Encode, Tag};
+use p12_keystore::{Pkcs12Archive, error::Error};
+use pkcs12::cms::content_info::ContentInfo;
+use pkcs12::pbe_params::EncryptedPrivateKeyInfo;
+use pkcs12::pfx::{Pfx, Version};
+use pkcs12::{PKCS_12_PKCS8_KEY_BAG_OID, safe_bag::SafeBag};
+use rustls::pki_types::PrivateKeyDer;
+
+use super::contents::{Contents, Fault};
+
+/// `id-data` of RFC 5652.
+const DATA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.7.1");
+
+/// `None` if `bytes` is not PKCS#12.
+pub(super) fn read(
+    bytes: &[u8],
+    password: &str,
+    key_password: &str,
+) -> Option<Result<Contents, Fault>> {
+    let pfx = Pfx::from_der(bytes).ok()?;
+    Some(match Pkcs12Archive::from_pkcs12(bytes, password) {
+        Ok(archive) => Ok(contents(&[archive])),
+        Err(Error::MacError(_)) if !password.is_empty() => Err(Fault::Password),
+        Err(_) => read_each_safe(&pfx, password, key_password),
+    })
+}
+
+/// Java lets the keys have their own password, and reads unencrypted certificates without any.
+fn read_each_safe(pfx: &Pfx, password: &str, key_password: &str) -> Result<Contents, Fault> {
+    let safes = Vec::<ContentInfo>::from_der(pfx.auth_safe.content.value());
+    let (mut archives, mut failure) = (Vec::new(), None);
+    for safe in safes.or(Err(Fault::Damaged("PKCS#12")))? {
+        match open(&safe, password).or_else(|_| open(&safe, key_password)) {
+            Ok(archive) => archives.push(archive),
+            // A safe that is not encrypted as a whole holds encrypted keys.
+            Err(error) if safe.content_type == DATA => {
+                failure = Some(fault(&error, Fault::KeyPassword))
+            }
+            Err(error) => return Err(fault(&error, Fault::Password)),
+        }
+    }
+    let mut contents = contents(&archives);
+    if let Some(fault) = failure {
+        contents.keys = Err(fault);
+    }
+    Ok(contents)
+}
+
+fn contents(archives: &[Pkcs12Archive]) -> Contents {
+    let certificates = archives.iter().flat_map(|archive| &archive.certs);
+    let keys = archives.iter().flat_map(|archive| &archive.keys);
+    Contents {
+        certificates: certificates
+            .map(|bag| bag.cert.as_der().to_vec().into())
+            .collect(),
+        keys: Ok(keys
+            .map(|bag| PrivateKeyDer::Pkcs8(bag.key.as_der().to_vec().into()))
+            .collect()),
+    }
+}
+
+pub(super) fn is_encrypted_key(der: &[u8]) -> bool {
+    EncryptedPrivateKeyInfo::from_der(der).is_ok()
+}
+
+/// `None` if `der` is not an encrypted PKCS#8 key.
+pub(super) fn decrypt_key(
+    der: &[u8],
+    password: &str,
+) -> Option<Result<PrivateKeyDer<'static>, Fault>> {
+    if !is_encrypted_key(der) {
+        return None;
+    }
+    let bag = SafeBag {
+        bag_id: PKCS_12_PKCS8_KEY_BAG_OID,
+        bag_value: der.to_vec(),
+        bag_attributes: None,
+    };
+    match open(&data(&vec![bag]).ok()?, password) {
+        Ok(archive) => contents(&[archive]).keys.ok()?.pop().map(Ok),
+        Err(error) => Some(Err(fault(&error, Fault::KeyPassword))),
+    }
+}
+
+/// Decrypts one safe, as a store of its own without a MAC.
+fn open(safe: &ContentInfo, password: &str) -> Result<Pkcs12Archive, Error> {
+    let pfx = Pfx {
+        version: Version::V3,
+        auth_safe: data(&vec![safe.clone()])?,
+        mac_data: None,
+    };
+    Pkcs12Archive::from_pkcs12(&pfx.to_der()?, password)
+}
+
+fn data(content: &impl Encode) -> der::Result<ContentInfo> {
+    Ok(ContentInfo {
+        content_type: DATA,
+        content: Any::new(Tag::OctetString, content.to_der()?)?,
+    })
+}
+
+/// A wrong password shows only as garbage after decryption.
+fn fault(error: &Error, wrong_password: Fault) -> Fault {
+    match error {
+        Error::UnsupportedEncryptionScheme | Error::InvalidParameters => Fault::Encryption,
+        _ => wrong_password,
+    }
+}
