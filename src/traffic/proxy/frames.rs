@@ -32,16 +32,12 @@ const HOST_BOUND_MECHANISMS: [&str; 2] = ["GSSAPI", "AWS_MSK_IAM"];
 pub(super) struct Pending {
     /// The correlation id, API and version of each request that awaits a response.
     requests: Mutex<VecDeque<(i32, (ApiKey, i16))>>,
-    purpose: Mutex<Purpose>,
+    purpose: Purpose,
 }
 
 impl Pending {
     fn lock(&self) -> MutexGuard<'_, VecDeque<(i32, (ApiKey, i16))>> {
         self.requests.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn purpose(&self) -> MutexGuard<'_, Purpose> {
-        self.purpose.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Removes a request and those before it, which a broker would have answered first.
@@ -144,7 +140,7 @@ impl Requests {
                      proxy; capture with --interface and --keylog instead (docs/TLS.md)"
                 )
             }));
-            pending.purpose().note(api.0, &head);
+            pending.purpose.note(api.0, &head);
             let mut requests = pending.lock();
             if requests.len() == MAX_PENDING_REQUESTS {
                 requests.pop_front();
@@ -186,8 +182,7 @@ impl Responses {
             }
             let mut head = self.splitter.take_head();
             if let Some(api) = self.held.take() {
-                let purpose = *pending.purpose();
-                rewrite(&mut head, api, (local, purpose))?;
+                rewrite(&mut head, api, (local, &pending.purpose))?;
             }
             forward(&head);
         }

@@ -4,11 +4,10 @@ use std::io;
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::{thread, time::Duration};
 
 use super::failure::{Failure, FailureKind};
-use super::lookups::Lookups;
+use super::lookups::{Lookup, Lookups};
 use super::ports::{Ports, Route};
 use super::{BrokerAddress, certificates::TlsSettings, local_user, recorder::Recorder};
 use super::{ports_file::PortsFile, relay::Relay, rewrite::Advertised};
@@ -38,6 +37,7 @@ pub(super) struct Proxy {
     file: Option<PortsFile>,
     /// Whether any client has connected to a broker's port.
     is_reached: AtomicBool,
+    lookups: Mutex<Lookups>,
     /// Cloned by each connection.
     slots: Arc<()>,
 }
@@ -63,6 +63,7 @@ impl Proxy {
             recorder,
             file,
             is_reached: AtomicBool::new(false),
+            lookups: Mutex::default(),
             slots: Arc::default(),
         });
         if proxy.front.advertise.is_some() {
@@ -162,20 +163,31 @@ impl Proxy {
             }
         };
         let host = self.front.advertise.clone().unwrap_or(local);
-        let lookups = Mutex::new(Lookups::default());
+        let oldest_lookup = Mutex::new(None::<Lookup>);
+        let judge_lookup = || {
+            let unused = lock(&oldest_lookup).take_if(|lookup| lookup.is_unused());
+            if unused.is_some() && !self.is_reached() && lock(&self.lookups).add() {
+                (self.recorder).fail(client, &brokers, &self.never_connected(&host));
+            }
+        };
         let local_addresses = |response: Advertised<'_>| {
             let ports = self.ports_of(response.nodes)?;
-            if !self.is_reached.load(Ordering::Relaxed)
-                && (response.is_lookup)()
-                && lock(&lookups).add(Instant::now())
+            if !self.is_reached()
+                && let Some(lookup) = (response.lookup)()
             {
-                (self.recorder).fail(client, &brokers, &self.never_connected(&host));
+                judge_lookup();
+                lock(&oldest_lookup).get_or_insert(lookup);
             }
             Ok((host.clone(), ports))
         };
         if let Some(relay) = Relay::connect(relayed, &brokers, self.tls.as_ref(), &self.recorder) {
             relay.run(&local_addresses);
         }
+        judge_lookup();
+    }
+
+    fn is_reached(&self) -> bool {
+        self.is_reached.load(Ordering::Relaxed)
     }
 
     /// Whether a connection to `broker` would come back to the proxy.

@@ -2,8 +2,11 @@
 //!
 //! A *lookup* is a Metadata request for named topics, or a FindCoordinator, whose response names a
 //! leader or coordinator without any error. A client that can reach that broker has no reason to
-//! repeat it soon.
+//! repeat it soon. One that cannot asks again, on the same connection or, if it bootstraps again, on
+//! a new one.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::protocol::decode::{self, Framing};
@@ -11,8 +14,11 @@ use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
 use crate::protocol::schema::{ApiKey, Catalogue};
 
 /// A healthy client repeats a lookup a few times as it starts.
-const MIN_LOOKUPS: usize = 4;
+const MIN_LOOKUPS: usize = 3;
 const MIN_PERIOD: Duration = Duration::from_secs(2);
+
+/// A tool that only lists a topic has left by then.
+const MIN_STAY: Duration = Duration::from_millis(500);
 
 /// Longer than a client's backoff, and shorter than its periodic refresh.
 const MAX_INTERVAL: Duration = Duration::from_secs(15);
@@ -30,34 +36,38 @@ const PREPARATORY: [ApiKey; 8] = [
 ];
 
 /// What a client has used one connection for.
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 pub(super) struct Purpose {
     /// Whether it has sent more than preparatory requests.
-    does_work: bool,
+    does_work: Arc<AtomicBool>,
     /// Whether its latest Metadata request named topics.
-    names_topics: bool,
+    names_topics: AtomicBool,
 }
 
 impl Purpose {
     /// Notes a request, of which `head` is the start.
-    pub(super) fn note(&mut self, api: ApiKey, head: &[u8]) {
-        self.does_work |= !PREPARATORY.contains(&api);
-        if api != ApiKey::METADATA || self.does_work {
+    pub(super) fn note(&self, api: ApiKey, head: &[u8]) {
+        if !PREPARATORY.contains(&api) {
+            self.does_work.store(true, Ordering::Relaxed);
+        }
+        if api != ApiKey::METADATA {
             return;
         }
-        self.names_topics = false;
-        let mut read = |node: &Node, _: Value<'_>, _| self.names_topics |= node.name == "Name";
+        let mut names_topics = false;
+        let mut read = |node: &Node, _: Value<'_>, _| names_topics |= node.name == "Name";
         let mut sink = FieldSink(Scope::BODY, &mut read);
         let sink = &mut DynSink(&mut sink);
         decode::request(Catalogue::current(), Framing::Sized, head, sink);
+        self.names_topics.store(names_topics, Ordering::Relaxed);
     }
 
-    /// Whether a response completes a lookup, on a connection that has served nothing else.
-    pub(super) fn is_lookup(self, frame: &[u8], (api, version): (ApiKey, i16)) -> bool {
-        let asks = api == ApiKey::FIND_COORDINATOR || api == ApiKey::METADATA && self.names_topics;
-        if self.does_work || !asks {
-            return false;
-        }
+    /// The lookup that a response completes, if any.
+    pub(super) fn lookup(&self, frame: &[u8], (api, version): (ApiKey, i16)) -> Option<Lookup> {
+        let min_stay = match api {
+            ApiKey::FIND_COORDINATOR => Duration::ZERO,
+            ApiKey::METADATA if self.names_topics.load(Ordering::Relaxed) => MIN_STAY,
+            _ => return None,
+        };
         let (mut has_target, mut has_error) = (api == ApiKey::FIND_COORDINATOR, false);
         let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
             ("LeaderId", Value::Int32(0..)) => has_target = true,
@@ -67,17 +77,34 @@ impl Purpose {
         let mut sink = FieldSink(Scope::BODY, &mut read);
         let (catalogue, sink) = (Catalogue::current(), &mut DynSink(&mut sink));
         decode::response(catalogue, Framing::Sized, frame, api, version, sink);
-        has_target && !has_error
+        (has_target && !has_error).then(|| Lookup {
+            counts_from: Instant::now() + min_stay,
+            does_work: Arc::clone(&self.does_work),
+        })
     }
 }
 
-/// The latest series of lookups on a connection: its first and last time, and its length.
+/// A lookup, which is judged when its connection has another or ends.
+pub(super) struct Lookup {
+    counts_from: Instant,
+    does_work: Arc<AtomicBool>,
+}
+
+impl Lookup {
+    /// Whether the client has stayed, and has used the connection for nothing else.
+    pub(super) fn is_unused(&self) -> bool {
+        Instant::now() >= self.counts_from && !self.does_work.load(Ordering::Relaxed)
+    }
+}
+
+/// The latest series of unused lookups: its first and last time, and its length.
 #[derive(Default)]
 pub(super) struct Lookups(Option<(Instant, Instant, usize)>);
 
 impl Lookups {
     /// Counts a lookup. Returns whether the client keeps asking.
-    pub(super) fn add(&mut self, now: Instant) -> bool {
+    pub(super) fn add(&mut self) -> bool {
+        let now = Instant::now();
         let series = self.0.filter(|&(_, last, _)| now - last <= MAX_INTERVAL);
         let (first, n_lookups) = series.map_or((now, 1), |(first, _, n)| (first, n + 1));
         self.0 = Some((first, now, n_lookups));

@@ -5,7 +5,8 @@
 
 use std::ops::Range;
 
-use super::{BrokerAddress, lookups::Purpose};
+use super::BrokerAddress;
+use super::lookups::{Lookup, Purpose};
 use crate::protocol::decode::{self, Framing};
 use crate::protocol::encode::Writer;
 use crate::protocol::event::{Descend, DynSink, Node, Prefix, Problem, Role, Sink, Value};
@@ -27,8 +28,8 @@ const WITH_ADDRESSES: [ApiKey; 7] = [
 pub(super) struct Advertised<'a> {
     /// Each with its node id.
     pub(super) nodes: &'a [(i32, BrokerAddress)],
-    /// Evaluates [`Purpose::is_lookup`], which decodes the whole response.
-    pub(super) is_lookup: &'a dyn Fn() -> bool,
+    /// Evaluates [`Purpose::lookup`], which decodes the whole response.
+    pub(super) lookup: &'a dyn Fn() -> Option<Lookup>,
 }
 
 /// The local host, and the local port of each node of a response, or why there are none.
@@ -81,7 +82,7 @@ fn has_role(plan: &StructPlan, role: Role) -> bool {
 pub(super) fn rewrite(
     frame: &mut Vec<u8>,
     (api, version): (ApiKey, i16),
-    (local, purpose): (LocalAddress<'_>, Purpose),
+    (local, purpose): (LocalAddress<'_>, &Purpose),
 ) -> Result<(), String> {
     // A client may try a newer ApiVersions than it is offered. Its list has always come first.
     let version = version.min(max_version(api).unwrap_or(version));
@@ -104,7 +105,7 @@ pub(super) fn rewrite(
     if !nodes.is_empty() {
         let (host, ports) = local(Advertised {
             nodes: &nodes,
-            is_lookup: &|| purpose.is_lookup(frame, (api, version)),
+            lookup: &|| purpose.lookup(frame, (api, version)),
         })?;
         (_, edits) = find(&host, &ports);
     }

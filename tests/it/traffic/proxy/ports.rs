@@ -1,7 +1,7 @@
 //! The proxy's local ports: their choice, their return after a restart, and who may use them.
 
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU16, Ordering};
@@ -192,56 +192,73 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
     }
 }
 
+/// How a client behaves between its Metadata requests.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Habit {
+    Waits,
+    BootstrapsAgain,
+    ListsAllTopics,
+    ListsAndLeaves,
+    AwaitsTheTopic,
+    ProducesOnBootstrap,
+    Connects,
+}
+
 /// Repeats a Metadata request for longer than a healthy start takes. Returns whether that is hinted.
-fn is_hinted(
-    topics: &Json,
-    error: i16,
-    before: fn(&mut TcpStream, &mut TcpStream, &Broker),
-) -> bool {
+fn is_hinted(habit: Habit) -> bool {
     let bootstrap = Broker::new();
     let (mut proxy, mut client, mut server) = Proxy::connected("check", &bootstrap);
-    before(&mut client, &mut server, &bootstrap);
+    if habit == Habit::Connects {
+        let port = discover(&mut client, &mut server, bootstrap.port());
+        pass(&mut connect(port), &mut bootstrap.accept(), b"here");
+    }
+    let topics =
+        json!({"Topics": (habit != Habit::ListsAllTopics).then(|| json!([{"Name": "t"}]))});
+    let error = if habit == Habit::AwaitsTheTopic { 3 } else { 0 };
     let mut values = cluster("localhost", &[bootstrap.port()]);
     values["Topics"] = json!([{"Name": "t", "ErrorCode": error, "Partitions": [{"LeaderId": 0}]}]);
-    for id in 0..5 {
-        pass(
-            &mut client,
-            &mut server,
-            &request(METADATA, id, &json!({"Topics": topics})),
-        );
+    for id in 0..7 {
+        pass(&mut client, &mut server, &request(METADATA, id, &topics));
         server.write_all(&response(METADATA, id, &values)).unwrap();
         read_frame(&mut client);
-        thread::sleep(Duration::from_millis(550));
+        if habit == Habit::ProducesOnBootstrap {
+            pass(
+                &mut client,
+                &mut server,
+                &request(("Produce", 9), 9, &json!({"Acks": 0})),
+            );
+        }
+        if habit != Habit::ListsAndLeaves {
+            thread::sleep(Duration::from_millis(550));
+        }
+        if matches!(
+            habit,
+            Habit::BootstrapsAgain | Habit::ListsAndLeaves | Habit::ProducesOnBootstrap
+        ) {
+            (client, server) = (connect(proxy.port), bootstrap.accept());
+        }
+        if habit == Habit::ListsAndLeaves {
+            thread::sleep(Duration::from_millis(550));
+        }
     }
-    let run = proxy.stop();
-    run.stderr.contains("--advertise") || run.stdout.contains("--advertise")
+    proxy.stop().stderr.contains("--advertise")
 }
 
 #[test]
 fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
-    let named = json!([{"Name": "t"}]);
-    let works = |client: &mut TcpStream, server: &mut TcpStream, _: &Broker| {
-        pass(
-            client,
-            server,
-            &request(("Produce", 9), 9, &json!({"Acks": 0})),
-        );
-    };
-    let connects = |client: &mut TcpStream, server: &mut TcpStream, broker: &Broker| {
-        let port = discover(client, server, broker.port());
-        pass(&mut connect(port), &mut broker.accept(), b"here");
-    };
-    let hints = thread::scope(|scope| {
-        let clients = [
-            scope.spawn(|| is_hinted(&named, 0, |_, _, _| {})),
-            scope.spawn(|| is_hinted(&Json::Null, 0, |_, _, _| {})),
-            scope.spawn(|| is_hinted(&named, 3, |_, _, _| {})),
-            scope.spawn(|| is_hinted(&named, 0, works)),
-            scope.spawn(|| is_hinted(&named, 0, connects)),
-        ];
-        clients.map(|client| client.join().unwrap())
+    thread::scope(|scope| {
+        for (habit, expected) in [
+            (Habit::Waits, true),
+            (Habit::BootstrapsAgain, true),
+            (Habit::ListsAllTopics, false),
+            (Habit::ListsAndLeaves, false),
+            (Habit::AwaitsTheTopic, false),
+            (Habit::ProducesOnBootstrap, false),
+            (Habit::Connects, false),
+        ] {
+            scope.spawn(move || assert_eq!(is_hinted(habit), expected, "{habit:?}"));
+        }
     });
-    assert_eq!(hints, [true, false, false, false, false]);
 }
 
 #[cfg(target_os = "linux")]
