@@ -66,10 +66,6 @@ impl Proxy {
             lookups: Mutex::default(),
             slots: Arc::default(),
         });
-        if proxy.front.advertise.is_some() {
-            let address = proxy.advertised(proxy.bootstrap_port);
-            (proxy.recorder).inform(format!("the client's bootstrap server is {address}"));
-        }
         proxy.reopen_ports();
         proxy.serve(listener)
     }

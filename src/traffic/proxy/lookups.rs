@@ -5,8 +5,8 @@
 //! repeat it soon. One that cannot asks again, on the same connection or, if it bootstraps again, on
 //! a new one.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::protocol::decode::{self, Framing};
@@ -17,7 +17,7 @@ use crate::protocol::schema::{ApiKey, Catalogue};
 const MIN_LOOKUPS: usize = 3;
 const MIN_PERIOD: Duration = Duration::from_secs(2);
 
-/// A tool that only lists a topic has left by then.
+/// A tool that only lists a topic never pauses this long, before or after it asks.
 const MIN_STAY: Duration = Duration::from_millis(500);
 
 /// Longer than a client's backoff, and shorter than its periodic refresh.
@@ -42,11 +42,19 @@ pub(super) struct Purpose {
     does_work: Arc<AtomicBool>,
     /// Whether its latest Metadata request named topics.
     names_topics: AtomicBool,
+    last_request: Mutex<Option<Instant>>,
+    /// Whether it has paused between two requests.
+    has_stayed: AtomicBool,
 }
 
 impl Purpose {
     /// Notes a request, of which `head` is the start.
     pub(super) fn note(&self, api: ApiKey, head: &[u8]) {
+        let mut last = (self.last_request.lock()).unwrap_or_else(PoisonError::into_inner);
+        let previous = last.replace(Instant::now());
+        if previous.is_some_and(|time| time.elapsed() >= MIN_STAY) {
+            self.has_stayed.store(true, Ordering::Relaxed);
+        }
         if !PREPARATORY.contains(&api) {
             self.does_work.store(true, Ordering::Relaxed);
         }
@@ -65,7 +73,9 @@ impl Purpose {
     pub(super) fn lookup(&self, frame: &[u8], (api, version): (ApiKey, i16)) -> Option<Lookup> {
         let min_stay = match api {
             ApiKey::FIND_COORDINATOR => Duration::ZERO,
-            ApiKey::METADATA if self.names_topics.load(Ordering::Relaxed) => MIN_STAY,
+            ApiKey::METADATA if !self.names_topics.load(Ordering::Relaxed) => return None,
+            ApiKey::METADATA if self.has_stayed.load(Ordering::Relaxed) => Duration::ZERO,
+            ApiKey::METADATA => MIN_STAY,
             _ => return None,
         };
         let (mut has_target, mut has_error) = (api == ApiKey::FIND_COORDINATOR, false);

@@ -88,6 +88,10 @@ pub(crate) fn start(
              proxy, and their traffic to it is not encrypted"
         ));
     }
+    if let Some(host) = advertise.clone() {
+        let port = address.port();
+        (capture.monitor()).advertise(BrokerAddress { host, port }.to_string());
+    }
     let front = Front {
         listen: options.listen,
         advertise,

@@ -78,7 +78,7 @@ fn notes(session: &Session) -> ViewText {
         .map(|note| TextLine::plain(escape_user_input(&note)))
         .collect();
     if lines.is_empty() {
-        lines.push(TextLine::plain("no problems with the capture"));
+        lines.push(TextLine::plain("no notes; tab 3 has the findings"));
     }
     ViewText {
         title: "capture notes".to_owned(),

@@ -22,6 +22,8 @@ pub(crate) struct LiveStatus {
     pub(crate) source: LiveSource,
     /// The `security.protocol` that a client of the proxy needs, if its configuration is known.
     client_protocol: Option<&'static str>,
+    /// The bootstrap server for a client of the proxy, if it is not the listening address.
+    client_bootstrap: Option<String>,
     /// Packets that never reached the capture; `None` until the source reports them.
     pub(crate) n_dropped: Option<u64>,
     /// Packets that are only in the file, because their analysis fell behind.
@@ -53,6 +55,7 @@ impl LiveStatus {
         LiveStatus {
             source,
             client_protocol: None,
+            client_bootstrap: None,
             n_dropped: None,
             n_skipped: 0,
             files: None,
@@ -73,7 +76,8 @@ impl LiveStatus {
             Some(protocol) => format!("{protocol} in a copy of its configuration"),
             None => "PLAINTEXT (SASL_PLAINTEXT if it uses SASL)".to_owned(),
         };
-        format!("bootstrap.servers={listener} and security.protocol={protocol}")
+        let server = (self.client_bootstrap.clone()).unwrap_or_else(|| listener.to_string());
+        format!("bootstrap.servers={server} and security.protocol={protocol}")
     }
 
     pub(crate) fn is_proxy(&self) -> bool {
@@ -104,6 +108,11 @@ impl LiveStatus {
 impl LiveMonitor {
     pub(crate) fn status(&self) -> LiveStatus {
         self.lock().clone()
+    }
+
+    /// Names the address at which a client reaches the proxy.
+    pub(crate) fn advertise(&self, bootstrap: String) {
+        self.lock().client_bootstrap = Some(bootstrap);
     }
 
     /// Adds what the proxy's options and the configuration of its client have shown.

@@ -1,7 +1,7 @@
 //! A proxy process, and brokers that each test scripts through their sockets.
 
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{TcpListener, TcpStream};
 use std::process::{Child, ChildStderr, Command, Stdio};
 use std::{path::PathBuf, time::Duration};
 
@@ -122,10 +122,9 @@ impl Proxy {
             dir,
         };
         let settings = proxy.wait_for("bootstrap.servers=");
-        let address = settings
-            .split(['=', ' '])
-            .find_map(|it| it.parse::<SocketAddr>().ok());
-        proxy.port = address.unwrap().port();
+        let (_, rest) = settings.split_once("bootstrap.servers=").unwrap();
+        let (_, port) = rest.split(' ').next().unwrap().rsplit_once(':').unwrap();
+        proxy.port = port.parse().unwrap();
         proxy
     }
 

@@ -170,7 +170,6 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
         server.write_all(&frame).unwrap();
         let expected = response(METADATA, 2, &cluster(host, &[port]));
         assert_eq!(read_frame(&mut client), expected);
-        proxy.wait_for("the client's bootstrap server is");
         assert!(proxy.wait_for(&format!(":{port}")).contains(host));
     }
     let long = "a".repeat(254);
@@ -197,6 +196,7 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
 enum Habit {
     Waits,
     BootstrapsAgain,
+    PausesAndBootstrapsAgain,
     ListsAllTopics,
     ListsAndLeaves,
     AwaitsTheTopic,
@@ -218,6 +218,13 @@ fn is_hinted(habit: Habit) -> bool {
     let mut values = cluster("localhost", &[bootstrap.port()]);
     values["Topics"] = json!([{"Name": "t", "ErrorCode": error, "Partitions": [{"LeaderId": 0}]}]);
     for id in 0..7 {
+        if habit == Habit::PausesAndBootstrapsAgain {
+            let (api, none) = (("ApiVersions", 0), json!({}));
+            pass(&mut client, &mut server, &request(api, 8, &none));
+            server.write_all(&response(api, 8, &none)).unwrap();
+            read_frame(&mut client);
+            thread::sleep(Duration::from_millis(550));
+        }
         pass(&mut client, &mut server, &request(METADATA, id, &topics));
         server.write_all(&response(METADATA, id, &values)).unwrap();
         read_frame(&mut client);
@@ -228,12 +235,18 @@ fn is_hinted(habit: Habit) -> bool {
                 &request(("Produce", 9), 9, &json!({"Acks": 0})),
             );
         }
-        if habit != Habit::ListsAndLeaves {
+        if !matches!(
+            habit,
+            Habit::ListsAndLeaves | Habit::PausesAndBootstrapsAgain
+        ) {
             thread::sleep(Duration::from_millis(550));
         }
         if matches!(
             habit,
-            Habit::BootstrapsAgain | Habit::ListsAndLeaves | Habit::ProducesOnBootstrap
+            Habit::BootstrapsAgain
+                | Habit::PausesAndBootstrapsAgain
+                | Habit::ListsAndLeaves
+                | Habit::ProducesOnBootstrap
         ) {
             (client, server) = (connect(proxy.port), bootstrap.accept());
         }
@@ -250,6 +263,7 @@ fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
         for (habit, expected) in [
             (Habit::Waits, true),
             (Habit::BootstrapsAgain, true),
+            (Habit::PausesAndBootstrapsAgain, true),
             (Habit::ListsAllTopics, false),
             (Habit::ListsAndLeaves, false),
             (Habit::AwaitsTheTopic, false),
