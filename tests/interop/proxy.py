@@ -18,7 +18,7 @@ import standalone
 from kafscope import Kafscope
 from paths import SOURCES
 from process import Command, Service, run
-from proxying import connections, ledgers, saved_file
+from proxying import connections, java_user, ledgers, saved_file
 from proxying.brokers import HOSTS, MECHANISMS, TlsBrokers, TlsListener
 from proxying.certificates import Authority
 from proxying.launcher import NOBODY, TIMEOUT_S, Launcher, Proxy
@@ -56,6 +56,8 @@ def test(kafscope: Kafscope) -> bool:
     with _cluster(kafscope, RELEASE) as (brokers, launcher, scratch), ExitStack() as stack:
         passed = report("causes of failed connections", connections.failures(launcher, brokers))
         passed &= report("certificate formats", connections.certificate_formats(launcher, brokers))
+        restart = java_user.restart(launcher, brokers, RELEASE, scratch)
+        passed &= report("JKS stores, and a restart of the proxy", restart)
         if IS_ROOT:
             passed &= report("other local users", connections.users(launcher, brokers))
         else:

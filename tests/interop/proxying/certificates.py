@@ -51,11 +51,20 @@ class Authority:
             file.chmod(0o644)
         return Identity(*files)
 
-    def java_truststore(self) -> Path:
-        """Writes the authority's certificate to a PKCS#12 file with keytool."""
-        store = self._directory / "truststore.p12"
-        options = ["-importcert", "-noprompt", "-storetype", "PKCS12", "-storepass", PASSWORD]
+    def java_truststore(self, kind: str = "PKCS12", password: str = PASSWORD) -> Path:
+        """Writes the authority's certificate to a store with keytool."""
+        store = self._directory / f"truststore.{kind.lower()}"
+        options = ["-importcert", "-noprompt", "-storetype", kind, "-storepass", password]
         run(["keytool", *options, "-file", self.certificate, "-keystore", store])
+        return store
+
+    def jks_keystore(self, identity: Identity, password: str, key_password: str) -> Path:
+        """Writes a key and its chain to a JKS file with keytool."""
+        store = identity.pkcs12.with_suffix(".jks")
+        source = ["-srckeystore", str(identity.pkcs12), "-srcstorepass", PASSWORD, "-srcalias", "1"]
+        passwords = ["-deststorepass", password, "-destkeypass", key_password]
+        target = ["-destkeystore", str(store), "-deststoretype", "JKS"]
+        run(["keytool", "-importkeystore", "-noprompt", *source, *passwords, *target])
         return store
 
 

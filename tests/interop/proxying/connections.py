@@ -16,7 +16,7 @@ WARNING_TIMEOUT_S = 10
 
 
 def failures(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
-    """Each failed connection must be closed, with a warning that has the broker and the cause."""
+    """Each failed connection must be closed, with a warning and a finding that say why."""
     trust: Command = ["--tls-ca", brokers.authority.certificate]
     with socket.socket() as closed:
         closed.bind((HOST, 0))
@@ -28,10 +28,13 @@ def failures(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
             ("certificate required", brokers.tls_address(TlsListener.MUTUAL), trust),
         ):
             name = cause.replace(" ", "-")
-            with launcher.start(name, ["list", "--proxy", broker, *options]) as proxy:
+            with launcher.start(name, ["check", "--proxy", broker, *options]) as proxy:
                 if proxy.answers():
                     yield Difference(cause, "the request was answered")
                 yield from _warning(proxy, cause, broker)
+                status, findings = proxy.interrupt(), proxy.output.read_text()
+                if status != 1 or cause not in findings:
+                    yield Difference(cause, f"exit status {status} after {findings}")
 
 
 def certificate_formats(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:

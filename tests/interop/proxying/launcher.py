@@ -64,14 +64,22 @@ class Launcher:
     logs: Path
 
     @contextmanager
-    def start(self, name: str, arguments: Command, user: int | None = None) -> Iterator[Proxy]:
-        """Runs a command with `--tls` on a free port. Only root can choose a user."""
-        command = [self.binary, *arguments, "--tls", "--listen", f"{HOST}:0"]
+    def start(
+        self, name: str, arguments: Command, user: int | None = None, port: int = 0
+    ) -> Iterator[Proxy]:
+        """Runs a command, by default on a free port. `--proxy` gets `--tls`.
+
+        Only root can choose a user.
+        """
+        command = [self.binary, *arguments, "--listen", f"{HOST}:{port}"]
+        if "--proxy" in arguments:
+            command.append("--tls")
         if user is not None:
             command = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups", *command]
         output, log = self.logs / f"{name}.out", self.logs / f"{name}.log"
-        env = {"KAFSCOPE_TLS_PASSWORD": PASSWORD}
+        state = self.binary.parent / f"state-{user}"
+        env = {"KAFSCOPE_TLS_PASSWORD": PASSWORD, "XDG_STATE_HOME": str(state)}
         with output.open("wb") as out, service(command, log, signal.SIGINT, env, out) as started:
             started.wait_for(f"bootstrap.servers={HOST}:", TIMEOUT_S)
-            port = re.findall(r"bootstrap\.servers=[\d.]+:(\d+)", log.read_text())[0]
-            yield Proxy(started, int(port), output)
+            printed = re.findall(r"bootstrap\.servers=[\d.]+:(\d+)", log.read_text())
+            yield Proxy(started, int(printed[0]), output)
