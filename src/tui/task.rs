@@ -92,7 +92,7 @@ pub(super) enum TaskRequest {
 
 #[derive(Debug)]
 pub(super) enum TaskReply {
-    Scanned(ScanPart),
+    Scanned(Box<ScanPart>),
     Rows(Vec<(RecordId, RecordRow)>),
     /// The number of records searched so far.
     Searching(usize),
@@ -150,7 +150,7 @@ impl Task {
         match self.request {
             TaskRequest::Scan(selection, state) => {
                 scan(&reader, &selection, state, &mut |part| {
-                    send(TaskReply::Scanned(part));
+                    send(TaskReply::Scanned(Box::new(part)));
                 });
             }
             TaskRequest::Rows(ids) => send(TaskReply::Rows(reader.rows(&ids))),

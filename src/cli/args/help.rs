@@ -74,7 +74,8 @@ fn page_template(commands: &str) -> String {
 
 /// The id and the heading of each shared option.
 fn shared_options() -> Vec<(String, &'static str)> {
-    let sets: [(&str, fn(Command) -> Command); 4] = [
+    type AddOptions = fn(Command) -> Command;
+    let sets: [(&str, AddOptions); 4] = [
         ("Input", InputArgs::augment_args),
         ("Live capture", LiveArgs::augment_args),
         ("Live capture", WindowArg::augment_args),

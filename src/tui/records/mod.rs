@@ -397,7 +397,7 @@ impl RecordsView {
         match reply {
             TaskReply::Scanned(part) => {
                 let list = lists.find(|list| list.is_scanned_by(ticket))?;
-                list.add(part);
+                list.add(*part);
                 if self.routine_choice.is_none() && list.is_all_hidden() {
                     list.set_hides_routine(false);
                 }

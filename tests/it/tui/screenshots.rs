@@ -15,8 +15,10 @@ use ratatui::{
 
 use crate::support::tui_session::Session;
 
-/// The name and size of each screenshot, and the commands and then the keys that lead to it.
-const SCREENSHOTS: [(&str, (u16, u16), &[&str], &str); 3] = [
+/// The name and size of a screenshot, and the commands and then the keys that lead to it.
+type Screenshot<'a> = (&'a str, (u16, u16), &'a [&'a str], &'a str);
+
+const SCREENSHOTS: [Screenshot<'static>; 3] = [
     ("tui", (160, 42), &["36", "path Members[0].Reason"], ""),
     ("findings", (100, 24), &[], "3"),
     ("evidence", (100, 30), &[], "3 <enter> <enter>"),
