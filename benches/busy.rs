@@ -76,7 +76,7 @@ fn add_commands(cases: &mut Cases, file: &str) {
     }
     cases.add("list", Some(("list of BASELINE", 1.0)), list(kafscope()));
     let key = filter(&[file, "--filter", r#"key == "k17""#], 1);
-    cases.add("filter on the key", Some((FLOOR, 2.0)), key);
+    cases.add("filter on the key", Some(("check", 1.0)), key);
     for (name, target, output) in [
         ("check", 2.0, None),
         ("records --parquet", 4.0, Some("target/bench/out.parquet")),
@@ -94,17 +94,35 @@ fn add_commands(cases: &mut Cases, file: &str) {
     }
 }
 
-/// Each filter, and DuckDB, must match the records whose `id` is 17.
+/// Each filter, and DuckDB, must match the same records: those whose `id` is 17, or that have no
+/// small quantity.
 fn add_value_filters(cases: &mut Cases, megabytes: u64) {
-    let n_matches = (megabytes * RECORDS_PER_MEGABYTE - 17).div_ceil(N_VALUES);
-    let (last, duckdb) = (N_ITEMS - 1, DuckDb::find());
-    let sku = &Event::new(17).items[last].0;
-    for (field, cel, sql) in [
-        ("id", "value.id == 17".to_owned(), "id = 17".to_owned()),
+    let n_records = |id: u64| (megabytes * RECORDS_PER_MEGABYTE - id).div_ceil(N_VALUES);
+    let is_large = |&id: &u64| Event::new(id).items.iter().all(|(_, qty)| *qty > 2);
+    let n_large = (0..N_VALUES).filter(is_large).map(n_records).sum();
+    let duckdb = DuckDb::find();
+    let sku = &Event::new(17).items[N_ITEMS - 1].0;
+    for (field, cel, sql, n_matches, target) in [
         (
-            "the last sku",
-            format!("value.items[{last}].sku == '{sku}'"),
-            format!("items[{N_ITEMS}].sku = '{sku}'"),
+            "id",
+            "value.id == 17".to_owned(),
+            "id = 17".to_owned(),
+            n_records(17),
+            1.5,
+        ),
+        (
+            "any sku",
+            format!("value.items.exists(i, i.sku == '{sku}')"),
+            format!("list_contains([i.sku FOR i IN items], '{sku}')"),
+            n_records(17),
+            1.0,
+        ),
+        (
+            "all quantities",
+            "value.items.all(i, i.qty > 2)".to_owned(),
+            "list_min([i.qty FOR i IN items]) > 2".to_owned(),
+            n_large,
+            2.0,
         ),
     ] {
         let theirs = format!("DuckDB on {field}");
@@ -117,7 +135,7 @@ fn add_value_filters(cases: &mut Cases, megabytes: u64) {
         let ours = format!("filter on {field}");
         let file = Format::Json.capture(megabytes);
         let json = filter(&[&file, "--filter", &cel], n_matches);
-        cases.add(&ours, Some((&theirs, 1.5)), json);
+        cases.add(&ours, Some((&theirs, target)), json);
         for format in [Format::Avro, Format::Protobuf] {
             let (file, schema) = (format.capture(megabytes), format.schema());
             let args = [&file, "--filter", &cel, "--value-schema", &schema];

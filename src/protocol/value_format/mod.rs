@@ -12,6 +12,7 @@ mod field;
 mod framing;
 mod json;
 mod limits;
+mod literal;
 mod projection;
 mod protobuf;
 mod reading;
@@ -23,6 +24,7 @@ mod select;
 pub(crate) use field::{Content, Field, Slot};
 pub(crate) use framing::{Framing, FramingKind, SchemaId};
 pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
+pub(crate) use literal::Literal;
 pub(crate) use projection::{Projection, WHOLE};
 pub(crate) use protobuf::{WireValue, is_plausible as is_plausible_protobuf, next_field};
 pub(crate) use reading::Decoded;
@@ -51,4 +53,23 @@ pub(crate) fn decode<'h>(
         framing: None,
         projection,
     })
+}
+
+/// Whether a string or member name of what [`decode`] returns can contain `literal`.
+pub(crate) fn may_show<'h>(
+    topic: Option<&str>,
+    payload: Payload,
+    bytes: &[u8],
+    headers: impl IntoIterator<Item = Header<'h>>,
+    literal: &Literal,
+) -> bool {
+    let subject = reading::Subject {
+        topic,
+        payload,
+        bytes,
+        in_header: Framing::of_headers(payload, headers),
+        framing: None,
+        projection: WHOLE,
+    };
+    literal.may_be_stored_in(bytes) || Sources::current().may_supply(subject, literal)
 }

@@ -11,10 +11,11 @@ use std::{
 
 use super::{
     framing::{Framing, FramingKind, SchemaId},
+    literal::Literal,
     projection::WHOLE,
     reading::{Decoded, Reading, Subject},
     registry::Registry,
-    schema::Format,
+    schema::{Format, Schema},
     schema_file::SchemaFile,
 };
 use crate::protocol::event::Topic;
@@ -206,6 +207,28 @@ impl Sources {
         }
     }
 
+    /// Whether any reading that [`Sources::decode`] may choose can produce `literal` from bytes that
+    /// lack it.
+    pub(super) fn may_supply(&self, subject: Subject<'_>, literal: &Literal) -> bool {
+        if Framing::of_prefix(subject.bytes).is_some_and(|prefix| prefix.is_compressed) {
+            return true;
+        }
+        let rules = self.rules(subject.payload);
+        let applies =
+            |file: &&SchemaFile| file.topic.is_none() || file.topic.as_deref() == subject.topic;
+        let files = rules
+            .files
+            .iter()
+            .filter(applies)
+            .filter_map(|file| file.schema);
+        let framed = readings(subject, rules.framing(subject.topic)).ok();
+        let named = framed.and_then(|(framed, _)| match self.registered(&framed?) {
+            Some((schema, _)) => Some(schema.unwrap_or(Schema::ProtobufWire)),
+            None => (files.clone().count() == 0).then_some(Schema::ProtobufWire),
+        });
+        files.chain(named).any(|it| literal.may_come_from(it))
+    }
+
     /// Chooses between the outcomes with and without a prefix, because data can start like one.
     fn likelier(&self, framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
         let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {
@@ -232,8 +255,8 @@ impl Sources {
         }
     }
 
-    /// Decodes with the registry's schema; `None` if no registry can have it.
-    fn look_up(&self, reading: &Reading<'_>) -> Option<Decoded> {
+    /// The registry's schema, and whether the id may mean another; `None` if no registry can have it.
+    fn registered(&self, reading: &Reading<'_>) -> Option<(Result<Schema, String>, bool)> {
         let registry = self.registry.as_ref()?;
         let (id, may_be_other) = match reading.framing?.id {
             id @ (SchemaId::Number(_) | SchemaId::Guid(_)) => (id, false),
@@ -243,7 +266,13 @@ impl Sources {
             }
             _ => return None,
         };
-        let decoded = match registry.schema(id) {
+        Some((registry.schema(id), may_be_other))
+    }
+
+    /// Decodes with the registry's schema.
+    fn look_up(&self, reading: &Reading<'_>) -> Option<Decoded> {
+        let (schema, may_be_other) = self.registered(reading)?;
+        let decoded = match schema {
             Ok(schema) => reading.decode(schema, None),
             Err(why) => reading.failure(why),
         };

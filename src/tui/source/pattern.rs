@@ -2,6 +2,7 @@
 
 use super::exchanges::Side;
 use crate::message::tree::{NodeId, Tree};
+use crate::protocol::value_format::Literal;
 use crate::protocol::wire::{BufferId, Span};
 
 /// A search pattern.
@@ -72,10 +73,18 @@ impl Pattern {
         bytes.windows(len.max(1)).any(is_match)
     }
 
+    /// What a key or value must have for its bytes or its decoded form to match.
+    pub(crate) fn literal(&self) -> Option<Literal> {
+        match self {
+            Pattern::Text(text) => Literal::of_shown(text, ignores_case(text)),
+            Pattern::Bytes(_) | Pattern::Path(_) => None,
+        }
+    }
+
     /// The length of a match, and a test of that many bytes.
     fn window_test(&self) -> (usize, impl Fn(&[u8]) -> bool) {
         let (len, ignore_case) = match self {
-            Pattern::Text(text) => (text.len(), !text.chars().any(char::is_uppercase)),
+            Pattern::Text(text) => (text.len(), ignores_case(text)),
             Pattern::Bytes(wanted) => (wanted.len(), false),
             Pattern::Path(_) => (0, false),
         };
@@ -116,6 +125,10 @@ impl Pattern {
             Pattern::Text(_) | Pattern::Bytes(_) => self.find_all(&tree),
         }
     }
+}
+
+fn ignores_case(text: &str) -> bool {
+    !text.chars().any(char::is_uppercase)
 }
 
 /// Tests every window of `len` bytes in every buffer, skipping hidden secrets.

@@ -10,7 +10,7 @@ use crate::protocol::decode::{control_value_format, structure};
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
-use crate::protocol::value_format::{self, Projection, WHOLE};
+use crate::protocol::value_format::{self, Literal, Projection, WHOLE};
 use crate::source::record_scan::{Mark, Record};
 
 /// A record and its decoded key and value.
@@ -101,6 +101,22 @@ impl<'a> RecordRow<'a> {
             Some((own, parts)) if *own == address => Some(&parts.as_deref()?.as_ref().ok()?.fields),
             _ => self.fields(payload),
         }
+    }
+
+    /// Whether the bytes or the fields of the key or value can contain `literal`. Nothing is decoded.
+    pub(crate) fn may_show(&self, payload: Payload, literal: &Literal) -> bool {
+        let Record {
+            provenance,
+            headers,
+            marks,
+            ..
+        } = self.record;
+        self.bytes(payload).is_some_and(|bytes| {
+            let topic = provenance.topic.as_deref();
+            marks.has(Mark::Control)
+                || self.is_internal()
+                || value_format::may_show(topic, payload, bytes, headers.iter(), literal)
+        })
     }
 
     /// Whether the fields of the key or value rest on a guess of its format or framing.

@@ -17,10 +17,12 @@ mod limits;
 mod lint;
 mod literal;
 mod objects;
+mod quantifiers;
 mod re2;
 mod record;
 mod record_paths;
 mod references;
+mod required;
 mod source_map;
 mod syntax;
 mod typecheck;
@@ -178,7 +180,7 @@ impl Filter {
             index,
             exchange,
         };
-        let mut state = EvalState::new(fields, &self.reads.body);
+        let mut state = EvalState::new(fields, &self.reads);
         if let Some((entity, id)) = assumed {
             state.assume_id(entity, id);
         }

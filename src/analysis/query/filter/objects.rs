@@ -41,20 +41,24 @@ impl LazyContent {
 
     /// The fields of the body that the filter reads.
     fn body(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
-        let convert = || project_to_cel(self.tree(state).map(body_value), state.projection);
+        let convert = || project_to_cel(self.tree(state).map(body_value), &state.reads.body);
         &**self.body.get_or_init(convert)
     }
 
     pub(super) fn embedded(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
         &**self.embedded.get_or_init(|| match self.tree(state) {
             // A copy, so that a filter that reads only the body decodes no keys or values.
-            Some(tree) => to_cel(embedded_values(&tree.clone().with_payloads())),
+            Some(tree) => {
+                let mut tree = tree.clone();
+                tree.decode_payload_parts(&state.reads.embedded);
+                to_cel(embedded_values(&tree))
+            }
             None => to_cel(Vec::<()>::new()),
         })
     }
 
     fn tree(&self, state: &EvalState<'_>) -> Option<&Tree> {
-        let decode = || decode(state.fields, self.direction, state.projection);
+        let decode = || decode(state.fields, self.direction, &state.reads.body);
         self.tree.get_or_init(decode).as_ref()
     }
 }

@@ -20,7 +20,10 @@ use super::{
     correction::{Names, with_correction},
     evaluate,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    quantifiers::Quantifiers,
     record_paths::RecordPaths,
+    references::Scopes,
+    required::Requirement,
     source_map::SourceMap,
     syntax::syntax_error,
     typecheck::check_with,
@@ -38,7 +41,9 @@ pub(crate) struct RecordFilter {
     expr: IdedExpr,
     depth: usize,
     context: Context<'static, 'static>,
+    requirement: Option<Requirement>,
     paths: RecordPaths,
+    quantifiers: Quantifiers,
     warnings: Vec<QueryError>,
 }
 
@@ -65,15 +70,20 @@ impl RecordFilter {
         expand_aliases(&mut expr, record_alias);
         visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
         let (dependencies, warnings) = check_with(record_variables(), text, &expr, info)?;
+        let requirement = Requirement::of(&expr, &Scopes::default());
         let mut context = Context::with_env(Arc::new(env));
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
         fold(&mut expr, &SourceMap { text, info }, &mut context)?;
         let paths = RecordPaths::extract(&mut expr);
+        let mut quantifiers = Quantifiers::default();
+        quantifiers.extract(&mut expr);
         Ok(RecordFilter {
             expr,
             depth,
             context,
+            requirement,
             paths,
+            quantifiers,
             warnings,
         })
     }
@@ -90,10 +100,13 @@ impl RecordFilter {
 
     /// Like [`RecordFilter::matches`], sharing a value that it reads whole with other users of `row`.
     pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
+        if self.requirement.as_ref().is_some_and(|it| !it.holds(row)) {
+            return false;
+        }
         let RecordPaths { key, value, .. } = &self.paths;
         let projected = RecordRow::projected(row.record, [key, value]);
         let row = if value.is_whole { row } else { &projected };
-        let variables = Variables(row, &self.paths);
+        let variables = Variables(row, self);
         let decide = || evaluate(&self.expr, &self.context, &variables) == Some(true);
         with_evaluator_stack(self.depth, decide)
     }
@@ -137,13 +150,24 @@ fn is_time(expr: &IdedExpr) -> bool {
     }
 }
 
-struct Variables<'r>(&'r RecordRow<'r>, &'r RecordPaths);
+struct Variables<'r>(&'r RecordRow<'r>, &'r RecordFilter);
 
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
         let row: &'b RecordRow<'b> = self.0;
-        if let Some(json) = self.1.value(name, row) {
+        let RecordFilter {
+            paths,
+            quantifiers,
+            context,
+            ..
+        } = self.1;
+        if let Some(json) = paths.value(name, row) {
             return Some(CowVal::Owned(to_cel(json)));
+        }
+        if let Some((quantifier, expr)) = quantifiers.named(name) {
+            let decision = quantifier.decide(&|name| paths.value(name, row));
+            let holds = decision.or_else(|| evaluate(expr, context, self))?;
+            return Some(CowVal::owned(CelBool::from(holds)));
         }
         if name == HEADER_MAP {
             return Some(CowVal::owned(map(row.record.headers.iter())));

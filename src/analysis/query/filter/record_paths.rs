@@ -4,7 +4,7 @@
 use cel::{IdedExpr, common::ast::Expr};
 use serde_json::Value as Json;
 
-use super::references::{Reference, Step, Usage, visit};
+use super::references::{Reference, Step, Usage, keep, visit};
 use crate::analysis::model::RecordRow;
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::Projection;
@@ -29,17 +29,8 @@ impl RecordPaths {
                 Payload::Key => &mut paths.key,
                 Payload::Value => &mut paths.value,
             };
-            let kept = steps.iter().fold(root, |owner, step| match step {
-                Step::Member(name) => owner.keep(name),
-                Step::Element(idx) => owner.keep(&idx.to_string()),
-                Step::Any => owner.keep_elements(0..usize::MAX),
-            });
-            match usage {
-                Usage::Presence => return,
-                Usage::Entries => _ = kept.keep_elements(0..usize::MAX),
-                Usage::Whole => kept.is_whole = true,
-            }
-            if !steps.contains(&Step::Any) {
+            keep(root, &steps, usage);
+            if usage != Usage::Presence && !steps.contains(&Step::Any) {
                 expr.expr = Expr::Ident(format!("#{}", paths.variables.len()));
                 paths.variables.push((payload, steps));
             }

@@ -3,10 +3,11 @@
 
 use cel::{
     IdedExpr,
-    common::ast::{CallExpr, EntryExpr, Expr, LiteralValue, operators as op},
+    common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, operators as op},
 };
 
 use crate::protocol::records::Payload::{self, Key, Value};
+use crate::protocol::value_format;
 use crate::source::session::Projection;
 
 /// What a filter reads of an exchange.
@@ -14,6 +15,8 @@ use crate::source::session::Projection;
 pub(super) struct Reads {
     /// The fields that it reads of either body.
     pub(super) body: Projection,
+    /// The parts that it reads of the keys and values in `embedded`.
+    pub(super) embedded: value_format::Projection,
     /// Whether it reads any value other than message content.
     pub(super) has_index_values: bool,
 }
@@ -38,8 +41,18 @@ impl Reads {
             Reference::Message => {
                 self.has_index_values = true;
                 self.body.keep_whole();
+                self.embedded.is_whole = true;
             }
-            Reference::Embedded => self.body.keep_whole(),
+            Reference::Embedded(steps) => {
+                self.body.keep_whole();
+                match steps.as_slice() {
+                    [_, Step::Member(name), within @ ..] if name == "value" => {
+                        keep(&mut self.embedded, within, usage);
+                    }
+                    [_, Step::Member(_), ..] => {}
+                    _ => self.embedded.is_whole |= usage == Usage::Whole,
+                }
+            }
             Reference::Field { path, is_element } => {
                 let field = self.body.keep(&path);
                 match usage {
@@ -52,6 +65,20 @@ impl Reads {
     }
 }
 
+/// Keeps what `usage` needs of the part of a key or value at `steps`.
+pub(super) fn keep(root: &mut value_format::Projection, steps: &[Step], usage: Usage) {
+    let kept = steps.iter().fold(root, |owner, step| match step {
+        Step::Member(name) => owner.keep(name),
+        Step::Element(idx) => owner.keep(&idx.to_string()),
+        Step::Any => owner.keep_elements(0..usize::MAX),
+    });
+    match usage {
+        Usage::Presence => {}
+        Usage::Entries => _ = kept.keep_elements(0..usize::MAX),
+        Usage::Whole => kept.is_whole = true,
+    }
+}
+
 /// What a variable, or a chain of selections from one, refers to.
 #[derive(Clone)]
 pub(super) enum Reference {
@@ -60,7 +87,7 @@ pub(super) enum Reference {
     /// `request` or `response`.
     Message,
     /// `embedded`, or something in it.
-    Embedded,
+    Embedded(Vec<Step>),
     /// The value at `path` in a body, or an element of it.
     Field { path: Vec<String>, is_element: bool },
     /// A part of the key or value, in a filter of records.
@@ -81,8 +108,10 @@ impl Reference {
                 path: Vec::new(),
                 is_element: false,
             },
-            (owner @ Reference::Payload(..), _) => owner.element(Step::Member(name.to_owned())),
-            (Reference::Message, "embedded") | (Reference::Embedded, _) => Reference::Embedded,
+            (owner @ (Reference::Payload(..) | Reference::Embedded(_)), _) => {
+                owner.element(Step::Member(name.to_owned()))
+            }
+            (Reference::Message, "embedded") => Reference::Embedded(Vec::new()),
             (Reference::Message | Reference::Index, _) => Reference::Index,
             (Reference::Field { mut path, .. }, _) => {
                 path.push(name.to_owned());
@@ -94,7 +123,7 @@ impl Reference {
         }
     }
 
-    fn element(self, step: Step) -> Reference {
+    pub(super) fn element(self, step: Step) -> Reference {
         match self {
             Reference::Field { path, .. } => Reference::Field {
                 path,
@@ -103,6 +132,7 @@ impl Reference {
             Reference::Payload(payload, steps) => {
                 Reference::Payload(payload, [steps, vec![step]].concat())
             }
+            Reference::Embedded(steps) => Reference::Embedded([steps, vec![step]].concat()),
             other => other,
         }
     }
@@ -124,6 +154,20 @@ pub(super) enum Usage {
 pub(super) struct Scopes(Vec<(String, Option<Reference>)>);
 
 impl Scopes {
+    /// These and the variables of a macro.
+    pub(super) fn inside(&self, parts: &ComprehensionExpr) -> Scopes {
+        let element = (self.resolve(&parts.iter_range)).map(|range| range.element(Step::Any));
+        let own = [
+            (parts.accu_var.clone(), None),
+            (parts.iter_var.clone(), element),
+        ];
+        Scopes([&self.0[..], &own].concat())
+    }
+
+    pub(super) fn binds(&self, name: &str) -> bool {
+        self.0.iter().any(|(bound, _)| bound == name)
+    }
+
     /// What `expr` refers to; `None` if it is computed.
     pub(super) fn resolve(&self, expr: &IdedExpr) -> Option<Reference> {
         match &expr.expr {
@@ -198,19 +242,14 @@ impl Walk<'_> {
                 }
             }
             Expr::Comprehension(parts) => {
-                let range = self.scopes.resolve(&parts.iter_range);
-                let element = range.map(|range| range.element(Step::Any));
+                let inner = self.scopes.inside(parts);
                 self.expr(&mut parts.iter_range, Usage::Entries);
                 self.expr(&mut parts.accu_init, Usage::Whole);
-                let depth = self.scopes.0.len();
-                self.scopes.0.extend([
-                    (parts.accu_var.clone(), None),
-                    (parts.iter_var.clone(), element),
-                ]);
+                let outer = std::mem::replace(&mut self.scopes, inner);
                 self.expr(&mut parts.loop_cond, Usage::Whole);
                 self.expr(&mut parts.loop_step, Usage::Whole);
                 self.expr(&mut parts.result, Usage::Whole);
-                self.scopes.0.truncate(depth);
+                self.scopes = outer;
             }
             Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => {}
         }

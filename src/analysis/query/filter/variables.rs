@@ -14,6 +14,7 @@ use super::{
     convert::to_cel,
     entities::LIST_PREFIX,
     objects::{BodyVal, GroupVal, LazyContent},
+    references::Reads,
 };
 use crate::analysis::model::{
     ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
@@ -21,7 +22,7 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::computed::ComputedField;
 use crate::protocol::schema::Direction;
-use crate::source::session::{Entity, Projection};
+use crate::source::session::Entity;
 
 /// The evaluation state of one exchange.
 #[derive(Debug)]
@@ -29,8 +30,7 @@ pub(super) struct EvalState<'s> {
     pub(super) fields: ExchangeFields<'s>,
     /// Whether messages may be decoded. While false, values that need decoding are unknown.
     pub(super) decodes: bool,
-    /// The body fields that the filter reads.
-    pub(super) projection: &'s Projection,
+    pub(super) reads: &'s Reads,
     request: LazyContent,
     response: LazyContent,
     groups: OnceLock<Vec<String>>,
@@ -38,11 +38,11 @@ pub(super) struct EvalState<'s> {
 }
 
 impl<'s> EvalState<'s> {
-    pub(super) fn new(fields: ExchangeFields<'s>, projection: &'s Projection) -> EvalState<'s> {
+    pub(super) fn new(fields: ExchangeFields<'s>, reads: &'s Reads) -> EvalState<'s> {
         EvalState {
             fields,
             decodes: false,
-            projection,
+            reads,
             request: LazyContent::new(Direction::Request),
             response: LazyContent::new(Direction::Response),
             groups: OnceLock::new(),

@@ -11,7 +11,8 @@ use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{
-    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId, WHOLE,
+    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, Projection,
+    SchemaId, WHOLE,
 };
 use crate::protocol::wire::{BufferId, Cursor};
 use splicer::{Splicer, node};
@@ -58,10 +59,15 @@ impl Tree {
 
     /// Decodes the keys and values that have a known format. This renumbers the nodes.
     pub(crate) fn decode_payloads(&mut self) {
+        self.decode_payload_parts(WHOLE);
+    }
+
+    /// The same, but the fields that `kept` does not keep may be omitted.
+    pub(crate) fn decode_payload_parts(&mut self, kept: &Projection) {
         if std::mem::replace(&mut self.payloads.is_final, true) {
             return;
         }
-        let found = find(self);
+        let found = find(self, kept);
         if !found.is_empty() {
             self.splice(found, Splicer::record_payload);
         }
@@ -177,7 +183,7 @@ fn lookup<T>(sorted: &[(NodeId, T)], id: NodeId) -> Option<&T> {
 }
 
 /// Decodes the keys and values of data records, in wire order.
-fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
+fn find(tree: &Tree, kept: &Projection) -> Vec<(NodeId, Decoded)> {
     let mut found = Vec::new();
     let (mut n_fields, mut n_inflated, mut n_buffers) = (0, 0, tree.buffers.len());
     let mut topic = tree.payloads.topic.as_deref();
@@ -200,7 +206,7 @@ fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
                     continue;
                 }
                 let headers = headers(tree, record);
-                let Some(mut decoded) = value_format::decode(topic, payload, bytes, headers, WHOLE)
+                let Some(mut decoded) = value_format::decode(topic, payload, bytes, headers, kept)
                 else {
                     continue;
                 };

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use super::{fingerprint::fingerprint, parser::Parser};
+use crate::protocol::value_format::Literal;
 use crate::protocol::value_format::field::TimeUnit;
 
 #[derive(Debug, Default)]
@@ -59,6 +60,31 @@ pub(super) enum Kind {
 }
 
 impl AvroSchema {
+    /// Whether a name, a symbol or a formatted value of this schema can contain `literal`.
+    pub(in crate::protocol::value_format) fn may_supply(&self, literal: &Literal) -> bool {
+        let has = |name: &String| literal.is_in(name.as_bytes());
+        self.types.iter().any(|ty| match &ty.kind {
+            Kind::Enum(symbols) => symbols.iter().any(has),
+            Kind::Record(fields) => fields.iter().any(|(name, _)| has(name)),
+            Kind::Duration => literal.is_in(b"months days milliseconds"),
+            Kind::Bytes { .. } => literal.is_like_hex(),
+            Kind::Decimal { .. } | Kind::BigDecimal | Kind::Uuid { .. } => literal.is_like_number(),
+            Kind::Reference(_)
+            | Kind::Undefined
+            | Kind::Null
+            | Kind::Boolean
+            | Kind::Int
+            | Kind::Long
+            | Kind::Float
+            | Kind::Double
+            | Kind::String
+            | Kind::Time(_)
+            | Kind::Array(_)
+            | Kind::Map(_)
+            | Kind::Union(_) => false,
+        })
+    }
+
     /// Compiles `text`, which may use the types that `references` define. `name` is the full or
     /// simple name of the type of the data, if that is not the schema itself.
     pub(in crate::protocol::value_format) fn compile(

@@ -6,6 +6,7 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value as Json};
 
 use super::imports::{ImportLog, Imports, Resolver};
+use crate::protocol::value_format::Literal;
 
 #[derive(Debug)]
 pub(in crate::protocol::value_format) struct ProtoSchema {
@@ -94,6 +95,23 @@ pub(super) enum Type {
 type Indices<'a> = HashMap<&'a str, usize>;
 
 impl ProtoSchema {
+    /// Whether a name, a symbol or a formatted value of this schema can contain `literal`.
+    pub(in crate::protocol::value_format) fn may_supply(&self, literal: &Literal) -> bool {
+        let has = |name: &String| literal.is_in(name.as_bytes());
+        let mut fields = self.messages.iter().flat_map(|message| &message.fields);
+        let mut defaults = self.messages.iter().flat_map(|message| &message.defaults);
+        let supplies = |field: &FieldPlan| match &field.ty {
+            _ if has(&field.name) => true,
+            Type::Enum(names) => names.values().any(has),
+            Type::Bytes => literal.is_like_hex(),
+            // An integer key becomes the name of a member.
+            _ => field.cardinality == Cardinality::Map && literal.is_like_hex(),
+        };
+        literal.may_be_undeclared && literal.is_like_hex()
+            || fields.any(supplies)
+            || defaults.any(|(_, it)| it.as_str().is_some_and(|it| literal.is_in(it.as_bytes())))
+    }
+
     /// Compiles `text`, which is the file `name`.
     pub(in crate::protocol::value_format) fn compile(
         name: &str,

@@ -13,7 +13,9 @@ use super::{
     row::{RecordRow, fields},
     row_fields::RowFields,
 };
+use crate::analysis::model;
 use crate::message::tree::Secrecy;
+use crate::protocol::records::Payload;
 use crate::source::record_scan::{History, Loss, Record, Scanner, Visitor};
 use crate::tui::source::{Exchanges, Pattern, record_input::RecordInput};
 
@@ -92,20 +94,23 @@ impl RecordReader<'_> {
             Pattern::Text(text) | Pattern::Path(text) => text.len(),
             Pattern::Bytes(bytes) => bytes.len(),
         };
+        let literal = pattern.literal();
         let (mut hits, mut n_searched, mut last_report) = (Hits::default(), 0usize, Instant::now());
         self.visit_listed(index, &mut |row, record| {
-            let (key, value) = (Content::key(record), Content::value(record));
-            let keys = [record.key, decoded(key.as_ref())].into_iter().flatten();
-            let values = [record.value, decoded(value.as_ref())]
-                .into_iter()
-                .flatten();
-            if keys
-                .clone()
-                .any(|key| key.len() == len && pattern.is_in(key))
-            {
-                hits.exact.push(row);
-            } else if keys.chain(values).any(|bytes| pattern.is_in(bytes)) {
-                hits.others.push(row);
+            let may_show = |payload| {
+                (literal.as_ref())
+                    .is_none_or(|it| model::RecordRow::new(record).may_show(payload, it))
+            };
+            if may_show(Payload::Key) || may_show(Payload::Value) {
+                let (key, value) = (Content::key(record), Content::value(record));
+                let keys = [record.key, decoded(key.as_ref())].into_iter().flatten();
+                let values = [record.value, decoded(value.as_ref())];
+                let is_exact = |key: &[u8]| key.len() == len && pattern.is_in(key);
+                if keys.clone().any(is_exact) {
+                    hits.exact.push(row);
+                } else if (keys.chain(values.into_iter().flatten())).any(|it| pattern.is_in(it)) {
+                    hits.others.push(row);
+                }
             }
             n_searched += 1;
             if n_searched.is_multiple_of(64) && last_report.elapsed() > PROGRESS_INTERVAL {

@@ -21,7 +21,10 @@ const ON_BATCHES: [&str; 5] = [
     "has(b._undecoded)",
 ];
 
-const FILTERS: [&str; 18] = [
+const FILTERS: [&str; 21] = [
+    "embedded.exists(e, e.value.order > 1003)",
+    "embedded.exists(e, e.path.endsWith('value') && e.value.size() > 1)",
+    "embedded.exists(e, e.value.exists(name, name == 'order'))",
     "body.MaxWaitMs > 0",
     "!has(request.body.Acks)",
     "response != null && response.body.ThrottleTimeMs == 0",

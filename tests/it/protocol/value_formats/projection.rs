@@ -1,11 +1,13 @@
 //! Filters and columns read only parts of a key or value, with the results of reading all of it.
 
-use std::fs;
+use std::{fs, io::Write};
 
+use flate2::{Compression, write::ZlibEncoder};
 use proptest::{collection::vec, option, prelude::*, sample::select};
+use serde_json::{Value as Json, json};
 
 use super::schema_file;
-use crate::support::{batch_builder::Batch, program::kafscope};
+use crate::support::{batch_builder::Batch, program::kafscope, random::Random};
 
 const AVRO: (&str, &str) = (
     "node.avsc",
@@ -50,7 +52,12 @@ fn select_records(
         args.extend([&*flag, &schema].iter().filter(|_| !name.is_empty()));
         let run = kafscope(&args, "");
         assert!(run.status < 2, "{}", run.stderr);
-        (run.stdout, run.stderr)
+        // Only a value that is decoded can be ambiguous.
+        let notes = run
+            .stderr
+            .lines()
+            .filter(|it| !it.contains("without framing"));
+        (run.stdout, Vec::from_iter(notes.map(str::to_owned)))
     };
     // A value in a list is read whole, and the columns then share it.
     let whole = filter.replace('$', "[~_fields][0]");
@@ -74,6 +81,12 @@ fn condition() -> impl Strategy<Value = String> {
         "@ != 'a'",
         "@ > 0",
         "@ != null",
+        "@ == 'é'",
+        "@.contains('b')",
+        "@ in ['61', 'ff', 'next']",
+        "@.all(x, x.n >= 1 && !(x.s == 'a') || x.f < 1.5)",
+        "@.exists(x, x.xs.all(x, x.n <= $.n))",
+        "@.exists(x, x == 'xs' || x.s == 'é')",
         "has(@.n)",
         "size(@) > 1",
         "@ == $.next.n",
@@ -327,4 +340,113 @@ fn ambiguous_framing_is_decided_by_all_fields() {
         &[".n"],
     );
     assert_eq!(rows, "0\t1\n");
+}
+
+const TEXTS_AVRO: (&str, &str) = (
+    "texts.avsc",
+    r#"{"type": "record", "name": "Texts", "fields": [
+        {"name": "status", "type": {"type": "enum", "name": "S", "symbols": ["SHIPPED"]}},
+        {"name": "blob", "type": "bytes"}, {"name": "ratio", "type": "float"},
+        {"name": "price", "type": {"type": "bytes", "logicalType": "decimal", "precision": 30, "scale": 2}},
+        {"name": "id", "type": {"type": "fixed", "name": "U", "size": 16, "logicalType": "uuid"}},
+        {"name": "note", "type": "string"}]}"#,
+);
+
+const TEXTS_PROTO: (&str, &str) = (
+    "texts.proto",
+    r#"syntax = "proto3";
+    enum Status { PENDING = 0; SHIPPED = 1; }
+    message Texts {
+        Status status = 1; Status absent = 2; bytes blob = 3; map<int32, string> names = 4;
+        map<bool, string> flags = 5; string note = 6;
+    }"#,
+);
+
+/// The path and the text of every string in `json`, and of every member name.
+fn texts(json: &Json, path: &str, found: &mut Vec<(String, String, bool)>) {
+    match json {
+        Json::String(text) => found.push((path.to_owned(), text.clone(), false)),
+        Json::Array(all) => (all.iter().enumerate())
+            .for_each(|(idx, it)| texts(it, &format!("{path}[{idx}]"), found)),
+        Json::Object(members) => {
+            for (name, member) in members {
+                found.push((path.to_owned(), name.clone(), true));
+                texts(member, &format!("{path}[{}]", json!(name)), found);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// A search of the bytes comes first, and must not hide a text that they do not store literally.
+#[test]
+fn any_part_of_any_decoded_text_finds_its_record() {
+    let json =
+        br#"{"caf\u00e9": ["line\nbreak", "a\/b", "\u006frder-17", "\ud83d\ude00"], "q": "\"q\""}"#;
+    let mut zlib = ZlibEncoder::new([&[3, 5][..], &[7; 16]].concat(), Compression::best());
+    zlib.write_all(br#"{"note": "zipped zipped zipped zipped"}"#)
+        .unwrap();
+    let avro = [
+        &b"\0\x06\xca\xfe\x17\0\0\xc0\x7f\x14"[..],
+        &[0x11; 10],
+        &[0xab; 16],
+        b"\x0aplain",
+    ]
+    .concat();
+    let proto = b"\x08\x01\x1a\x02\xca\xfe\x22\x06\x08\xb9\x60\x12\x01x\x2a\x02\x08\x01\x32\x05plain\x52\x02\xbe\xef";
+    let mut random = Random(50);
+    for (schema, value) in [
+        (None, json.to_vec()),
+        (None, zlib.finish().unwrap()),
+        (None, [&b"\0\0\0\0\x01\0"[..], proto].concat()),
+        (Some(TEXTS_AVRO), avro),
+        (Some(TEXTS_PROTO), proto.to_vec()),
+    ] {
+        let values = [value];
+        let select = |filter: &str, paths: &[&str]| {
+            select_records(schema, ("value", &values), filter, paths)
+        };
+        let row = select("$ != null", &["_fields"]);
+        let fields: Json = serde_json::from_str(row.split_once('\t').expect(&row).1).unwrap();
+        let mut found = Vec::new();
+        texts(&fields, "$", &mut found);
+        assert!(found.len() >= 2, "{fields}");
+        for (path, text, is_name) in found {
+            let part: String = text
+                .chars()
+                .skip(random.below(text.chars().count().max(1)))
+                .collect();
+            let (text, part) = (json!(text), json!(part));
+            let filter = match is_name {
+                true => format!("{text} in {path} && {path}.exists(k, k.contains({part}))"),
+                false => format!("{path} == {text} && {path}.endsWith({part})"),
+            };
+            assert_eq!(select(&filter, &[]), "0\n", "{filter}");
+        }
+    }
+}
+
+#[test]
+fn quantifiers_compare_like_the_evaluator() {
+    let scalars = r#"1 2 2.0 2.5 -0.0 9007199254740993 9007199254740992.0 18446744073709551615 "2" "é" null true [] {}"#;
+    let scalars = Vec::from_iter(scalars.split(' '));
+    let pairs = scalars
+        .iter()
+        .flat_map(|a| scalars.iter().map(move |b| (a, b)));
+    let values = pairs.map(|(a, b)| format!(r#"{{"n": {a}, "xs": [{{"n": {b}}}, {{"n": 2}}]}}"#));
+    let values = Vec::from_iter(values.map(String::into_bytes));
+    for operator in ["==", "!=", "<", ">="] {
+        for filter in [
+            "$.xs.all(x, x.n ? $.n)",
+            "!$.xs.exists(x, x.n ? 2.5 && $.n ? 'b')",
+            "$.xs.exists(x, !(2 ? x.n))",
+        ] {
+            select_records(
+                None,
+                ("value", &values),
+                &filter.replace('?', operator),
+                &[],
+            );
+        }
+    }
 }
