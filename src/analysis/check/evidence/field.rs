@@ -155,9 +155,14 @@ impl FieldRef {
     /// The field in the tree of its message. If the message lacks it, because of its version or a
     /// gap, this is the innermost struct that would have it. `None` only for an empty tree.
     pub(crate) fn find(&self, tree: &Tree) -> Option<NodeId> {
+        self.find_with(tree, &Outermost::default())
+    }
+
+    fn find_with(&self, tree: &Tree, outermost: &Outermost) -> Option<NodeId> {
         let mut scopes = vec![tree.nodes().next()?];
-        for within in &self.within {
-            match within.narrow(tree, &scopes) {
+        for (depth, within) in self.within.iter().enumerate() {
+            let known = outermost.0.get(within).filter(|_| depth == 0).cloned();
+            match known.or_else(|| within.narrow(tree, &scopes)) {
                 Some(inner) if inner.is_empty() => {
                     // An error of the whole request or topic replaces those of its parts.
                     let error = matches!(self.target, Target::Error(_));
@@ -176,11 +181,36 @@ impl FieldRef {
     }
 
     /// The side and path of the field that [`Self::find`] finds.
-    pub(crate) fn place(&self, tree: &Tree) -> Option<Place> {
+    pub(super) fn place(&self, tree: &Tree, outermost: &Outermost) -> Option<Place> {
         Some(Place::Field {
             side: self.side,
-            path: tree.path(self.find(tree)?),
+            path: tree.path(self.find_with(tree, outermost)?),
         })
+    }
+}
+
+/// The structs of a message by topic and by group, so that finding a field for each of thousands of
+/// topics takes linear time.
+#[derive(Default)]
+pub(super) struct Outermost(foldhash::HashMap<Within, Vec<NodeId>>);
+
+impl Outermost {
+    pub(super) fn of(tree: &Tree) -> Outermost {
+        let mut outermost = Outermost::default();
+        for key in fields(tree, &[NodeId::ROOT]) {
+            let text = |bytes| Arc::from(String::from_utf8_lossy(bytes));
+            let selector = match (tree.node(key).map(|node| node.role), tree.value(key)) {
+                (Some(Role::TopicName), Some(Value::String(name, _))) => Within::Topic(text(name)),
+                (Some(Role::GroupId), Some(Value::String(id, _))) => Within::Group(text(id)),
+                (Some(Role::TopicId), Some(Value::Uuid(id))) => {
+                    let name = tree.cluster().topic(id);
+                    Within::Topic(name.map_or_else(|| id.to_string().into(), Arc::from))
+                }
+                _ => continue,
+            };
+            (outermost.0.entry(selector).or_default()).extend(owner(tree, key));
+        }
+        outermost
     }
 }
 
