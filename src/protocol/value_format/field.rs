@@ -98,6 +98,39 @@ impl Content {
         Content::Float(value.to_string().parse().unwrap_or(value.into()))
     }
 
+    /// The member `name`; `None` unless it is one field that no other replaces or extends.
+    pub(crate) fn member(&self, name: &str) -> Option<&Content> {
+        let mut named = self.fields_named(name);
+        let only = named.next().filter(|_| named.next().is_none())?;
+        (only.slot == Slot::Member).then_some(&only.content)
+    }
+
+    /// The elements of an array.
+    pub(crate) fn elements(&self) -> Option<Vec<&Content>> {
+        match self {
+            Content::Array(fields) => Some(fields.iter().map(|it| &it.content).collect()),
+            _ => None,
+        }
+    }
+
+    /// The elements of the member `name`, if it is an array or a repeated field that is not packed.
+    pub(crate) fn elements_of(&self, name: &str) -> Option<Vec<&Content>> {
+        if let Some(member) = self.member(name) {
+            return member.elements();
+        }
+        let named = self.fields_named(name);
+        let elements = named.map(|it| matches!(it.slot, Slot::Element(_)).then_some(&it.content));
+        (elements.collect::<Option<Vec<_>>>()).filter(|all| !all.is_empty())
+    }
+
+    fn fields_named(&self, name: &str) -> impl Iterator<Item = &Field> {
+        let fields = match self {
+            Content::Object(fields) | Content::Message(_, fields) => fields.as_slice(),
+            _ => &[],
+        };
+        fields.iter().filter(move |field| field.name == name)
+    }
+
     pub(super) fn into_json(self) -> Json {
         match self {
             Content::Null => Json::Null,

@@ -10,8 +10,6 @@ use foldhash::HashMap;
 use memchr::{memchr, memmem::Finder};
 use regex::bytes::{Regex, RegexBuilder};
 
-use super::schema::Schema;
-
 /// What a number, a boolean or null can become without a schema's help.
 const WORDS: [&str; 5] = ["nan", "-inf", "true", "false", "null"];
 
@@ -76,18 +74,19 @@ impl Literal {
         self.is_in(bytes) || has_escape()
     }
 
-    /// Whether decoding with `schema` can produce the text from bytes that lack it.
-    pub(super) fn may_come_from(&self, schema: Schema) -> bool {
-        let (address, examine): (usize, &dyn Fn() -> bool) = match schema {
-            Schema::Json => return false,
-            Schema::ProtobufWire => return self.may_be_undeclared && self.is_like_hex(),
-            Schema::Avro(it) => (std::ptr::from_ref(it).addr(), &|| it.may_supply(self)),
-            Schema::Protobuf(it, _) => (std::ptr::from_ref(it).addr(), &|| it.may_supply(self)),
-        };
+    /// What `examine` says about `schema`, which is asked only once.
+    pub(super) fn is_supplied_by<S>(
+        &self,
+        schema: &'static S,
+        examine: fn(&S, &Literal) -> bool,
+    ) -> bool {
+        let address = std::ptr::from_ref(schema).addr();
         let known = (self.is_supplied.read()).map(|known| known.get(&address).copied());
         known.ok().flatten().unwrap_or_else(|| {
             let mut known = (self.is_supplied.write()).unwrap_or_else(PoisonError::into_inner);
-            *known.entry(address).or_insert_with(examine)
+            *known
+                .entry(address)
+                .or_insert_with(|| examine(schema, self))
         })
     }
 

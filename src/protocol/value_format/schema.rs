@@ -8,6 +8,7 @@ use super::{
     field::Field,
     framing::{Framing, FramingKind, SchemaId},
     json,
+    literal::Literal,
     projection::Projection,
     protobuf::{self, Message, ProtoSchema, Selector},
 };
@@ -67,6 +68,16 @@ impl Schema {
             Schema::Avro(_) => Format::Avro,
             Schema::Protobuf(..) | Schema::ProtobufWire => Format::Protobuf,
             Schema::Json => Format::Json,
+        }
+    }
+
+    /// Whether decoding can produce `literal` from bytes that lack it.
+    pub(super) fn may_supply(self, literal: &Literal) -> bool {
+        match self {
+            Schema::Avro(schema) => literal.is_supplied_by(schema, AvroSchema::may_supply),
+            Schema::Protobuf(schema, _) => literal.is_supplied_by(schema, ProtoSchema::may_supply),
+            Schema::ProtobufWire => literal.may_be_undeclared && literal.is_like_hex(),
+            Schema::Json => false,
         }
     }
 

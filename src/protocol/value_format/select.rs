@@ -226,7 +226,7 @@ impl Sources {
             Some((schema, _)) => Some(schema.unwrap_or(Schema::ProtobufWire)),
             None => (files.clone().count() == 0).then_some(Schema::ProtobufWire),
         });
-        files.chain(named).any(|it| literal.may_come_from(it))
+        files.chain(named).any(|schema| schema.may_supply(literal))
     }
 
     /// Chooses between the outcomes with and without a prefix, because data can start like one.

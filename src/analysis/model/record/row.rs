@@ -10,7 +10,7 @@ use crate::protocol::decode::{control_value_format, structure};
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
-use crate::protocol::value_format::{self, Literal, Projection, WHOLE};
+use crate::protocol::value_format::{self, Field, Literal, Projection, WHOLE};
 use crate::source::record_scan::{Mark, Record};
 
 /// A record and its decoded key and value.
@@ -101,6 +101,17 @@ impl<'a> RecordRow<'a> {
             Some((own, parts)) if *own == address => Some(&parts.as_deref()?.as_ref().ok()?.fields),
             _ => self.fields(payload),
         }
+    }
+
+    /// Decodes an application's key or value anew, without converting it to JSON.
+    pub(crate) fn walk(&self, payload: Payload, kept: &Projection) -> Option<Field> {
+        let (record, bytes) = (self.record, self.bytes(payload)?);
+        if record.marks.has(Mark::Control) || self.is_internal() {
+            return None;
+        }
+        let topic = record.provenance.topic.as_deref();
+        let decoded = value_format::decode(topic, payload, bytes, record.headers.iter(), kept)?;
+        decoded.data.ok()
     }
 
     /// Whether the bytes or the fields of the key or value can contain `literal`. Nothing is decoded.

@@ -1,5 +1,5 @@
-//! Decides `exists` and `all` over an array of a key or value on its JSON form. Converting each
-//! element to CEL and running the evaluator on it takes several times as long as decoding it.
+//! Decides `exists` and `all` over an array of a key or value on its decoded fields. Converting each
+//! element to JSON and CEL, and running the evaluator on it, takes several times as long as decoding.
 //!
 //! Invariant: a decision equals the evaluator's. Anything else, such as a missing member or a
 //! comparison of different types, is left to it.
@@ -10,12 +10,13 @@ use cel::{
     IdedExpr,
     common::ast::{CallExpr, ComprehensionExpr, Expr, LiteralValue, operators as op},
 };
-use serde_json::Value as Json;
 
-use super::constants::operands;
+use super::{constants::operands, record_paths::RecordPaths, references::Step};
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::Content;
 
-/// Gives the value of a variable that stands for a constant path.
-pub(super) type Paths<'p, 'j> = &'p dyn Fn(&str) -> Option<&'j Json>;
+/// Gives the decoded key or value.
+pub(super) type Roots<'r, 'c> = &'r dyn Fn(Payload) -> Option<&'c Content>;
 
 /// The quantifiers of a filter that the variables `%0`, `%1` and so on stand for, each with the
 /// expression that it has replaced.
@@ -44,9 +45,9 @@ enum Condition {
 }
 
 enum Operand {
-    Constant(Json),
+    Constant(Content),
     Element,
-    Variable(String),
+    Root(Payload),
     Member(Box<Operand>, String),
 }
 
@@ -75,15 +76,21 @@ fn junction(call: &CallExpr) -> Option<Quantity> {
 
 impl Quantifiers {
     /// Replaces the quantifiers in `expr` that are simple enough, and outside any other macro.
-    pub(super) fn extract(&mut self, expr: &mut IdedExpr) {
+    pub(super) fn extract(&mut self, expr: &mut IdedExpr, paths: &RecordPaths) {
         let Expr::Comprehension(parts) = &expr.expr else {
-            return operands(expr).into_iter().for_each(|it| self.extract(it));
+            return operands(expr)
+                .into_iter()
+                .for_each(|it| self.extract(it, paths));
         };
-        if let Some(quantifier) = Quantifier::of(parts, None) {
+        if let Some(quantifier) = Quantifier::of(parts, None, paths) {
             let replaced = expr.clone();
             expr.expr = Expr::Ident(format!("%{}", self.0.len()));
             self.0.push((quantifier, replaced));
         }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
     /// What the variable `name` stands for, if it is one of these.
@@ -94,23 +101,31 @@ impl Quantifiers {
 
 impl Quantifier {
     /// `outer` is the variable of the enclosing quantifier.
-    fn of(parts: &ComprehensionExpr, outer: Option<&str>) -> Option<Quantifier> {
+    fn of(
+        parts: &ComprehensionExpr,
+        outer: Option<&str>,
+        paths: &RecordPaths,
+    ) -> Option<Quantifier> {
         let (quantity, condition) = quantified(parts)?;
         Some(Quantifier {
             quantity,
-            array: Operand::of(&parts.iter_range, outer)?,
-            condition: Box::new(Condition::of(condition, &parts.iter_var)?),
+            array: Operand::of(&parts.iter_range, outer, paths)?,
+            condition: Box::new(Condition::of(condition, &parts.iter_var, paths)?),
         })
     }
 
     /// `None` leaves the decision to the evaluator.
-    pub(super) fn decide(&self, paths: Paths<'_, '_>) -> Option<bool> {
-        self.decide_within(&Json::Null, paths)
+    pub(super) fn decide(&self, roots: Roots<'_, '_>) -> Option<bool> {
+        self.decide_within(&Content::Null, roots)
     }
 
-    fn decide_within(&self, outer: &Json, paths: Paths<'_, '_>) -> Option<bool> {
-        let elements = self.array.value(outer, paths)?.as_array()?.iter();
-        (self.quantity).combine(elements.map(|element| self.condition.decide(element, paths)))
+    fn decide_within(&self, outer: &Content, roots: Roots<'_, '_>) -> Option<bool> {
+        let elements = match &self.array {
+            Operand::Member(owner, name) => owner.value(outer, roots)?.elements_of(name),
+            array => array.value(outer, roots)?.elements(),
+        };
+        let decisions = (elements?.into_iter()).map(|it| self.condition.decide(it, roots));
+        self.quantity.combine(decisions)
     }
 }
 
@@ -122,14 +137,16 @@ impl Quantity {
 }
 
 impl Condition {
-    fn of(expr: &IdedExpr, element: &str) -> Option<Condition> {
+    fn of(expr: &IdedExpr, element: &str, paths: &RecordPaths) -> Option<Condition> {
         let call = match &expr.expr {
-            Expr::Comprehension(it) => return Quantifier::of(it, Some(element)).map(Self::Nested),
+            Expr::Comprehension(it) => {
+                return Quantifier::of(it, Some(element), paths).map(Self::Nested);
+            }
             Expr::Call(call) => call,
             _ => return None,
         };
         if let Some(quantity) = junction(call) {
-            let conditions = call.args.iter().map(|it| Condition::of(it, element));
+            let conditions = call.args.iter().map(|it| Condition::of(it, element, paths));
             return Some(Condition::Junction(
                 quantity,
                 conditions.collect::<Option<_>>()?,
@@ -137,7 +154,7 @@ impl Condition {
         }
         let accepts = match call.func_name.as_str() {
             op::LOGICAL_NOT => {
-                let negated = Condition::of(call.args.first()?, element)?;
+                let negated = Condition::of(call.args.first()?, element, paths)?;
                 return Some(Condition::Not(Box::new(negated)));
             }
             op::EQUALS => Ordering::is_eq,
@@ -148,62 +165,76 @@ impl Condition {
             op::GREATER_EQUALS => Ordering::is_ge,
             _ => return None,
         };
-        let operand = |idx: usize| Operand::of(call.args.get(idx)?, Some(element));
+        let operand = |idx: usize| Operand::of(call.args.get(idx)?, Some(element), paths);
         Some(Condition::Comparison(operand(0)?, accepts, operand(1)?))
     }
 
-    fn decide(&self, element: &Json, paths: Paths<'_, '_>) -> Option<bool> {
+    fn decide(&self, element: &Content, roots: Roots<'_, '_>) -> Option<bool> {
         match self {
-            Condition::Not(negated) => negated.decide(element, paths).map(|holds| !holds),
+            Condition::Not(negated) => negated.decide(element, roots).map(|holds| !holds),
             Condition::Junction(quantity, conditions) => {
-                quantity.combine(conditions.iter().map(|it| it.decide(element, paths)))
+                quantity.combine(conditions.iter().map(|it| it.decide(element, roots)))
             }
             Condition::Comparison(left, accepts, right) => {
-                compare(left.value(element, paths)?, right.value(element, paths)?).map(accepts)
+                compare(left.value(element, roots)?, right.value(element, roots)?).map(accepts)
             }
-            Condition::Nested(quantifier) => quantifier.decide_within(element, paths),
+            Condition::Nested(quantifier) => quantifier.decide_within(element, roots),
         }
     }
 }
 
 impl Operand {
-    fn of(expr: &IdedExpr, element: Option<&str>) -> Option<Operand> {
+    fn of(expr: &IdedExpr, element: Option<&str>, paths: &RecordPaths) -> Option<Operand> {
+        let constant = Operand::Constant;
         Some(match &expr.expr {
-            Expr::Literal(LiteralValue::Int(it)) => Operand::Constant((*it.inner()).into()),
-            Expr::Literal(LiteralValue::Double(it)) => Operand::Constant((*it.inner()).into()),
-            Expr::Literal(LiteralValue::String(it)) => Operand::Constant(it.inner().into()),
+            Expr::Literal(LiteralValue::Int(it)) => constant(Content::Int(*it.inner())),
+            Expr::Literal(LiteralValue::Double(it)) => constant(Content::Float(*it.inner())),
+            Expr::Literal(LiteralValue::String(it)) => constant(Content::Text(it.inner().into())),
             Expr::Ident(name) if Some(name.as_str()) == element => Operand::Element,
-            Expr::Ident(name) if name.starts_with('#') => Operand::Variable(name.clone()),
+            Expr::Ident(name) => {
+                let (payload, steps) = paths.named(name)?;
+                let member = |owner, step: &Step| match step {
+                    Step::Member(name) => Some(Operand::Member(Box::new(owner), name.clone())),
+                    Step::Element(_) | Step::Any => None,
+                };
+                steps.iter().try_fold(Operand::Root(*payload), member)?
+            }
             Expr::Select(select) if !select.test => {
-                let owner = Operand::of(&select.operand, element)?;
+                let owner = Operand::of(&select.operand, element, paths)?;
                 Operand::Member(Box::new(owner), select.field.clone())
             }
             _ => return None,
         })
     }
 
-    fn value<'v, 'j: 'v>(&'v self, element: &'v Json, paths: Paths<'_, 'j>) -> Option<&'v Json> {
+    fn value<'v, 'j: 'v>(
+        &'v self,
+        element: &'v Content,
+        roots: Roots<'_, 'j>,
+    ) -> Option<&'v Content> {
         match self {
             Operand::Constant(constant) => Some(constant),
             Operand::Element => Some(element),
-            Operand::Variable(name) => paths(name),
-            Operand::Member(owner, name) => owner.value(element, paths)?.get(name),
+            Operand::Root(payload) => roots(*payload),
+            Operand::Member(owner, name) => owner.value(element, roots)?.member(name),
         }
     }
 }
 
 /// Orders two strings, or two numbers that compare exactly.
-fn compare(left: &Json, right: &Json) -> Option<Ordering> {
-    let exact = |number: &Json| match number.as_i64() {
-        Some(integer) => i32::try_from(integer).ok().map(f64::from),
-        None => number.as_f64().filter(|_| number.is_f64()),
+fn compare(left: &Content, right: &Content) -> Option<Ordering> {
+    let integer = |content: &Content| match *content {
+        Content::Int(it) | Content::Time(it, _) => Some(it),
+        Content::Uint(it) => i64::try_from(it).ok(),
+        _ => None,
     };
-    match (
-        left.as_str().zip(right.as_str()),
-        left.as_i64().zip(right.as_i64()),
-    ) {
-        (Some((left, right)), _) => Some(left.cmp(right)),
-        (_, Some((left, right))) => Some(left.cmp(&right)),
-        _ => exact(left)?.partial_cmp(&exact(right)?),
+    let float = |content: &Content| match *content {
+        Content::Float(it) => it.is_finite().then_some(it),
+        _ => i32::try_from(integer(content)?).ok().map(f64::from),
+    };
+    match (left, right, integer(left).zip(integer(right))) {
+        (Content::Text(left), Content::Text(right), _) => Some(left.cmp(right)),
+        (.., Some((left, right))) => Some(left.cmp(&right)),
+        _ => float(left)?.partial_cmp(&float(right)?),
     }
 }

@@ -1,6 +1,9 @@
 //! Record filters: the language of exchange filters, over the fields of a record.
 
-use std::{collections::HashMap, sync::Arc};
+use std::{
+    collections::HashMap,
+    sync::{Arc, OnceLock},
+};
 
 use cel::{
     Context, Env, IdedExpr,
@@ -22,7 +25,7 @@ use super::{
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     quantifiers::Quantifiers,
     record_paths::RecordPaths,
-    references::Scopes,
+    references::{Scopes, Step},
     required::Requirement,
     source_map::SourceMap,
     syntax::syntax_error,
@@ -34,6 +37,8 @@ use crate::analysis::query::{
     error::QueryError,
     types::{HEADER_MAP, record_variables},
 };
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::{Content, Field};
 use crate::source::record_scan::Record;
 
 /// A compiled, type-checked filter of records.
@@ -76,7 +81,7 @@ impl RecordFilter {
         fold(&mut expr, &SourceMap { text, info }, &mut context)?;
         let paths = RecordPaths::extract(&mut expr);
         let mut quantifiers = Quantifiers::default();
-        quantifiers.extract(&mut expr);
+        quantifiers.extract(&mut expr, &paths);
         Ok(RecordFilter {
             expr,
             depth,
@@ -106,7 +111,11 @@ impl RecordFilter {
         let RecordPaths { key, value, .. } = &self.paths;
         let projected = RecordRow::projected(row.record, [key, value]);
         let row = if value.is_whole { row } else { &projected };
-        let variables = Variables(row, self);
+        let variables = Variables {
+            row,
+            filter: self,
+            walked: Default::default(),
+        };
         let decide = || evaluate(&self.expr, &self.context, &variables) == Some(true);
         with_evaluator_stack(self.depth, decide)
     }
@@ -150,22 +159,60 @@ fn is_time(expr: &IdedExpr) -> bool {
     }
 }
 
-struct Variables<'r>(&'r RecordRow<'r>, &'r RecordFilter);
+struct Variables<'r> {
+    row: &'r RecordRow<'r>,
+    filter: &'r RecordFilter,
+    /// The key and the value, once a quantifier has read them.
+    walked: [OnceLock<Option<Field>>; 2],
+}
+
+impl Variables<'_> {
+    fn root(&self, payload: Payload) -> Option<&Content> {
+        let (walked, kept) = match (payload, &self.walked) {
+            (Payload::Key, [key, _]) => (key, &self.filter.paths.key),
+            (Payload::Value, [_, value]) => (value, &self.filter.paths.value),
+        };
+        let root = walked.get_or_init(|| self.row.walk(payload, kept));
+        root.as_ref().map(|field| &field.content)
+    }
+
+    /// The integer or string at the path `name`, so that a filter with a quantifier decodes once.
+    fn scalar(&self, name: &str) -> Option<Box<dyn Val>> {
+        let RecordFilter {
+            paths, quantifiers, ..
+        } = self.filter;
+        let (payload, steps) = paths.named(name).filter(|_| !quantifiers.is_empty())?;
+        let found = steps
+            .iter()
+            .try_fold(self.root(*payload)?, |owner, step| match step {
+                Step::Member(name) => owner.member(name),
+                Step::Element(_) | Step::Any => None,
+            });
+        match found? {
+            Content::Int(number) => Some(to_cel(number)),
+            Content::Text(text) => Some(to_cel(text)),
+            _ => None,
+        }
+    }
+}
 
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
-        let row: &'b RecordRow<'b> = self.0;
+        let row: &'b RecordRow<'b> = self.row;
         let RecordFilter {
             paths,
             quantifiers,
             context,
             ..
-        } = self.1;
+        } = self.filter;
+        if let Some(scalar) = self.scalar(name) {
+            return Some(CowVal::Owned(scalar));
+        }
         if let Some(json) = paths.value(name, row) {
             return Some(CowVal::Owned(to_cel(json)));
         }
         if let Some((quantifier, expr)) = quantifiers.named(name) {
-            let decision = quantifier.decide(&|name| paths.value(name, row));
+            let decision = quantifier.decide(&|payload| self.root(payload));
             let holds = decision.or_else(|| evaluate(expr, context, self))?;
             return Some(CowVal::owned(CelBool::from(holds)));
         }

@@ -38,10 +38,14 @@ impl RecordPaths {
         paths
     }
 
+    /// The path that the variable `name` stands for, if it is one of these.
+    pub(super) fn named(&self, name: &str) -> Option<&(Payload, Vec<Step>)> {
+        (self.variables).get(name.strip_prefix('#')?.parse::<usize>().ok()?)
+    }
+
     /// The value of the variable `name`; `None` if it is not a path, or if `row` lacks that part.
     pub(super) fn value<'r>(&self, name: &str, row: &'r RecordRow<'_>) -> Option<&'r Json> {
-        let idx: usize = name.strip_prefix('#')?.parse().ok()?;
-        let (payload, steps) = self.variables.get(idx)?;
+        let (payload, steps) = self.named(name)?;
         let root = row.fields(*payload).unwrap_or(&Json::Null);
         steps.iter().try_fold(root, |json, step| match step {
             Step::Member(name) => json.get(name),

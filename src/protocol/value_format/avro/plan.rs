@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 
 use super::{fingerprint::fingerprint, parser::Parser};
-use crate::protocol::value_format::Literal;
 use crate::protocol::value_format::field::TimeUnit;
+use crate::protocol::value_format::literal::Literal;
 
 #[derive(Debug, Default)]
 pub(in crate::protocol::value_format) struct AvroSchema {

@@ -6,7 +6,7 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value as Json};
 
 use super::imports::{ImportLog, Imports, Resolver};
-use crate::protocol::value_format::Literal;
+use crate::protocol::value_format::literal::Literal;
 
 #[derive(Debug)]
 pub(in crate::protocol::value_format) struct ProtoSchema {
