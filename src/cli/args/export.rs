@@ -27,7 +27,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, short, value_name = "FILE")]
     pub output: Option<PathBuf>,
 
-    /// Replace an existing capture without asking. That happens anyway if there is no terminal
+    /// Overwrite an existing capture without a prompt. Without a terminal there is no prompt
     #[arg(long, requires = "output")]
     pub force: bool,
 
