@@ -37,11 +37,7 @@ fn main() {
         start.elapsed()
     );
     let mut app = App::new("large".to_owned(), SCREEN.width, SCREEN.height, true);
-    app.update(Msg::Status(Status {
-        len: 1,
-        progress: 1.0,
-        ..Status::default()
-    }));
+    app.update(Msg::Status(Status { len: 1, progress: 1.0, ..Status::default() }));
     let start = Instant::now();
     app.update(Msg::Opened {
         idx: 0,
@@ -109,14 +105,7 @@ fn metadata() -> Tree {
     frame.append(&mut body);
     let metadata = ApiKey::parse("Metadata").unwrap();
     let (tree, _) = Builder::build(frame, |bytes, sink| {
-        response(
-            Catalogue::current(),
-            Framing::Sized,
-            bytes,
-            metadata,
-            0,
-            sink,
-        )
+        response(Catalogue::current(), Framing::Sized, bytes, metadata, 0, sink)
     });
     tree
 }

@@ -103,13 +103,7 @@ fn add_value_filters(cases: &mut Cases, megabytes: u64) {
     let duckdb = DuckDb::find();
     let sku = &Event::new(17).items[N_ITEMS - 1].0;
     for (field, cel, sql, n_matches, target) in [
-        (
-            "id",
-            "value.id == 17".to_owned(),
-            "id = 17".to_owned(),
-            n_records(17),
-            1.5,
-        ),
+        ("id", "value.id == 17".to_owned(), "id = 17".to_owned(), n_records(17), 1.5),
         (
             "any sku",
             format!("value.items.exists(i, i.sku == '{sku}')"),
@@ -226,9 +220,7 @@ fn lz4_blocks(file: &str) -> Vec<Vec<u8>> {
     let mut blocks = Vec::new();
     walk::for_each_payload(file, |payload| {
         if let Some(at) = memchr::memmem::find(payload, &MAGIC) {
-            let (size, rest) = payload[at + FRAME_HEADER_LEN..]
-                .split_first_chunk()
-                .unwrap();
+            let (size, rest) = payload[at + FRAME_HEADER_LEN..].split_first_chunk().unwrap();
             blocks.push(rest[..u32::from_le_bytes(*size) as usize].to_vec());
         }
     });

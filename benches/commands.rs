@@ -42,10 +42,8 @@ const FILTERS: [(&str, &str); 4] = [
 ];
 
 /// The main class in current and in older releases.
-const DUMP_CLASSES: [&str; 2] = [
-    "org.apache.kafka.tools.DumpLogSegments",
-    "kafka.tools.DumpLogSegments",
-];
+const DUMP_CLASSES: [&str; 2] =
+    ["org.apache.kafka.tools.DumpLogSegments", "kafka.tools.DumpLogSegments"];
 
 fn main() {
     let megabytes = command::number_argument().unwrap_or(100);
@@ -122,13 +120,8 @@ fn dump_log_segments(file: &str) -> Option<Measurement> {
 
 /// The jars of each release that the interoperability test has downloaded.
 fn downloaded_class_paths() -> Vec<String> {
-    let releases = fs::read_dir("target/interop")
-        .into_iter()
-        .flatten()
-        .flatten();
-    releases
-        .map(|release| format!("{}/libs/*", release.path().display()))
-        .collect()
+    let releases = fs::read_dir("target/interop").into_iter().flatten().flatten();
+    releases.map(|release| format!("{}/libs/*", release.path().display())).collect()
 }
 
 fn row(name: &str, usage: &Measurement) -> String {

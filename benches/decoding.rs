@@ -58,14 +58,10 @@ fn main() {
         });
     }
     for (version, n_headers) in [(18, 0), (4, 0), (18, 2)] {
-        compare(&fetch(version, n_headers), typed_fetch, |(_, records)| {
-            n_records(records)
-        });
+        compare(&fetch(version, n_headers), typed_fetch, |(_, records)| n_records(records));
     }
     for codec in [Codec::Zstd, Codec::None] {
-        compare(&produce(9, codec), typed_produce, |(_, records)| {
-            n_records(records)
-        });
+        compare(&produce(9, codec), typed_produce, |(_, records)| n_records(records));
     }
 }
 
@@ -222,10 +218,7 @@ fn typed_produce(frame: Bytes, version: i16) -> (ProduceRequest, Vec<RecordSet>)
     let header = ProduceRequest::header_version(version);
     black_box(RequestHeader::decode(&mut bytes, header).unwrap());
     let typed = ProduceRequest::decode(&mut bytes, version).unwrap();
-    let partitions = typed
-        .topic_data
-        .iter()
-        .flat_map(|topic| &topic.partition_data);
+    let partitions = typed.topic_data.iter().flat_map(|topic| &topic.partition_data);
     let records = partitions.flat_map(|partition| batches(partition.records.as_ref()));
     let records = records.collect();
     (typed, records)
@@ -263,10 +256,7 @@ impl<T: Encodable> Reencode for (T, Vec<RecordSet>) {
         let (typed, sets) = self;
         assert_encodes_to(typed, body, version);
         for set in sets {
-            let options = RecordEncodeOptions {
-                version: 2,
-                compression: set.compression,
-            };
+            let options = RecordEncodeOptions { version: 2, compression: set.compression };
             let mut written = BytesMut::new();
             RecordBatchEncoder::encode(&mut written, &set.records, &options).unwrap();
             let occurs_in_body =
@@ -280,10 +270,7 @@ impl<T: Encodable> Reencode for (T, Vec<RecordSet>) {
 fn assert_encodes_to(typed: &impl Encodable, body: &Bytes, version: i16) {
     let mut written = BytesMut::new();
     typed.encode(&mut written, version).unwrap();
-    assert!(
-        written == body,
-        "the encoders disagree on version {version}"
-    );
+    assert!(written == body, "the encoders disagree on version {version}");
 }
 
 /// The duration of each decode.

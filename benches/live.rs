@@ -39,15 +39,9 @@ use traffic::stream::{Load, Sent, repeated_exchanges};
 
 /// The name and shell command of each case. dumpcap has the arguments that kafscope gives it.
 const CASES: [(&str, &str); 5] = [
-    (
-        "dumpcap",
-        "dumpcap -i lo -w - -q -B 64 -f \"tcp port $PORT\" >/dev/null",
-    ),
+    ("dumpcap", "dumpcap -i lo -w - -q -B 64 -f \"tcp port $PORT\" >/dev/null"),
     ("list", "\"$KAFSCOPE\" list -i lo --port $PORT"),
-    (
-        "records",
-        "\"$KAFSCOPE\" records -i lo --port $PORT --filter 'key == \"k17\"'",
-    ),
+    ("records", "\"$KAFSCOPE\" records -i lo --port $PORT --filter 'key == \"k17\"'"),
     ("tui", "\"$KAFSCOPE\" -i lo --port $PORT --window 100M"),
     ("pipe", "\"$KAFSCOPE\" list -"),
 ];
@@ -161,20 +155,13 @@ fn run(name: &str, line: &str, load: Load) -> Option<(Sent, String)> {
     );
     match name {
         "list" | "pipe" => println!("  printed          {n_rows} of {n_exchanges} exchanges"),
-        "records" => println!(
-            "  printed          {n_rows} of {} records",
-            sent.n_repetitions
-        ),
+        "records" => println!("  printed          {n_rows} of {} records", sent.n_repetitions),
         _ => {}
     }
     let third = samples.len().div_ceil(3);
     for (idx, label) in ["peak memory", "temporary space"].into_iter().enumerate() {
-        let [first, last, all] = [
-            &samples[..third],
-            &samples[samples.len() - third..],
-            &samples,
-        ]
-        .map(|part| part.iter().map(|sample| sample[idx]).max().unwrap() >> 20);
+        let [first, last, all] = [&samples[..third], &samples[samples.len() - third..], &samples]
+            .map(|part| part.iter().map(|sample| sample[idx]).max().unwrap() >> 20);
         println!("  {label:<16} {first} MiB in the first third, {last} in the last, {all} overall");
     }
     Some((sent, log()))
@@ -246,12 +233,7 @@ fn sample(pid: u32, temporary: &Path) -> Option<[u64; 2]> {
     let entries = links.into_iter().chain([fs::read_dir(temporary)]);
     let paths = entries.flatten().flatten().flatten().map(|it| it.path());
     let files = paths
-        .filter(|path| {
-            path.read_link()
-                .as_ref()
-                .unwrap_or(path)
-                .starts_with(temporary)
-        })
+        .filter(|path| path.read_link().as_ref().unwrap_or(path).starts_with(temporary))
         .flat_map(fs::metadata);
     let blocks: HashMap<u64, u64> = files.map(|file| (file.ino(), file.blocks())).collect();
     Some([memory, 512 * blocks.values().sum::<u64>()])
@@ -262,11 +244,7 @@ fn n_dropped(log: &str) -> Option<u64> {
     log.lines().rev().find_map(|line| {
         let digits = match line.split_once("received/dropped on interface ") {
             Some((_, rest)) => rest.rsplit_once("': ")?.1.split(['/', ' ']).nth(1)?,
-            None => line
-                .split_once(" dropped by the kernel")?
-                .0
-                .rsplit(' ')
-                .nth(1)?,
+            None => line.split_once(" dropped by the kernel")?.0.rsplit(' ').nth(1)?,
         };
         digits.replace(',', "").parse().ok()
     })

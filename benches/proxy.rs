@@ -103,13 +103,7 @@ impl Client {
         socket.set_nodelay(true).unwrap();
         socket.set_read_timeout(Some(READ_TIMEOUT)).unwrap();
         let [request, response] = frames.clone();
-        Client {
-            socket,
-            request,
-            response,
-            n_sent: 0,
-            n_received: 0,
-        }
+        Client { socket, request, response, n_sent: 0, n_received: 0 }
     }
 
     /// In MB/s, of both directions together.

@@ -41,11 +41,7 @@ const ROUNDS: usize = 5;
 /// Consecutive runs that a round averages. They follow an untimed warm-up run, which loads
 /// the file into the page cache and makes a virtual machine fault in its memory.
 fn n_runs(megabytes: u64) -> u32 {
-    if megabytes > MAX_CACHED_MEGABYTES {
-        1
-    } else {
-        10
-    }
+    if megabytes > MAX_CACHED_MEGABYTES { 1 } else { 10 }
 }
 
 /// Captures up to this size are kept for the next run.
@@ -72,9 +68,8 @@ fn main() {
             "bare walk ms"
         );
         let sizes = SIZES.into_iter().filter(|&size| size <= largest);
-        let files: Vec<_> = sizes
-            .map(|size| (size, workload.file(size, size * 1_000_000)))
-            .collect();
+        let files: Vec<_> =
+            sizes.map(|size| (size, workload.file(size, size * 1_000_000))).collect();
         let round = |_| Vec::from_iter(files.iter().map(|(size, file)| time_commands(*size, file)));
         let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
         for (nth, (megabytes, file)) in files.iter().enumerate() {
@@ -102,11 +97,7 @@ fn compare_shapes() {
     );
     for shape in SHAPES {
         let files = [shape.n, 10 * shape.n].map(|n| shape.file(n));
-        let round = |_| {
-            files
-                .each_ref()
-                .map(|file| time(&kafscope(), &[shape.command, file]))
-        };
+        let round = |_| files.each_ref().map(|file| time(&kafscope(), &[shape.command, file]));
         let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
         let [small, large] =
             [0, 1].map(|idx| least_and_median(rounds.iter().map(|round| round[idx]))[1]);
@@ -121,21 +112,13 @@ fn time_commands(megabytes: u64, file: &str) -> [Duration; 3] {
     let n_runs = n_runs(megabytes);
     let mean = |run: &dyn Fn() -> Duration| (0..n_runs).map(|_| run()).sum::<Duration>() / n_runs;
     list();
-    [
-        mean(&list),
-        first_output(file),
-        mean(&|| walk::bare_walk(file)),
-    ]
+    [mean(&list), first_output(file), mean(&|| walk::bare_walk(file))]
 }
 
 fn first_output(file: &str) -> Duration {
     let start = Instant::now();
     let mut command = Command::new(kafscope());
-    let mut child = command
-        .args(["show", file, "1"])
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
+    let mut child = command.args(["show", file, "1"]).stdout(Stdio::piped()).spawn().unwrap();
     child.stdout.take().unwrap().read_exact(&mut [0]).unwrap();
     let elapsed = start.elapsed();
     child.wait().unwrap();

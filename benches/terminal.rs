@@ -37,9 +37,7 @@ fn main() {
     for (columns, rows) in SIZES {
         let start = Instant::now();
         let mut terminal = Terminal::start(&[&file], columns, rows);
-        terminal.first_frame("the list", |screen| {
-            screen.contents().contains("exchange 1 of ")
-        });
+        terminal.first_frame("the list", |screen| screen.contents().contains("exchange 1 of "));
         println!("\n{columns}x{rows}: first screen {}", ms(start.elapsed()));
         report("while indexing", key_latencies(&mut terminal, "j"));
         terminal.first_frame("end of indexing", |screen| {

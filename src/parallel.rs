@@ -118,11 +118,7 @@ pub(crate) fn write_in_order_on<S, B: Send>(
         }
         let schedule = |chunk, buffer| {
             let (done, result) = mpsc::sync_channel(1);
-            let _ = sender.send(Job {
-                chunk,
-                buffer,
-                done,
-            });
+            let _ = sender.send(Job { chunk, buffer, done });
             result
         };
         let mut chunks = 0..n_chunks;

@@ -86,11 +86,7 @@ pub fn produce(version: i16, codec: Codec) -> Message {
         "PartitionData": [{"Index": 3, "Records": [batch(0, codec)]}]}]});
     let (api, direction) = (ApiKey::parse("Produce").unwrap(), Direction::Request);
     let catalogue = Catalogue::current();
-    let body = body(
-        catalogue.api_plan(api, direction, version).unwrap(),
-        &values,
-    )
-    .unwrap();
+    let body = body(catalogue.api_plan(api, direction, version).unwrap(), &values).unwrap();
     let frame = request_frame(catalogue, api, version, 7, Some("producer-1"), &body);
     Message {
         title: format!(

@@ -104,8 +104,7 @@ pub fn extracted_values(megabytes: u64) -> String {
     write_cached(format!("target/bench/busy-{megabytes}.ndjson"), |out| {
         let values = Format::Json.values();
         for offset in 0..megabytes * RECORDS_PER_MEGABYTE {
-            out.write_all(&values[(offset % N_VALUES) as usize])
-                .unwrap();
+            out.write_all(&values[(offset % N_VALUES) as usize]).unwrap();
             out.write_all(b"\n").unwrap();
         }
     })

@@ -52,10 +52,7 @@ pub fn time(program: &str, args: &[&str]) -> Duration {
 
 /// Status 1 is a result: no matches, or findings.
 fn ensure_ran(program: &str, args: &[&str], status: ExitStatus) {
-    assert!(
-        matches!(status.code(), Some(0 | 1)),
-        "{program} {args:?}: {status}"
-    );
+    assert!(matches!(status.code(), Some(0 | 1)), "{program} {args:?}: {status}");
 }
 
 /// The minimum and median of `times`, in milliseconds.
@@ -88,11 +85,7 @@ fn run_polling_memory(program: &str, args: &[&str]) -> Measurement {
         thread::sleep(Duration::from_micros(500));
     };
     ensure_ran(program, args, exit);
-    Measurement {
-        time: start.elapsed(),
-        memory,
-        is_success: exit.success(),
-    }
+    Measurement { time: start.elapsed(), memory, is_success: exit.success() }
 }
 
 /// The peak resident memory of a running process, in KiB.

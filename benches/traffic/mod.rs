@@ -35,11 +35,8 @@ pub enum Workload {
 }
 
 impl Workload {
-    pub const ALL: [Workload; 3] = [
-        Workload::SmallRequests,
-        Workload::LargeFetches,
-        Workload::ManyConnections,
-    ];
+    pub const ALL: [Workload; 3] =
+        [Workload::SmallRequests, Workload::LargeFetches, Workload::ManyConnections];
 
     pub fn name(self) -> &'static str {
         match self {
@@ -133,24 +130,11 @@ impl Exchange {
 
     fn request_from(&self, client: &str, id: i32) -> Vec<u8> {
         let catalogue = Catalogue::current();
-        request_frame(
-            catalogue,
-            self.api,
-            self.version,
-            id,
-            Some(client),
-            &self.request,
-        )
+        request_frame(catalogue, self.api, self.version, id, Some(client), &self.request)
     }
 
     fn response(&self, id: i32) -> Vec<u8> {
-        response_frame(
-            Catalogue::current(),
-            self.api,
-            self.version,
-            id,
-            &self.response,
-        )
+        response_frame(Catalogue::current(), self.api, self.version, id, &self.response)
     }
 }
 
@@ -193,9 +177,7 @@ fn records(size: usize) -> Value {
     let n_records = (size / (value_len + 20)).max(1);
     let per_batch = ((16 << 10) / (value_len + 20)).max(1);
     let batches = (0..n_records).step_by(per_batch).map(|first| {
-        let records: Vec<Value> = (first..n_records.min(first + per_batch))
-            .map(record)
-            .collect();
+        let records: Vec<Value> = (first..n_records.min(first + per_batch)).map(record).collect();
         json!({"base_offset": 4711 + first, "base_timestamp": 1_793_000_000_000_i64,
             "records": records})
     });
@@ -204,9 +186,7 @@ fn records(size: usize) -> Value {
 
 /// `len` deterministic bytes, as hex.
 fn value(seed: usize, len: usize) -> String {
-    (0..len)
-        .map(|at| format!("{:02x}", (at * 31 + seed) % 251))
-        .collect()
+    (0..len).map(|at| format!("{:02x}", (at * 31 + seed) % 251)).collect()
 }
 
 /// A pcap file with connections between one server and many clients.
@@ -244,13 +224,7 @@ impl Capture {
     fn send(&mut self, connection: usize, direction: Direction, message: &[u8]) {
         if let Entry::Vacant(entry) = self.next.entry(connection) {
             entry.insert([1_001, 5_001]);
-            self.packet(
-                connection,
-                Direction::Request,
-                [1_000, 0],
-                |tcp| tcp.syn(),
-                &[],
-            );
+            self.packet(connection, Direction::Request, [1_000, 0], |tcp| tcp.syn(), &[]);
             self.packet(
                 connection,
                 Direction::Response,
@@ -265,13 +239,7 @@ impl Capture {
                 Direction::Request => server,
                 Direction::Response => client,
             };
-            self.packet(
-                connection,
-                direction,
-                [client, server],
-                |tcp| tcp.ack(ack).psh(),
-                segment,
-            );
+            self.packet(connection, direction, [client, server], |tcp| tcp.ack(ack).psh(), segment);
             let side = usize::from(direction == Direction::Response);
             let next = self.next.get_mut(&connection).unwrap();
             next[side] = next[side].wrapping_add(segment.len() as u32);

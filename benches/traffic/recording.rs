@@ -30,9 +30,7 @@ const RECORDS_PER_BATCH: u64 = 100;
 pub fn cluster_capture(megabytes: u64) -> String {
     write_cached(format!("target/bench/clusters-{megabytes}.pcap"), |out| {
         let mut recording = Vec::new();
-        GzDecoder::new(File::open(RECORDING).unwrap())
-            .read_to_end(&mut recording)
-            .unwrap();
+        GzDecoder::new(File::open(RECORDING).unwrap()).read_to_end(&mut recording).unwrap();
         let (header, mut rest) = recording.split_at(FILE_HEADER_LEN);
         let mut packets = Vec::new();
         while !rest.is_empty() {

@@ -17,24 +17,9 @@ pub struct Shape {
 }
 
 pub const SHAPES: [Shape; 3] = [
-    Shape {
-        name: "unknown-topics",
-        command: "check",
-        n: 1_000,
-        write: unknown_topics,
-    },
-    Shape {
-        name: "throttled-clients",
-        command: "check",
-        n: 5_000,
-        write: throttled_clients,
-    },
-    Shape {
-        name: "lossy-responses",
-        command: "list",
-        n: 4_000,
-        write: lossy_responses,
-    },
+    Shape { name: "unknown-topics", command: "check", n: 1_000, write: unknown_topics },
+    Shape { name: "throttled-clients", command: "check", n: 5_000, write: throttled_clients },
+    Shape { name: "lossy-responses", command: "list", n: 4_000, write: lossy_responses },
 ];
 
 impl Shape {

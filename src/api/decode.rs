@@ -110,10 +110,8 @@ fn collect(parsed: Result<paste::Paste, PasteError>) -> Result<Paste, Error> {
     parsed
         .and_then(|parsed| parsed.visit_best(&mut decoded))
         .map_err(|error| Error::new(ErrorKind::Decode, error))?;
-    let messages = decoded.items.into_iter().map(|item| Message {
-        tree: item.tree,
-        kind: item.kind,
-    });
+    let messages =
+        decoded.items.into_iter().map(|item| Message { tree: item.tree, kind: item.kind });
     Ok(Paste {
         messages: messages.collect(),
         notes: decoded.notes.into_iter().map(|note| note.text).collect(),

@@ -25,10 +25,7 @@ pub fn redacted_capture(session: &Session) -> io::Result<Vec<u8>> {
 /// For each record of a capture, whether it matches `filter`.
 pub fn record_matches(session: &Session, filter: &str) -> Result<Vec<bool>, QueryError> {
     let (filter, index) = (RecordFilter::parse(filter)?, session.index());
-    let scanner = Scanner {
-        history: &History::default(),
-        secrecy: Secrecy::Hide,
-    };
+    let scanner = Scanner { history: &History::default(), secrecy: Secrecy::Hide };
     let mut matches = Vec::new();
     let mut visit = |record: &Record<'_>| {
         matches.push(filter.matches(record));

@@ -121,14 +121,7 @@ impl Message {
 
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        render::message(
-            f,
-            &self.tree,
-            Parts::All,
-            Truncation::Wide,
-            Palette::Plain,
-            |_| None,
-        )
+        render::message(f, &self.tree, Parts::All, Truncation::Wide, Palette::Plain, |_| None)
     }
 }
 

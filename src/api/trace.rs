@@ -243,9 +243,7 @@ impl Exchange<'_> {
         opened.tree.set_secrecy(self.trace.secrecy);
         Some(Message {
             tree: opened.tree,
-            kind: opened
-                .decoded
-                .map_or(ItemKind::SaslToken, ItemKind::Message),
+            kind: opened.decoded.map_or(ItemKind::SaslToken, ItemKind::Message),
         })
     }
 }

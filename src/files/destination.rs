@@ -32,9 +32,7 @@ impl Destination {
         for _ in 0..MAX_LINKS {
             let directory = resolve_directory(directory_of(&path))?;
             if (directory == own_descriptors || directory == Path::new("/dev/fd"))
-                && let Some(number) = path
-                    .file_name()
-                    .and_then(|name| name.to_str()?.parse().ok())
+                && let Some(number) = path.file_name().and_then(|name| name.to_str()?.parse().ok())
             {
                 return Ok(Destination::Descriptor(number));
             }

@@ -59,11 +59,7 @@ impl OutputFile {
                 let directory = directory_of(&path);
                 let file = platform::create_unnamed(directory)
                     .or_else(|_| tempfile::tempfile_in(directory));
-                let pending = Pending {
-                    path,
-                    old,
-                    may_replace,
-                };
+                let pending = Pending { path, old, may_replace };
                 (file?, Some(Box::new(pending)))
             }
             stream => (stream.open(path)?, None),
@@ -175,10 +171,7 @@ mod tests {
         for content in ["first", "second"] {
             write(&link, content).unwrap();
             assert!(link.is_symlink());
-            assert_eq!(
-                fs::read_to_string(dir.path().join("target")).unwrap(),
-                content
-            );
+            assert_eq!(fs::read_to_string(dir.path().join("target")).unwrap(), content);
         }
     }
 

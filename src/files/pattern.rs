@@ -11,9 +11,6 @@ pub(crate) fn is_pattern(text: &str) -> bool {
 
 /// The paths that match `pattern`, sorted. Case is ignored on Windows, as in its file names.
 pub(crate) fn matching_paths(pattern: &str) -> Result<Vec<PathBuf>, PatternError> {
-    let options = MatchOptions {
-        case_sensitive: !cfg!(windows),
-        ..MatchOptions::new()
-    };
+    let options = MatchOptions { case_sensitive: !cfg!(windows), ..MatchOptions::new() };
     Ok(glob::glob_with(pattern, options)?.flatten().collect())
 }

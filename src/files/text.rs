@@ -105,8 +105,7 @@ impl TextFile {
             Encoding::Utf16(_) => bytes.as_chunks::<2>().0.as_flattened(),
         };
         self.len += whole.len() as u64;
-        self.tail
-            .extend(whole.rchunks(64).next().unwrap_or_default());
+        self.tail.extend(whole.rchunks(64).next().unwrap_or_default());
         self.tail.drain(..self.tail.len().saturating_sub(64));
         normalise(self.encoding.decode(whole).0)
     }
@@ -210,10 +209,7 @@ mod tests {
     #[test]
     fn a_file_may_grow_in_the_middle_of_a_code_unit() {
         let dir = tempfile::tempdir().unwrap();
-        let (path, bytes) = (
-            dir.path().join("a"),
-            utf16("\u{feff}ab\nc", u16::to_le_bytes),
-        );
+        let (path, bytes) = (dir.path().join("a"), utf16("\u{feff}ab\nc", u16::to_le_bytes));
         fs::write(&path, &bytes[..5]).unwrap();
         let (mut file, text) = TextFile::read(&path, 100).unwrap();
         assert_eq!(text, "a");

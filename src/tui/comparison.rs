@@ -59,11 +59,7 @@ impl Operand {
             origins: Vec::new(),
             files: Vec::new(),
         };
-        Operand {
-            label,
-            exchange: None,
-            content: Content::Decoded(Box::new(message)),
-        }
+        Operand { label, exchange: None, content: Content::Decoded(Box::new(message)) }
     }
 
     fn is_pending(&self) -> bool {
@@ -73,13 +69,7 @@ impl Operand {
 
 impl Comparison {
     pub(super) fn new(operands: [Operand; 2], side: Side) -> Comparison {
-        Comparison {
-            operands,
-            side,
-            requested: None,
-            differences: Vec::new(),
-            linked_row: None,
-        }
+        Comparison { operands, side, requested: None, differences: Vec::new(), linked_row: None }
     }
 
     /// The comparison of the other sides, if both messages are from exchanges.
@@ -106,10 +96,7 @@ impl Comparison {
 
     /// Takes a decoded message. Returns whether it was one of the two.
     pub(super) fn accept(&mut self, id: MessageId, message: Option<DecodedMessage>) -> bool {
-        let mut pending = self
-            .operands
-            .iter_mut()
-            .filter(|operand| operand.is_pending());
+        let mut pending = self.operands.iter_mut().filter(|operand| operand.is_pending());
         let operand = pending.find(|operand| operand.exchange == Some(id.0));
         let Some(operand) = operand.filter(|_| id.1 == self.side) else {
             return false;
@@ -124,10 +111,7 @@ impl Comparison {
 
     /// Opens both messages in `panes` and returns their differences; `None` until both are decoded.
     pub(super) fn show(&mut self, panes: &mut MessagePanes) -> Option<TableData> {
-        let labels = self
-            .operands
-            .each_ref()
-            .map(|operand| operand.label.as_str());
+        let labels = self.operands.each_ref().map(|operand| operand.label.as_str());
         let [first, second] = &self.operands;
         let [mut first, mut second] = match (&first.content, &second.content) {
             (Content::Pending, _) | (_, Content::Pending) => return None,

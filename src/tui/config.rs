@@ -51,10 +51,9 @@ impl Config {
         match files::read_text(&path) {
             Ok(text) => Config::read(&name, &text),
             Err(error) if error.kind() == ErrorKind::NotFound => Config::default(),
-            Err(error) => Config {
-                errors: vec![format!("cannot read {name}: {error}")],
-                ..Config::default()
-            },
+            Err(error) => {
+                Config { errors: vec![format!("cannot read {name}: {error}")], ..Config::default() }
+            }
         }
     }
 
@@ -64,9 +63,7 @@ impl Config {
         let mut report = |span: Option<Range<usize>>, message: String| {
             let before = span.and_then(|span| text.get(..span.start));
             let line = before.map_or(1, |before| before.split('\n').count());
-            config
-                .errors
-                .push(format!("{name}, line {line}: {message}"));
+            config.errors.push(format!("{name}, line {line}: {message}"));
         };
         let table = match DeTable::parse(text) {
             Ok(table) => table.into_inner(),
@@ -149,9 +146,7 @@ impl Settings {
                 self.exchange_columns = Some(columns);
             }
             other => {
-                return Err(format!(
-                    "cannot set columns for {other}; expected tree or exchanges"
-                ));
+                return Err(format!("cannot set columns for {other}; expected tree or exchanges"));
             }
         }
         Ok(())
@@ -176,9 +171,7 @@ fn parse_tree_columns(names: &[String]) -> Result<Vec<TreeColumn>, String> {
     names
         .iter()
         .map(|name| {
-            let found = TreeColumn::ALL
-                .into_iter()
-                .find(|column| column.name() == name);
+            let found = TreeColumn::ALL.into_iter().find(|column| column.name() == name);
             let names = TreeColumn::ALL.into_iter().map(TreeColumn::name);
             found.ok_or_else(|| unknown_name("column", name, names))
         })
@@ -208,10 +201,7 @@ mod tests {
         let config = Config::read("config.toml", text);
         assert_eq!(config.errors, Vec::<String>::new());
         assert_eq!(config.theme, Some(Theme::Light));
-        assert_eq!(
-            config.tree_columns,
-            [TreeColumn::Place, TreeColumn::Name, TreeColumn::Value]
-        );
+        assert_eq!(config.tree_columns, [TreeColumn::Place, TreeColumn::Name, TreeColumn::Value]);
     }
 
     #[test]

@@ -22,12 +22,7 @@ pub(super) struct EvidenceLink {
 
 impl EvidenceLink {
     pub(super) fn new(list: Arc<EvidenceList>, row: usize) -> EvidenceLink {
-        EvidenceLink {
-            list,
-            row,
-            is_selected: false,
-            is_switched: false,
-        }
+        EvidenceLink { list, row, is_selected: false, is_switched: false }
     }
 
     pub(super) fn piece(&self) -> Option<&Piece> {

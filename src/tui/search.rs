@@ -70,11 +70,7 @@ impl Search {
             // A new search covers the entire current message, including the part up to the cursor.
             (from.buffer, from.byte) = (0, usize::MAX);
         }
-        Effect::Search {
-            from,
-            pattern,
-            step,
-        }
+        Effect::Search { from, pattern, step }
     }
 
     /// Records the result of a search, before the selection moves to it. Returns any notice.
@@ -132,11 +128,7 @@ impl Search {
 
     /// Adds a partial count, unless it is for an earlier pattern.
     pub(super) fn add_count(&mut self, pattern: &Pattern, part: MatchCount, list: &ExchangeList) {
-        let Some(tally) = self
-            .tally
-            .as_mut()
-            .filter(|tally| tally.pattern == *pattern)
-        else {
+        let Some(tally) = self.tally.as_mut().filter(|tally| tally.pattern == *pattern) else {
             return;
         };
         tally.count.n_places += part.n_places;
@@ -152,9 +144,7 @@ impl Search {
     /// Cancels the running count, if there is one.
     pub(super) fn cancel_count(&mut self) -> Option<Effect> {
         let tally = self.tally.as_mut();
-        tally
-            .filter(|tally| tally.state == TallyState::Counting)?
-            .state = TallyState::Cancelled;
+        tally.filter(|tally| tally.state == TallyState::Counting)?.state = TallyState::Cancelled;
         Some(Effect::Stop(Work::Counting))
     }
 
@@ -263,8 +253,7 @@ impl Tally {
                 rows.map(|(position, _)| position).collect()
             }
         };
-        self.marks
-            .dedup_by_key(|position| *position * MAX_LIST_MARKS / len.max(1));
+        self.marks.dedup_by_key(|position| *position * MAX_LIST_MARKS / len.max(1));
     }
 }
 
@@ -289,23 +278,13 @@ mod tests {
     fn summary_states_how_much_was_counted() {
         let mut tally = Tally::new(Pattern::Text("a".to_owned()));
         (tally.count.n_places, tally.count.examined) = (17, 120);
-        assert!(
-            tally
-                .summary(500, Unit::Exchange)
-                .starts_with("17 in the first 120 of 500")
-        );
+        assert!(tally.summary(500, Unit::Exchange).starts_with("17 in the first 120 of 500"));
         tally.state = TallyState::Done;
         assert_eq!(tally.summary(500, Unit::Exchange), "17 in the capture");
         tally.count.is_cut = true;
-        assert_eq!(
-            tally.summary(500, Unit::Exchange),
-            "at least 17 in the capture"
-        );
+        assert_eq!(tally.summary(500, Unit::Exchange), "at least 17 in the capture");
         tally.count.is_cut = false;
         tally.state = TallyState::Cancelled;
-        assert_eq!(
-            tally.summary(500, Unit::Exchange),
-            "17 in the first 120 exchanges"
-        );
+        assert_eq!(tally.summary(500, Unit::Exchange), "17 in the first 120 exchanges");
     }
 }

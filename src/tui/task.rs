@@ -141,12 +141,8 @@ impl Task {
                 send(TaskOutput { ticket, reply });
             }
         };
-        let reader = RecordReader {
-            exchanges,
-            history: &self.history,
-            secrecy: self.secrecy,
-            stop,
-        };
+        let reader =
+            RecordReader { exchanges, history: &self.history, secrecy: self.secrecy, stop };
         match self.request {
             TaskRequest::Scan(selection, state) => {
                 scan(&reader, &selection, state, &mut |part| {

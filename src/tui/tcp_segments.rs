@@ -20,10 +20,7 @@ pub(super) struct SegmentLink {
 
 impl SegmentLink {
     pub(super) fn new(message: Option<MessageId>) -> SegmentLink {
-        SegmentLink {
-            message,
-            ..SegmentLink::default()
-        }
+        SegmentLink { message, ..SegmentLink::default() }
     }
 
     /// Makes the table and the open message agree, following whichever cursor has moved.

@@ -81,8 +81,7 @@ impl Theme {
 
     /// Bookmarks and search results.
     pub(super) fn mark(self) -> Style {
-        self.ansi(Color::Yellow)
-            .add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
+        self.ansi(Color::Yellow).add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
     }
 
     /// A list row that contains a search match.
@@ -108,8 +107,7 @@ impl Theme {
 
     /// Something suspicious that is not an error.
     pub(super) fn warning(self) -> Style {
-        self.colour(220, 130, Color::Yellow)
-            .add_modifier(Modifier::BOLD)
+        self.colour(220, 130, Color::Yellow).add_modifier(Modifier::BOLD)
     }
 
     /// Feedback and progress.
@@ -128,8 +126,7 @@ impl Theme {
 
     /// Errors. Nothing else is red.
     pub(super) fn error(self) -> Style {
-        self.colour(203, 160, Color::Red)
-            .add_modifier(Modifier::BOLD)
+        self.colour(203, 160, Color::Red).add_modifier(Modifier::BOLD)
     }
 
     /// A pane's title bar.
@@ -170,8 +167,7 @@ impl Theme {
 
     /// The name of a key in a hint.
     pub(super) fn key(self) -> Style {
-        self.colour(75, 25, Color::Cyan)
-            .add_modifier(Modifier::BOLD)
+        self.colour(75, 25, Color::Cyan).add_modifier(Modifier::BOLD)
     }
 
     fn colour(self, dark: u8, light: u8, sixteen: Color) -> Style {
@@ -213,10 +209,11 @@ mod tests {
             Section::TaggedFields,
         ];
         for (theme, background) in [(Theme::Dark, 0.0), (Theme::Light, 1.0)] {
-            let styles = sections
-                .map(|section| theme.section(section))
-                .into_iter()
-                .chain([theme.dim(), theme.error(), theme.warning()]);
+            let styles = sections.map(|section| theme.section(section)).into_iter().chain([
+                theme.dim(),
+                theme.error(),
+                theme.warning(),
+            ]);
             for style in styles {
                 let Some(Color::Indexed(index)) = style.fg else {
                     panic!("{style:?}");

@@ -5,9 +5,8 @@ use std::process::{Command, Output};
 use serde_json::Value;
 
 /// JSON members that hold prose, which may be reworded.
-const PROSE: &[&str] = &[
-    "about", "advice", "evidence", "facts", "guess", "meaning", "message", "reason", "text",
-];
+const PROSE: &[&str] =
+    &["about", "advice", "evidence", "facts", "guess", "meaning", "message", "reason", "text"];
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));

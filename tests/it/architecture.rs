@@ -53,10 +53,7 @@ const LAYERS: &[(&str, &str)] = &[
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].
-const TABLES: &[&str] = &[
-    "src/protocol/schema/embedded.rs",
-    "src/protocol/explain/error_table.rs",
-];
+const TABLES: &[&str] = &["src/protocol/schema/embedded.rs", "src/protocol/explain/error_table.rs"];
 
 /// Maximum length of a file, excluding tests.
 const MAX_LINES: usize = 500;
@@ -84,9 +81,7 @@ fn assert_none(violations: impl IntoIterator<Item = String>) {
 /// The rank and path of the layer that contains `module`. `None` for a group itself, and for a path
 /// through the re-exports at the crate root, which does not say where its file is.
 fn layer_of(module: &[String]) -> Option<(usize, Vec<&'static str>)> {
-    let paths = LAYERS
-        .iter()
-        .map(|(path, _)| Vec::from_iter(path.split('/')));
+    let paths = LAYERS.iter().map(|(path, _)| Vec::from_iter(path.split('/')));
     let contains = |path: &[&str]| module.get(..path.len()).is_some_and(|start| start == path);
     paths.enumerate().find(|(_, path)| contains(path))
 }
@@ -151,9 +146,7 @@ fn sibling_modules_do_not_import_each_other_cyclically() {
     let is_in_layer_root = |module: &ModulePath| {
         layer_of(module).is_some_and(|(_, layer)| module.len() == layer.len() + 1)
     };
-    let checked = edges
-        .keys()
-        .filter(|module| is_in_layer_root(module) || is_directory(module));
+    let checked = edges.keys().filter(|module| is_in_layer_root(module) || is_directory(module));
     assert_none(checked.filter_map(|module| shortest_cycle(&edges, module)));
 }
 
@@ -184,14 +177,7 @@ fn only_the_platform_module_calls_the_operating_system() {
     let krate = Crate::read();
     let sources = krate.modules.values();
     let sources = sources.filter(|source| !source.file.starts_with("src/platform/"));
-    let names = [
-        "os::unix",
-        "os::fd",
-        "os::windows",
-        "rustix",
-        "signal_hook",
-        "windows_sys",
-    ];
+    let names = ["os::unix", "os::fd", "os::windows", "rustix", "signal_hook", "windows_sys"];
     assert_none(sources.flat_map(|source| {
         let used = names.into_iter().filter(|name| source.text.contains(name));
         used.map(|name| format!("{} uses {name}", source.file))
@@ -207,10 +193,7 @@ fn files_are_short_and_start_with_a_module_doc() {
             violations.push(format!("{file} has no module doc"));
         }
         let vague = ["utils", "util", "helpers", "manager", "common", "misc"];
-        if vague
-            .iter()
-            .any(|name| file.ends_with(&format!("/{name}.rs")))
-        {
+        if vague.iter().any(|name| file.ends_with(&format!("/{name}.rs"))) {
             violations.push(format!("{file} is not named after its responsibility"));
         }
         if lines > MAX_LINES && !TABLES.contains(&file) {
@@ -232,9 +215,7 @@ fn tests_mirror_the_groups_and_share_code_only_through_support() {
             violations.extend((!is_known).then(|| format!("{path:?} is not a group")));
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             let text = std::fs::read_to_string(path).unwrap();
-            let imported = text
-                .lines()
-                .filter_map(|line| line.trim().strip_prefix("use crate::"));
+            let imported = text.lines().filter_map(|line| line.trim().strip_prefix("use crate::"));
             let mut others = imported.filter(|name| !name.starts_with("support::"));
             if others.any(|name| !name.starts_with("layers")) {
                 violations.push(format!("{path:?} imports another test"));

@@ -196,9 +196,7 @@ fn packets() -> Vec<Vec<u8>> {
         let mut seed = Vec::new();
         while let Step::Packet(packet) = walk.next(&capture) {
             if seed.is_empty() {
-                let link = layers::net::LINKS
-                    .iter()
-                    .position(|&link| link == packet.link.0);
+                let link = layers::net::LINKS.iter().position(|&link| link == packet.link.0);
                 seed.push(link.unwrap_or_default() as u8);
             }
             seed.extend((packet.bytes.len() as u16).to_be_bytes());
@@ -242,11 +240,7 @@ fn flows() -> Vec<Vec<u8>> {
         [1, 21, 0, 0x14],
     ];
     let late = [[0, 10, 30, 0x18], [0, 0, 30, 0x18], [3, 90, 200, 0x10]];
-    vec![
-        intact.concat(),
-        late.concat(),
-        [intact, intact].concat().concat(),
-    ]
+    vec![intact.concat(), late.concat(), [intact, intact].concat().concat()]
 }
 
 /// Alternating requests and responses of one connection.
@@ -319,13 +313,9 @@ fn batches() -> Vec<Vec<u8>> {
 /// Every kind of embedded content that the `payload` target decodes.
 fn contents() -> Vec<Vec<u8>> {
     let mut seeds = Vec::new();
-    for vector in vectors()
-        .iter()
-        .step_by(7)
-        .chain(vectors().iter().filter(|vector| {
-            vector.message.ends_with("Subscription") || vector.message.ends_with("Assignment")
-        }))
-    {
+    for vector in vectors().iter().step_by(7).chain(vectors().iter().filter(|vector| {
+        vector.message.ends_with("Subscription") || vector.message.ends_with("Assignment")
+    })) {
         let versioned = prefixed_with(&vector.version.to_be_bytes(), &vector.body);
         for kind in [0, 4, 0x40, 0x81, 0xc1] {
             seeds.push(prefixed_with(&[kind], &versioned));
@@ -355,10 +345,7 @@ fn messages(kinds: &[u8]) -> Vec<Vec<u8>> {
     let catalogue = Catalogue::current();
     let mut seeds = Vec::new();
     for vector in vectors().iter().filter(|vector| vector.body.len() < 600) {
-        let idx = catalogue
-            .names()
-            .position(|name| name == vector.message)
-            .unwrap();
+        let idx = catalogue.names().position(|name| name == vector.message).unwrap();
         let version = vector.version as u8 | if idx > 0xff { 0x80 } else { 0 };
         seeds.push(prefixed_with(&[2, idx as u8, version], &vector.body));
     }
@@ -371,14 +358,8 @@ fn messages(kinds: &[u8]) -> Vec<Vec<u8>> {
         let request = request_frame(catalogue, api, version, 7, Some("me"), &request);
         let response = response_frame(catalogue, api, version, 7, &response);
         for kind in kinds {
-            seeds.push(prefixed_with(
-                &[*kind, api.0 as u8, version as u8],
-                &request,
-            ));
-            seeds.push(prefixed_with(
-                &[kind | 1, api.0 as u8, version as u8],
-                &response,
-            ));
+            seeds.push(prefixed_with(&[*kind, api.0 as u8, version as u8], &request));
+            seeds.push(prefixed_with(&[kind | 1, api.0 as u8, version as u8], &response));
         }
         seeds.push(prefixed_with(&[3, api.0 as u8, version as u8], &response));
     }
@@ -389,14 +370,8 @@ fn values() -> Vec<Vec<u8>> {
     let names: Vec<&str> = Catalogue::current().names().collect();
     let mut seeds = Vec::new();
     for vector in vectors() {
-        let idx = names
-            .iter()
-            .position(|name| *name == vector.message)
-            .unwrap();
-        let head = [
-            idx as u8,
-            vector.version as u8 | if idx > 0xff { 0x80 } else { 0 },
-        ];
+        let idx = names.iter().position(|name| *name == vector.message).unwrap();
+        let head = [idx as u8, vector.version as u8 | if idx > 0xff { 0x80 } else { 0 }];
         seeds.push(prefixed_with(&head, vector.value.to_string().as_bytes()));
         if vector.version == 0 {
             seeds.push(prefixed_with(&head, &vector.body));
@@ -407,10 +382,8 @@ fn values() -> Vec<Vec<u8>> {
 
 /// Text from the samples and documentation, and one message in many notations.
 fn pastes() -> Vec<Vec<u8>> {
-    let mut seeds: Vec<Vec<u8>> = ["samples", "tests/data", "tests/golden/reference"]
-        .into_iter()
-        .flat_map(files)
-        .collect();
+    let mut seeds: Vec<Vec<u8>> =
+        ["samples", "tests/data", "tests/golden/reference"].into_iter().flat_map(files).collect();
     let document = include_str!("../../docs/HEXTEXT.md");
     seeds.extend(document.split("\n\n").map(|text| text.as_bytes().to_vec()));
     let bytes: Vec<u8> = b"\0\0\0\x15\0\x12\0\x03\0\0\0\x07\0\x02me\0\x04abc\x02x\0".to_vec();
@@ -489,10 +462,7 @@ fn framed_values() -> Vec<Vec<u8>> {
     let samples: [(&str, &[u8]); 4] = [
         (avro, b"\x02a\0\0\x80\x3f\0\x02\x02k\x02\0\0\0\x07\x02"),
         (r#""int""#, b"\x54"),
-        (
-            proto,
-            b"\x0a\x01a\x12\x02\x01\x02\x1a\x03\x0a\x01k\x22\0\x33\x34\x3a\x02\x08\x01",
-        ),
+        (proto, b"\x0a\x01a\x12\x02\x01\x02\x1a\x03\x0a\x01k\x22\0\x33\x34\x3a\x02\x08\x01"),
         (r#"{"type":"object"}"#, br#"{"a":[1,-2.5e3,null,"\n"]}"#),
     ];
     let id = [0x47; 16];
@@ -521,15 +491,9 @@ fn framed_values() -> Vec<Vec<u8>> {
 
 /// The code spans and quoted arguments in the manual of filters.
 fn filters() -> Vec<Vec<u8>> {
-    let pages = [
-        include_str!("../../docs/FILTER.md"),
-        include_str!("../../docs/RECORDS.md"),
-    ];
+    let pages = [include_str!("../../docs/FILTER.md"), include_str!("../../docs/RECORDS.md")];
     let lines = pages.into_iter().flat_map(str::lines);
     let spans =
         lines.flat_map(|line| ['`', '\''].map(|quote| line.split(quote).skip(1).step_by(2)));
-    spans
-        .flatten()
-        .map(|span| span.replace("\\|", "|").into_bytes())
-        .collect()
+    spans.flatten().map(|span| span.replace("\\|", "|").into_bytes()).collect()
 }

@@ -1,12 +1,7 @@
 //! Integration tests of the library and the program, in the groups of `src/`. Tests share code only
 //! through `support`.
 
-#![allow(
-    clippy::expect_used,
-    clippy::indexing_slicing,
-    clippy::panic,
-    clippy::unwrap_used
-)]
+#![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, clippy::unwrap_used)]
 
 mod analysis;
 mod api;

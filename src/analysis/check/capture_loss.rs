@@ -31,10 +31,7 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
     };
     let evidence = causes().flat_map(|part| part.evidence.iter().cloned());
     let evidence = evidence.take(limit).collect();
-    let entry = Entry {
-        parts,
-        ..Entry::from(Cited { finding, evidence })
-    };
+    let entry = Entry { parts, ..Entry::from(Cited { finding, evidence }) };
     entries.insert(first_idx, entry);
 }
 
@@ -43,10 +40,8 @@ fn loss(entry: &Entry) -> Option<&Cited> {
     let Root::Finding(finding) = &entry.root else {
         return None;
     };
-    let is_loss = matches!(
-        finding.kind,
-        Kind::Gap | Kind::SnapCut | Kind::LostFraming | Kind::Unlisted
-    );
+    let is_loss =
+        matches!(finding.kind, Kind::Gap | Kind::SnapCut | Kind::LostFraming | Kind::Unlisted);
     (is_loss && finding.severity == Severity::Warning).then_some(finding)
 }
 
@@ -54,14 +49,12 @@ fn loss(entry: &Entry) -> Option<&Cited> {
 fn describe(kind: Kind, parts: &[Cited]) -> Option<String> {
     let n_hosts = parts.iter().filter(|part| part.kind == kind).count();
     let (what, remedy) = match kind {
-        Kind::SnapCut => (
-            "were truncated by the snap length",
-            "capture whole packets (tcpdump -s 0)",
-        ),
-        _ => (
-            "were not captured",
-            "capture with a larger buffer (tcpdump -B) or a narrower filter",
-        ),
+        Kind::SnapCut => {
+            ("were truncated by the snap length", "capture whole packets (tcpdump -s 0)")
+        }
+        _ => {
+            ("were not captured", "capture with a larger buffer (tcpdump -B) or a narrower filter")
+        }
     };
     let hosts = counted(n_hosts, "host");
     (n_hosts > 0)

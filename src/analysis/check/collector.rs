@@ -50,35 +50,16 @@ pub(super) struct Sighting {
 impl Sighting {
     /// Something about a file as a whole, which no field or segment shows.
     pub(super) fn of_file(detail: String) -> Sighting {
-        Sighting {
-            occurrence: Occurrence {
-                detail,
-                ..Occurrence::default()
-            },
-            pointer: None,
-        }
+        Sighting { occurrence: Occurrence { detail, ..Occurrence::default() }, pointer: None }
     }
 }
 
 /// If the detail is empty, that of the finding says what the evidence shows.
 impl From<Evidence> for Sighting {
     fn from(evidence: Evidence) -> Sighting {
-        let Evidence {
-            n,
-            connection,
-            batch,
-            time,
-            detail,
-            pointer,
-        } = evidence;
+        let Evidence { n, connection, batch, time, detail, pointer } = evidence;
         Sighting {
-            occurrence: Occurrence {
-                n,
-                connection,
-                batch,
-                time,
-                detail,
-            },
+            occurrence: Occurrence { n, connection, batch, time, detail },
             pointer: Some(pointer),
         }
     }
@@ -127,10 +108,7 @@ impl Findings {
     /// A collector that keeps symptoms apart from other occurrences. Malformed messages must be
     /// added first, then lost framing, then unmatched messages.
     pub(super) fn with_symptoms(extent: Extent) -> Findings {
-        Findings {
-            incidents: Some(Causes::default()),
-            ..Findings::new(extent)
-        }
+        Findings { incidents: Some(Causes::default()), ..Findings::new(extent) }
     }
 
     /// Sets the incidents that can account for the occurrences added from now on.
@@ -207,11 +185,7 @@ impl Findings {
         if severity == Severity::Note
             && can_be_routine
             && let Some(routine) = routine
-            && let Some(count) = self
-                .n_routine
-                .entry(at)
-                .or_default()
-                .get_mut(routine as usize)
+            && let Some(count) = self.n_routine.entry(at).or_default().get_mut(routine as usize)
         {
             *count += 1;
         }
@@ -247,10 +221,7 @@ impl Findings {
     fn nearby_bad_request(&self, seen: &Occurrence) -> Option<&usize> {
         let (connection, time) = seen.connection.zip(seen.time)?;
         let window = (connection, time.saturating_sub(SYMPTOM_WINDOW))..=(connection, time);
-        self.bad_requests
-            .range(window)
-            .next_back()
-            .map(|(_, at)| at)
+        self.bad_requests.range(window).next_back().map(|(_, at)| at)
     }
 
     /// Returns the index of the finding.
@@ -258,10 +229,7 @@ impl Findings {
         &mut self,
         key: FindingKey,
         cause: Option<Cause>,
-        Sighting {
-            occurrence,
-            pointer,
-        }: Sighting,
+        Sighting { occurrence, pointer }: Sighting,
         detail: impl FnOnce() -> String,
     ) -> usize {
         let at = *(self.by_key.entry((key, cause))).or_insert_with_key(|(key, _)| {
@@ -309,11 +277,7 @@ impl Findings {
         error_code: Option<ErrorCode>,
     ) {
         if !self.by_subject.contains_key(subject) {
-            let about = About {
-                direction: Some(direction),
-                error_code,
-                routine: None,
-            };
+            let about = About { direction: Some(direction), error_code, routine: None };
             self.by_subject.insert(subject.to_owned(), about);
         }
     }
@@ -348,11 +312,7 @@ impl Findings {
     pub(super) fn finish_with_causes(self) -> Vec<(Cited, About, Option<Cause>)> {
         let findings = self.findings.into_iter().enumerate();
         let findings = findings.map(|(at, (finding, cause))| {
-            let mut about = self
-                .by_subject
-                .get(&finding.subject)
-                .copied()
-                .unwrap_or_default();
+            let mut about = self.by_subject.get(&finding.subject).copied().unwrap_or_default();
             let counts = self.n_routine.get(&at).copied();
             about.routine = counts.filter(|counts| counts.iter().sum::<u64>() == finding.count);
             (finding, about, cause)

@@ -26,10 +26,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             continue;
         };
         // For a non-Kafka protocol, either endpoint may be the server.
-        let ends = [
-            (connection.server, connection.client),
-            (connection.client, connection.server),
-        ];
+        let ends = [(connection.server, connection.client), (connection.client, connection.server)];
         let is_tls = protocol == Protocol::Tls;
         let is_broker = |end: Endpoint| {
             servers.contains(&(end, false)) || !is_tls && servers.contains(&(end, true))
@@ -50,9 +47,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         };
         let subject = format!("{description} from {} to {server}", client.addr);
         // The broker reads a size prefix only if the client sent the first bytes.
-        let client_size = connection
-            .first
-            .filter(|first| first.sender(connection) == client);
+        let client_size = connection.first.filter(|first| first.sender(connection) == client);
         let client_size: Vec<i32> = client_size.map(|first| first.size).into_iter().collect();
         let evidence = first_data(n, format!("from {client}{}", describe_sizes(&client_size)));
         let group_idx = *by_subject.entry(subject.clone()).or_insert(groups.len());
@@ -79,10 +74,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
 
 /// Reports a partly captured connection, which may hold only the middle of a long message.
 fn report_undetermined(client: Endpoint, n: u32, findings: &mut Findings) {
-    let evidence = first_data(
-        n,
-        format!("no Kafka message found between {client} and a broker"),
-    );
+    let evidence = first_data(n, format!("no Kafka message found between {client} and a broker"));
     let description = "no Kafka message found in the captured part of a connection to a broker";
     findings.add_with_cause(
         Severity::Note,
@@ -94,11 +86,7 @@ fn report_undetermined(client: Endpoint, n: u32, findings: &mut Findings) {
 }
 
 fn first_data(connection: u32, detail: String) -> Evidence {
-    Evidence::segment(
-        SegmentRef::first(connection, Sign::Data, None),
-        None,
-        detail,
-    )
+    Evidence::segment(SegmentRef::first(connection, Sign::Data, None), None, detail)
 }
 
 /// Connections that share one finding.
@@ -124,11 +112,7 @@ impl ConnectionGroup {
 /// Describes the message sizes that a broker would read from the connections' first bytes.
 fn describe_sizes(sizes: &[i32]) -> String {
     const MAX_LISTED_SIZES: usize = 3;
-    let texts: Vec<String> = sizes
-        .iter()
-        .take(MAX_LISTED_SIZES)
-        .map(i32::to_string)
-        .collect();
+    let texts: Vec<String> = sizes.iter().take(MAX_LISTED_SIZES).map(i32::to_string).collect();
     let sizes = match (texts.as_slice(), sizes.len() - texts.len()) {
         ([], _) => return String::new(),
         ([only], _) => format!("a size of {only}"),
@@ -153,9 +137,6 @@ mod tests {
         assert_eq!(describe(&[7, -5]), "sizes of 7 and -5");
         assert_eq!(describe(&[7, -5, 9]), "sizes of 7, -5 and 9");
         assert_eq!(describe(&[7, -5, 9, 8]), "sizes of 7, -5, 9 and another");
-        assert_eq!(
-            describe(&[7, -5, 9, 8, 1]),
-            "sizes of 7, -5, 9 and 2 others"
-        );
+        assert_eq!(describe(&[7, -5, 9, 8, 1]), "sizes of 7, -5, 9 and 2 others");
     }
 }

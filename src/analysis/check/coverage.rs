@@ -70,35 +70,23 @@ impl Coverage {
             (Severity::Warning, "packet loss", dropped),
             (Severity::Warning, "window", discarded),
         ];
-        let present = losses.into_iter().filter_map(|(severity, subject, text)| {
-            Some(Loss {
-                severity,
-                subject,
-                text: text?,
-            })
-        });
+        let present = losses
+            .into_iter()
+            .filter_map(|(severity, subject, text)| Some(Loss { severity, subject, text: text? }));
         present.collect()
     }
 
     pub(crate) fn of(session: &Session, index: &Index) -> Coverage {
         let (cluster, encrypted) = (session.cluster(), encrypted(index));
         let decoded = index.connections().iter().filter(|it| it.n_exchanges > 0);
-        let hidden = encrypted
-            .iter()
-            .filter_map(|it| index.connection(it.connection));
+        let hidden = encrypted.iter().filter_map(|it| index.connection(it.connection));
         let counts = || decoded.clone().flat_map(|it| [it.counts.a, it.counts.b]);
         let n_missing_bytes = counts().map(|it| it.lost).sum();
-        let n_encrypted_bytes = encrypted
-            .iter()
-            .map(|it| it.client_bytes + it.server_bytes)
-            .sum();
+        let n_encrypted_bytes = encrypted.iter().map(|it| it.client_bytes + it.server_bytes).sum();
 
         let servers =
             BTreeSet::from_iter(decoded.clone().map(|it| (it.server.addr, it.server.port)));
-        let all = servers
-            .iter()
-            .copied()
-            .chain(hidden.map(|it| (it.server.addr, it.server.port)));
+        let all = servers.iter().copied().chain(hidden.map(|it| (it.server.addr, it.server.port)));
         let all = BTreeSet::from_iter(all);
         let topology = Topology::of_brokers(session, index);
         let seen = BTreeSet::from_iter(all.iter().filter_map(|&(addr, port)| {
@@ -123,9 +111,7 @@ impl Coverage {
             addresses.any(|it| it.host.parse::<std::net::IpAddr>().is_err())
         };
         let n_named = unseen_brokers.iter().filter(|id| is_named(id)).count();
-        let unmatched = servers
-            .iter()
-            .filter(|&&(addr, port)| cluster.node(addr, port).is_none());
+        let unmatched = servers.iter().filter(|&&(addr, port)| cluster.node(addr, port).is_none());
         let n_seen_brokers = match n_listed_brokers {
             0 => servers.len(),
             _ => seen.len() + unmatched.count().min(n_named),

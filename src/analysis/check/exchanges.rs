@@ -99,13 +99,9 @@ pub(super) fn check(
         {
             let detail = format!("{} ms", latency / 1_000_000);
             let evidence = Evidence::wait(&exchange, detail);
-            findings.add(
-                Severity::Warning,
-                Kind::Slow,
-                api(&exchange),
-                evidence,
-                || format!("responses took {} ms or more", slow / 1_000_000),
-            );
+            findings.add(Severity::Warning, Kind::Slow, api(&exchange), evidence, || {
+                format!("responses took {} ms or more", slow / 1_000_000)
+            });
         }
     }
 }
@@ -130,16 +126,10 @@ struct ConnectionActivity {
 
 impl Activity {
     fn of(index: &Index) -> Activity {
-        let mut activity = Activity {
-            by_connection: HashMap::new(),
-            end: i64::MIN,
-            has_responses: false,
-        };
+        let mut activity =
+            Activity { by_connection: HashMap::new(), end: i64::MIN, has_responses: false };
         for exchange in index.exchanges() {
-            let seen = activity
-                .by_connection
-                .entry(exchange.connection)
-                .or_default();
+            let seen = activity.by_connection.entry(exchange.connection).or_default();
             if let Some(request) = exchange.request {
                 let first = seen.first_request;
                 let earlier = first.map_or(request.time, |first| first.min(request.time));
@@ -180,20 +170,14 @@ fn report_unanswered(
     let sent = exchange.request.map_or(0, |request| request.last_time);
     let (index, ending) = (link.index, link.ending);
     let has_gaps = link.connection.counts.b.lost > 0;
-    let is_sent_after_close = link
-        .server_close()
-        .is_some_and(|(time, _)| sent - time >= GRACE_NANOS);
-    let is_api_versions = exchange
-        .api
-        .is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
+    let is_sent_after_close =
+        link.server_close().is_some_and(|(time, _)| sent - time >= GRACE_NANOS);
+    let is_api_versions = exchange.api.is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
     let seen = activity.by_connection.get(&exchange.connection).copied();
     let seen = seen.unwrap_or_default();
     let is_waiting = activity.end - sent < GRACE_NANOS;
     let (severity, detail) = if !activity.has_responses {
-        (
-            Severity::Note,
-            "no response; the capture contains no responses at all",
-        )
+        (Severity::Note, "no response; the capture contains no responses at all")
     } else if may_have_acks_zero(index, exchange) {
         let detail = "no response, but the request is truncated and may have had acks=0";
         (Severity::Note, detail)
@@ -280,9 +264,7 @@ fn is_interrupted_poll(link: &Link<'_>, exchange: &Exchange, due: i64) -> bool {
 /// Whether this is a Produce request truncated before its first topic, so that `acks`, which
 /// precedes the topics, may be missing.
 fn may_have_acks_zero(index: &Index, exchange: &Exchange) -> bool {
-    exchange
-        .api
-        .is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
+    exchange.api.is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
         && exchange
             .request
             .is_some_and(|request| !request.is_fully_captured() && request.ended.is_none())
@@ -368,11 +350,7 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
             Severity::Warning,
             kind,
             subject,
-            Evidence::field(
-                exchange,
-                FieldRef::request(&["request_api_version"]),
-                String::new(),
-            ),
+            Evidence::field(exchange, FieldRef::request(&["request_api_version"]), String::new()),
             || format!("known versions are {}", definition.ever),
         );
     }

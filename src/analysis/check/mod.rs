@@ -100,9 +100,7 @@ pub(crate) fn check_with_history<'a>(
     let (detected, history) = thread::scope(|scope| {
         let detection = scope.spawn(|| incidents::detect(session, index, endings));
         messages::check(session, index, keep, &mut findings);
-        detection
-            .join()
-            .unwrap_or_else(|panic| resume_unwind(panic))
+        detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });
     let incidents = incidents::rank(detected, index, keep);
     findings.set_incidents(incidents::Causes::of(&incidents));

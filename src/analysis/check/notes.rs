@@ -18,12 +18,7 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
     let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !filtered_out.contains(&n));
     for note in index.notes().iter().filter(is_wanted) {
         let text = note_text(note);
-        let Classification {
-            severity,
-            kind,
-            subject,
-            detail,
-        } = classify(index, note);
+        let Classification { severity, kind, subject, detail } = classify(index, note);
         let seen = match segment(index, note) {
             Some(segment) => Evidence::segment(segment, None, text.clone()).into(),
             None => Sighting::of_file(text.clone()),
@@ -46,11 +41,8 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
 /// Connections that have notes and exchanges, but no exchange that `keep` selects.
 fn filtered_out(index: &Index, keep: ExchangeFilter<'_>) -> HashSet<u32> {
     let noted = index.notes().iter().filter_map(|note| note.connection);
-    let has_exchanges = |&n: &u32| {
-        index
-            .connection(n)
-            .is_some_and(|connection| connection.n_exchanges > 0)
-    };
+    let has_exchanges =
+        |&n: &u32| index.connection(n).is_some_and(|connection| connection.n_exchanges > 0);
     let mut filtered_out: HashSet<u32> = noted.filter(has_exchanges).collect();
     let mut exchanges = index.exchanges();
     while !filtered_out.is_empty()
@@ -67,11 +59,7 @@ fn filtered_out(index: &Index, keep: ExchangeFilter<'_>) -> HashSet<u32> {
 fn note_text(note: &Note) -> String {
     match &note.subject {
         Subject::Capture { note, .. } => note.to_string(),
-        _ => Note {
-            connection: None,
-            ..note.clone()
-        }
-        .to_string(),
+        _ => Note { connection: None, ..note.clone() }.to_string(),
     }
 }
 
@@ -129,10 +117,9 @@ fn classify(index: &Index, note: &Note) -> Classification {
         Subject::Gap { from, lost, .. } => {
             let (kind, detail) = match lost {
                 GapCause::Segment => (Kind::Gap, "bytes sent by this host were not captured"),
-                GapCause::SnapLength => (
-                    Kind::SnapCut,
-                    "packets were truncated by the capture's snap length",
-                ),
+                GapCause::SnapLength => {
+                    (Kind::SnapCut, "packets were truncated by the capture's snap length")
+                }
             };
             (Severity::Warning, kind, host(from), Some(detail.into()))
         }
@@ -169,25 +156,16 @@ fn classify(index: &Index, note: &Note) -> Classification {
             (severity, Kind::LostFraming, host(from), Some(detail.into()))
         }
     };
-    Classification {
-        severity,
-        kind,
-        subject,
-        detail,
-    }
+    Classification { severity, kind, subject, detail }
 }
 
 /// Lost framing is expected after a gap; without one, the sender is at fault.
 fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
     match has_gaps(index, note) {
-        true => (
-            Severity::Warning,
-            "had to resynchronise on the next message after uncaptured bytes",
-        ),
-        false => (
-            Severity::Error,
-            "the data sent by this host stopped being valid Kafka messages",
-        ),
+        true => {
+            (Severity::Warning, "had to resynchronise on the next message after uncaptured bytes")
+        }
+        false => (Severity::Error, "the data sent by this host stopped being valid Kafka messages"),
     }
 }
 

@@ -69,11 +69,8 @@ impl Sink for ProblemCollector {
 
     fn problem(&mut self, problem: Problem) {
         // Other checks report these, except an unknown version of an embedded structure.
-        let is_top_level = !self.open.is_empty()
-            && self
-                .open
-                .iter()
-                .all(|step| matches!(step, PathStep::Nothing));
+        let is_top_level =
+            !self.open.is_empty() && self.open.iter().all(|step| matches!(step, PathStep::Nothing));
         let is_reported_elsewhere = match problem.code {
             Code::UnknownApi | Code::Gap => true,
             Code::UnknownVersion => is_top_level,

@@ -39,10 +39,7 @@ pub(crate) fn redact_capture(
             connections,
             is_whole_capture: false,
         },
-        None => Selection {
-            connections,
-            ..Selection::all(session)
-        },
+        None => Selection { connections, ..Selection::all(session) },
     };
     let copy = RedactedCopy::new(session, &selection, options)?;
     let entries = check_all(&copy.session, &copy.session.index());
@@ -107,24 +104,19 @@ impl Original {
                 let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
                 exchanges.map(|it| (it.n, it.connection)).unzip()
             });
-            Original {
-                entries: check_all(session, index),
-                selected,
-            }
+            Original { entries: check_all(session, index), selected }
         })
     }
 
     /// The entries that have evidence in the selection.
     fn relevant(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(|entry| {
-            self.selected
-                .as_ref()
-                .is_none_or(|(exchanges, connections)| {
-                    entry.evidence().iter().any(|seen| match seen.n {
-                        Some(n) => exchanges.contains(&n),
-                        None => seen.connection.is_some_and(|n| connections.contains(&n)),
-                    })
+            self.selected.as_ref().is_none_or(|(exchanges, connections)| {
+                entry.evidence().iter().any(|seen| match seen.n {
+                    Some(n) => exchanges.contains(&n),
+                    None => seen.connection.is_some_and(|n| connections.contains(&n)),
                 })
+            })
         })
     }
 
@@ -146,10 +138,7 @@ pub(super) fn with_index<T>(session: &Session, read: impl FnOnce(&Index) -> T) -
 }
 
 pub(super) fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
-    let options = Options {
-        extent: Extent::All,
-        slow: None,
-    };
+    let options = Options { extent: Extent::All, slow: None };
     check_with_incidents(session, index, &|_| true, options)
 }
 
@@ -222,9 +211,8 @@ impl Numbering {
     }
 
     fn apply(&self, entry: &mut Entry) {
-        entry.renumber(&|n| self.exchanges.get(&n).copied(), &|n| {
-            self.connections.get(&n).copied()
-        });
+        entry
+            .renumber(&|n| self.exchanges.get(&n).copied(), &|n| self.connections.get(&n).copied());
     }
 }
 
@@ -238,7 +226,5 @@ fn pair_up<K: Eq + std::hash::Hash>(
         by_key.entry(key).or_default().push(n);
     }
     let redacted = redacted.into_iter();
-    redacted
-        .filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?)))
-        .collect()
+    redacted.filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?))).collect()
 }

@@ -49,10 +49,9 @@ impl Removal {
                 Severity::Warning,
                 "only Kafka 4.0 supports this early access version of share groups (KIP-932)",
             ),
-            Removal::Restored => (
-                Severity::Note,
-                "Kafka 4.0.0 rejects this; 4.0.1 and later accept it again",
-            ),
+            Removal::Restored => {
+                (Severity::Note, "Kafka 4.0.0 rejects this; 4.0.1 and later accept it again")
+            }
         }
     }
 }
@@ -83,9 +82,7 @@ fn report(removal: Removal, clients: HashMap<Client, Usage>, findings: &mut Find
         uses.evidence.sort_by_key(|evidence| evidence.n);
         for evidence in uses.evidence {
             let (kind, subject) = (Kind::RemovedVersion, subject.clone());
-            findings.add(severity, kind, subject, evidence, || {
-                format!("{why}; used by {names}")
-            });
+            findings.add(severity, kind, subject, evidence, || format!("{why}; used by {names}"));
         }
         let versions = uses.counts.into_iter();
         let removed = RemovedVersions {
@@ -116,16 +113,9 @@ fn usage_by_client(
             address: connection.map(|connection| connection.client.addr),
         };
         let detail = format!("{client} uses {} {version}", ApiKey(key));
-        let evidence = Evidence::field(
-            &exchange,
-            FieldRef::request(&["request_api_version"]),
-            detail,
-        );
-        let uses = clients
-            .entry(removal)
-            .or_default()
-            .entry(client)
-            .or_default();
+        let evidence =
+            Evidence::field(&exchange, FieldRef::request(&["request_api_version"]), detail);
+        let uses = clients.entry(removal).or_default().entry(client).or_default();
         *uses.counts.entry((key, version)).or_default() += 1;
         uses.evidence.push(evidence);
     }
@@ -139,10 +129,7 @@ fn group_by_versions(
     let mut groups: BTreeMap<String, (Usage, Vec<ClientUsage>)> = BTreeMap::new();
     for (client, uses) in clients {
         let (all, users) = groups.entry(list_versions(&uses)).or_default();
-        users.push(ClientUsage {
-            client,
-            count: uses.evidence.len() as u64,
-        });
+        users.push(ClientUsage { client, count: uses.evidence.len() as u64 });
         for (version, count) in uses.counts {
             *all.counts.entry(version).or_default() += count;
         }
@@ -154,9 +141,8 @@ fn group_by_versions(
 /// Formats the versions, as in `Fetch 2, Metadata 0`.
 fn list_versions(uses: &Usage) -> String {
     let versions = uses.counts.keys();
-    let texts: Vec<String> = versions
-        .map(|&(key, version)| format!("{} {version}", ApiKey(key)))
-        .collect();
+    let texts: Vec<String> =
+        versions.map(|&(key, version)| format!("{} {version}", ApiKey(key))).collect();
     texts.join(", ")
 }
 
@@ -167,11 +153,7 @@ fn list_clients(users: &[ClientUsage]) -> String {
         n if n <= MAX_LISTED_CLIENTS + 1 => n,
         _ => MAX_LISTED_CLIENTS,
     };
-    let names: Vec<String> = users
-        .iter()
-        .take(shown)
-        .map(|user| user.client.to_string())
-        .collect();
+    let names: Vec<String> = users.iter().take(shown).map(|user| user.client.to_string()).collect();
     match users.len() - shown {
         0 => names.join(", "),
         n => format!("{} and {n} more", names.join(", ")),
@@ -192,11 +174,7 @@ mod tests {
     }
 
     fn client(name: String) -> Client {
-        Client {
-            client_id: Some(name),
-            software: None,
-            address: None,
-        }
+        Client { client_id: Some(name), software: None, address: None }
     }
 
     #[test]
@@ -221,10 +199,7 @@ mod tests {
     #[test]
     fn lists_the_first_clients_and_counts_the_rest() {
         let users = |n: usize| -> Vec<ClientUsage> {
-            let user = |n| ClientUsage {
-                client: client(format!("c{n}")),
-                count: 1,
-            };
+            let user = |n| ClientUsage { client: client(format!("c{n}")), count: 1 };
             (0..n).map(user).collect()
         };
         assert_eq!(list_clients(&users(2)), "client c0, client c1");

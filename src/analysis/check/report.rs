@@ -109,12 +109,7 @@ impl Entry {
                 .collect(),
             Root::Finding(finding) => Vec::from_iter(&finding.evidence),
         };
-        listed.extend(
-            self.parts
-                .iter()
-                .chain(&self.findings)
-                .flat_map(|cited| &cited.evidence),
-        );
+        listed.extend(self.parts.iter().chain(&self.findings).flat_map(|cited| &cited.evidence));
         listed
     }
 
@@ -159,20 +154,16 @@ impl Entry {
 pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
     let parts = Routine::ALL.into_iter().filter_map(|routine| {
         let counts = entries.iter().filter_map(|entry| entry.about.routine);
-        let n: u64 = counts
-            .filter_map(|it| it.get(routine as usize).copied())
-            .sum();
+        let n: u64 = counts.filter_map(|it| it.get(routine as usize).copied()).sum();
         (n > 0).then(|| match routine {
-            Routine::CaptureEdge => format!(
-                "{} cut by the capture's start or end",
-                counted(n, "exchange")
-            ),
+            Routine::CaptureEdge => {
+                format!("{} cut by the capture's start or end", counted(n, "exchange"))
+            }
             Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
             Routine::StartUp => counted(n, "start-up error"),
-            Routine::Restart => format!(
-                "{} during a controlled restart",
-                counted(n, "failed request")
-            ),
+            Routine::Restart => {
+                format!("{} during a controlled restart", counted(n, "failed request"))
+            }
         })
     });
     Some(Vec::from_iter(parts).join(", ")).filter(|text| !text.is_empty())

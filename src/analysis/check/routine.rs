@@ -19,21 +19,14 @@ pub(crate) enum Routine {
 }
 
 impl Routine {
-    pub(crate) const ALL: [Routine; 4] = [
-        Routine::CaptureEdge,
-        Routine::StartUp,
-        Routine::Restart,
-        Routine::CaptureLoss,
-    ];
+    pub(crate) const ALL: [Routine; 4] =
+        [Routine::CaptureEdge, Routine::StartUp, Routine::Restart, Routine::CaptureLoss];
 }
 
 /// The reason for each exchange that has one, by exchange number.
 pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, Routine> {
     let reason = |exchange: &Exchange| {
-        let (codes, connection) = (
-            index.errors(exchange),
-            index.connection(exchange.connection)?,
-        );
+        let (codes, connection) = (index.errors(exchange), index.connection(exchange.connection)?);
         let (from_client, from_server) = (connection.counts.a, connection.counts.b);
         let is_start_up = |&code: &i16| match code {
             MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
@@ -62,7 +55,5 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
             || !index.errors(it).is_empty()
     };
     let unusual = index.exchanges().filter(is_unusual);
-    unusual
-        .filter_map(|it| Some((it.n, reason(&it)?)))
-        .collect()
+    unusual.filter_map(|it| Some((it.n, reason(&it)?))).collect()
 }

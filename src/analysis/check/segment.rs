@@ -61,9 +61,7 @@ pub(crate) fn check_logs<'l>(
     order.finish(&mut findings);
     let mut findings = findings.finish();
     if logs.has_several_files() {
-        findings
-            .iter_mut()
-            .for_each(|finding| name_files(finding, &starts));
+        findings.iter_mut().for_each(|finding| name_files(finding, &starts));
     }
     (findings, n_batches)
 }
@@ -190,10 +188,7 @@ impl OffsetOrder {
 }
 
 fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
-    let (kind, cause) = (
-        Kind::OffsetOrder,
-        "offsets do not increase from batch to batch",
-    );
+    let (kind, cause) = (Kind::OffsetOrder, "offsets do not increase from batch to batch");
     let subject = "offsets".to_owned();
     findings.add_with_cause(
         Severity::Error,
@@ -224,9 +219,7 @@ pub(super) fn check_batch(
         let detail = format!("[{}] {}", problem.code, problem.message);
         let field = FieldRef::problem(Direction::Request, problem.code, Some(problem.span));
         let evidence = cite(batch, field, detail.clone());
-        findings.add(problem.severity, problem.kind(), subject, evidence, || {
-            detail
-        });
+        findings.add(problem.severity, problem.kind(), subject, evidence, || detail);
     }
 }
 
@@ -271,9 +264,7 @@ fn cite(batch: &Batch, field: FieldRef, detail: String) -> Evidence {
         n: None,
         connection: None,
         batch: Some(batch.n),
-        time: ms
-            .filter(|&ms| ms >= 0)
-            .map(|ms| ms.saturating_mul(1_000_000)),
+        time: ms.filter(|&ms| ms >= 0).map(|ms| ms.saturating_mul(1_000_000)),
         detail,
         pointer: Pointer::Field(field),
     }

@@ -40,11 +40,7 @@ impl Tolerated {
             return !connection.is_some_and(Connection::is_closed_by_server)
                 && keys.all(|key| self.0.contains(&key));
         }
-        if index
-            .errors(exchange)
-            .iter()
-            .any(|code| REJECTIONS.contains(code))
-        {
+        if index.errors(exchange).iter().any(|code| REJECTIONS.contains(code)) {
             return false;
         }
         self.0.extend(keys);
@@ -58,10 +54,7 @@ pub(super) fn explanation(
     exchange: &Exchange,
     problem: &PathProblem,
 ) -> Option<String> {
-    let accepted = format!(
-        "the broker accepted the request: Kafka {}",
-        leniency(problem)?
-    );
+    let accepted = format!("the broker accepted the request: Kafka {}", leniency(problem)?);
     let outline = Outline::of_request(session, exchange);
     Some(match outline.is_empty() {
         true => accepted,

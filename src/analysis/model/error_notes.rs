@@ -19,16 +19,10 @@ pub struct ErrorNote {
 /// The distinct known error codes in `tree`, in order of first appearance.
 pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
     let misread = MisreadRegion::of(tree);
-    let is_misread = |node| {
-        misread
-            .as_ref()
-            .is_some_and(|found| found.covers(tree, node))
-    };
+    let is_misread = |node| misread.as_ref().is_some_and(|found| found.covers(tree, node));
     let mut notes: Vec<ErrorNote> = Vec::new();
     for node in tree.nodes() {
-        let is_error = tree
-            .node(node)
-            .is_some_and(|node| node.role == Role::ErrorCode);
+        let is_error = tree.node(node).is_some_and(|node| node.role == Role::ErrorCode);
         let Some(Value::Int16(code)) = tree.value(node).filter(|_| is_error) else {
             continue;
         };
@@ -38,11 +32,7 @@ pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
         }
         match notes.iter_mut().find(|note| note.code == code) {
             Some(note) => note.count += 1,
-            None => notes.push(ErrorNote {
-                code,
-                node,
-                count: 1,
-            }),
+            None => notes.push(ErrorNote { code, node, count: 1 }),
         }
     }
     notes

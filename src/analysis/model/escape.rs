@@ -85,10 +85,7 @@ mod tests {
     fn escapes_terminal_control_characters() {
         assert_eq!(escape(b"a\x1b[2J\"b\\"), "a\\u{1b}[2J\\\"b\\\\");
         assert_eq!(escape(b"\xff\xc3\xa9"), "\\xff\u{e9}");
-        assert_eq!(
-            escape_str("\u{202e}x\u{7f}\u{9b}"),
-            "\\u{202e}x\\u{7f}\\u{9b}"
-        );
+        assert_eq!(escape_str("\u{202e}x\u{7f}\u{9b}"), "\\u{202e}x\\u{7f}\\u{9b}");
         assert_eq!(escape_str("日本\n"), "日本\\n");
     }
 }

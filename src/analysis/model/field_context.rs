@@ -9,12 +9,10 @@ pub(super) fn context_note(tree: &Tree, id: NodeId) -> Option<&'static str> {
     let name = tree.node(id)?.name;
     let ancestors = || std::iter::successors(tree.parent(id), |&id| tree.parent(id));
     let (message, version) =
-        ancestors().find_map(
-            |id| match tree.node(id).map(|node| (node.name, node.shape)) {
-                Some((name, Shape::Body { version })) => Some((name, version)),
-                _ => None,
-            },
-        )?;
+        ancestors().find_map(|id| match tree.node(id).map(|node| (node.name, node.shape)) {
+            Some((name, Shape::Body { version })) => Some((name, version)),
+            _ => None,
+        })?;
     let around = |wanted: &str| {
         for id in ancestors() {
             let shape = tree.node(id)?.shape;
@@ -30,13 +28,7 @@ pub(super) fn context_note(tree: &Tree, id: NodeId) -> Option<&'static str> {
         }
         None
     };
-    state_note(&FieldContext {
-        message,
-        version,
-        name,
-        value: seen(tree, id),
-        around: &around,
-    })
+    state_note(&FieldContext { message, version, name, value: seen(tree, id), around: &around })
 }
 
 /// Finds a field of a struct by name, including tagged fields.

@@ -145,9 +145,7 @@ fn compound_value(node: &Node) -> Option<String> {
                 None => "null".to_owned(),
             }
         }
-        Shape::Array {
-            len: Some(count), ..
-        } => counted(count, "element"),
+        Shape::Array { len: Some(count), .. } => counted(count, "element"),
         Shape::Struct { present: true, .. } => "struct".to_owned(),
         Shape::TaggedFields { count } => counted(count, "field"),
         Shape::Content { len, .. } => counted(len, "byte"),

@@ -16,8 +16,7 @@ pub(super) fn decode(
     if exchange.kind == Kind::Api && exchange.api.is_none() {
         return None;
     }
-    row.session
-        .decode_projected(Catalogue::current(), exchange, direction, projection)
+    row.session.decode_projected(Catalogue::current(), exchange, direction, projection)
 }
 
 /// The plan of a message body, if the index knows its API and version.

@@ -119,26 +119,15 @@ pub(crate) fn columns_from<C: ListColumn>(
             columns.retain(|other| other.member() != column.member());
             if columns.len() == before {
                 let message = format!("cannot remove {name}: it is not a selected column");
-                return Err(QueryError::new(
-                    list,
-                    from..from + name.chars().count(),
-                    message,
-                ));
+                return Err(QueryError::new(list, from..from + name.chars().count(), message));
             }
-        } else if !columns
-            .iter()
-            .any(|other| other.member() == column.member())
-        {
+        } else if !columns.iter().any(|other| other.member() == column.member()) {
             columns.push(column);
         }
         at += part.chars().count() + 1;
     }
     if columns.is_empty() {
-        return Err(QueryError::new(
-            list,
-            0..list.chars().count(),
-            "no columns remain",
-        ));
+        return Err(QueryError::new(list, 0..list.chars().count(), "no columns remain"));
     }
     Ok(columns)
 }
@@ -194,11 +183,7 @@ impl Column {
             true => "missing column name; expected a list such as n,api,latency".to_owned(),
             false => format!("unknown column {name}{}", alternatives(name)),
         };
-        Err(QueryError::new(
-            text,
-            at..at + name.chars().count(),
-            message,
-        ))
+        Err(QueryError::new(text, at..at + name.chars().count(), message))
     }
 
     /// The exchange field that it shows, unless it is a computed field or a body path.
@@ -233,17 +218,12 @@ impl Column {
 /// Suggests a similar column name, or lists all of them.
 fn alternatives(name: &str) -> String {
     let computed = COMPUTED_FIELDS.iter().map(|field| field.short);
-    let names = F::ALL
-        .iter()
-        .flat_map(|field| [field.name(), field.short()])
-        .chain(computed.clone());
+    let names =
+        F::ALL.iter().flat_map(|field| [field.name(), field.short()]).chain(computed.clone());
     match suggestion(name, names) {
         hint if hint.is_empty() => {
             let names: Vec<&str> = column_names().chain(computed).collect();
-            format!(
-                "; available: {}, and paths such as body.Topics[].Name",
-                names.join(", ")
-            )
+            format!("; available: {}, and paths such as body.Topics[].Name", names.join(", "))
         }
         hint => hint,
     }
@@ -265,10 +245,7 @@ mod tests {
         assert_eq!(names("+kind,-n")[..2], default[1..3]);
         assert_eq!(names("+kind").last().unwrap(), "kind");
         assert_eq!(names("n,+v,-n"), ["version"]);
-        assert_eq!(
-            names("body.Topics[].Name,response.body.ThrottleTimeMs").len(),
-            2
-        );
+        assert_eq!(names("body.Topics[].Name,response.body.ThrottleTimeMs").len(), 2);
     }
 
     #[test]

@@ -46,9 +46,7 @@ impl QueryError {
 
     /// Offers `correction`, and drops the hints that it replaces or contradicts.
     pub(super) fn with_correction(mut self, correction: String) -> QueryError {
-        let agrees = self
-            .suggested_name()
-            .is_some_and(|it| correction.contains(it));
+        let agrees = self.suggested_name().is_some_and(|it| correction.contains(it));
         let hints = [EXPECTED_NAME, "; to test"].into_iter();
         let hints = hints.chain((!agrees).then_some(DID_YOU_MEAN));
         let end = hints.filter_map(|hint| self.message.find(hint)).min();
@@ -81,18 +79,12 @@ impl QueryError {
         let part = |range: Range<usize>| {
             let chars = self.text.chars().skip(range.start).take(range.len());
             // Multi-line input is shown on one line.
-            let text: String = chars
-                .map(|c| if c.is_whitespace() { ' ' } else { c })
-                .collect();
+            let text: String = chars.map(|c| if c.is_whitespace() { ' ' } else { c }).collect();
             escape_user_input(&text)
         };
         let end = self.at.end.max(self.at.start + 1);
         let (start, len) = (self.at.start, self.text.chars().count());
-        let context = if len > MAX_FULL_INPUT_CHARS {
-            CONTEXT_CHARS
-        } else {
-            MAX_FULL_INPUT_CHARS
-        };
+        let context = if len > MAX_FULL_INPUT_CHARS { CONTEXT_CHARS } else { MAX_FULL_INPUT_CHARS };
         let end = end.min(start + context);
         let (from, to) = (start.saturating_sub(context), end + context);
         let ellipsis = |is_truncated| if is_truncated { "…" } else { "" };
@@ -144,9 +136,7 @@ pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -
     }
     // One or two letters are within edit distance of almost anything.
     let is_short = name.chars().count() < 3;
-    let names: Vec<&str> = names
-        .filter(|known| !is_short || known.starts_with(name))
-        .collect();
+    let names: Vec<&str> = names.filter(|known| !is_short || known.starts_with(name)).collect();
     // A prefix match takes precedence over a similar spelling.
     let begins = |known: &&str| !is_short && known.starts_with(name);
     let mut candidates: Vec<&str> = names.iter().copied().filter(begins).collect();
@@ -188,30 +178,14 @@ mod tests {
         let names = || ["Topics", "TopicStates", "TopicData", "Acks"].into_iter();
         assert_eq!(suggestion("topics", names()), "; did you mean Topics?");
         let both = "; did you mean TopicData or TopicStates?";
-        assert_eq!(
-            suggestion("Topic", ["TopicStates", "TopicData"].into_iter()),
-            both
-        );
-        let many = [
-            "TopicErrors",
-            "TopicStates",
-            "TopicData",
-            "TopicIds",
-            "TopicId",
-            "Topics",
-        ];
+        assert_eq!(suggestion("Topic", ["TopicStates", "TopicData"].into_iter()), both);
+        let many = ["TopicErrors", "TopicStates", "TopicData", "TopicIds", "TopicId", "Topics"];
         for (word, expected) in [
             ("TopicI", "; did you mean TopicId or TopicIds?"),
-            (
-                "Topic",
-                "; did you mean Topics, TopicId, TopicIds and 3 more?",
-            ),
+            ("Topic", "; did you mean Topics, TopicId, TopicIds and 3 more?"),
             ("TOPICID", "; did you mean TopicId?"),
         ] {
-            assert_eq!(
-                suggestion(word, many.into_iter().chain(["Topics"])),
-                expected
-            );
+            assert_eq!(suggestion(word, many.into_iter().chain(["Topics"])), expected);
         }
         assert_eq!(suggestion("Akcs", names()), "; did you mean Acks?");
         assert_eq!(suggestion("Partition", names()), "");

@@ -84,11 +84,7 @@ impl ValueCounter {
                     let Some(exchange) = index.exchange(n as usize) else {
                         continue;
                     };
-                    let fields = ExchangeFields {
-                        session,
-                        index,
-                        exchange: &exchange,
-                    };
+                    let fields = ExchangeFields { session, index, exchange: &exchange };
                     each_literal(fields.value(field), |value| add(&mut values, value, count));
                 }
                 (field.name(), sorted(values))
@@ -96,10 +92,7 @@ impl ValueCounter {
             .collect();
         for entity in Entity::ALL {
             let mut values = HashMap::new();
-            let sampled = self
-                .sampled
-                .iter()
-                .filter_map(|&n| index.exchange(n as usize));
+            let sampled = self.sampled.iter().filter_map(|&n| index.exchange(n as usize));
             for id in sampled.flat_map(|exchange| session.entity_ids(&exchange, entity)) {
                 add(&mut values, text_literal(&id), 1);
             }

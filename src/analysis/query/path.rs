@@ -63,12 +63,10 @@ impl BodyPath {
             };
             let at = at + path.chars().count() - rest.chars().count();
             let is_in = |directions| BodyPath::steps(text, at, rest, directions).is_ok();
-            Some(
-                BodyPath::steps(text, at, rest, directions).map(|path| BodyPath {
-                    is_in_both: directions.len() > 1 && EACH_DIRECTION.into_iter().all(is_in),
-                    ..path
-                }),
-            )
+            Some(BodyPath::steps(text, at, rest, directions).map(|path| BodyPath {
+                is_in_both: directions.len() > 1 && EACH_DIRECTION.into_iter().all(is_in),
+                ..path
+            }))
         })
     }
 
@@ -160,10 +158,7 @@ pub fn complete_path(start: &str) -> Vec<String> {
     };
     // No field has an empty name, so the error lists all field names.
     let names = ty.select("").err().unwrap_or_default();
-    names
-        .into_iter()
-        .map(|name| format!("{parent}.{name}"))
-        .collect()
+    names.into_iter().map(|name| format!("{parent}.{name}")).collect()
 }
 
 /// Unwraps nested list types, setting `is_list` if there were any.
@@ -212,11 +207,7 @@ pub(crate) struct Bodies<'s> {
 
 impl<'s> Bodies<'s> {
     pub(crate) fn new(fields: ExchangeFields<'s>) -> Self {
-        Bodies {
-            fields,
-            request: None,
-            response: None,
-        }
+        Bodies { fields, request: None, response: None }
     }
 
     fn body(&mut self, direction: Direction) -> Option<&Json> {

@@ -63,9 +63,7 @@ impl RecordDefaults {
         };
         let mut columns = columns_from(list, || self.defaults()).map(share_projection)?;
         // A default column that is also named is wanted for every record.
-        let added = list
-            .split(',')
-            .filter_map(|part| part.trim().strip_prefix('+'));
+        let added = list.split(',').filter_map(|part| part.trim().strip_prefix('+'));
         for name in added {
             if let Some(column) = columns.iter_mut().find(|column| column.name == name) {
                 (column.is_optional, column.decodes_only_internal) = (false, false);
@@ -117,16 +115,8 @@ const CAPTURED_COLUMNS: [F; 11] = [
     F::Value,
 ];
 
-const STORED_COLUMNS: [F; 8] = [
-    F::Batch,
-    F::Topic,
-    F::Partition,
-    F::Offset,
-    F::RecordTime,
-    F::Marks,
-    F::Key,
-    F::Value,
-];
+const STORED_COLUMNS: [F; 8] =
+    [F::Batch, F::Topic, F::Partition, F::Offset, F::RecordTime, F::Marks, F::Key, F::Value];
 
 impl RecordColumn {
     /// The column of a field.
@@ -288,11 +278,7 @@ fn share_projection<C: AsMut<[RecordColumn]>>(mut columns: C) -> C {
 
 /// Whether the format or framing of the key or value `bytes` is a guess.
 fn is_guess(bytes: F, row: &RecordRow<'_>) -> bool {
-    let guess = if bytes == F::Key {
-        F::KeyGuess
-    } else {
-        F::ValueGuess
-    };
+    let guess = if bytes == F::Key { F::KeyGuess } else { F::ValueGuess };
     matches!(guess.value(row), RecordValue::Bool(true))
 }
 

@@ -51,9 +51,7 @@ impl Sort {
 
     /// Computes the keys of these exchanges and adds them to `keys`.
     pub fn add(&self, session: &Session, index: &Index, numbers: &[usize], keys: &mut SortKeys) {
-        let exchanges = numbers
-            .iter()
-            .filter_map(|&n| Some((n, index.exchange(n)?)));
+        let exchanges = numbers.iter().filter_map(|&n| Some((n, index.exchange(n)?)));
         let with_keys = exchanges.map(|(n, exchange)| (self.key(session, index, &exchange), n));
         keys.0.extend(with_keys);
     }
@@ -77,29 +75,22 @@ impl Sort {
 
     /// The sort key of `exchange`.
     fn key(&self, session: &Session, index: &Index, exchange: &Exchange) -> Key {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let field = match &self.column.source {
             ColumnSource::Field(field) => *field,
             ColumnSource::Computed(field) => return Key::of_value(fields, field.value(fields)),
             ColumnSource::BodyPath(path) => {
                 let mut bodies = Bodies::new(fields);
-                return path
-                    .values(&mut bodies)
-                    .first()
-                    .map_or(Key::Missing, Key::from_json);
+                return path.values(&mut bodies).first().map_or(Key::Missing, Key::from_json);
             }
         };
         match field {
             // The same for every exchange.
             F::Type => Key::Missing,
             // Sort by the displayed text, which also exists for unknown API keys.
-            F::Api => exchange
-                .api
-                .map_or(Key::Missing, |(key, _)| Key::Text(ApiKey(key).to_string())),
+            F::Api => {
+                exchange.api.map_or(Key::Missing, |(key, _)| Key::Text(ApiKey(key).to_string()))
+            }
             // Sort by the first error's numeric code.
             F::Errors => {
                 let first = index.errors(exchange).first();
@@ -203,15 +194,13 @@ impl Key {
             | FieldValue::Time(number) => Key::Number(number),
             FieldValue::Problems(n) => Key::Number(n.into()),
             FieldValue::Text(text) => Key::Text(text.into_owned()),
-            FieldValue::Texts(mut texts) => texts
-                .next()
-                .map_or(Key::Missing, |text| Key::Text(text.into_owned())),
+            FieldValue::Texts(mut texts) => {
+                texts.next().map_or(Key::Missing, |text| Key::Text(text.into_owned()))
+            }
             FieldValue::Group(members) => {
                 let members = members.iter();
                 Key::Group(
-                    members
-                        .map(|&member| Key::of_value(fields, fields.value(member)))
-                        .collect(),
+                    members.map(|&member| Key::of_value(fields, fields.value(member))).collect(),
                 )
             }
         }
@@ -241,9 +230,7 @@ impl Key {
             (Key::Real(a), Key::Number(b)) => a.total_cmp(&(*b as f64)),
             (Key::Group(a), Key::Group(b)) => {
                 let mut members = a.iter().zip(b).map(|(a, b)| a.compare(b));
-                members
-                    .find(|order| order.is_ne())
-                    .unwrap_or(Ordering::Equal)
+                members.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
             }
             (Key::Text(_), _) => Ordering::Greater,
             (_, Key::Text(_)) => Ordering::Less,

@@ -64,9 +64,7 @@ pub(crate) enum Object {
 
 /// The names of all filter variables, followed by the dotted names of nested fields.
 pub fn filter_names() -> impl Iterator<Item = &'static str> {
-    let inside = F::ALL
-        .iter()
-        .filter(|field| field.presence() == Presence::Inside);
+    let inside = F::ALL.iter().filter(|field| field.presence() == Presence::Inside);
     let variables = variables().into_iter().map(|(name, _)| name);
     variables.chain(inside.map(|field| field.name()))
 }
@@ -77,22 +75,17 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
     let fields = F::ALL.iter().copied();
     let fields = fields.filter(|&field| field.presence() != Presence::Inside && field != F::Type);
     let fields = fields.map(|field| (field.name(), Ty::of(field.ty())));
-    let computed = COMPUTED_FIELDS
-        .iter()
-        .map(|field| match Entity::named(field.name) {
-            // A condition is applied to each id in turn.
-            Some(_) => (field.name, Ty::Text),
-            None => (field.name, Ty::of(field.ty)),
-        });
+    let computed = COMPUTED_FIELDS.iter().map(|field| match Entity::named(field.name) {
+        // A condition is applied to each id in turn.
+        Some(_) => (field.name, Ty::Text),
+        None => (field.name, Ty::of(field.ty)),
+    });
     fields
         .chain(computed)
         .chain([
             ("error", Ty::Text),
             ("routine", Ty::Bool),
-            (
-                "body",
-                Ty::Bodies(&[Direction::Request, Direction::Response]),
-            ),
+            ("body", Ty::Bodies(&[Direction::Request, Direction::Response])),
             ("embedded", list(Ty::Object(Object::Embedded))),
         ])
         .collect()
@@ -157,9 +150,7 @@ impl Object {
                 members
             }
             Object::Group(members) => members_of(members),
-            Object::Problem => PROBLEM_MEMBERS
-                .map(|(name, ty)| (name, Ty::of(ty)))
-                .to_vec(),
+            Object::Problem => PROBLEM_MEMBERS.map(|(name, ty)| (name, Ty::of(ty))).to_vec(),
             Object::Embedded => vec![
                 ("path", Ty::Text),
                 ("as", Ty::Text),
@@ -197,9 +188,7 @@ impl Object {
 
 fn members_of(fields: &[F]) -> Vec<(&'static str, Ty)> {
     let members = fields.iter();
-    members
-        .map(|field| (field.part(), Ty::of(field.ty())))
-        .collect()
+    members.map(|field| (field.part(), Ty::of(field.ty()))).collect()
 }
 
 impl Ty {
@@ -307,10 +296,7 @@ fn bodies(directions: &[Direction]) -> Vec<Struct> {
     ApiKey::all()
         .flat_map(|api| directions.iter().map(move |&direction| (api, direction)))
         .filter_map(|(api, direction)| catalogue.api(api, direction))
-        .map(|definition| Struct {
-            definition,
-            fields: &definition.fields,
-        })
+        .map(|definition| Struct { definition, fields: &definition.fields })
         .collect()
 }
 

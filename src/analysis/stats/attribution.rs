@@ -38,10 +38,7 @@ impl Attribution {
         let failed = part.n_failed.min(produced);
         self.failed += failed;
         // Without the whole response, the absence of an error proves nothing.
-        if exchange
-            .response
-            .is_some_and(|message| message.is_fully_captured())
-        {
+        if exchange.response.is_some_and(|message| message.is_fully_captured()) {
             self.accepted += produced - failed;
         }
     }

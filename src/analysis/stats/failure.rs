@@ -30,10 +30,7 @@ impl Failure {
     pub(super) fn merge(&mut self, next: &Failure) -> bool {
         let is_same = (self.api, self.code) == (next.api, next.code);
         if is_same {
-            *self = Failure {
-                count: self.count + next.count,
-                ..*next
-            };
+            *self = Failure { count: self.count + next.count, ..*next };
         }
         is_same
     }

@@ -26,10 +26,7 @@ pub(super) fn fields_except(
     direction: Direction,
     skipped: Option<&'static str>,
 ) -> Option<Fields> {
-    let mut collector = FieldCollector {
-        skipped,
-        ..FieldCollector::default()
-    };
+    let mut collector = FieldCollector { skipped, ..FieldCollector::default() };
     session.decode_dyn(exchange, direction, &mut collector)?;
     Some(collector.root)
 }
@@ -211,9 +208,9 @@ impl FieldCollector {
     fn is_control(&self) -> bool {
         const CONTROL: i64 = 0x20;
         self.open.iter().rev().any(|open| match open {
-            OpenNode::Struct(_, fields) => fields
-                .int("attributes")
-                .is_some_and(|attributes| attributes & CONTROL != 0),
+            OpenNode::Struct(_, fields) => {
+                fields.int("attributes").is_some_and(|attributes| attributes & CONTROL != 0)
+            }
             _ => false,
         })
     }
@@ -239,10 +236,9 @@ impl Sink for FieldCollector {
             }
             _ if node.role == Role::Message => (OpenNode::Transparent, Descend::Skip),
             Shape::Array { .. } => (OpenNode::Array(node.name, Vec::new()), Descend::Into),
-            Shape::Struct { .. } | Shape::Content { .. } => (
-                OpenNode::Struct(node.name, Fields::default()),
-                Descend::Into,
-            ),
+            Shape::Struct { .. } | Shape::Content { .. } => {
+                (OpenNode::Struct(node.name, Fields::default()), Descend::Into)
+            }
             _ => (OpenNode::Transparent, Descend::Into),
         };
         self.open.push(open);

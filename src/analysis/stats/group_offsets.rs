@@ -116,17 +116,10 @@ impl Reader<'_, '_> {
             owners.clear();
         }
         let mut partitions = Vec::from_iter(owners.into_iter().map(|(at, owner)| {
-            let topic = self
-                .offsets
-                .reader
-                .number(&at.topic.name, at.topic.instance);
+            let topic = self.offsets.reader.number(&at.topic.name, at.topic.instance);
             let (label, index) = (at.to_string(), at.index);
             let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
-                return PartitionOffsets {
-                    label,
-                    owner,
-                    ..PartitionOffsets::default()
-                };
+                return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
             };
             let progress = self.progress(&group.id, partition);
             PartitionOffsets {
@@ -137,12 +130,7 @@ impl Reader<'_, '_> {
             }
         }));
         partitions.sort_by_key(|row| std::cmp::Reverse(row.progress.lag()));
-        GroupOffsets {
-            id: group.id.clone(),
-            coordinators,
-            topics,
-            partitions,
-        }
+        GroupOffsets { id: group.id.clone(), coordinators, topics, partitions }
     }
 
     /// The partitions that a group reads or should read, with their owners in the last assignments.

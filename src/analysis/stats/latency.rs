@@ -83,10 +83,7 @@ impl Latencies {
             return self.add(nanos);
         };
         let split = self.split.get_or_insert_with(|| {
-            Box::new(Split {
-                waits: BTreeMap::new(),
-                others: self.all.clone(),
-            })
+            Box::new(Split { waits: BTreeMap::new(), others: self.all.clone() })
         });
         *split.waits.entry(key).or_default() += 1;
         self.all.add(wait);
@@ -207,16 +204,11 @@ mod tests {
         let quantiles = latencies.quantiles().unwrap();
         assert_eq!((quantiles.count, quantiles.max), (n, value(n)));
         assert!(!quantiles.exact);
-        for (actual, rank) in [
-            (quantiles.p50, n / 2),
-            (quantiles.p90, n / 10 * 9),
-            (quantiles.p99, n / 100 * 99),
-        ] {
+        for (actual, rank) in
+            [(quantiles.p50, n / 2), (quantiles.p90, n / 10 * 9), (quantiles.p99, n / 100 * 99)]
+        {
             let expected = value(rank);
-            assert!(
-                actual.abs_diff(expected) <= expected / 1000,
-                "{actual} {expected}"
-            );
+            assert!(actual.abs_diff(expected) <= expected / 1000, "{actual} {expected}");
         }
     }
 

@@ -78,11 +78,8 @@ pub(super) struct PartitionCounter<'s>(PartitionReader<'s>);
 
 impl PartitionCounter<'_> {
     pub(super) fn new(session: &Session) -> PartitionCounter<'_> {
-        let rules = PartitionRules {
-            stops_at_damage: false,
-            has_bare_indexes: true,
-            counts_records: true,
-        };
+        let rules =
+            PartitionRules { stops_at_damage: false, has_bare_indexes: true, counts_records: true };
         PartitionCounter(PartitionReader::new(session, rules))
     }
 

@@ -114,12 +114,7 @@ pub(crate) fn report(
     sort: Sort,
     max_buckets: usize,
 ) -> Report {
-    let mut builder = TableBuilder {
-        session,
-        index,
-        keep,
-        waits: vec![false; index.len() + 1],
-    };
+    let mut builder = TableBuilder { session, index, keep, waits: vec![false; index.len() + 1] };
     let mut total = Tally::default();
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
@@ -129,9 +124,7 @@ pub(crate) fn report(
         }
         builder.count(&mut total, &exchange);
         let time = exchange.time();
-        span = Some(span.map_or((time, time), |(first, last)| {
-            (first.min(time), last.max(time))
-        }));
+        span = Some(span.map_or((time, time), |(first, last)| (first.min(time), last.max(time))));
         let position = index.connection_position(exchange.connection);
         if let Some(seen) = position.and_then(|it| connections.get_mut(it)) {
             *seen = true;
@@ -152,10 +145,7 @@ pub(crate) fn report(
         span,
         n_connections: connections.into_iter().filter(|seen| *seen).count(),
     };
-    Report {
-        stats,
-        attributions,
-    }
+    Report { stats, attributions }
 }
 
 /// Sorts rows in descending order, breaking ties by key so that the output is deterministic.
@@ -198,20 +188,13 @@ impl TableBuilder<'_> {
     }
 
     fn exchanges(&self) -> impl Iterator<Item = Exchange> {
-        self.index
-            .exchanges()
-            .filter(|exchange| (self.keep)(exchange))
+        self.index.exchanges().filter(|exchange| (self.keep)(exchange))
     }
 
     /// Adds an exchange with all of its records.
     fn count(&self, tally: &mut Tally, exchange: &Exchange) {
         let has_error = has_error(self.index, exchange);
-        tally.add_part(
-            exchange,
-            Records::of(exchange),
-            has_error,
-            self.is_wait(exchange),
-        );
+        tally.add_part(exchange, Records::of(exchange), has_error, self.is_wait(exchange));
     }
 
     fn is_wait(&self, exchange: &Exchange) -> bool {
@@ -248,18 +231,16 @@ impl TableBuilder<'_> {
                 hosts.insert(connection.client.addr);
             }
         }
-        let rows = by_key
-            .into_iter()
-            .map(|((id, software), (tally, hosts))| Row {
-                hosts,
-                ..row(
-                    Key::Client {
-                        client_id: id.map(|id| self.index.name(id).into()),
-                        software: software.cloned(),
-                    },
-                    tally,
-                )
-            });
+        let rows = by_key.into_iter().map(|((id, software), (tally, hosts))| Row {
+            hosts,
+            ..row(
+                Key::Client {
+                    client_id: id.map(|id| self.index.name(id).into()),
+                    software: software.cloned(),
+                },
+                tally,
+            )
+        });
         rows.collect()
     }
 
@@ -275,9 +256,7 @@ impl TableBuilder<'_> {
                 n_failed: 0,
                 has_error: has_error(self.index, &exchange),
             };
-            let is_split = exchange
-                .api
-                .is_some_and(|(key, _)| names_partitions(ApiKey(key)));
+            let is_split = exchange.api.is_some_and(|(key, _)| names_partitions(ApiKey(key)));
             let needs_decoding = match topics.len() {
                 ..2 => whole.has_error && Records::of(&exchange).produced > 0,
                 _ => is_split && (whole.has_error || whole.n_records > 0),
@@ -292,18 +271,14 @@ impl TableBuilder<'_> {
                 let decoded = parts.get(topic).copied().unwrap_or_default();
                 let part = match needs_decoding && topics.len() > 1 {
                     true => decoded,
-                    false => Part {
-                        n_failed: decoded.n_failed,
-                        ..whole
-                    },
+                    false => Part { n_failed: decoded.n_failed, ..whole },
                 };
                 let row = by_key.entry(topic).or_default();
                 row.add(&exchange, part, topics.len(), self.is_wait(&exchange));
             }
         }
         let rows = by_key.into_iter();
-        rows.map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions))
-            .collect()
+        rows.map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions)).collect()
     }
 
     fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
@@ -338,10 +313,7 @@ impl TableBuilder<'_> {
             self.count(tally, &exchange);
         }
         let rows = by_key.into_iter().map(|(n, tally)| Row {
-            ends: self
-                .index
-                .connection(n)
-                .map(|connection| (connection.client, connection.server)),
+            ends: self.index.connection(n).map(|connection| (connection.client, connection.server)),
             ..row(Key::Connection(n), tally)
         });
         rows.collect()
@@ -384,15 +356,8 @@ impl TableBuilder<'_> {
                 self.count(tally, &exchange);
             }
         }
-        let starts = (0..).map(|n| {
-            buckets
-                .start
-                .saturating_add(buckets.width.saturating_mul(n))
-        });
-        starts
-            .zip(tallies)
-            .map(|(start, tally)| row(Key::Time(start), tally))
-            .collect()
+        let starts = (0..).map(|n| buckets.start.saturating_add(buckets.width.saturating_mul(n)));
+        starts.zip(tallies).map(|(start, tally)| row(Key::Time(start), tally)).collect()
     }
 }
 
@@ -408,17 +373,13 @@ impl AttributedRow {
     /// Adds this row's part of an exchange that counts towards `n_rows` rows.
     fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize, is_wait: bool) {
         let records = Records::counted(exchange, part.n_records);
-        self.tally
-            .add_part(exchange, records, part.has_error, is_wait);
+        self.tally.add_part(exchange, records, part.has_error, is_wait);
         self.attribution.add(exchange, part, n_rows);
     }
 
     fn finish(self, key: Key, attributions: &mut Attributions) -> Row {
         attributions.insert(key.clone(), self.attribution);
-        Row {
-            record_bytes: self.record_bytes,
-            ..row(key, self.tally)
-        }
+        Row { record_bytes: self.record_bytes, ..row(key, self.tally) }
     }
 }
 
@@ -428,12 +389,5 @@ fn rows(by_key: HashMap<Key, Tally>) -> Vec<Row> {
 }
 
 fn row(key: Key, tally: Tally) -> Row {
-    Row {
-        key,
-        tally,
-        record_bytes: 0,
-        hosts: BTreeSet::new(),
-        ends: None,
-        node: None,
-    }
+    Row { key, tally, record_bytes: 0, hosts: BTreeSet::new(), ends: None, node: None }
 }

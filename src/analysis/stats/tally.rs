@@ -46,14 +46,8 @@ impl Records {
     /// `n` records of an exchange, classified as produced or fetched by its API.
     pub(super) fn counted(exchange: &Exchange, n: u64) -> Records {
         match exchange.api {
-            Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE => Records {
-                produced: n,
-                fetched: 0,
-            },
-            _ => Records {
-                produced: 0,
-                fetched: n,
-            },
+            Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE => Records { produced: n, fetched: 0 },
+            _ => Records { produced: 0, fetched: n },
         }
     }
 }

@@ -64,11 +64,7 @@ impl Buckets {
             let days = (last.saturating_sub(first) / day + 2) / (max_buckets - 1) + 1;
             days.saturating_mul(day)
         });
-        Buckets {
-            start: start(width),
-            width,
-            count: usize::try_from(count(width)).unwrap_or(1),
-        }
+        Buckets { start: start(width), width, count: usize::try_from(count(width)).unwrap_or(1) }
     }
 
     /// The index of the bucket containing `time`, clamped to the valid range.

@@ -67,10 +67,7 @@ pub(crate) fn topic_clients<'a>(
             share_group = share_group.or(Some(body.group.clone()).filter(|id| !id.is_empty()));
             for row in &reader.body.rows {
                 let group = groups.get(&(exchange.connection, row.partition.topic));
-                let group = group
-                    .copied()
-                    .flatten()
-                    .filter(|_| role == ClientRole::Consumer);
+                let group = group.copied().flatten().filter(|_| role == ClientRole::Consumer);
                 let group = share_group.clone().or(group.map(str::to_owned));
                 let topic = reader.topic(row.partition).to_owned();
                 let usage = clients.entry((topic, role, client, group)).or_default();

@@ -26,9 +26,7 @@ fn is_unknown_version(exchange: &Exchange) -> bool {
 
 /// Whether the message has every field that timelines read, apart from record batches.
 fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    if exchange
-        .message(direction)
-        .is_none_or(Message::is_fully_captured)
+    if exchange.message(direction).is_none_or(Message::is_fully_captured)
         && !stops_early(session, exchange, direction)
     {
         return true;
@@ -56,17 +54,10 @@ fn stops_early(session: &Session, exchange: &Exchange, direction: Direction) -> 
     let mut note = |problem: Problem| {
         use Code::{ImpossibleCount, LongVarint, NegativeLength, Short};
         stops |= problem.severity == Severity::Error
-            && matches!(
-                problem.code,
-                Short | LongVarint | NegativeLength | ImpossibleCount
-            );
+            && matches!(problem.code, Short | LongVarint | NegativeLength | ImpossibleCount);
     };
     if exchange.problems > 0 {
-        session.decode_dyn(
-            exchange,
-            direction,
-            &mut ProblemSink(Scope::OUTER, &mut note),
-        );
+        session.decode_dyn(exchange, direction, &mut ProblemSink(Scope::OUTER, &mut note));
     }
     stops
 }
@@ -75,18 +66,11 @@ fn stops_early(session: &Session, exchange: &Exchange, direction: Direction) -> 
 pub fn timeline_caveat(index: &Index, keep: ExchangeFilter<'_>) -> Option<String> {
     let is_incomplete = |exchange: &Exchange| {
         exchange.kind == Kind::Api
-            && (exchange
-                .request
-                .is_none_or(|request| !request.is_fully_captured())
-                || exchange
-                    .response
-                    .is_some_and(|response| !response.is_fully_captured()))
+            && (exchange.request.is_none_or(|request| !request.is_fully_captured())
+                || exchange.response.is_some_and(|response| !response.is_fully_captured()))
     };
     let count = |is_omitted: &dyn Fn(&Exchange) -> bool| {
-        index
-            .exchanges()
-            .filter(|exchange| is_omitted(exchange) && keep(exchange))
-            .count()
+        index.exchanges().filter(|exchange| is_omitted(exchange) && keep(exchange)).count()
     };
     let causes: Vec<String> = [
         ("bytes or the request are missing", count(&is_incomplete)),

@@ -41,9 +41,7 @@ pub(in crate::cli) fn split_version(
 /// Parses a version written as `9` or `v9`.
 pub(in crate::cli) fn parse_version(text: &str) -> Result<i16, String> {
     let digits = text.strip_prefix(['v', 'V']).unwrap_or(text);
-    digits
-        .parse()
-        .map_err(|_| "expected a version, e.g. 9".to_owned())
+    digits.parse().map_err(|_| "expected a version, e.g. 9".to_owned())
 }
 
 /// Checks that the API has ever had the requested version. Defaults to the newest.
@@ -54,10 +52,7 @@ fn version(api: ApiKey, requested: Option<i16>) -> anyhow::Result<i16> {
     let version = requested.unwrap_or(definition.newest());
     match definition.ever.contains(version) {
         true => Ok(version),
-        false => Err(anyhow!(
-            "{api} has versions {}, not {version}",
-            definition.ever
-        )),
+        false => Err(anyhow!("{api} has versions {}, not {version}", definition.ever)),
     }
 }
 

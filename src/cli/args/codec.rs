@@ -91,10 +91,7 @@ impl DecodeArgs {
 
     /// The arguments of `decode INPUT` without any flags.
     pub(in crate::cli) fn for_input(input: &Path) -> DecodeArgs {
-        DecodeArgs {
-            input: input.to_owned(),
-            ..DecodeArgs::default()
-        }
+        DecodeArgs { input: input.to_owned(), ..DecodeArgs::default() }
     }
 }
 

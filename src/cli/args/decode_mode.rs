@@ -19,8 +19,5 @@ pub(in crate::cli) fn paste_options(args: &DecodeArgs) -> anyhow::Result<PasteOp
         version: args.version,
         structure: args.structure.as_deref(),
     };
-    Ok(PasteOptions {
-        mode: flags.mode()?,
-        show_secrets: args.show_secrets,
-    })
+    Ok(PasteOptions { mode: flags.mode()?, show_secrets: args.show_secrets })
 }

@@ -22,9 +22,7 @@ pub(in crate::cli) fn split(
         // At least one input is needed, so the first argument must be a file name.
         n_numbers = n_numbers.saturating_sub(1);
     }
-    let (inputs, numbers) = args
-        .split_at_checked(args.len() - n_numbers)
-        .unwrap_or_default();
+    let (inputs, numbers) = args.split_at_checked(args.len() - n_numbers).unwrap_or_default();
     let ranges = numbers
         .iter()
         .filter_map(|text| text.to_str())
@@ -64,9 +62,7 @@ fn bounds(text: &str) -> Option<(&str, &str)> {
 
 fn parse_range(text: &str) -> anyhow::Result<RangeInclusive<usize>> {
     let number = |digits: &str| {
-        digits
-            .parse()
-            .map_err(|_| anyhow!("{digits}: exchange number is too large"))
+        digits.parse().map_err(|_| anyhow!("{digits}: exchange number is too large"))
     };
     let (start, end) = bounds(text).unwrap_or((text, text));
     let (start, end): (usize, usize) = (number(start)?, number(end)?);
@@ -74,9 +70,7 @@ fn parse_range(text: &str) -> anyhow::Result<RangeInclusive<usize>> {
         return Err(anyhow!("{text}: exchange numbers start at 1"));
     }
     if start > end {
-        return Err(anyhow!(
-            "{text}: range must be ascending; did you mean {end}-{start}?"
-        ));
+        return Err(anyhow!("{text}: range must be ascending; did you mean {end}-{start}?"));
     }
     Ok(start..=end)
 }

@@ -43,10 +43,7 @@ impl ExchangeOptions {
         ["filter", "since", "until", "columns", "sort", "limit"];
 
     pub(in crate::cli) fn new(ids: impl IntoIterator<Item = &'static str>) -> ExchangeOptions {
-        ExchangeOptions {
-            ids: ids.into_iter().collect(),
-            has_numbers: false,
-        }
+        ExchangeOptions { ids: ids.into_iter().collect(), has_numbers: false }
     }
 
     pub(in crate::cli) fn without(&self, allowed: &[&str]) -> ExchangeOptions {

@@ -152,10 +152,9 @@ impl FromStr for MessageLimit {
     fn from_str(text: &str) -> Result<MessageLimit, String> {
         match text {
             "all" => Ok(MessageLimit(usize::MAX)),
-            text => text
-                .parse()
-                .map(MessageLimit)
-                .map_err(|_| "expected a number or `all`".to_owned()),
+            text => {
+                text.parse().map(MessageLimit).map_err(|_| "expected a number or `all`".to_owned())
+            }
         }
     }
 }

@@ -50,10 +50,7 @@ impl PeriodArgs {
 
 /// Adds `condition` to `filter`.
 pub(super) fn require(filter: &mut Option<String>, condition: &str) {
-    *filter = Some(conjunction(
-        filter.as_deref().unwrap_or_default(),
-        condition,
-    ));
+    *filter = Some(conjunction(filter.as_deref().unwrap_or_default(), condition));
 }
 
 fn parse_time(text: &str) -> Result<String, &'static str> {

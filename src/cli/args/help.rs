@@ -14,24 +14,9 @@ const TEMPLATE_START: &str = "{about-with-newline}\n{usage-heading} {usage}{afte
 
 /// The commands by what they work on.
 const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
-    (
-        "Commands for captures and logs",
-        &["check", "list", "show", "records", "stats", "export"],
-    ),
+    ("Commands for captures and logs", &["check", "list", "show", "records", "stats", "export"]),
     ("Commands for bytes", &["decode", "encode", "diff"]),
-    (
-        "Reference",
-        &[
-            "layout",
-            "schema",
-            "example",
-            "apis",
-            "error",
-            "site",
-            "completions",
-            "man",
-        ],
-    ),
+    ("Reference", &["layout", "schema", "example", "apis", "error", "site", "completions", "man"]),
 ];
 
 /// `root` and its commands with their help arranged.
@@ -47,19 +32,13 @@ pub(super) fn arrange(root: Command) -> Command {
 /// Replaces clap's flat list of commands with groups. Completions and the manual page omit hidden
 /// commands, so they do not use this.
 pub(super) fn group_commands(root: Command) -> Command {
-    let (header, literal) = (
-        root.get_styles().get_header(),
-        root.get_styles().get_literal(),
-    );
+    let (header, literal) = (root.get_styles().get_header(), root.get_styles().get_literal());
     let mut list = String::new();
     for (heading, names) in COMMAND_GROUPS {
         list += &format!("{header}{heading}:{header:#}\n");
         for command in names.iter().filter_map(|name| root.find_subcommand(name)) {
             let (name, about) = (command.get_name(), command.get_about().cloned());
-            list += &format!(
-                "  {literal}{name:<12}{literal:#} {}\n",
-                about.unwrap_or_default()
-            );
+            list += &format!("  {literal}{name:<12}{literal:#} {}\n", about.unwrap_or_default());
         }
         list.push('\n');
     }
@@ -104,9 +83,7 @@ fn arrange_option(arg: Arg, shared: &[(String, &'static str)]) -> Arg {
     let Some(help) = arg.get_help().map(ToString::to_string) else {
         return arg;
     };
-    let long = arg
-        .get_long_help()
-        .map_or(help.clone(), ToString::to_string);
+    let long = arg.get_long_help().map_or(help.clone(), ToString::to_string);
     arg.help(first_clause(&help).to_owned()).long_help(long)
 }
 

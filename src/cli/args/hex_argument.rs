@@ -24,9 +24,7 @@ pub(in crate::cli) fn text(argument: &Path) -> Option<&str> {
     let n_digits: usize = words.iter().map(|word| word.len()).sum();
     let is_written_as_bytes = ["00", "0x", "\\x"].iter().any(|s| text.starts_with(s))
         || words.iter().all(|word| word.len() == 2);
-    let is_hex = words
-        .iter()
-        .all(|word| word.bytes().all(|byte| byte.is_ascii_hexdigit()))
+    let is_hex = words.iter().all(|word| word.bytes().all(|byte| byte.is_ascii_hexdigit()))
         && (n_digits >= MIN_PLAIN_DIGITS || is_written_as_bytes && n_digits >= MIN_DIGITS);
     (is_hex && argument.symlink_metadata().is_err()).then_some(text)
 }

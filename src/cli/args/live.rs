@@ -10,13 +10,7 @@ use crate::traffic::capture::{WindowSize, parse_size};
 pub(in crate::cli) struct LiveArgs {
     /// Capture on a network interface, such as lo, eth0 or any, with dumpcap or else tcpdump.
     /// --port becomes the capture filter; without it, all TCP ports except 22 are captured
-    #[arg(
-        long,
-        short,
-        value_name = "NAME",
-        group = "live",
-        conflicts_with = "inputs"
-    )]
+    #[arg(long, short, value_name = "NAME", group = "live", conflicts_with = "inputs")]
     pub interface: Option<String>,
 
     /// With --interface, capture what this BPF expression selects, e.g. 'udp port 4789' for
@@ -58,17 +52,8 @@ impl LiveArgs {
     pub(super) fn given(&self) -> Option<&'static str> {
         let write = self.write.as_ref().map(|_| "--write");
         let proxy = (!self.proxy.proxy.is_empty()).then_some("--proxy");
-        let config = self
-            .proxy
-            .command_config
-            .as_ref()
-            .map(|_| "--command-config");
-        self.interface
-            .as_ref()
-            .map(|_| "--interface")
-            .or(proxy)
-            .or(config)
-            .or(write)
+        let config = self.proxy.command_config.as_ref().map(|_| "--command-config");
+        self.interface.as_ref().map(|_| "--interface").or(proxy).or(config).or(write)
     }
 
     /// Whether there is an interface or a proxy in the place of inputs.

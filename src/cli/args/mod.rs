@@ -131,25 +131,17 @@ impl Args {
     pub(super) fn restrict_to_topic(&mut self, has_batches: impl Fn(&Path, &TopicArg) -> bool) {
         let is_records = matches!(self.command, Some(Command::Records(_)));
         let (first, input, filter) = match &mut self.command {
-            None => (
-                first(&self.inputs),
-                &mut self.input,
-                &mut self.filter.filter,
-            ),
+            None => (first(&self.inputs), &mut self.input, &mut self.filter.filter),
             Some(Command::List(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
             Some(Command::Stats(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
             Some(Command::Check(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
             Some(Command::Records(it)) => (first(&it.inputs), &mut it.input, &mut it.filter),
-            Some(Command::Show(it)) => (
-                first(&it.inputs_and_numbers),
-                &mut it.input,
-                &mut it.filter.filter,
-            ),
-            Some(Command::Export(it)) => (
-                first(&it.inputs_and_numbers),
-                &mut it.input,
-                &mut it.filter.filter,
-            ),
+            Some(Command::Show(it)) => {
+                (first(&it.inputs_and_numbers), &mut it.input, &mut it.filter.filter)
+            }
+            Some(Command::Export(it)) => {
+                (first(&it.inputs_and_numbers), &mut it.input, &mut it.filter.filter)
+            }
             Some(_) => return,
         };
         let Some(name) = input.topic.name.as_deref().map(text_literal) else {

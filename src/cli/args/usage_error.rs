@@ -48,9 +48,7 @@ const INPUT_FLAGS: [&str; 4] = ["-r", "--read-file", "--file", "--files"];
 /// The message for an input that is not a file but is, or resembles, a command.
 pub(in crate::cli) fn misspelt_command(root: &Command, args: &[OsString]) -> Option<String> {
     let words = positionals(root, args);
-    let first = words
-        .first()
-        .filter(|word| root.find_subcommand(word).is_none())?;
+    let first = words.first().filter(|word| root.find_subcommand(word).is_none())?;
     words.iter().find_map(|&word| {
         let is_name = word.chars().all(|c| c.is_ascii_alphabetic())
             && !word.chars().all(|c| c.is_ascii_hexdigit());
@@ -59,18 +57,12 @@ pub(in crate::cli) fn misspelt_command(root: &Command, args: &[OsString]) -> Opt
         }
         if root.find_subcommand(word).is_some() {
             let meant = format!("{word} {first}");
-            return Some(message(
-                "the command must come first",
-                Some(&meant),
-                Some(word),
-            ));
+            return Some(message("the command must come first", Some(&meant), Some(word)));
         }
         let meant = similar_command(root, word)?;
         let summary = format!("{word}: no such command or file");
-        let command = meant
-            .split(' ')
-            .next()
-            .filter(|name| *name != "help" && !name.starts_with('-'));
+        let command =
+            meant.split(' ').next().filter(|name| *name != "help" && !name.starts_with('-'));
         Some(message(&summary, Some(meant.as_str()), command))
     })
 }
@@ -215,9 +207,7 @@ fn equivalent_filter(command: &Command, typed: &str, value: &str) -> Option<Stri
     };
     let number = value.parse::<i64>().ok().map(|number| number.to_string());
     let literals = number.into_iter().chain([text_literal(value)]);
-    let filter = literals
-        .map(|it| format!("{name} == {it}"))
-        .find(is_valid)?;
+    let filter = literals.map(|it| format!("{name} == {it}")).find(is_valid)?;
     Some(format!("--filter '{}'", filter.replace('\'', r"'\''")))
 }
 

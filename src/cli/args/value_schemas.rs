@@ -3,15 +3,7 @@
 use clap::{Args, Command};
 
 /// The commands that decode no records.
-const UNUSED_BY: [&str; 7] = [
-    "layout",
-    "schema",
-    "apis",
-    "error",
-    "site",
-    "completions",
-    "man",
-];
+const UNUSED_BY: [&str; 7] = ["layout", "schema", "apis", "error", "site", "completions", "man"];
 
 /// Omits the flags from the help of those commands, which still accept them.
 pub(super) fn hide_where_unused(root: Command) -> Command {

@@ -11,16 +11,8 @@ use crate::files::{is_pattern, matching_paths};
 const TAKE_PATTERNS: [&str; 2] = ["inputs", "inputs_and_numbers"];
 
 /// The other arguments that name inputs.
-const TAKE_NAMES: [&str; 8] = [
-    "input",
-    "operands",
-    "values",
-    "keylog",
-    "topic-ids",
-    "schemas",
-    "key_schema",
-    "value_schema",
-];
+const TAKE_NAMES: [&str; 8] =
+    ["input", "operands", "values", "keylog", "topic-ids", "schemas", "key_schema", "value_schema"];
 
 /// Replaces patterns with the paths that they match, as a Unix shell would. A pattern stays if it
 /// matches nothing, or if its argument takes patterns and it is followed or matches several files.
@@ -67,10 +59,7 @@ mod tests {
             ("show samples/top* 1", "show samples/topics.pcap 1"),
             ("list - --keylog LIC*", "list - --keylog LICENSE"),
             ("list - --key-schema LIC*", "list - --key-schema LICENSE"),
-            (
-                "diff samples/*.pcap",
-                "diff samples/malformed.pcap samples/topics.pcap",
-            ),
+            ("diff samples/*.pcap", "diff samples/malformed.pcap samples/topics.pcap"),
         ] {
             assert_eq!(expanded(line), expected);
         }
@@ -95,10 +84,7 @@ mod tests {
         let root = command();
         for id in TAKE_PATTERNS.iter().chain(&TAKE_NAMES) {
             let mut commands = root.get_subcommands().chain([&root]);
-            assert!(
-                commands.any(|it| it.get_arguments().any(|arg| arg.get_id() == id)),
-                "{id}"
-            );
+            assert!(commands.any(|it| it.get_arguments().any(|arg| arg.get_id() == id)), "{id}");
         }
     }
 }

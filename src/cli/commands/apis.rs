@@ -94,9 +94,8 @@ fn matches_filters(args: &ApisArgs, api: ApiKey, request: &Definition) -> bool {
         .name
         .as_ref()
         .is_none_or(|part| name.contains(&part.to_ascii_lowercase()) || is_key(api, part));
-    let has_listener = args
-        .listener
-        .is_none_or(|kind| request.listeners.iter().any(|known| known == kind.name()));
+    let has_listener =
+        args.listener.is_none_or(|kind| request.listeners.iter().any(|known| known == kind.name()));
     let is_flexible = flexible_from(request).is_some();
     let matches_encoding = match (args.flexible, args.inflexible) {
         (true, _) => is_flexible,
@@ -121,11 +120,8 @@ fn header_versions(
     definition: &Definition,
     header_version: fn(&Definition, i16) -> i16,
 ) -> Vec<i16> {
-    let mut versions: Vec<i16> = definition
-        .ever
-        .iter()
-        .map(|version| header_version(definition, version))
-        .collect();
+    let mut versions: Vec<i16> =
+        definition.ever.iter().map(|version| header_version(definition, version)).collect();
     versions.sort_unstable();
     versions.dedup();
     versions

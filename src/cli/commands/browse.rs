@@ -81,14 +81,9 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
 /// Opens the TUI on the protocol reference.
 fn browse_reference(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
     if args.filter.filter.is_some() || !output.is_terminal() || !io::stdin().is_terminal() {
-        return Err(anyhow!(
-            "expected a capture or a command; see kafscope --help"
-        ));
+        return Err(anyhow!("expected a capture or a command; see kafscope --help"));
     }
-    let setup = Setup {
-        view: Some(View::Apis),
-        ..setup(output)
-    };
+    let setup = Setup { view: Some(View::Apis), ..setup(output) };
     browse(&EmptySource, &setup, &launch(args, &[], &[]))
 }
 
@@ -107,10 +102,8 @@ fn run_on_index(
     if !output.is_terminal() {
         return decode::run(&DecodeArgs::for_input(path), output);
     }
-    let message = DecodedMessage::from_annotated(Annotated {
-        tree: to_tree(file, None),
-        decoded: None,
-    });
+    let message =
+        DecodedMessage::from_annotated(Annotated { tree: to_tree(file, None), decoded: None });
     browse_messages(args, path, vec![message], output)
 }
 
@@ -162,10 +155,7 @@ fn run_on_paste(
     {
         return browse_messages(args, path, messages, output);
     }
-    let decode = DecodeArgs {
-        topic: args.input.topic.clone(),
-        ..DecodeArgs::for_input(path)
-    };
+    let decode = DecodeArgs { topic: args.input.topic.clone(), ..DecodeArgs::for_input(path) };
     decode::run(&decode, output)
 }
 
@@ -190,10 +180,7 @@ fn browse_dump(
         notes: dump.notes,
         ..launch(args, &inputs, numbers)
     };
-    let setup = Setup {
-        bookmarks: bookmarks(&inputs),
-        ..setup(output)
-    };
+    let setup = Setup { bookmarks: bookmarks(&inputs), ..setup(output) };
     let source = SessionSource::new(&session, Catalogue::current());
     browse(&source, &setup, &launch).map(Some)
 }
@@ -224,10 +211,7 @@ fn run_on_captures(
     }
     parse_filter(&args.filter, output)?;
     live_input::scope(&args.live, output, |live, output| {
-        let reading = Reading {
-            follows: args.follow,
-            window: args.window.for_screen(),
-        };
+        let reading = Reading { follows: args.follow, window: args.window.for_screen() };
         let session = match live.open(&args.input, reading.window, output)? {
             Some(session) => session,
             None => indexing::open_capture_or_dump(inputs, &args.input, reading, output)?,
@@ -238,10 +222,7 @@ fn run_on_captures(
             live: live.monitor(),
             ..launch(args, inputs, numbers)
         };
-        let setup = Setup {
-            bookmarks: bookmarks(inputs),
-            ..setup(output)
-        };
+        let setup = Setup { bookmarks: bookmarks(inputs), ..setup(output) };
         browse_session(&session, &setup, launch)
     })
 }
@@ -264,9 +245,7 @@ fn list_args(args: &Args, inputs: &[PathBuf]) -> ListArgs {
         follow: args.follow,
         live: args.live.clone(),
         window: args.window,
-        filter: FilterArg {
-            filter: args.filter.filter.clone(),
-        },
+        filter: FilterArg { filter: args.filter.filter.clone() },
         ..ListArgs::default()
     }
 }
@@ -277,12 +256,7 @@ fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> 
         return Err(anyhow!("--follow with exchange numbers requires the TUI"));
     }
     let mut words: Vec<OsString> = vec!["kafscope".into(), "show".into()];
-    words.extend(
-        args.filter
-            .filter
-            .iter()
-            .map(|it| format!("--filter={it}").into()),
-    );
+    words.extend(args.filter.filter.iter().map(|it| format!("--filter={it}").into()));
     words.push("--".into());
     words.extend(args.inputs.iter().map(Into::into));
     let Some(Command::Show(mut show)) = Args::try_parse_from(words)?.command else {
@@ -294,10 +268,7 @@ fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> 
 
 /// The first screen: one number opens that exchange, and several become part of the filter.
 fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
-    let mut input_files = args
-        .input
-        .auxiliary
-        .input_files(inputs, args.schemas.as_deref());
+    let mut input_files = args.input.auxiliary.input_files(inputs, args.schemas.as_deref());
     input_files.auxiliary.extend(args.live.write.clone());
     let filter = args.filter.filter.clone().unwrap_or_default();
     let (filter, exchange) = match numbers {
@@ -307,31 +278,22 @@ fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
             // CEL integers are signed.
             let bound = |n: &usize| i64::try_from(*n).unwrap_or(i64::MAX);
             let terms =
-                ranges
-                    .iter()
-                    .map(|range| match (bound(range.start()), bound(range.end())) {
-                        (start, end) if start == end => format!("n == {start}"),
-                        (start, end) => format!("n >= {start} && n <= {end}"),
-                    });
+                ranges.iter().map(|range| match (bound(range.start()), bound(range.end())) {
+                    (start, end) if start == end => format!("n == {start}"),
+                    (start, end) => format!("n >= {start} && n <= {end}"),
+                });
             let terms = terms.collect::<Vec<_>>().join(" || ");
             (conjunction(&filter, &format!("({terms})")), None)
         }
     };
-    Launch {
-        input_files,
-        filter,
-        exchange,
-        ..Launch::default()
-    }
+    Launch { input_files, filter, exchange, ..Launch::default() }
 }
 
 /// Whether some of the traffic is in no file.
 fn is_volatile(args: &Args, inputs: &[PathBuf]) -> bool {
     let is_pipe = |input: &PathBuf| match input.as_os_str() == "-" {
         true => !platform::duplicate(io::stdin()).is_ok_and(|it| platform::is_regular_file(&it)),
-        false => input
-            .metadata()
-            .is_ok_and(|it| !it.is_file() && !it.is_dir()),
+        false => input.metadata().is_ok_and(|it| !it.is_file() && !it.is_dir()),
     };
     args.live.has_source() && args.live.write.is_none() || inputs.iter().any(is_pipe)
 }
@@ -379,9 +341,7 @@ fn browse_logs(
     let files: Vec<PathBuf> = logs.paths().collect();
     let launch = launch(args, &files, numbers);
     if !launch.filter.is_empty() {
-        return Err(anyhow!(
-            "the TUI opens one batch at a time; show prints several"
-        ));
+        return Err(anyhow!("the TUI opens one batch at a time; show prints several"));
     }
     thread::scope(|scope| {
         scope.spawn(|| {

@@ -59,10 +59,8 @@ fn run_on_capture(
     }
     let index = session.index();
     let extent = extent(args);
-    let options = Options {
-        extent,
-        slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64),
-    };
+    let options =
+        Options { extent, slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64) };
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     let entries = check_with_incidents(&session, &index, &keep, options);
@@ -70,10 +68,7 @@ fn run_on_capture(
     print_entries(args, &entries, &places, output)?;
     if !args.json && (!entries.is_empty() || !index.is_empty()) {
         let connections = index.connections();
-        let n_silent = connections
-            .iter()
-            .filter(|connection| connection.n_exchanges == 0)
-            .count();
+        let n_silent = connections.iter().filter(|connection| connection.n_exchanges == 0).count();
         let others = match n_silent {
             0 => String::new(),
             n => format!("; {} without exchanges", counted(n, "connection")),
@@ -151,10 +146,7 @@ fn print_entries<'e>(
 ) -> anyhow::Result<()> {
     let extent = extent(args);
     if args.json {
-        for line in entries
-            .iter()
-            .flat_map(|entry| entry_json(entry, places, extent))
-        {
+        for line in entries.iter().flat_map(|entry| entry_json(entry, places, extent)) {
             output.json(&line)?;
         }
         return Ok(());
@@ -163,9 +155,7 @@ fn print_entries<'e>(
     let cut = screen::truncation(args.wide);
     let width = fitted_width(cut);
     output.stream(|out| {
-        reflowed(out, cut, |out| {
-            entries_text(out, entries, places, palette, extent, width)
-        })
+        reflowed(out, cut, |out| entries_text(out, entries, places, palette, extent, width))
     })
 }
 

@@ -71,11 +71,8 @@ fn repair(
     if let Some(item) = index_input::item(args)? {
         print(item, output)?;
     } else {
-        let paste = Paste::parse(
-            Catalogue::current(),
-            &paste_input::content(&args.input)?,
-            options,
-        );
+        let paste =
+            Paste::parse(Catalogue::current(), &paste_input::content(&args.input)?, options);
         let input = PasteInput {
             name: name.clone(),
             paste: paste.with_context(|| name.clone())?,
@@ -99,16 +96,12 @@ fn repaired_bytes(item: &PasteItem, shows_secrets: bool) -> Result<(&[u8], Vec<S
         return Err("no repair is known: the bytes are incomplete or not recognised".to_owned());
     }
     let (bytes, report, has_secrets) = match (tree.repaired(), tree.buffers().first()) {
-        (Ok(repaired), _) => (
-            repaired.bytes.as_slice(),
-            repaired.report(!shows_secrets),
-            repaired.has_secrets,
-        ),
-        (Err(valid @ NoRepair::Valid), Some(frame)) => (
-            frame.bytes.as_slice(),
-            vec![valid.to_string()],
-            tree.has_secrets(),
-        ),
+        (Ok(repaired), _) => {
+            (repaired.bytes.as_slice(), repaired.report(!shows_secrets), repaired.has_secrets)
+        }
+        (Err(valid @ NoRepair::Valid), Some(frame)) => {
+            (frame.bytes.as_slice(), vec![valid.to_string()], tree.has_secrets())
+        }
         (Err(reason), _) => return Err(reason.to_string()),
     };
     match has_secrets && !shows_secrets {
@@ -175,10 +168,7 @@ fn print_item(
 ) -> anyhow::Result<()> {
     let (tree, positions) = (&item.tree, item.positions());
     if args.json {
-        output.json(&ItemLine {
-            item,
-            shows_tree: args.tree,
-        })?;
+        output.json(&ItemLine { item, shows_tree: args.tree })?;
         return Ok(());
     }
     let palette = output.palette();
@@ -189,10 +179,7 @@ fn print_item(
         }
         message(out, tree, args.only.into(), cut, palette, |found| {
             let position = problem_position(found, positions)?;
-            Some(format!(
-                "line {}, column {}",
-                position.line, position.column
-            ))
+            Some(format!("line {}, column {}", position.line, position.column))
         })
     })
 }

@@ -26,10 +26,8 @@ type NotePrinter<'a> = &'a mut dyn FnMut(&str);
 
 /// Former default versions with fields that the newest version does not have. Saved input without a
 /// version still encodes in them.
-const FORMER_DEFAULTS: [(&str, i16); 2] = [
-    ("TxnOffsetCommitRequest", 5),
-    ("TxnOffsetCommitResponse", 5),
-];
+const FORMER_DEFAULTS: [(&str, i16); 2] =
+    [("TxnOffsetCommitRequest", 5), ("TxnOffsetCommitResponse", 5)];
 
 pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (api, values) = positional(args)?;
@@ -65,9 +63,9 @@ fn positional(args: &EncodeArgs) -> anyhow::Result<(Option<ApiKey>, PathBuf)> {
     let stdin = || PathBuf::from("-");
     if args.structure.is_some() {
         return match (&args.api, &args.values) {
-            (Some(name), Some(_)) => Err(anyhow!(
-                "--as cannot be combined with an API argument ({name})"
-            )),
+            (Some(name), Some(_)) => {
+                Err(anyhow!("--as cannot be combined with an API argument ({name})"))
+            }
             (values, _) => Ok((None, values.as_ref().map_or_else(stdin, PathBuf::from))),
         };
     }
@@ -117,9 +115,7 @@ impl<'a> DecodedJson<'a> {
         Some(DecodedJson {
             kind: text("kind")?,
             name: text("name"),
-            api: number("api_key")
-                .and_then(|key| i16::try_from(key).ok())
-                .map(ApiKey),
+            api: number("api_key").and_then(|key| i16::try_from(key).ok()).map(ApiKey),
             version: number("version").and_then(|version| version.try_into().ok()),
             lead: number("lead").and_then(|lead| lead.try_into().ok()),
             correlation_id: number("correlation_id").and_then(|id| id.try_into().ok()),
@@ -186,13 +182,8 @@ fn encode_message(
     let api = reconcile(named_api, decoded.and_then(|message| message.api))?
         .ok_or_else(|| anyhow!("no API given; name one, or pass the output of decode --json"))?;
     let decoded_direction = decoded.and_then(DecodedJson::direction);
-    reconcile(
-        requested.map(Direction::name),
-        decoded_direction.map(Direction::name),
-    )?;
-    let direction = requested
-        .or(decoded_direction)
-        .unwrap_or(Direction::Request);
+    reconcile(requested.map(Direction::name), decoded_direction.map(Direction::name))?;
+    let direction = requested.or(decoded_direction).unwrap_or(Direction::Request);
     let definition = catalogue
         .api(api, direction)
         .ok_or_else(|| anyhow!("{api} has no {}", direction.name()))?;
@@ -213,14 +204,9 @@ fn encode_message(
     if args.body || !has_header {
         return Ok(body);
     }
-    let correlation_id = args
-        .correlation_id
-        .or(decoded.and_then(|message| message.correlation_id))
-        .unwrap_or(0);
-    let client_id = args
-        .client_id
-        .as_deref()
-        .or(decoded.and_then(|message| message.client_id));
+    let correlation_id =
+        args.correlation_id.or(decoded.and_then(|message| message.correlation_id)).unwrap_or(0);
+    let client_id = args.client_id.as_deref().or(decoded.and_then(|message| message.client_id));
     Ok(match direction {
         Direction::Request => {
             request_frame(catalogue, api, version, correlation_id, client_id, &body)
@@ -253,10 +239,7 @@ fn encode_structure(
     note_conflicting_aliases(plan, value, note);
     reconcile(Some(plan.name), message.and_then(|message| message.name))?;
     let lead = structure_spec::prefix_value(plan, lead);
-    Ok(with_prefix(
-        message.map_or(lead, |message| message.lead),
-        body(plan, value)?,
-    ))
+    Ok(with_prefix(message.map_or(lead, |message| message.lead), body(plan, value)?))
 }
 
 /// The newest version, unless `value` fits only the former default.
@@ -278,10 +261,7 @@ fn default_plan(newest: &'static Plan, value: &Json, note: NotePrinter<'_>) -> &
 
 /// Reports a renamed field whose two names have different values.
 fn note_conflicting_aliases(plan: &Plan, value: &Json, note: NotePrinter<'_>) {
-    for &Rename {
-        former, current, ..
-    } in Rename::in_version(plan.name, plan.version)
-    {
+    for &Rename { former, current, .. } in Rename::in_version(plan.name, plan.version) {
         if let (Some(used), Some(ignored)) = (value.get(former), value.get(current))
             && used != ignored
         {
@@ -307,15 +287,11 @@ fn structure_plan(
     message: &DecodedJson<'_>,
     requested: Option<i16>,
 ) -> anyhow::Result<&'static Plan> {
-    let name = message
-        .name
-        .ok_or_else(|| anyhow!("a {} has no fields to encode", message.kind))?;
+    let name = message.name.ok_or_else(|| anyhow!("a {} has no fields to encode", message.kind))?;
     let version = reconcile(requested.map(Version), message.version.map(Version))?
         .ok_or_else(|| anyhow!("{name} requires a version"))?
         .0;
-    catalogue
-        .plan(name, version)
-        .ok_or_else(|| anyhow!("{name} {version} is unknown"))
+    catalogue.plan(name, version).ok_or_else(|| anyhow!("{name} {version} is unknown"))
 }
 
 /// A version, formatted for error messages.

@@ -63,11 +63,7 @@ fn explain_code(code: ErrorCode, args: &ErrorArgs, output: &mut Output) -> anyho
         }))?;
         return Ok(());
     }
-    let retriability = if retriable {
-        "retriable"
-    } else {
-        "not retriable"
-    };
+    let retriability = if retriable { "retriable" } else { "not retriable" };
     output.line(format_args!("{} {code} ({retriability})", code.0))?;
     let mut rows = vec![("meaning", meaning), ("what to do", advice)];
     rows.extend(code.since().map(|since| ("since", since)));
@@ -78,14 +74,7 @@ fn explain_code(code: ErrorCode, args: &ErrorArgs, output: &mut Output) -> anyho
     }
     let apis = apis.join(", ");
     if code != ErrorCode::NONE {
-        rows.push((
-            "returned by",
-            if apis.is_empty() {
-                "no API in particular"
-            } else {
-                &apis
-            },
-        ));
+        rows.push(("returned by", if apis.is_empty() { "no API in particular" } else { &apis }));
     }
     print_rows(rows, output)
 }
@@ -95,9 +84,7 @@ fn print_rows<'a>(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let columns = fitted_width(screen::truncation(false));
-    let width = columns.map_or(TEXT_WIDTH, |columns| {
-        TEXT_WIDTH.min(columns - LABEL_WIDTH - 1)
-    });
+    let width = columns.map_or(TEXT_WIDTH, |columns| TEXT_WIDTH.min(columns - LABEL_WIDTH - 1));
     for (label, text) in rows {
         let mut label = label;
         for line in wrap(text, width) {

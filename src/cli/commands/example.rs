@@ -20,10 +20,7 @@ pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Out
     let cut = screen::truncation(args.wide);
     let palette = output.palette();
     let mut text = String::new();
-    for (idx, &direction) in api_spec::directions(args.request, args.response)
-        .iter()
-        .enumerate()
-    {
+    for (idx, &direction) in api_spec::directions(args.request, args.response).iter().enumerate() {
         let Some(plan) = catalogue.api_plan(api, direction, version) else {
             continue;
         };

@@ -41,14 +41,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
                 if idx > 0 {
                     text.push('\n');
                 }
-                message_part(
-                    &mut text,
-                    part,
-                    (api, direction, version),
-                    nesting,
-                    cut,
-                    palette,
-                )?;
+                message_part(&mut text, part, (api, direction, version), nesting, cut, palette)?;
             }
         }
     }

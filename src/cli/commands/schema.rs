@@ -20,16 +20,12 @@ pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outc
         if idx > 0 {
             text.push('\n');
         }
-        let definition = catalogue
-            .definition(&name)
-            .ok_or_else(|| anyhow!("{name} is unknown"))??;
+        let definition =
+            catalogue.definition(&name).ok_or_else(|| anyhow!("{name} is unknown"))??;
         if let Some(version) = version
             && !definition.ever.contains(version)
         {
-            return Err(anyhow!(
-                "{name} has versions {}, not {version}",
-                definition.ever
-            ));
+            return Err(anyhow!("{name} has versions {}, not {version}", definition.ever));
         }
         if args.notation {
             let version = version.unwrap_or(definition.newest());
@@ -57,9 +53,7 @@ pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outc
 /// Resolves `name` to one definition, or to the request and response of an API.
 fn definitions(args: &SchemaArgs, name: &str) -> anyhow::Result<Vec<String>> {
     let catalogue = Catalogue::current();
-    let exact = catalogue
-        .names()
-        .find(|known| known.eq_ignore_ascii_case(name));
+    let exact = catalogue.names().find(|known| known.eq_ignore_ascii_case(name));
     if let Some(exact) = exact {
         let has_direction = |direction: Direction| exact.ends_with(direction.suffix());
         return match (args.request, args.response) {

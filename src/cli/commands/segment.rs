@@ -40,11 +40,7 @@ pub(super) fn list(args: &ListArgs, logs: &Logs, output: &mut Output) -> anyhow:
                 }
                 let mut line = batch_json(&name, &batch);
                 if batch.problems > 0 {
-                    let stored = StoredBatch {
-                        partition,
-                        file,
-                        batch,
-                    };
+                    let stored = StoredBatch { partition, file, batch };
                     line.insert("problems".into(), json_problems(&stored.open()));
                 }
                 add_partition(&mut line, partition);

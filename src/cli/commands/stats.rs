@@ -38,13 +38,8 @@ use crate::source::session::{Entity, Exchange, Index, Session};
 /// Keeps the default tables within a screen or two.
 const DEFAULT_ROWS: usize = 15;
 
-const DEFAULT_TABLES: [StatsBy; 5] = [
-    StatsBy::Api,
-    StatsBy::Client,
-    StatsBy::Topic,
-    StatsBy::Error,
-    StatsBy::Time,
-];
+const DEFAULT_TABLES: [StatsBy; 5] =
+    [StatsBy::Api, StatsBy::Client, StatsBy::Topic, StatsBy::Error, StatsBy::Time];
 
 const DEFAULT_BUCKETS: usize = 20;
 const DEFAULT_JSON_TIMELINE_BUCKETS: usize = 100;
@@ -79,9 +74,9 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
             path.display(),
             file.layout().description
         )),
-        Input::Logs(logs) if args.by.iter().flatten().any(|by| *by != StatsBy::Codec) => Err(
-            anyhow!("{}: a log segment only supports --by codec", logs.name),
-        ),
+        Input::Logs(logs) if args.by.iter().flatten().any(|by| *by != StatsBy::Codec) => {
+            Err(anyhow!("{}: a log segment only supports --by codec", logs.name))
+        }
         Input::Logs(logs) => segment::stats(args, &logs, output),
         Input::Traffic => live_input::scope(&args.live, output, |input, output| {
             run_on_capture(args, input, output)
@@ -126,12 +121,7 @@ fn run_on_capture(
     {
         output.note(&caveat);
     }
-    let scope = Scope {
-        session: &session,
-        index: &index,
-        filter: filter.as_ref(),
-        keep: &keep,
-    };
+    let scope = Scope { session: &session, index: &index, filter: filter.as_ref(), keep: &keep };
     if args.timeline {
         return print_timeline(args, scope, output);
     }
@@ -186,10 +176,7 @@ fn print_timeline(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let (session, index, keep) = (scope.session, scope.index, scope.keep);
-    let options = Options {
-        extent: Extent::All,
-        slow: None,
-    };
+    let options = Options { extent: Extent::All, slow: None };
     let endings = Endings::of(session, index);
     let (entries, history) = check_with_history(session, index, &endings, keep, options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
@@ -251,13 +238,11 @@ fn selected_transactions(scope: Scope<'_>) -> Transactions {
     };
     let mut timelines = transactions(scope.session, scope.index, &keep);
     timelines.ids.retain(|entry| selected.contains(&entry.id));
-    timelines
-        .producers
-        .retain(|producer| match &producer.transactional_id {
-            Some(id) => selected.contains(id),
-            // A producer without a client is known only from its markers.
-            None => selected.is_all() || !producer.clients.is_empty(),
-        });
+    timelines.producers.retain(|producer| match &producer.transactional_id {
+        Some(id) => selected.contains(id),
+        // A producer without a client is known only from its markers.
+        None => selected.is_all() || !producer.clients.is_empty(),
+    });
     timelines
 }
 
@@ -314,26 +299,14 @@ fn print_tables(
     scope: Scope<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let Scope {
-        session,
-        index,
-        keep,
-        ..
-    } = scope;
+    let Scope { session, index, keep, .. } = scope;
     let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
     let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
     let by = sections.iter().filter_map(|section| match section {
         Section::By(by) => Some(*by),
         Section::Entity(_) => None,
     });
-    let report = report(
-        session,
-        index,
-        keep,
-        &by.collect::<Vec<By>>(),
-        sort,
-        buckets,
-    );
+    let report = report(session, index, keep, &by.collect::<Vec<By>>(), sort, buckets);
     let (stats, attributions) = (&report.stats, &report.attributions);
     let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
     let width = width(args);

@@ -14,9 +14,7 @@ const MAX_PER_KIND: usize = 2;
 /// Prints the notes to standard error.
 pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
     print_skipped(session, output);
-    session
-        .window_warning()
-        .inspect(|warning| output.note(warning));
+    session.window_warning().inspect(|warning| output.note(warning));
     let index = session.index();
     if let Some(end) = session.capture().premature_end(index.times()) {
         output.report(&format!("warning: {end}"));
@@ -38,11 +36,7 @@ pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
 /// Reports the inputs and archive members that were not read.
 pub(in crate::cli) fn print_skipped(session: &Session, output: &mut Output) {
     let skipped = session.capture().skipped_inputs();
-    for error in skipped
-        .iter()
-        .take(MAX_PRINTED)
-        .chain(&session.capture().grown_after_rotation())
-    {
+    for error in skipped.iter().take(MAX_PRINTED).chain(&session.capture().grown_after_rotation()) {
         output.note(&error.skip_note());
     }
     if skipped.len() > MAX_PRINTED {
@@ -70,9 +64,7 @@ fn group_by_kind(notes: &[Note]) -> Vec<String> {
         match counts.get_mut(&kind(note)) {
             Some(count) if *count > MAX_PER_KIND => {
                 let n_more = *count - 1;
-                lines.push(format!(
-                    "{note}; {n_more} more such notes, see kafscope check"
-                ));
+                lines.push(format!("{note}; {n_more} more such notes, see kafscope check"));
                 // Zero marks the kind as already reported.
                 *count = 0;
             }
@@ -100,9 +92,7 @@ mod tests {
         };
         let framing = Note {
             connection: Some(1),
-            subject: Subject::LostFraming {
-                from: "10.0.0.1:9092".to_owned(),
-            },
+            subject: Subject::LostFraming { from: "10.0.0.1:9092".to_owned() },
         };
         let two = group_by_kind(&[gap(1), framing.clone(), gap(2)]);
         assert_eq!(two.len(), 3);

@@ -41,13 +41,7 @@ impl<'a> EntitySelection<'a> {
                 }
             }
         }
-        EntitySelection {
-            session,
-            index,
-            entity,
-            filter,
-            ids,
-        }
+        EntitySelection { session, index, entity, filter, ids }
     }
 
     pub(in crate::cli) fn is_all(&self) -> bool {

@@ -24,17 +24,13 @@ pub(in crate::cli) fn parse_filter(
 
 /// Reports that the filter rejected all exchanges and, if it is about time, when they were.
 pub(in crate::cli) fn note_no_match(filter: Option<&Filter>, index: &Index, output: &mut Output) {
-    let times = index
-        .times()
-        .filter(|_| filter.is_some_and(Filter::uses_time));
+    let times = index.times().filter(|_| filter.is_some_and(Filter::uses_time));
     let period = times.map(|(first, last)| {
         let [first, last] = [first, last].map(|time| timestamp(time).strftime("%FT%T"));
         format!("; times are in UTC, and the exchanges are from {first} to {last}")
     });
     let (total, period) = (index.len(), period.unwrap_or_default());
-    output.note(&format!(
-        "no exchanges match the filter ({total} total){period}"
-    ));
+    output.note(&format!("no exchanges match the filter ({total} total){period}"));
 }
 
 /// Warns that a filter on `topics` cannot match some exchanges by name.
@@ -50,9 +46,7 @@ pub(in crate::cli) fn warn_unresolved(
     {
         return;
     }
-    let affected = index
-        .exchanges()
-        .filter(|exchange| index.has_unresolved_topic(exchange));
+    let affected = index.exchanges().filter(|exchange| index.has_unresolved_topic(exchange));
     output.note(&format!(
         "--filter: a topic name does not match the unresolved ids in {} of {} exchanges; filter by \
          the id or pass --topic-ids",

@@ -16,17 +16,13 @@ pub(super) fn detect<'p>(
     paths: &'p [PathBuf],
     options: &ExchangeOptions,
 ) -> anyhow::Result<Option<(&'p Path, IndexFile)>> {
-    let mut named = paths
-        .iter()
-        .filter_map(|path| Some((path, recognise(path)?)));
+    let mut named = paths.iter().filter_map(|path| Some((path, recognise(path)?)));
     let Some((path, name)) = named.next() else {
         return Ok(None);
     };
     let subject = format!("{} is {}", path.display(), name.kind.layout().description);
     if paths.len() > 1 {
-        return Err(anyhow!(
-            "{subject} and cannot be combined with other inputs"
-        ));
+        return Err(anyhow!("{subject} and cannot be combined with other inputs"));
     }
     if let Some(phrase) = options.applies_phrase() {
         return Err(anyhow!("{subject}; {phrase} only to captures"));

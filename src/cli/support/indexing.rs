@@ -49,9 +49,7 @@ fn open(
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
-        return Err(anyhow!(
-            "standard input is given more than once but can only be read once"
-        ));
+        return Err(anyhow!("standard input is given more than once but can only be read once"));
     }
     args.auxiliary.input_files(paths, None).check_stdout()?;
     new_session(args, output, || {
@@ -70,12 +68,7 @@ pub(in crate::cli) fn open_capture_or_dump(
     reading: Reading,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    open_traffic(
-        Traffic::read(paths, reading.follows)?,
-        args,
-        reading,
-        output,
-    )
+    open_traffic(Traffic::read(paths, reading.follows)?, args, reading, output)
 }
 
 /// Opens captures or a dump. A paste fails with the error that says what it is instead.
@@ -122,17 +115,9 @@ pub(super) fn new_session(
     output: &mut Output,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,
 ) -> anyhow::Result<Session> {
-    let keylog = args
-        .auxiliary
-        .keylog
-        .as_deref()
-        .map(KeyLogFile::open_unfinished);
+    let keylog = args.auxiliary.keylog.as_deref().map(KeyLogFile::open_unfinished);
     let (keylog, error_unless_live) = keylog.transpose().context("--keylog")?.unzip();
-    let options = Options {
-        ports: args.port.clone(),
-        keylog,
-        ..Options::default()
-    };
+    let options = Options { ports: args.port.clone(), keylog, ..Options::default() };
     let cluster = read_topic_ids(&args.auxiliary.topic_ids).context("--topic-ids")?;
     let capture = open_capture()?;
     output.inputs.add(capture.limit_report());

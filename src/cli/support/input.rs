@@ -40,16 +40,12 @@ pub(in crate::cli) fn decompress(path: &Path) -> anyhow::Result<Vec<u8>> {
 }
 
 fn read_all(path: &Path, reader: io::Result<impl Read>) -> anyhow::Result<Vec<u8>> {
-    let files = InputFiles {
-        captures: vec![path.to_owned()],
-        ..InputFiles::default()
-    };
+    let files = InputFiles { captures: vec![path.to_owned()], ..InputFiles::default() };
     files.check_stdout()?;
     match reader.and_then(|reader| read_limited(reader, MAX_INPUT_BYTES)) {
-        Err(error) if error.kind() == io::ErrorKind::FileTooLarge => Err(anyhow!(
-            "{} is {error}; list and show read log segments of any size",
-            name(path)
-        )),
+        Err(error) if error.kind() == io::ErrorKind::FileTooLarge => {
+            Err(anyhow!("{} is {error}; list and show read log segments of any size", name(path)))
+        }
         result => result.with_context(|| format!("cannot read {}", name(path))),
     }
 }
@@ -72,9 +68,5 @@ impl OpenedInputs {
 
 /// The name of an input in messages.
 pub(in crate::cli) fn name(path: &Path) -> String {
-    if path == Path::new("-") {
-        "standard input".to_owned()
-    } else {
-        path.display().to_string()
-    }
+    if path == Path::new("-") { "standard input".to_owned() } else { path.display().to_string() }
 }

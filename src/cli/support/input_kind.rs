@@ -88,10 +88,7 @@ impl<'p> Traffic<'p> {
                 _ => Ok(Traffic::Capture(paths)),
             };
         }
-        match paths
-            .iter()
-            .find(|path| path.is_file() && may_be_dump(path))
-        {
+        match paths.iter().find(|path| path.is_file() && may_be_dump(path)) {
             Some(path) => Err(anyhow!(
                 "{} is not a packet capture but a text dump, which must be the only input and \
                  cannot be followed",

@@ -42,11 +42,7 @@ impl Interrupt {
         if !is_installed {
             signals::catch_first_interrupt(&is_signalled)?;
         }
-        Ok(Interrupt {
-            is_signalled,
-            first_seen: None,
-            backlog: None,
-        })
+        Ok(Interrupt { is_signalled, first_seen: None, backlog: None })
     }
 
     /// Stops `session` after a signal, once it has indexed what had arrived. Must be polled.

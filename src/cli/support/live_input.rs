@@ -48,11 +48,7 @@ pub(in crate::cli) fn scope<T>(
     output: &mut Output,
     command: impl FnOnce(&mut LiveInput<'_>, &mut Output) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
-    let mut input = LiveInput {
-        args,
-        capture: None,
-        reporter: None,
-    };
+    let mut input = LiveInput { args, capture: None, reporter: None };
     let result = command(&mut input, output);
     let incomplete = output.inputs.ensure_complete().err();
     let error = result.as_ref().err().filter(|error| !is_closed_pipe(error));
@@ -224,11 +220,7 @@ impl LiveInput<'_> {
         };
         Interrupt::register()?;
         output.report(&match monitor.status().source {
-            LiveSource::Interface {
-                name,
-                program,
-                filter,
-            } => {
+            LiveSource::Interface { name, program, filter } => {
                 format!("capturing on {name} with {program}, filter \"{filter}\"; Ctrl-C stops")
             }
             LiveSource::Proxy { listener } => {

@@ -78,18 +78,10 @@ impl Output {
                 can_colour && anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never
             }
         };
-        let stdout = LabelledStdout {
-            stdout,
-            outlives_reader: false,
-            is_discarding: false,
-        };
+        let stdout = LabelledStdout { stdout, outlives_reader: false, is_discarding: false };
         Output {
             out: BufWriter::with_capacity(1 << 16, stdout),
-            palette: if coloured {
-                Palette::Ansi
-            } else {
-                Palette::Plain
-            },
+            palette: if coloured { Palette::Ansi } else { Palette::Plain },
             n_notes: 0,
             inputs: OpenedInputs::default(),
         }
@@ -182,10 +174,7 @@ pub(in crate::cli) fn stream(
     out: &mut dyn Write,
     write: impl FnOnce(&mut TextWriter<'_>) -> fmt::Result,
 ) -> anyhow::Result<()> {
-    let mut stream = TextWriter {
-        out,
-        io_result: Ok(()),
-    };
+    let mut stream = TextWriter { out, io_result: Ok(()) };
     let written = write(&mut stream);
     stream.io_result?;
     Ok(written?)
@@ -200,10 +189,6 @@ pub(in crate::cli) struct TextWriter<'a> {
 impl fmt::Write for TextWriter<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.io_result = self.out.write_all(text.as_bytes());
-        if self.io_result.is_ok() {
-            Ok(())
-        } else {
-            Err(fmt::Error)
-        }
+        if self.io_result.is_ok() { Ok(()) } else { Err(fmt::Error) }
     }
 }

@@ -70,11 +70,7 @@ impl PasteInput {
     ) -> anyhow::Result<Option<PasteInput>> {
         let name = name(path);
         match Paste::parse(Catalogue::current(), &content(path)?, options) {
-            Ok(paste) => Ok(Some(PasteInput {
-                name,
-                paste,
-                topic: None,
-            })),
+            Ok(paste) => Ok(Some(PasteInput { name, paste, topic: None })),
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {
                     match json {
@@ -94,11 +90,7 @@ impl PasteInput {
         output: &mut Output,
         handle: &mut ItemHandler<'_>,
     ) -> anyhow::Result<()> {
-        let mut printer = NotePrinter {
-            input: self,
-            output,
-            handle,
-        };
+        let mut printer = NotePrinter { input: self, output, handle };
         let result = self.paste.visit_best(&mut printer);
         result.map_err(|error| self.add_name(error))
     }
@@ -110,11 +102,7 @@ impl PasteInput {
         output: &mut Output,
         handle: &mut ItemHandler<'_>,
     ) -> anyhow::Result<()> {
-        let mut printer = NotePrinter {
-            input: self,
-            output,
-            handle,
-        };
+        let mut printer = NotePrinter { input: self, output, handle };
         let result = self.paste.visit(interpretation, &mut printer);
         result.map_err(|error| self.add_name(error))
     }

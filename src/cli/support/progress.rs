@@ -21,11 +21,7 @@ pub(super) struct IndexProgress<'s> {
 
 impl IndexProgress<'_> {
     pub(super) fn new(session: &Session) -> IndexProgress<'_> {
-        IndexProgress {
-            session,
-            started: Instant::now(),
-            bar: None,
-        }
+        IndexProgress { session, started: Instant::now(), bar: None }
     }
 
     pub(super) fn tick(&mut self) {
@@ -35,9 +31,8 @@ impl IndexProgress<'_> {
             return;
         }
         let progress = self.session.progress();
-        let bar = self
-            .bar
-            .get_or_insert_with(|| ProgressBar::new(progress.total).with_style(style()));
+        let bar =
+            self.bar.get_or_insert_with(|| ProgressBar::new(progress.total).with_style(style()));
         bar.set_length(progress.total);
         bar.set_position(progress.done);
     }

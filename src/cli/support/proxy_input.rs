@@ -27,10 +27,7 @@ pub(super) fn start_proxy(
     platform::make_new_files_private();
     // Suspending the process would stall the client.
     platform::signals::ignore_suspension()?;
-    let listen = args
-        .proxy
-        .listen
-        .unwrap_or(SocketAddr::from(DEFAULT_LISTEN));
+    let listen = args.proxy.listen.unwrap_or(SocketAddr::from(DEFAULT_LISTEN));
     let settings = Settings::new(&args.proxy, listen).map_err(io::Error::other)?;
     let (capture, packets) = proxy::start(ProxyOptions {
         bootstrap: &settings.bootstrap,
@@ -46,9 +43,7 @@ pub(super) fn start_proxy(
         duration: args.duration,
         copy,
     })?;
-    capture
-        .monitor()
-        .advise(settings.client_protocol, settings.warnings);
+    capture.monitor().advise(settings.client_protocol, settings.warnings);
     let brokers = Vec::from_iter(settings.bootstrap.iter().map(ToString::to_string));
     Ok((format!("proxy to {}", brokers.join(",")), capture, packets))
 }
@@ -71,23 +66,13 @@ struct Tls {
 
 impl Settings {
     fn new(args: &ProxyArgs, listen: SocketAddr) -> Result<Settings, String> {
-        let config = args
-            .command_config
-            .as_deref()
-            .map(ClientConfig::read)
-            .transpose()?;
-        let protocol = config
-            .as_ref()
-            .map(ClientConfig::security_protocol)
-            .transpose()?;
+        let config = args.command_config.as_deref().map(ClientConfig::read).transpose()?;
+        let protocol = config.as_ref().map(ClientConfig::security_protocol).transpose()?;
         let uses_tls = args.implies_tls() || protocol.is_some_and(|protocol| protocol.has_tls);
         let (mut bootstrap, mut warnings) = (args.proxy.clone(), Vec::new());
         if let Some(config) = &config {
             let servers = config.bootstrap();
-            let is_redirected = servers
-                .iter()
-                .flatten()
-                .any(|server| server.leads_to(listen));
+            let is_redirected = servers.iter().flatten().any(|server| server.leads_to(listen));
             let redirected = format!("{} already points at the proxy ({listen})", config.name());
             match (bootstrap.is_empty(), is_redirected) {
                 (true, true) => {
@@ -124,26 +109,12 @@ impl Tls {
         config: Option<&ClientConfig>,
         warnings: &mut Vec<String>,
     ) -> Result<Tls, String> {
-        let ca = store(
-            args.tls_ca.as_deref(),
-            config,
-            &client_config::CA,
-            CA_PASSWORD,
-        )?;
+        let ca = store(args.tls_ca.as_deref(), config, &client_config::CA, CA_PASSWORD)?;
         // Another certificate does not go with the configured key.
         let config_of_key = config.filter(|_| args.tls_cert.is_none());
-        let key = store(
-            args.tls_key.as_deref(),
-            config_of_key,
-            &client_config::KEY,
-            PASSWORD,
-        )?;
-        let certificate = store(
-            args.tls_cert.as_deref(),
-            config,
-            &client_config::CERTIFICATE,
-            PASSWORD,
-        )?;
+        let key = store(args.tls_key.as_deref(), config_of_key, &client_config::KEY, PASSWORD)?;
+        let certificate =
+            store(args.tls_cert.as_deref(), config, &client_config::CERTIFICATE, PASSWORD)?;
         if let (Some(key), None) = (&key, &certificate) {
             return Err(format!(
                 "the key in {} has no certificate; give one with --tls-cert",
@@ -166,12 +137,7 @@ impl Tls {
             None if args.tls_name.is_empty() => NameCheck::Host,
             None => NameCheck::AnyOf(args.tls_name.clone()),
         };
-        Ok(Tls {
-            ca,
-            certificate,
-            key,
-            name_check,
-        })
+        Ok(Tls { ca, certificate, key, name_check })
     }
 }
 
@@ -183,9 +149,7 @@ fn store(
     variable: &str,
 ) -> Result<Option<Store>, String> {
     let [password, key_password] = [variable, KEY_PASSWORD].map(|variable| Password {
-        text: env::var(variable)
-            .or_else(|_| env::var(PASSWORD))
-            .unwrap_or_default(),
+        text: env::var(variable).or_else(|_| env::var(PASSWORD)).unwrap_or_default(),
         setting: variable.to_owned(),
     });
     match (flag, config) {

@@ -53,10 +53,7 @@ pub(in crate::cli) fn reject_options(logs: &Logs, options: &ExchangeOptions) -> 
         true => ", and to `kafscope records` on segments",
         false => "",
     };
-    Err(anyhow!(
-        "{}{what}; {phrase} only to captures{hint}",
-        logs.name
-    ))
+    Err(anyhow!("{}{what}; {phrase} only to captures{hint}", logs.name))
 }
 
 /// Opens the inputs if they are logs. Fails if only some of them are.
@@ -99,10 +96,7 @@ pub(in crate::cli) fn open_logs(
         1 => first.display().to_string(),
         n => format!("{} and {} more", first.display(), n - 1),
     };
-    Ok(Some(Logs {
-        notes: found.notes,
-        ..Logs::new(name, found.files, topic)
-    }))
+    Ok(Some(Logs { notes: found.notes, ..Logs::new(name, found.files, topic) }))
 }
 
 /// Whether [`open_logs`] takes `path` for a log, be it one that it rejects.
@@ -224,20 +218,14 @@ impl Found {
         }
         for path in segments {
             match MappedFile::open(path) {
-                Ok(content) => self.files.push(SegmentFile {
-                    path: path.clone(),
-                    content,
-                }),
+                Ok(content) => self.files.push(SegmentFile { path: path.clone(), content }),
                 // A running broker has deleted it since the directory was listed.
                 Err(capture::Error::Open { source, .. })
                     if source.kind() == ErrorKind::NotFound => {}
                 Err(error) => return Err(error.into()),
             }
         }
-        let n_skipped = entries
-            .iter()
-            .filter(|path| has_other_records(path))
-            .count();
+        let n_skipped = entries.iter().filter(|path| has_other_records(path)).count();
         if n_skipped > 0 {
             self.notes.push(format!(
                 "{}: skipped {}; give the path of one to read it",

@@ -22,23 +22,12 @@ pub(in crate::cli) fn install(args: &Args) -> anyhow::Result<()> {
     let flags = &args.value_schemas;
     let warn: fn(String) = match args.command {
         Some(_) => |warning| Output::new(ColorWhen::Never).report(&warning),
-        None => |warning| {
-            DEFERRED
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .push(warning)
-        },
+        None => |warning| DEFERRED.lock().unwrap_or_else(PoisonError::into_inner).push(warning),
     };
     let url = flags.schema_registry.as_deref();
     let registry = url.map(|url| registry(url, warn)).transpose()?;
-    let keys = Arguments {
-        schemas: &flags.key_schema,
-        framings: &flags.key_framing,
-    };
-    let values = Arguments {
-        schemas: &flags.value_schema,
-        framings: &flags.value_framing,
-    };
+    let keys = Arguments { schemas: &flags.key_schema, framings: &flags.key_framing };
+    let values = Arguments { schemas: &flags.value_schema, framings: &flags.value_framing };
     let sources = Sources::load(keys, values, registry);
     sources.map_err(|why| anyhow!(why))?.install();
     Ok(())

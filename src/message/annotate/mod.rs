@@ -19,17 +19,9 @@ pub enum Interpretation {
     #[default]
     Captured,
     /// As a complete message of this type, overriding its header or its matching request.
-    Message {
-        direction: Direction,
-        api: ApiKey,
-        version: i16,
-    },
+    Message { direction: Direction, api: ApiKey, version: i16 },
     /// As the named structure, without frame or header, starting at offset `at`.
-    Structure {
-        name: String,
-        version: i16,
-        at: usize,
-    },
+    Structure { name: String, version: i16, at: usize },
 }
 
 /// A decoded message or structure.
@@ -61,28 +53,19 @@ pub(crate) fn annotate_with(
 ) -> Option<Annotated> {
     let (mut tree, decoded, subject) = match interpretation {
         Interpretation::Captured => {
-            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
-                request(catalogue, framing, bytes, sink)
-            });
+            let (tree, decoded) = builder
+                .decode(bytes.to_vec(), |bytes, sink| request(catalogue, framing, bytes, sink));
             let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
             (tree, Some(decoded), Some(subject))
         }
-        &Interpretation::Message {
-            direction: Direction::Request,
-            api,
-            version,
-        } => {
+        &Interpretation::Message { direction: Direction::Request, api, version } => {
             let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
                 request_as(catalogue, framing, bytes, api, version, sink)
             });
             // The diagnosis would use the header's API and version, which are overridden here.
             (tree, Some(decoded), None)
         }
-        &Interpretation::Message {
-            direction: Direction::Response,
-            api,
-            version,
-        } => {
+        &Interpretation::Message { direction: Direction::Response, api, version } => {
             let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
                 response(catalogue, framing, bytes, api, version, sink)
             });
@@ -221,10 +204,7 @@ fn examine(
     let tree = match subject {
         Subject::Structure(plan) => {
             let at = premises.prefix_len;
-            Builder::build(bytes.to_vec(), |bytes, sink| {
-                structure_from(plan, at, bytes, sink)
-            })
-            .0
+            Builder::build(bytes.to_vec(), |bytes, sink| structure_from(plan, at, bytes, sink)).0
         }
         Subject::Message(claim, framing) => {
             let decode = |framing, bytes| decode_message(catalogue, claim, framing, bytes).0;

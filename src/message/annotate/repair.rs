@@ -28,10 +28,7 @@ pub(super) fn repair(
     repairs: &[Repair],
     examine: Examine<'_>,
 ) -> Result<Repaired, NoRepair> {
-    let mut repaired = Repaired {
-        has_secrets: tree.has_secrets(),
-        ..Repaired::default()
-    };
+    let mut repaired = Repaired { has_secrets: tree.has_secrets(), ..Repaired::default() };
     let mut fix = step(tree, repairs, &mut repaired)?;
     let max_steps = (MAX_DECODED_BYTES / repaired.bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
     loop {

@@ -72,14 +72,7 @@ mod tests {
         let sides = align(&['a', 'b', 'c', 'd'], &['x', 'a', 'c', 'y'], |c| c);
         assert_eq!(
             sides,
-            [
-                Second('x'),
-                Both('a', 'a'),
-                First('b'),
-                Both('c', 'c'),
-                Second('y'),
-                First('d')
-            ]
+            [Second('x'), Both('a', 'a'), First('b'), Both('c', 'c'), Second('y'), First('d')]
         );
     }
 

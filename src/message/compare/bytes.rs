@@ -46,10 +46,7 @@ pub fn location_pairs(from: &Tree, to: &Tree) -> Vec<LocationPair> {
             Side::Second(to) => (None, Some(to)),
             Side::Both(from, to) => (Some(from), Some(to)),
         })
-        .map(|(from, to)| LocationPair {
-            from: from.cloned(),
-            to: to.cloned(),
-        })
+        .map(|(from, to)| LocationPair { from: from.cloned(), to: to.cloned() })
         .collect()
 }
 

@@ -17,11 +17,7 @@ pub struct Difference {
 
 /// The fields that differ, in wire order.
 pub fn differences(from: &Tree, to: &Tree) -> Vec<Difference> {
-    let mut pair = Comparison {
-        from,
-        to,
-        list: Vec::new(),
-    };
+    let mut pair = Comparison { from, to, list: Vec::new() };
     if !from.is_empty() && !to.is_empty() {
         pair.compounds(NodeId::ROOT, NodeId::ROOT);
     }
@@ -74,16 +70,10 @@ impl Comparison<'_> {
         for side in sides {
             match side {
                 Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
-                    self.list.push(Difference {
-                        from: Some(id),
-                        to: None,
-                    })
+                    self.list.push(Difference { from: Some(id), to: None })
                 }
                 Side::Second(SideNode::To(id)) if carries_data(self.to, id) => {
-                    self.list.push(Difference {
-                        from: None,
-                        to: Some(id),
-                    })
+                    self.list.push(Difference { from: None, to: Some(id) })
                 }
                 Side::Both(SideNode::From(from), SideNode::To(to)) => self.nodes(from, to),
                 _ => {}
@@ -108,10 +98,7 @@ impl Comparison<'_> {
             _ => true,
         };
         if differ {
-            self.list.push(Difference {
-                from: Some(from),
-                to: Some(to),
-            });
+            self.list.push(Difference { from: Some(from), to: Some(to) });
         }
     }
 }
@@ -119,21 +106,15 @@ impl Comparison<'_> {
 /// Whether a node is a checksum that does not match its data.
 fn is_wrong_checksum(tree: &Tree, id: NodeId) -> bool {
     match (tree.node(id).map(|node| node.role), tree.value(id)) {
-        (
-            Some(Role::Checksum {
-                computed: Some(computed),
-            }),
-            Some(Value::Uint32(stored)),
-        ) => stored != computed,
+        (Some(Role::Checksum { computed: Some(computed) }), Some(Value::Uint32(stored))) => {
+            stored != computed
+        }
         _ => false,
     }
 }
 
 fn is_null(node: &Node) -> bool {
-    matches!(
-        node.shape,
-        Shape::Array { len: None, .. } | Shape::Struct { present: false, .. }
-    )
+    matches!(node.shape, Shape::Array { len: None, .. } | Shape::Struct { present: false, .. })
 }
 
 /// Whether a node carries data, as opposed to describing the encoding of other nodes.
@@ -254,10 +235,7 @@ mod tests {
         let bytes = list.iter().flat_map(|&(n, v)| [n as u8, v as u8]).collect();
         let (tree, ()) = Builder::build(bytes, |_, sink| {
             let len = list.len() as u32;
-            let array = Shape::Array {
-                of: "Partition",
-                len: Some(len),
-            };
+            let array = Shape::Array { of: "Partition", len: Some(len) };
             let leaf = Shape::Leaf { ty: "int8" };
             let frame = BufferId::FRAME;
             let message = node("Message", None, Shape::Body { version: 0 }, Role::Plain);
@@ -265,15 +243,8 @@ mod tests {
             sink.enter(&node("Partitions", None, array, Role::Plain), frame, 0);
             for (idx, &(n, v)) in list.iter().enumerate() {
                 let at = idx * 2;
-                let shape = Shape::Struct {
-                    ty: "Partition",
-                    present: true,
-                };
-                sink.enter(
-                    &node("Partition", Some(idx as u32), shape, Role::Plain),
-                    frame,
-                    at,
-                );
+                let shape = Shape::Struct { ty: "Partition", present: true };
+                sink.enter(&node("Partition", Some(idx as u32), shape, Role::Plain), frame, at);
                 let number = node("Index", None, leaf, Role::Partition);
                 sink.value(&number, Value::Int8(n), Span::new(frame, at, at + 1));
                 let value = node("Value", None, leaf, Role::Plain);

@@ -30,11 +30,7 @@ pub struct FieldSignature {
 
 impl FieldSignature {
     fn of(field: &FieldPlan, tag: Option<u32>) -> FieldSignature {
-        FieldSignature {
-            ty: field.field.ty_name.as_str(),
-            nullable: field.nullable,
-            tag,
-        }
+        FieldSignature { ty: field.field.ty_name.as_str(), nullable: field.nullable, tag }
     }
 }
 
@@ -104,12 +100,7 @@ fn add_unpaired(
         Presence::Added => (None, signature),
         Presence::Removed => (signature, None),
     };
-    list.push(Change {
-        path: path.clone(),
-        was,
-        is,
-        about: field.node.about,
-    });
+    list.push(Change { path: path.clone(), was, is, about: field.node.about });
     if let Some((inner, suffix)) = structure(field) {
         for field in inner.in_order() {
             add_unpaired(field, &format!("{path}{suffix}"), presence, list);
@@ -120,10 +111,7 @@ fn add_unpaired(
 fn compare_fields(was: FieldWithTag, is: FieldWithTag, path: &str, list: &mut Vec<Change>) {
     let (field, tag) = is;
     let path = join(path, field.node.name);
-    let signature = [
-        FieldSignature::of(was.0, was.1),
-        FieldSignature::of(field, tag),
-    ];
+    let signature = [FieldSignature::of(was.0, was.1), FieldSignature::of(field, tag)];
     let inner = (structure(was.0), structure(field));
     let [before, after] = signature;
     if before != after {
@@ -178,25 +166,14 @@ mod tests {
 
     fn describe_changes(api: &str, direction: Direction, from: i16, to: i16) -> Vec<String> {
         let api = ApiKey::parse(api).unwrap();
-        let plan = |version| {
-            Catalogue::current()
-                .api_plan(api, direction, version)
-                .unwrap()
-        };
+        let plan = |version| Catalogue::current().api_plan(api, direction, version).unwrap();
         let text = |signature: &Option<FieldSignature>| match signature {
             Some(signature) => signature.to_string(),
             None => "-".to_owned(),
         };
         changes(plan(from), plan(to))
             .iter()
-            .map(|change| {
-                format!(
-                    "{}: {} > {}",
-                    change.path,
-                    text(&change.was),
-                    text(&change.is)
-                )
-            })
+            .map(|change| format!("{}: {} > {}", change.path, text(&change.was), text(&change.is)))
             .collect()
     }
 
@@ -213,10 +190,7 @@ mod tests {
         );
         assert_eq!(
             describe_changes("DeleteTopics", Direction::Response, 5, 6),
-            [
-                "Responses[].Name: string > string, nullable",
-                "Responses[].TopicId: - > uuid",
-            ]
+            ["Responses[].Name: string > string, nullable", "Responses[].TopicId: - > uuid",]
         );
     }
 

@@ -10,11 +10,8 @@ const MAX_PLAUSIBLE_VERSION: i16 = 9999;
 
 /// For each node, whether it must be removed together with its descendants.
 pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Vec<bool> {
-    let errors: Vec<&NodeProblem> = tree
-        .problems()
-        .iter()
-        .filter(|found| may_misalign(found))
-        .collect();
+    let errors: Vec<&NodeProblem> =
+        tree.problems().iter().filter(|found| may_misalign(found)).collect();
     let mut untrusted = vec![false; tree.len()];
     let mut mark = |nodes: Vec<NodeId>| {
         for id in nodes {
@@ -59,17 +56,13 @@ pub(crate) fn is_intact(tree: &Tree) -> bool {
 /// The request or response header of a message.
 pub(super) fn header(tree: &Tree) -> Option<NodeId> {
     let shape = |id| tree.node(id).map(|node| node.shape);
-    tree.children(NodeId::ROOT)
-        .find(|&id| matches!(shape(id), Some(Shape::Header { .. })))
+    tree.children(NodeId::ROOT).find(|&id| matches!(shape(id), Some(Shape::Header { .. })))
 }
 
 /// Whether a problem can mean that bytes were read as the wrong field.
 fn may_misalign(found: &NodeProblem) -> bool {
     found.problem.severity == Severity::Error
-        && !matches!(
-            found.problem.code,
-            Code::Gap | Code::Checksum | Code::Diagnosis
-        )
+        && !matches!(found.problem.code, Code::Gap | Code::Checksum | Code::Diagnosis)
 }
 
 fn enclosing(tree: &Tree, id: NodeId, roles: &[Role]) -> Option<NodeId> {
@@ -83,14 +76,10 @@ fn in_batch(tree: &Tree, batch: NodeId, found: &NodeProblem) -> Vec<NodeId> {
     }
     if !has_valid_checksum(tree, batch) {
         // The batch length is unreliable, and so is the start of every later batch.
-        let is_content = |&id: &NodeId| {
-            tree.node(id)
-                .is_some_and(|node| node.section == Section::Record)
-        };
+        let is_content =
+            |&id: &NodeId| tree.node(id).is_some_and(|node| node.section == Section::Record);
         let content = tree.children(batch).filter(is_content);
-        return content
-            .chain(with_later_siblings(tree, batch).skip(1))
-            .collect();
+        return content.chain(with_later_siblings(tree, batch).skip(1)).collect();
     }
     match enclosing(tree, found.node, &[Role::Record]) {
         Some(record) if found.problem.place != FieldRef::Field("offset_delta") => {
@@ -117,19 +106,12 @@ fn with_later_siblings(tree: &Tree, first: NodeId) -> impl Iterator<Item = NodeI
 /// Everything except the size and the fixed fields of a plausible header.
 fn all_but_header(tree: &Tree) -> Vec<NodeId> {
     let is_plausible = tree.node(NodeId::ROOT).is_some_and(|root| {
-        matches!(
-            root.shape,
-            Shape::Message {
-                version: -1..=MAX_PLAUSIBLE_VERSION
-            }
-        )
+        matches!(root.shape, Shape::Message { version: -1..=MAX_PLAUSIBLE_VERSION })
     });
     let is_framed = tree.field(NodeId::ROOT, "Frame").is_some();
     let Some(header) = header(tree).filter(|_| is_plausible && is_framed) else {
         return tree.children(NodeId::ROOT).collect();
     };
     let tagged_fields = tree.children(header).filter(|&id| tree.value(id).is_none());
-    tagged_fields
-        .chain(with_later_siblings(tree, header).skip(1))
-        .collect()
+    tagged_fields.chain(with_later_siblings(tree, header).skip(1)).collect()
 }

@@ -37,15 +37,8 @@ pub(super) enum Data {
 }
 
 /// The parts of a SASL token that name the user or the mechanism.
-const PUBLIC_SASL_PARTS: [&str; 7] = [
-    "authzid",
-    "authcid",
-    "user",
-    "channel_binding_flag",
-    "iterations",
-    "scheme",
-    "mechanism",
-];
+const PUBLIC_SASL_PARTS: [&str; 7] =
+    ["authzid", "authcid", "user", "channel_binding_flag", "iterations", "scheme", "mechanism"];
 
 /// Errors whose messages can quote a config value or the CRC of a batch.
 const QUOTING_ERRORS: [i16; 3] = [CORRUPT_MESSAGE, INVALID_CONFIG, POLICY_VIOLATION];
@@ -58,10 +51,7 @@ pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
         let action = match tree.node(id) {
             _ if parent.is_some_and(|&parent| parent != Action::Keep) => Action::Skip,
             Some(node) if !is_untrusted => match private_data(tree, id, node) {
-                Some(data) => Action::Overwrite {
-                    prefix: prefix_len(tree, id, node),
-                    data,
-                },
+                Some(data) => Action::Overwrite { prefix: prefix_len(tree, id, node), data },
                 None => Action::Keep,
             },
             _ => Action::Discard,
@@ -153,9 +143,7 @@ fn embeds_credentials(value: &[u8]) -> bool {
 
 /// Whether an error message has one of [`QUOTING_ERRORS`], or answers a request with secrets.
 fn may_quote_private_data(tree: &Tree, message: NodeId) -> bool {
-    let code = tree
-        .ancestors(message)
-        .find_map(|id| tree.field(id, "ErrorCode"));
+    let code = tree.ancestors(message).find_map(|id| tree.field(id, "ErrorCode"));
     let code = code.and_then(|code| tree.value(code));
     let mut requests = tree.ancestors(message).filter_map(|id| {
         let api = tree.node(id)?.name.strip_suffix("Response")?;

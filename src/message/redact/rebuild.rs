@@ -11,18 +11,9 @@ pub(super) fn rebuild(tree: &Tree, actions: &[Action]) -> Tree {
     let mut buffers = approved_bytes(tree, actions);
     let checksums = update_checksums(tree, actions, &mut buffers);
     let buffers: Vec<Arc<Vec<u8>>> = buffers.into_iter().map(Arc::new).collect();
-    let frame = buffers
-        .first()
-        .map(|frame| frame.to_vec())
-        .unwrap_or_default();
+    let frame = buffers.first().map(|frame| frame.to_vec()).unwrap_or_default();
     let problems = problems(tree, actions);
-    let replay = Replay {
-        tree,
-        actions,
-        buffers,
-        checksums,
-        problems,
-    };
+    let replay = Replay { tree, actions, buffers, checksums, problems };
     let (redacted, ()) = Builder::with_cluster_of(tree).decode(frame, |_, sink| {
         for (number, (bytes, original)) in
             (0..=u16::MAX).zip(replay.buffers.iter().zip(tree.buffers()))
@@ -38,16 +29,11 @@ pub(super) fn rebuild(tree: &Tree, actions: &[Action]) -> Tree {
 
 pub(super) fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
     let originals = tree.buffers().iter();
-    let mut buffers: Vec<_> = originals
-        .map(|buffer| vec![FILLER; buffer.bytes.len()])
-        .collect();
+    let mut buffers: Vec<_> = originals.map(|buffer| vec![FILLER; buffer.bytes.len()]).collect();
     for (id, &action) in tree.nodes().zip(actions) {
         let span = match action {
             Action::Keep if tree.value(id).is_some() => tree.span(id),
-            Action::Overwrite { prefix, .. } => Span {
-                len: prefix,
-                ..tree.span(id)
-            },
+            Action::Overwrite { prefix, .. } => Span { len: prefix, ..tree.span(id) },
             _ => continue,
         };
         if let Some(target) = slice_mut(&mut buffers, span) {
@@ -58,9 +44,7 @@ pub(super) fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
 }
 
 fn slice_mut(buffers: &mut [Vec<u8>], span: Span) -> Option<&mut [u8]> {
-    buffers
-        .get_mut(usize::from(span.buffer.0))?
-        .get_mut(span.at..span.end())
+    buffers.get_mut(usize::from(span.buffer.0))?.get_mut(span.at..span.end())
 }
 
 /// Replaces every CRC, from which a short value could be guessed. Returns the new role and value.
@@ -105,10 +89,7 @@ fn problems(tree: &Tree, actions: &[Action]) -> HashMap<NodeId, Vec<Problem>> {
         if !keeps_text {
             "details redacted".clone_into(&mut problem.message);
         }
-        problems
-            .entry(node.unwrap_or(NodeId::ROOT))
-            .or_default()
-            .push(problem);
+        problems.entry(node.unwrap_or(NodeId::ROOT)).or_default().push(problem);
     }
     problems
 }
@@ -200,8 +181,6 @@ impl Replay<'_> {
 
     fn bytes(&self, span: Span) -> &[u8] {
         let buffer = self.buffers.get(usize::from(span.buffer.0));
-        buffer
-            .and_then(|buffer| buffer.get(span.at..span.end()))
-            .unwrap_or_default()
+        buffer.and_then(|buffer| buffer.get(span.at..span.end())).unwrap_or_default()
     }
 }

@@ -23,12 +23,7 @@ pub(super) fn serialize(
     actions: &[Action],
     buffers: &[Vec<u8>],
 ) -> io::Result<Serialized> {
-    let mut serializer = Serializer {
-        tree,
-        actions,
-        buffers,
-        resized: Vec::new(),
-    };
+    let mut serializer = Serializer { tree, actions, buffers, resized: Vec::new() };
     let bytes = serializer.node(NodeId::ROOT)?.into_owned();
     let mut resized = serializer.resized;
     resized.sort_unstable_by_key(|(range, _)| range.start);

@@ -55,9 +55,7 @@ impl Builder {
 
     /// A builder for another message from the same capture as `tree`.
     pub(crate) fn with_cluster_of(tree: &Tree) -> Builder {
-        tree.capture_cluster
-            .clone()
-            .map_or_else(|| Builder::new(Vec::new()), Builder::with_cluster)
+        tree.capture_cluster.clone().map_or_else(|| Builder::new(Vec::new()), Builder::with_cluster)
     }
 
     /// Creates a builder that resolves topic ids and node ids with a capture's cluster metadata.
@@ -191,9 +189,7 @@ impl Sink for Builder {
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
         // Buffers are numbered in order of arrival.
         debug_assert_eq!(usize::from(buffer.0), self.tree.buffers.len());
-        self.tree
-            .buffers
-            .push(Buffer::new(Arc::clone(bytes), Some(source)));
+        self.tree.buffers.push(Buffer::new(Arc::clone(bytes), Some(source)));
     }
 }
 

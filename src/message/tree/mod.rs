@@ -46,11 +46,7 @@ pub struct Buffer {
 
 impl Buffer {
     fn new(bytes: Arc<Vec<u8>>, source: Option<Span>) -> Buffer {
-        Buffer {
-            bytes,
-            source,
-            nodes: 0..0,
-        }
+        Buffer { bytes, source, nodes: 0..0 }
     }
 }
 
@@ -213,8 +209,7 @@ impl Tree {
 
     /// The child with this name.
     pub(crate) fn field(&self, id: NodeId, name: &str) -> Option<NodeId> {
-        self.children(id)
-            .find(|&child| self.node(child).is_some_and(|node| node.name == name))
+        self.children(id).find(|&child| self.node(child).is_some_and(|node| node.name == name))
     }
 
     /// The content of a non-null string or bytes leaf.
@@ -228,10 +223,7 @@ impl Tree {
     /// The span of a string or bytes field without its length prefix; empty for other nodes.
     pub(crate) fn value_span(&self, id: NodeId) -> Span {
         let span = self.span(id);
-        let len = self
-            .text_or_bytes(id)
-            .unwrap_or_else(|| self.content(id))
-            .len();
+        let len = self.text_or_bytes(id).unwrap_or_else(|| self.content(id)).len();
         Span::new(span.buffer, span.end() - len.min(span.len), span.end())
     }
 
@@ -248,15 +240,10 @@ impl Tree {
 
     /// The innermost node that contains byte `at` of `buffer`.
     pub fn at(&self, buffer: BufferId, at: usize) -> Option<NodeId> {
-        let root = self
-            .entries
-            .iter()
-            .position(|entry| entry.span.contains(buffer, at))?;
+        let root = self.entries.iter().position(|entry| entry.span.contains(buffer, at))?;
         let mut id = NodeId(root as u32);
         loop {
-            let inner = self
-                .children(id)
-                .find(|&child| self.span(child).contains(buffer, at));
+            let inner = self.children(id).find(|&child| self.span(child).contains(buffer, at));
             match inner {
                 Some(child) => id = child,
                 None => return Some(id),
@@ -310,9 +297,7 @@ impl Tree {
         // The hex grid calls this for every byte; the ranges are sorted and disjoint.
         let hidden = self.hidden();
         let idx = hidden.partition_point(|span| (span.buffer.0, span.end()) <= (buffer.0, at));
-        hidden
-            .get(idx)
-            .is_some_and(|span| span.contains(buffer, at))
+        hidden.get(idx).is_some_and(|span| span.contains(buffer, at))
     }
 
     /// Whether a node is a leaf that outputs must mask.
@@ -328,11 +313,7 @@ impl Tree {
             return bytes.into();
         }
         let mask = |(at, &byte)| {
-            if self.hides(span.buffer, at) {
-                b'*'
-            } else {
-                byte
-            }
+            if self.hides(span.buffer, at) { b'*' } else { byte }
         };
         (span.at..).zip(bytes).map(mask).collect()
     }
@@ -348,9 +329,7 @@ impl Tree {
     /// Whether any byte of `span` was not captured.
     pub fn overlaps_gap(&self, span: Span) -> bool {
         let idx = self.gaps.partition_point(|gap| gap.end() <= span.at);
-        self.gaps
-            .get(idx)
-            .is_some_and(|gap| gap.buffer == span.buffer && gap.at < span.end())
+        self.gaps.get(idx).is_some_and(|gap| gap.buffer == span.buffer && gap.at < span.end())
     }
 
     /// Whether any byte of the message was not captured.
@@ -360,10 +339,7 @@ impl Tree {
 
     /// The topic names and broker addresses known for this message.
     pub fn cluster(&self) -> ClusterLookup<'_> {
-        ClusterLookup {
-            here: Some(&self.own_cluster),
-            elsewhere: self.capture_cluster.as_deref(),
-        }
+        ClusterLookup { here: Some(&self.own_cluster), elsewhere: self.capture_cluster.as_deref() }
     }
 
     pub(crate) fn notes(&self) -> &[String] {
@@ -402,10 +378,7 @@ impl Tree {
 
     /// Adds a problem that concerns the whole message.
     pub fn add_problem(&mut self, problem: Problem) {
-        self.problems.push(NodeProblem {
-            problem,
-            node: NodeId::ROOT,
-        });
+        self.problems.push(NodeProblem { problem, node: NodeId::ROOT });
     }
 
     fn entry(&self, id: NodeId) -> Option<&Entry> {

@@ -51,10 +51,7 @@ impl Tree {
     pub fn problem_path(&self, found: &NodeProblem) -> String {
         let is_tag_wrapper = |id: NodeId| {
             self.node(id).is_some_and(|node| {
-                matches!(
-                    node.shape,
-                    Shape::TaggedFields { .. } | Shape::TaggedField { .. }
-                )
+                matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. })
             })
         };
         let mut path = self.path(found.node);

@@ -20,11 +20,7 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
         let node = &entry.node;
         match (node.role, node.shape) {
             (Role::Secret, _) => leaves.push(id),
-            (Role::Payload, _)
-                if tree
-                    .text_or_bytes(id)
-                    .is_some_and(is_secret_metadata_record) =>
-            {
+            (Role::Payload, _) if tree.text_or_bytes(id).is_some_and(is_secret_metadata_record) => {
                 leaves.push(id);
             }
             (Role::TopicName | Role::TopicId, _) if node.section != Section::Record => {
@@ -42,10 +38,7 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
     for (number, buffer) in tree.buffers.iter().enumerate().rev() {
-        if spans
-            .iter()
-            .any(|span| usize::from(span.buffer.0) == number)
-        {
+        if spans.iter().any(|span| usize::from(span.buffer.0) == number) {
             spans.extend(buffer.source);
         }
     }
@@ -90,9 +83,7 @@ fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
         Sensitivity::UnlessPublicConfig => !tree.config_name(id).is_some_and(is_public_config),
         Sensitivity::IfSensitiveConfig => {
             // The flag of a config also covers its synonyms.
-            let flag = tree
-                .ancestors(id)
-                .find_map(|id| tree.field(id, "IsSensitive"));
+            let flag = tree.ancestors(id).find_map(|id| tree.field(id, "IsSensitive"));
             flag.and_then(|flag| tree.value(flag)) == Some(Value::Bool(true))
                 || tree.config_name(id).is_some_and(is_credential_config)
         }
@@ -103,9 +94,6 @@ impl Tree {
     /// The name that belongs to the config value `id`.
     pub(crate) fn config_name(&self, id: NodeId) -> Option<&[u8]> {
         let config = self.parent(id)?;
-        self.text_or_bytes(
-            self.field(config, "Name")
-                .or_else(|| self.field(config, "Key"))?,
-        )
+        self.text_or_bytes(self.field(config, "Name").or_else(|| self.field(config, "Key"))?)
     }
 }

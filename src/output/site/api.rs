@@ -23,10 +23,7 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry) -> fmt::Result {
         part: SiteSection::Apis,
         dress: PageAssets::REFERENCE,
         heading: &entry.name,
-        place: Position::Below {
-            above: &[],
-            here: &entry.name,
-        },
+        place: Position::Below { above: &[], here: &entry.name },
     };
     template.open(out)?;
     let api_info = lead(out, entry)?;
@@ -61,10 +58,7 @@ fn summary_facts(entry: &ApiEntry, api_info: Option<&ApiFacts>) -> Vec<Fact> {
         Fact::new("API key", entry.api.0),
         Fact::new("Supported versions", entry.request.valid),
         Fact::new("All versions", entry.versions),
-        Fact::new(
-            "Flexible from",
-            flexible.map_or("never".to_owned(), |from| format!("v{from}")),
-        ),
+        Fact::new("Flexible from", flexible.map_or("never".to_owned(), |from| format!("v{from}"))),
         Fact::new(
             "Headers (latest version)",
             format!(
@@ -95,12 +89,7 @@ fn purpose(out: &mut String, api_info: &ApiFacts) -> fmt::Result {
     if !api_info.kips.is_empty() {
         writeln!(out, "<div class=\"prose\"><h3>Related KIPs</h3>\n<ul>")?;
         for fact in &api_info.kips {
-            writeln!(
-                out,
-                "<li><b>KIP-{}</b> {}</li>",
-                fact.kip,
-                Markup(&fact.what)
-            )?;
+            writeln!(out, "<li><b>KIP-{}</b> {}</li>", fact.kip, Markup(&fact.what))?;
         }
         writeln!(out, "</ul></div>")?;
     }
@@ -142,12 +131,8 @@ fn row(
     older: Option<i16>,
     version: i16,
 ) -> Result<String, fmt::Error> {
-    let fact = api_info.and_then(|api_info| {
-        api_info
-            .versions
-            .iter()
-            .find(|fact| fact.version == version)
-    });
+    let fact =
+        api_info.and_then(|api_info| api_info.versions.iter().find(|fact| fact.version == version));
     let mut out = format!(
         "<tr id=\"v{version}\"><th scope=\"row\"><a href=\"{}\">v{version}</a>",
         entry.version_page(version)

@@ -108,11 +108,7 @@ fn cells(
     for byte in bytes.iter().take(MAX_SHOWN_BYTES) {
         write!(hex, "{byte:02x} ")?;
     }
-    let more = if bytes.len() > MAX_SHOWN_BYTES {
-        "…"
-    } else {
-        ""
-    };
+    let more = if bytes.len() > MAX_SHOWN_BYTES { "…" } else { "" };
     write!(
         out,
         "<td class=\"{side} at\"><a href=\"{}#{}\">{:04x}</a></td><td class=\"raw\">{}{more}</td>\

@@ -22,10 +22,7 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
         part: SiteSection::Apis,
         dress: PageAssets::REFERENCE,
         heading: &heading,
-        place: Position::Below {
-            above: &above,
-            here: &here,
-        },
+        place: Position::Below { above: &above, here: &here },
     };
     template.open(out)?;
     version_nav(out, entry, from, to)?;
@@ -35,10 +32,7 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
         link_errors(out, &version_fact(fact))?;
         writeln!(out, "</p>")?;
     }
-    let mut notes = diff
-        .notes()
-        .filter_map(|note| Some((note.code.name()?, note)))
-        .peekable();
+    let mut notes = diff.notes().filter_map(|note| Some((note.code.name()?, note))).peekable();
     if notes.peek().is_some() {
         writeln!(out, "<ul class=\"prose\">")?;
         for (name, note) in notes {
@@ -60,18 +54,10 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
 fn version_nav(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fmt::Result {
     write!(out, "<nav class=\"turn\" aria-label=\"Adjacent versions\">")?;
     if let Some((before, _)) = entry.pairs().find(|&(_, newer)| newer == from) {
-        write!(
-            out,
-            "<a href=\"{}\">← v{before} → v{from}</a>",
-            entry.diff_page(before, from)
-        )?;
+        write!(out, "<a href=\"{}\">← v{before} → v{from}</a>", entry.diff_page(before, from))?;
     }
     for version in [from, to] {
-        write!(
-            out,
-            "<a href=\"{}\">Layout of v{version}</a>",
-            entry.version_page(version)
-        )?;
+        write!(out, "<a href=\"{}\">Layout of v{version}</a>", entry.version_page(version))?;
     }
     if let Some((_, after)) = entry.pairs().find(|&(older, _)| older == to) {
         write!(
@@ -99,21 +85,12 @@ fn side(out: &mut String, entry: &ApiEntry, side: &PlanPair) -> fmt::Result {
             anchor: anchor.to_owned(),
         };
         writeln!(out, "<h3>Smallest {anchor} in each version</h3>")?;
-        layouts(
-            out,
-            [
-                &column(&from, side.from.version),
-                &column(&to, side.to.version),
-            ],
-        )?;
+        layouts(out, [&column(&from, side.from.version), &column(&to, side.to.version)])?;
     }
     writeln!(out, "</section>")
 }
 
 fn size(tree: &Tree) -> String {
-    let size = tree
-        .buffers()
-        .first()
-        .map_or(0, |buffer| buffer.bytes.len());
+    let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
     n_bytes(size as u64)
 }

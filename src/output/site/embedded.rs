@@ -146,19 +146,10 @@ mod tests {
             out
         };
         let joins = text("JoinGroup", Direction::Request);
-        assert!(
-            joins.contains("<code>Protocols[].Metadata</code> contains the member"),
-            "{joins}"
-        );
-        assert!(
-            joins.contains("href=\"ConsumerProtocolSubscription.html\""),
-            "{joins}"
-        );
+        assert!(joins.contains("<code>Protocols[].Metadata</code> contains the member"), "{joins}");
+        assert!(joins.contains("href=\"ConsumerProtocolSubscription.html\""), "{joins}");
         let fetched = text("Fetch", Direction::Response);
-        assert!(
-            fetched.contains("Responses[].Partitions[].Records"),
-            "{fetched}"
-        );
+        assert!(fetched.contains("Responses[].Partitions[].Records"), "{fetched}");
         assert_eq!(text("Heartbeat", Direction::Request), "");
     }
 }

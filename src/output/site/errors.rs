@@ -66,11 +66,7 @@ fn error(out: &mut String, map: &SiteMap, code: ErrorCode) -> fmt::Result {
         writeln!(out, "<p class=\"meta\">{}</p>", Markup(rest.join(" ")))?;
     }
     for note in version_notes(code) {
-        writeln!(
-            out,
-            "<p class=\"meta\">Version: {}.</p>",
-            Markup(note.to_string())
-        )?;
+        writeln!(out, "<p class=\"meta\">Version: {}.</p>", Markup(note.to_string()))?;
     }
     let mut apis = code.apis().filter_map(|api| map.api(api)).peekable();
     if apis.peek().is_some() {

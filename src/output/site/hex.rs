@@ -12,12 +12,7 @@ pub(super) fn hex(out: &mut String, runs: &[(Section, &[u8])]) -> fmt::Result {
     for (idx, (section, bytes)) in runs.enumerate() {
         let space = if idx > 0 { " " } else { "" };
         let digits: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        write!(
-            out,
-            "{space}<i class=\"{}\">{}</i>",
-            section_class(*section),
-            digits.join(" ")
-        )?;
+        write!(out, "{space}<i class=\"{}\">{}</i>", section_class(*section), digits.join(" "))?;
     }
     write!(out, "</span>")
 }

@@ -19,16 +19,8 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
         place: Position::Top,
     };
     template.open(out)?;
-    let n_versions: usize = map
-        .apis
-        .iter()
-        .map(|entry| entry.versions.iter().count())
-        .sum();
-    let n_supported = map
-        .apis
-        .iter()
-        .filter(|entry| !entry.request.valid.is_empty())
-        .count();
+    let n_versions: usize = map.apis.iter().map(|entry| entry.versions.iter().count()).sum();
+    let n_supported = map.apis.iter().filter(|entry| !entry.request.valid.is_empty()).count();
     writeln!(
         out,
         "<p class=\"lead\">{} APIs in {n_versions} versions: the purpose of each API, every \
@@ -59,9 +51,7 @@ fn row(out: &mut String, entry: &ApiEntry) -> fmt::Result {
         valid if valid.is_empty() => "removed".to_owned(),
         valid => valid.to_string(),
     };
-    let flexible = entry
-        .flexible_from()
-        .map_or("never".to_owned(), |from| format!("{from}+"));
+    let flexible = entry.flexible_from().map_or("never".to_owned(), |from| format!("{from}+"));
     write!(
         out,
         "<tr data-key=\"{0}\" data-q=\"{1}\"><td class=\"number soft\">{0}</td>\
@@ -76,11 +66,7 @@ fn row(out: &mut String, entry: &ApiEntry) -> fmt::Result {
     )?;
     for version in entry.versions.iter() {
         let class = support_attributes(entry, version);
-        write!(
-            out,
-            "<a href=\"{}\"{class}>{version}</a>",
-            entry.version_page(version)
-        )?;
+        write!(out, "<a href=\"{}\"{class}>{version}</a>", entry.version_page(version))?;
     }
     writeln!(
         out,

@@ -13,11 +13,7 @@ pub(super) fn lead(
 ) -> Result<Option<&'static ApiFacts>, fmt::Error> {
     let api_info = api_facts(entry.api);
     if let Some(api_info) = api_info {
-        writeln!(
-            out,
-            "<p class=\"lead summary\">{}</p>",
-            Markup(&api_info.summary)
-        )?;
+        writeln!(out, "<p class=\"lead summary\">{}</p>", Markup(&api_info.summary))?;
     }
     Ok(api_info)
 }
@@ -28,10 +24,7 @@ pub(super) fn version_bar(out: &mut String, entry: &ApiEntry, here: Option<i16>)
     for version in entry.versions.iter() {
         let class = support_attributes(entry, version);
         if here == Some(version) {
-            write!(
-                out,
-                "<li><span aria-current=\"page\">v{version}</span></li>"
-            )?;
+            write!(out, "<li><span aria-current=\"page\">v{version}</span></li>")?;
         } else {
             write!(
                 out,
@@ -74,9 +67,8 @@ pub(super) fn link_errors(out: &mut String, text: &str) -> fmt::Result {
 
 /// Writes links to the errors, in alphabetical order.
 pub(super) fn error_chips(out: &mut String, codes: impl Iterator<Item = ErrorCode>) -> fmt::Result {
-    let mut errors: Vec<(&str, ErrorCode)> = codes
-        .filter_map(|code| Some((code.name()?, code)))
-        .collect();
+    let mut errors: Vec<(&str, ErrorCode)> =
+        codes.filter_map(|code| Some((code.name()?, code))).collect();
     errors.sort_unstable();
     write!(out, "<ul class=\"chips\">")?;
     for (name, code) in errors {
@@ -105,12 +97,7 @@ pub(super) fn api_chips<'m>(
 ) -> fmt::Result {
     write!(out, "<ul class=\"chips\">")?;
     for entry in entries {
-        write!(
-            out,
-            "<li><a href=\"{}\">{}</a></li>",
-            entry.page(),
-            Markup(&entry.name)
-        )?;
+        write!(out, "<li><a href=\"{}\">{}</a></li>", entry.page(), Markup(&entry.name))?;
     }
     writeln!(out, "</ul>")
 }

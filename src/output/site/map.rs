@@ -66,10 +66,7 @@ impl SiteMap {
             .names()
             .filter_map(|name| catalogue.definition(name)?.ok())
             .filter(|definition| !matches!(definition.kind, Kind::Request | Kind::Response))
-            .map(|definition| StructureEntry {
-                definition,
-                stem: stems.take(&definition.name),
-            })
+            .map(|definition| StructureEntry { definition, stem: stems.take(&definition.name) })
             .collect();
         SiteMap { apis, structures }
     }
@@ -79,9 +76,7 @@ impl SiteMap {
     }
 
     pub(super) fn structure(&self, name: &str) -> Option<&StructureEntry> {
-        self.structures
-            .iter()
-            .find(|entry| entry.definition.name == name)
+        self.structures.iter().find(|entry| entry.definition.name == name)
     }
 }
 
@@ -142,9 +137,7 @@ impl Stems {
     fn new() -> Stems {
         let fixed = [INDEX, ERRORS, TYPES, STRUCTURES];
         let taken = fixed.map(|name| name.trim_end_matches(".html").to_owned());
-        Stems {
-            taken: taken.into_iter().collect(),
-        }
+        Stems { taken: taken.into_iter().collect() }
     }
 
     /// Returns a unique stem for `name`. A stem has a hyphen only before its numeric suffix, so it
@@ -194,10 +187,7 @@ mod tests {
         let catalogue = Catalogue::current();
         let map = SiteMap::new(catalogue);
         assert_eq!(map.apis.len(), ApiKey::all().count());
-        assert_eq!(
-            2 * map.apis.len() + map.structures.len(),
-            catalogue.names().count()
-        );
+        assert_eq!(2 * map.apis.len() + map.structures.len(), catalogue.names().count());
         let fetch = map.api(ApiKey::FETCH).unwrap();
         assert_eq!(fetch.version_page(4), "Fetch-v4.html");
         assert_eq!(fetch.pairs().next(), Some((0, 1)));

@@ -69,8 +69,7 @@ pub fn write_site(dir: &Path) -> Result<Written, SiteError> {
         while let Some(page) = pages.get(next.fetch_add(1, Ordering::Relaxed)) {
             text.clear();
             let name = page.name();
-            page.write(&mut text, &map)
-                .map_err(|_| SiteError::Unwritten { page: name.clone() })?;
+            page.write(&mut text, &map).map_err(|_| SiteError::Unwritten { page: name.clone() })?;
             dir.write(&name, &text)?;
             written.n_pages += 1;
             written.n_bytes += text.len();
@@ -79,9 +78,7 @@ pub fn write_site(dir: &Path) -> Result<Written, SiteError> {
     };
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
     let parts: Vec<Result<Written, SiteError>> = thread::scope(|scope| {
-        let others: Vec<_> = (1..n_threads.min(MAX_THREADS))
-            .map(|_| scope.spawn(work))
-            .collect();
+        let others: Vec<_> = (1..n_threads.min(MAX_THREADS)).map(|_| scope.spawn(work)).collect();
         let mut parts = vec![work()];
         parts.extend(others.into_iter().map(|other| match other.join() {
             Ok(part) => part,

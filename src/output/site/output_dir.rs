@@ -50,15 +50,10 @@ impl OutputDir {
     /// Prepares the directory for the pages in `names`, failing if that could overwrite other
     /// files.
     pub(super) fn claim(path: &Path, names: HashSet<String>) -> Result<OutputDir, SiteError> {
-        fs::create_dir_all(path).map_err(|source| SiteError::Make {
-            path: path.to_owned(),
-            source,
-        })?;
+        fs::create_dir_all(path)
+            .map_err(|source| SiteError::Make { path: path.to_owned(), source })?;
         let previous = read_marker(path)?;
-        let read_error = |source| SiteError::Read {
-            path: path.to_owned(),
-            source,
-        };
+        let read_error = |source| SiteError::Read { path: path.to_owned(), source };
         for entry in fs::read_dir(path).map_err(read_error)? {
             let name = entry.map_err(read_error)?.file_name();
             let name = name.to_string_lossy();
@@ -70,10 +65,7 @@ impl OutputDir {
                 None => false,
             };
             if !is_allowed {
-                return Err(SiteError::Foreign {
-                    path: path.to_owned(),
-                    found: name.into_owned(),
-                });
+                return Err(SiteError::Foreign { path: path.to_owned(), found: name.into_owned() });
             }
         }
         let previous = previous.unwrap_or_default();
@@ -117,10 +109,7 @@ impl OutputDir {
 /// Returns the pages of the previous run; `None` if there is no valid marker.
 fn read_marker(dir: &Path) -> Result<Option<HashSet<String>>, SiteError> {
     let path = dir.join(MARKER);
-    let read_error = |source| SiteError::Read {
-        path: path.clone(),
-        source,
-    };
+    let read_error = |source| SiteError::Read { path: path.clone(), source };
     let is_marker = match fs::symlink_metadata(&path) {
         Ok(found) => found.is_file() && found.len() <= MAX_MARKER_BYTES,
         Err(error) if error.kind() == io::ErrorKind::NotFound => false,
@@ -205,11 +194,7 @@ mod tests {
         // An invalid marker, or one that does not list the page, does not permit overwriting.
         fs::write(dir.path().join(MARKER), "anything").unwrap();
         assert!(claim().is_err());
-        fs::write(
-            dir.path().join(MARKER),
-            format!("{MARKER_HEADER}\nb.html\n"),
-        )
-        .unwrap();
+        fs::write(dir.path().join(MARKER), format!("{MARKER_HEADER}\nb.html\n")).unwrap();
         assert!(claim().is_err());
         assert_eq!(fs::read_to_string(&page).unwrap(), "mine");
     }
@@ -223,10 +208,7 @@ mod tests {
         fs::write(&outside, "mine").unwrap();
         let marker = format!("{MARKER_HEADER}\n../outside.html\n{}\n", outside.display());
         fs::write(path.join(MARKER), marker).unwrap();
-        OutputDir::claim(&path, names(&["a.html"]))
-            .unwrap()
-            .finish()
-            .unwrap();
+        OutputDir::claim(&path, names(&["a.html"])).unwrap().finish().unwrap();
         assert!(outside.exists());
     }
 }

@@ -25,10 +25,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
         part: SiteSection::Structures,
         dress: PageAssets::LAYOUT,
         heading: &definition.name,
-        place: Position::Below {
-            above: &[],
-            here: &definition.name,
-        },
+        place: Position::Below { above: &[], here: &definition.name },
     };
     template.open(out)?;
     write!(out, "<nav aria-label=\"Versions\"><ul class=\"versions\">")?;
@@ -37,10 +34,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
             true => "",
             false => " class=\"old\" title=\"removed\"",
         };
-        write!(
-            out,
-            "<li><a href=\"#v{version}\"{class}>v{version}</a></li>"
-        )?;
+        write!(out, "<li><a href=\"#v{version}\"{class}>v{version}</a></li>")?;
     }
     writeln!(out, "</ul></nav>")?;
     facts(out, &summary_facts(definition))?;
@@ -104,10 +98,7 @@ fn section(
     let Some(tree) = smallest_tree(None, plan_here) else {
         return Ok(());
     };
-    let size = tree
-        .buffers()
-        .first()
-        .map_or(0, |buffer| buffer.bytes.len());
+    let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
     let anchor = format!("v{version}");
     let sheet = MessageSection {
         tree: &tree,
@@ -120,21 +111,11 @@ fn section(
     };
     writeln!(out, "<section>")?;
     message(out, &sheet, 2)?;
-    let older = version
-        .checked_sub(1)
-        .filter(|&older| definition.ever.contains(older))
-        .and_then(plan);
+    let older =
+        version.checked_sub(1).filter(|&older| definition.ever.contains(older)).and_then(plan);
     if let Some(older) = older {
-        writeln!(
-            out,
-            "<h3>Changes since v{}</h3>",
-            Markup(older.version.to_string())
-        )?;
-        let sides = PlanPair {
-            direction: None,
-            from: older,
-            to: plan_here,
-        };
+        writeln!(out, "<h3>Changes since v{}</h3>", Markup(older.version.to_string()))?;
+        let sides = PlanPair { direction: None, from: older, to: plan_here };
         fields(out, &sides)?;
     }
     let diagram = WireDiagram::of_structure(plan_here);

@@ -21,12 +21,8 @@ pub(super) enum SiteSection {
 }
 
 impl SiteSection {
-    const ALL: [SiteSection; 4] = [
-        SiteSection::Apis,
-        SiteSection::Errors,
-        SiteSection::Types,
-        SiteSection::Structures,
-    ];
+    const ALL: [SiteSection; 4] =
+        [SiteSection::Apis, SiteSection::Errors, SiteSection::Types, SiteSection::Structures];
 
     fn page(self) -> &'static str {
         match self {
@@ -60,10 +56,7 @@ pub(super) enum Position<'a> {
     /// The section's landing page.
     Top,
     /// A subpage. `above` has the name and URL of each intermediate page; `here` is its short name.
-    Below {
-        above: &'a [(&'a str, String)],
-        here: &'a str,
-    },
+    Below { above: &'a [(&'a str, String)], here: &'a str },
 }
 
 impl Template<'_> {
@@ -88,10 +81,7 @@ impl Template<'_> {
             };
             write!(out, "<li><a href=\"{page}\"{current}>{name}</a></li>")?;
         }
-        write!(
-            out,
-            "<li><a href=\"{INDEX}#search\">Search <kbd>/</kbd></a></li></ul></nav>"
-        )?;
+        write!(out, "<li><a href=\"{INDEX}#search\">Search <kbd>/</kbd></a></li></ul></nav>")?;
         if let Position::Below { above, here } = &self.place {
             write!(
                 out,
@@ -101,18 +91,9 @@ impl Template<'_> {
                 self.part.name()
             )?;
             for (name, page) in *above {
-                write!(
-                    out,
-                    "<li><a href=\"{}\">{}</a></li>",
-                    Markup(page),
-                    Markup(name)
-                )?;
+                write!(out, "<li><a href=\"{}\">{}</a></li>", Markup(page), Markup(name))?;
             }
-            write!(
-                out,
-                "<li aria-current=\"page\">{}</li></ol></nav>",
-                Markup(here)
-            )?;
+            write!(out, "<li aria-current=\"page\">{}</li></ol></nav>", Markup(here))?;
         }
         writeln!(out, "<h1>{}</h1></header>\n<main>", Markup(self.heading))
     }

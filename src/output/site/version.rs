@@ -30,10 +30,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
         part: SiteSection::Apis,
         dress: PageAssets::LAYOUT,
         heading: &heading,
-        place: Position::Below {
-            above: &above,
-            here: &here,
-        },
+        place: Position::Below { above: &above, here: &here },
     };
     template.open(out)?;
     let api_info = lead(out, entry)?;
@@ -58,12 +55,8 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
              support this version yet.</p>"
         )?,
     }
-    let fact = api_info.and_then(|api_info| {
-        api_info
-            .versions
-            .iter()
-            .find(|fact| fact.version == version)
-    });
+    let fact =
+        api_info.and_then(|api_info| api_info.versions.iter().find(|fact| fact.version == version));
     if let Some(fact) = fact {
         write!(out, "<p class=\"lead\"><b>Changes:</b> ")?;
         link_errors(out, &version_fact(fact))?;
@@ -85,11 +78,8 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
 /// Writes links to the previous and next versions and their diffs.
 fn version_nav(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
     write!(out, "<nav class=\"turn\" aria-label=\"Adjacent versions\">")?;
-    let neighbour = |by: i16| {
-        version
-            .checked_add(by)
-            .filter(|&other| entry.versions.contains(other))
-    };
+    let neighbour =
+        |by: i16| version.checked_add(by).filter(|&other| entry.versions.contains(other));
     if let Some(older) = neighbour(-1) {
         write!(
             out,
@@ -98,11 +88,7 @@ fn version_nav(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result 
             entry.diff_page(older, version)
         )?;
     }
-    write!(
-        out,
-        "<a href=\"{}#definition\">Definition</a>",
-        entry.page()
-    )?;
+    write!(out, "<a href=\"{}#definition\">Definition</a>", entry.page())?;
     if let Some(newer) = neighbour(1) {
         write!(
             out,
@@ -123,10 +109,7 @@ fn error_notes(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result 
     if error_notes.peek().is_none() {
         return Ok(());
     }
-    writeln!(
-        out,
-        "<section><h2 id=\"errors\">Errors in this version</h2>\n<ul class=\"prose\">"
-    )?;
+    writeln!(out, "<section><h2 id=\"errors\">Errors in this version</h2>\n<ul class=\"prose\">")?;
     for (name, note) in error_notes {
         writeln!(
             out,
@@ -148,16 +131,12 @@ fn message_section(
     let catalogue = Catalogue::current();
     let anchor = direction.name();
     let (title, definition, header) = match direction {
-        Direction::Request => (
-            "Request",
-            entry.request,
-            request_header_version(entry.request, version),
-        ),
-        Direction::Response => (
-            "Response",
-            entry.response,
-            response_header_version(entry.response, version),
-        ),
+        Direction::Request => {
+            ("Request", entry.request, request_header_version(entry.request, version))
+        }
+        Direction::Response => {
+            ("Response", entry.response, response_header_version(entry.response, version))
+        }
     };
     let (Some(plan), Some(diagram)) = (
         catalogue.api_plan(entry.api, direction, version),
@@ -168,10 +147,7 @@ fn message_section(
     let Some(tree) = smallest_tree(Some(direction), plan) else {
         return Ok(());
     };
-    let size = tree
-        .buffers()
-        .first()
-        .map_or(0, |buffer| buffer.bytes.len());
+    let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
     let sheet = MessageSection {
         tree: &tree,
         title: title.to_owned(),

@@ -72,11 +72,7 @@ pub(crate) fn paint(buffer: &Buffer) -> io::Result<()> {
         X: i16::try_from(buffer.area.width).map_err(io::Error::other)?,
         Y: i16::try_from(buffer.area.height).map_err(io::Error::other)?,
     };
-    let mut region = SMALL_RECT {
-        Right: size.X - 1,
-        Bottom: size.Y - 1,
-        ..SMALL_RECT::default()
-    };
+    let mut region = SMALL_RECT { Right: size.X - 1, Bottom: size.Y - 1, ..SMALL_RECT::default() };
     let (screen, origin) = (screen.as_raw_handle(), COORD::default());
     // SAFETY: the handle is open, and a buffer has a cell for each position of its area.
     #[allow(unsafe_code)]
@@ -88,19 +84,14 @@ pub(crate) fn paint(buffer: &Buffer) -> io::Result<()> {
 
 fn character_info(cell: &Cell) -> CHAR_INFO {
     let attribute = |colour| COLOURS.iter().position(|&it| it == colour);
-    let (text, background) = (
-        attribute(cell.fg).unwrap_or(7),
-        attribute(cell.bg).unwrap_or(0),
-    );
+    let (text, background) = (attribute(cell.fg).unwrap_or(7), attribute(cell.bg).unwrap_or(0));
     let attributes = match cell.modifier.contains(Modifier::REVERSED) {
         true => text << 4 | background,
         false => background << 4 | text,
     };
     let character = cell.symbol().chars().next().unwrap_or(' ');
     CHAR_INFO {
-        Char: CHAR_INFO_0 {
-            UnicodeChar: u16::try_from(character).unwrap_or(0xfffd),
-        },
+        Char: CHAR_INFO_0 { UnicodeChar: u16::try_from(character).unwrap_or(0xfffd) },
         Attributes: attributes as u16,
     }
 }

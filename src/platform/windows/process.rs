@@ -66,10 +66,7 @@ fn create_job() -> io::Result<OwnedHandle> {
     let job = OwnedHandle::try_from(job).map_err(|_| io::Error::last_os_error())?;
     let mut limits = JOBOBJECT_EXTENDED_LIMIT_INFORMATION::default();
     limits.BasicLimitInformation.LimitFlags = JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE;
-    let (class, len) = (
-        JobObjectExtendedLimitInformation,
-        size_of_val(&limits) as u32,
-    );
+    let (class, len) = (JobObjectExtendedLimitInformation, size_of_val(&limits) as u32);
     let limits = ptr::from_ref(&limits).cast();
     // SAFETY: the handle is open, and `limits` points to `len` bytes of the type that `class` names.
     match unsafe { SetInformationJobObject(job.as_raw_handle(), class, limits, len) } {

@@ -32,9 +32,7 @@ pub(crate) fn catch_termination(number: &Arc<AtomicUsize>) -> io::Result<()> {
 
 pub(crate) fn catch_first_interrupt(is_signalled: &Arc<AtomicBool>) -> io::Result<()> {
     let is_signalled = Arc::clone(is_signalled);
-    register(Box::new(move || {
-        !is_signalled.swap(true, Ordering::Relaxed)
-    }))
+    register(Box::new(move || !is_signalled.swap(true, Ordering::Relaxed)))
 }
 
 pub(crate) fn keep_sigterm_fatal() -> io::Result<()> {

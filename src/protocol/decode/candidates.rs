@@ -131,9 +131,7 @@ pub(crate) const COMMON_APIS: [ApiKey; 12] = [
 /// is how a broker always rejects an unknown version (KIP-511).
 fn unsupported_version_bonus(api: ApiKey, version: i16, content: &[u8]) -> usize {
     let is_unsupported_version = fallback_version(api) == Some(version)
-        && content
-            .get(4..)
-            .is_some_and(|body| body.starts_with(&[0, 35]));
+        && content.get(4..).is_some_and(|body| body.starts_with(&[0, 35]));
     if is_unsupported_version { 8 } else { 0 }
 }
 
@@ -311,9 +309,7 @@ mod tests {
         assert!(found.iter().any(|other| other.api == ApiKey(10)));
         // A broker, the cluster, and a topic that does not exist.
         let metadata = [
-            &[
-                0, 0, 0, 56, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1, 0, 6,
-            ][..],
+            &[0, 0, 0, 56, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1, 0, 6][..],
             b"broker\0\0\x23\x84\xff\xff\0\x01c\0\0\0\x01",
             b"\0\0\0\x01\0\x03\0\x06orders\0\0\0\0\0",
         ]

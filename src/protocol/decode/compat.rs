@@ -94,11 +94,7 @@ pub fn structure_candidates(
                     header: None,
                     body,
                 };
-                let Fitness {
-                    implausibility,
-                    text,
-                    ..
-                } = interpretation.fitness(bytes)?;
+                let Fitness { implausibility, text, .. } = interpretation.fitness(bytes)?;
                 // A control record key has no text, but is the likely meaning of four bytes.
                 let has_evidence = text >= limits::MIN_TEXT_EVIDENCE || name == CONTROL_KEY.1;
                 (implausibility == 0 && has_evidence).then_some((body, text))
@@ -108,11 +104,7 @@ pub fn structure_candidates(
             continue;
         };
         let versions: Vec<i16> = fitting.iter().map(|(plan, _)| plan.version).collect();
-        let display_name = if name == CONTROL_KEY.1 {
-            CONTROL_KEY.0
-        } else {
-            name
-        };
+        let display_name = if name == CONTROL_KEY.1 { CONTROL_KEY.0 } else { name };
         found.push(StructureCandidate {
             what: format!("{display_name} version {}", version_list(&versions)),
             spec: match lead {

@@ -117,9 +117,7 @@ pub(super) fn request_body<'a>(
 
 /// Whether `content`, read as a request header, has a readable client id.
 pub(super) fn has_client_id(content: &[u8]) -> bool {
-    let length = content
-        .get(8..)
-        .and_then(|length| length.first_chunk().copied());
+    let length = content.get(8..).and_then(|length| length.first_chunk().copied());
     let Some(Ok(length)) = length.map(|length| usize::try_from(i16::from_be_bytes(length))) else {
         return false;
     };

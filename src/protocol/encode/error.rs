@@ -15,18 +15,10 @@ pub enum EncodeError {
     },
     /// A batch or a part of one has no member of that name.
     #[error("{path}: {what} has no such member{}", suggestion(.nearest))]
-    UnknownMember {
-        path: String,
-        what: &'static str,
-        nearest: Option<&'static str>,
-    },
+    UnknownMember { path: String, what: &'static str, nearest: Option<&'static str> },
     /// The value does not fit the field's type, or contradicts another one.
     #[error("{path}: expected {expected}, found {found}")]
-    WrongValue {
-        path: String,
-        expected: String,
-        found: String,
-    },
+    WrongValue { path: String, expected: String, found: String },
     /// The JSON contains bytes that the decoder could not assign to a field.
     #[error(
         "{path}: cannot encode undecoded bytes: the original message was malformed or \

@@ -55,11 +55,7 @@ impl JsonPath {
         if found.len() > 60 {
             found = format!("{}...", found.chars().take(57).collect::<String>());
         }
-        EncodeError::WrongValue {
-            path: self.path_to(name),
-            expected: expected.to_owned(),
-            found,
-        }
+        EncodeError::WrongValue { path: self.path_to(name), expected: expected.to_owned(), found }
     }
 
     pub(super) fn undecoded(&self) -> EncodeError {

@@ -14,11 +14,7 @@ use crate::protocol::schema::{FieldPlan, Plan, Rename, StructPlan, TypePlan, nea
 
 /// Encodes the body of `plan` from `json`, an object keyed by field name.
 pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
-    let mut encoder = Encoder {
-        plan,
-        writer: Writer::default(),
-        path: JsonPath::new(plan.name),
-    };
+    let mut encoder = Encoder { plan, writer: Writer::default(), path: JsonPath::new(plan.name) };
     if json.is_null() {
         let expected = "an object with the fields of the message";
         return Err(encoder.path.wrong(expected, json));
@@ -29,11 +25,7 @@ pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
 
 /// Encodes the default value of `field`, which belongs to the message of `plan`.
 pub(crate) fn default_bytes(plan: &'static Plan, field: &'static FieldPlan) -> Option<Vec<u8>> {
-    let mut encoder = Encoder {
-        plan,
-        writer: Writer::default(),
-        path: JsonPath::new(plan.name),
-    };
+    let mut encoder = Encoder { plan, writer: Writer::default(), path: JsonPath::new(plan.name) };
     encoder.field(field, &default(field)).ok()?;
     Some(encoder.writer.into_bytes())
 }
@@ -92,10 +84,7 @@ impl Encoder {
     ) -> Result<(), EncodeError> {
         let names = || {
             let tagged = plan.tagged.iter().map(|(_, field)| field.node.name);
-            plan.fields
-                .iter()
-                .map(|field| field.node.name)
-                .chain(tagged)
+            plan.fields.iter().map(|field| field.node.name).chain(tagged)
         };
         for name in object.keys() {
             if name == "_undecoded" {
@@ -143,9 +132,7 @@ impl Encoder {
         self.path.enter("_unknown");
         if let Some(unknown) = object.get("_unknown") {
             let Json::Object(unknown) = unknown else {
-                return Err(self
-                    .path
-                    .wrong("an object that maps tags to hex strings", unknown));
+                return Err(self.path.wrong("an object that maps tags to hex strings", unknown));
             };
             for (tag, content) in unknown {
                 let wrong = |expected| Err(self.path.wrong(expected, &tag.as_str().into()));
@@ -232,9 +219,7 @@ impl Encoder {
     }
 
     fn bool(&mut self, json: &Json) -> Result<(), EncodeError> {
-        let value = json
-            .as_bool()
-            .ok_or_else(|| self.path.wrong("true or false", json))?;
+        let value = json.as_bool().ok_or_else(|| self.path.wrong("true or false", json))?;
         self.writer.i8(i8::from(value));
         Ok(())
     }
@@ -242,10 +227,7 @@ impl Encoder {
     fn float(&mut self, json: &Json) -> Result<(), EncodeError> {
         // JSON represents infinities and NaN as strings.
         let text = json.as_str().and_then(|text| text.parse::<f64>().ok());
-        let value = json
-            .as_f64()
-            .or(text)
-            .ok_or_else(|| self.path.wrong("a number", json))?;
+        let value = json.as_f64().or(text).ok_or_else(|| self.path.wrong("a number", json))?;
         self.writer.raw(&value.to_be_bytes());
         Ok(())
     }
@@ -258,9 +240,7 @@ impl Encoder {
     }
 
     fn string(&mut self, plan: &FieldPlan, json: &Json) -> Result<(), EncodeError> {
-        let text = json
-            .as_str()
-            .ok_or_else(|| self.path.wrong("a string", json))?;
+        let text = json.as_str().ok_or_else(|| self.path.wrong("a string", json))?;
         if !plan.compact && text.len() > i16::MAX as usize {
             return Err(self.path.wrong("a string of at most 32767 bytes", json));
         }
@@ -280,9 +260,7 @@ impl Encoder {
         element: &'static FieldPlan,
         json: &Json,
     ) -> Result<(), EncodeError> {
-        let items = json
-            .as_array()
-            .ok_or_else(|| self.path.wrong("an array", json))?;
+        let items = json.as_array().ok_or_else(|| self.path.wrong("an array", json))?;
         self.length(plan, items.len());
         for (idx, item) in items.iter().enumerate() {
             self.path.enter_item(idx);
@@ -346,9 +324,7 @@ mod tests {
 
     fn error_text(api: &str, version: i16, json: &Json) -> String {
         let api = ApiKey::parse(api).unwrap();
-        let plan = Catalogue::current()
-            .api_plan(api, Direction::Request, version)
-            .unwrap();
+        let plan = Catalogue::current().api_plan(api, Direction::Request, version).unwrap();
         body(plan, json).unwrap_err().to_string()
     }
 
@@ -379,20 +355,12 @@ mod tests {
 
     #[test]
     fn missing_fields_take_their_defaults() {
-        let plan = Catalogue::current()
-            .api_plan(ApiKey::FETCH, Direction::Request, 4)
-            .unwrap();
+        let plan = Catalogue::current().api_plan(ApiKey::FETCH, Direction::Request, 4).unwrap();
         let bytes = body(plan, &json!({"MaxWaitMs": 500})).unwrap();
         // ReplicaId -1, MaxWaitMs 500, MinBytes 0, MaxBytes 0x7fffffff, IsolationLevel 0, no
         // topics.
-        let expected = [
-            &[0xff; 4][..],
-            &[0, 0, 1, 0xf4],
-            &[0; 4],
-            &[0x7f, 0xff, 0xff, 0xff],
-            &[0],
-            &[0; 4],
-        ];
+        let expected =
+            [&[0xff; 4][..], &[0, 0, 1, 0xf4], &[0; 4], &[0x7f, 0xff, 0xff, 0xff], &[0], &[0; 4]];
         assert_eq!(bytes, expected.concat());
     }
 }

@@ -23,16 +23,10 @@ pub(crate) struct Scope {
 }
 
 impl Scope {
-    pub(crate) const ALL: Scope = Scope {
-        enters: |_| true,
-        has_content: true,
-    };
+    pub(crate) const ALL: Scope = Scope { enters: |_| true, has_content: true };
 
     /// Everything but the content of bytes fields.
-    pub(crate) const OUTER: Scope = Scope {
-        has_content: false,
-        ..Scope::ALL
-    };
+    pub(crate) const OUTER: Scope = Scope { has_content: false, ..Scope::ALL };
 
     /// The body.
     pub(crate) const BODY: Scope = Scope {

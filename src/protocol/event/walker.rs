@@ -202,10 +202,7 @@ impl<'s, S: Sink> Walker<'s, S> {
     }
 
     fn with_section(&self, node: &Node) -> Node {
-        Node {
-            section: self.section.unwrap_or(node.section),
-            ..*node
-        }
+        Node { section: self.section.unwrap_or(node.section), ..*node }
     }
 
     #[inline]
@@ -247,13 +244,7 @@ impl<'s, S: Sink> Walker<'s, S> {
         span: Span,
         message: String,
     ) {
-        self.sink.problem(Problem {
-            severity,
-            code,
-            span,
-            place: place.into(),
-            message,
-        });
+        self.sink.problem(Problem { severity, code, span, place: place.into(), message });
     }
 
     /// Declares that the capture is missing bytes at the end of the message or in `gaps`.
@@ -349,11 +340,7 @@ impl<'s, S: Sink> Walker<'s, S> {
                 Code::Short,
                 place,
                 rest,
-                format!(
-                    "{ty} needs {}, but {}",
-                    n_bytes(needed),
-                    only_n_remain(found)
-                ),
+                format!("{ty} needs {}, but {}", n_bytes(needed), only_n_remain(found)),
             ),
             Fault::LongVarint { limit } => self.error(
                 Code::LongVarint,
@@ -385,9 +372,7 @@ impl<'s, S: Sink> Walker<'s, S> {
     /// Emits the rest of the window as leaves for gaps and undecoded bytes.
     pub fn undecoded(&mut self, cursor: &mut Cursor<'_>, section: Section) {
         while cursor.left() > 0 {
-            self.until_gap(cursor, |walker, front| {
-                walker.undecoded_leaf(front, section)
-            });
+            self.until_gap(cursor, |walker, front| walker.undecoded_leaf(front, section));
             if let Some(gap) = self.next_gap(cursor) {
                 self.not_captured(cursor, gap.len(), section);
             }

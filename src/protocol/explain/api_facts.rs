@@ -60,10 +60,7 @@ pub struct VersionFact {
 impl VersionFact {
     /// The release and KIP, such as `Kafka 2.8, KIP-516`; empty if neither is known.
     pub fn source(&self) -> String {
-        let release = self
-            .kafka
-            .as_ref()
-            .map(|release| format!("Kafka {release}"));
+        let release = self.kafka.as_ref().map(|release| format!("Kafka {release}"));
         let kip = self.kip.map(|kip| format!("KIP-{kip}"));
         let known: Vec<String> = release.into_iter().chain(kip).collect();
         known.join(", ")
@@ -75,10 +72,8 @@ pub fn api_facts(api: ApiKey) -> Option<&'static ApiFacts> {
     static FACTS: OnceLock<Vec<Option<ApiFacts>>> = OnceLock::new();
     let facts = FACTS.get_or_init(|| {
         // A file that fails to parse is skipped here and caught by the tests.
-        let all: Vec<ApiFacts> = FILES
-            .iter()
-            .filter_map(|text| serde_json::from_str(text).ok())
-            .collect();
+        let all: Vec<ApiFacts> =
+            FILES.iter().filter_map(|text| serde_json::from_str(text).ok()).collect();
         let mut slots = Vec::new();
         for facts in all {
             let Some(api) = ApiKey::parse(&facts.api) else {
@@ -227,15 +222,10 @@ mod tests {
         for api in ApiKey::all() {
             let facts = api_facts(api).unwrap();
             let versions = facts.versions.iter().map(|fact| &fact.what);
-            let sentences = [&facts.summary, &facts.purpose]
-                .into_iter()
-                .chain(&facts.history)
-                .chain(versions);
+            let sentences =
+                [&facts.summary, &facts.purpose].into_iter().chain(&facts.history).chain(versions);
             for sentence in sentences {
-                assert!(
-                    sentence.ends_with('.') && sentence.is_ascii(),
-                    "{api}: {sentence}"
-                );
+                assert!(sentence.ends_with('.') && sentence.is_ascii(), "{api}: {sentence}");
             }
             assert!(facts.summary.len() <= 90, "{api}: {}", facts.summary);
             assert!(!facts.callers.is_empty(), "{api}");

@@ -70,8 +70,7 @@ impl Cluster {
 
     /// The name of a topic, or if that is unknown, its id as Kafka's tools print it.
     pub(crate) fn topic_or_id(&self, id: Uuid) -> String {
-        self.topic(id)
-            .map_or_else(|| super::base64(id), str::to_owned)
+        self.topic(id).map_or_else(|| super::base64(id), str::to_owned)
     }
 
     /// The ids of all nodes, in no order.
@@ -115,9 +114,7 @@ impl Cluster {
                 None => self.nodes.len() < limits::MAX_NODES,
                 Some(known) => {
                     known.len() < limits::MAX_NODE_ADDRESSES
-                        && !known
-                            .iter()
-                            .any(|known| known.port == port && *known.host == *host)
+                        && !known.iter().any(|known| known.port == port && *known.host == *host)
                 }
             },
         }
@@ -134,10 +131,7 @@ impl Cluster {
             }
             ClusterFact::Node { node, host, port } => {
                 let host = host.into();
-                self.nodes
-                    .entry(node)
-                    .or_default()
-                    .push(Address { host, port });
+                self.nodes.entry(node).or_default().push(Address { host, port });
             }
         }
     }
@@ -266,10 +260,8 @@ impl FactCollector {
     }
 
     fn topic_fact(&self) -> Option<ClusterFact<'_>> {
-        (!self.topic.is_empty() && !self.id.is_nil()).then_some(ClusterFact::Topic {
-            id: self.id,
-            name: &self.topic,
-        })
+        (!self.topic.is_empty() && !self.id.is_nil())
+            .then_some(ClusterFact::Topic { id: self.id, name: &self.topic })
     }
 
     fn node_fact(&self) -> Option<ClusterFact<'_>> {
@@ -298,20 +290,14 @@ mod tests {
         }
         elsewhere.learn(node(2, "fe80::1", 9092));
         here.learn(node(1, "a", 9092));
-        let known = ClusterLookup {
-            here: Some(&here),
-            elsewhere: Some(&elsewhere),
-        };
+        let known = ClusterLookup { here: Some(&here), elsewhere: Some(&elsewhere) };
         assert_eq!(known.address(1).unwrap(), "a:9092");
         assert_eq!(known.address(2).unwrap(), "[fe80::1]:9092");
         assert_eq!(known.address(3), None);
         let node = |host: &str, port| elsewhere.node(host.parse().unwrap(), port);
         assert_eq!(node("fe80::1", 9092), Some(2));
         assert_eq!((node("fe80::1", 9093), node("10.0.0.1", 1)), (None, None));
-        let known = ClusterLookup {
-            here: None,
-            ..known
-        };
+        let known = ClusterLookup { here: None, ..known };
         assert_eq!(known.address(1).unwrap(), "b:1, b:2, b:3, +2");
     }
 

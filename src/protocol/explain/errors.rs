@@ -44,17 +44,12 @@ impl ErrorCode {
 
     /// The KIP or release that introduced the error.
     pub fn since(self) -> Option<&'static str> {
-        self.info()
-            .map(|info| info.since)
-            .filter(|since| !since.is_empty())
+        self.info().map(|info| info.since).filter(|since| !since.is_empty())
     }
 
     /// The names used by older releases.
     pub fn former_names(self) -> impl Iterator<Item = &'static str> {
-        FORMER_NAMES
-            .iter()
-            .filter(move |&&(_, code)| code == self.0)
-            .map(|&(name, _)| name)
+        FORMER_NAMES.iter().filter(move |&&(_, code)| code == self.0).map(|&(name, _)| name)
     }
 
     /// The APIs known to return this error, sorted by key.
@@ -167,10 +162,7 @@ pub fn errors_of(api: ApiKey) -> impl Iterator<Item = ErrorCode> {
 
 /// Converts a name to upper case and removes separators.
 fn normalise(name: &str) -> String {
-    name.chars()
-        .filter(char::is_ascii_alphanumeric)
-        .map(|c| c.to_ascii_uppercase())
-        .collect()
+    name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_uppercase()).collect()
 }
 
 /// Error names used by older releases.
@@ -236,11 +228,7 @@ mod tests {
         for info in ERRORS {
             for sentence in [info.meaning, info.advice] {
                 assert!(sentence.ends_with('.'), "{}: {sentence}", info.name);
-                assert!(
-                    sentence.is_ascii() && sentence.len() <= 180,
-                    "{}: {sentence}",
-                    info.name
-                );
+                assert!(sentence.is_ascii() && sentence.len() <= 180, "{}: {sentence}", info.name);
             }
         }
     }
@@ -263,10 +251,7 @@ mod tests {
     fn suggests_names_for_fragments_and_typos() {
         assert_eq!(ErrorCode::similar("UNKNOWN_TOPIC")[0], "UNKNOWN_TOPIC_ID");
         assert!(ErrorCode::similar("UNKNOWN_TOPIC").contains(&"UNKNOWN_TOPIC_OR_PARTITION"));
-        assert_eq!(
-            ErrorCode::similar("OFSET_OUT_OF_RAGNE")[0],
-            "OFFSET_OUT_OF_RANGE"
-        );
+        assert_eq!(ErrorCode::similar("OFSET_OUT_OF_RAGNE")[0], "OFFSET_OUT_OF_RANGE");
         assert_eq!(ErrorCode::similar("qqqqqqqqqqqqqqqqqq"), Vec::<&str>::new());
     }
 
@@ -274,11 +259,7 @@ mod tests {
     fn network_exception_documents_its_use_by_old_brokers() {
         let meaning = ErrorCode(13).meaning().unwrap();
         assert!(meaning.contains("StaleLeaderEpochCode"), "{meaning}");
-        assert!(
-            ErrorCode(13)
-                .apis()
-                .any(|api| api.name() == Some("LeaderAndIsr"))
-        );
+        assert!(ErrorCode(13).apis().any(|api| api.name() == Some("LeaderAndIsr")));
     }
 
     #[test]

@@ -34,16 +34,12 @@ pub fn meaning(
     };
     match node.role {
         Role::ApiKey => {
-            let name = i16::try_from(number)
-                .ok()
-                .and_then(|key| ApiKey(key).name());
+            let name = i16::try_from(number).ok().and_then(|key| ApiKey(key).name());
             return Some(name.unwrap_or(UNKNOWN).into());
         }
         Role::ErrorCode if number == 0 => return None,
         Role::ErrorCode => {
-            let name = i16::try_from(number)
-                .ok()
-                .and_then(|code| ErrorCode(code).name());
+            let name = i16::try_from(number).ok().and_then(|code| ErrorCode(code).name());
             return Some(name.unwrap_or(UNKNOWN).into());
         }
         _ => {}
@@ -112,10 +108,7 @@ fn name(list: Names, number: i64) -> Option<&'static str> {
 }
 
 fn lookup(names: &[(i64, &'static str)], number: i64) -> Option<&'static str> {
-    names
-        .iter()
-        .find(|&&(value, _)| value == number)
-        .map(|&(_, name)| name)
+    names.iter().find(|&&(value, _)| value == number).map(|&(_, name)| name)
 }
 
 /// The names of the set bits. A value with only the sign bit set means "not requested".
@@ -137,12 +130,9 @@ fn attributes(layout: Attributes, number: i64) -> String {
     let flags: &[(u32, &str)] = match layout {
         Attributes::Message0 => &[],
         Attributes::Message1 => &[(3, "log-append time")],
-        Attributes::Batch => &[
-            (3, "log-append time"),
-            (4, "transactional"),
-            (5, "control"),
-            (6, "delete horizon"),
-        ],
+        Attributes::Batch => {
+            &[(3, "log-append time"), (4, "transactional"), (5, "control"), (6, "delete horizon")]
+        }
     };
     let codec = match number & 7 {
         0 => "uncompressed".to_owned(),
@@ -165,12 +155,8 @@ fn attributes(layout: Attributes, number: i64) -> String {
 
 /// Formats a size of at least 1 KiB in the largest unit that fits, rounding if it is not exact.
 fn size(bytes: i64) -> Option<String> {
-    const UNITS: [(i64, &str); 4] = [
-        (1 << 40, "TiB"),
-        (1 << 30, "GiB"),
-        (1 << 20, "MiB"),
-        (1 << 10, "KiB"),
-    ];
+    const UNITS: [(i64, &str); 4] =
+        [(1 << 40, "TiB"), (1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
     if bytes <= 0 {
         return None;
     }
@@ -215,9 +201,7 @@ mod tests {
             section: Section::Request,
             about: "",
         };
-        super::meaning(&node, &value, ClusterLookup::default())
-            .unwrap_or_default()
-            .into_owned()
+        super::meaning(&node, &value, ClusterLookup::default()).unwrap_or_default().into_owned()
     }
 
     fn plain(meaning: Meaning, number: i64) -> String {
@@ -264,10 +248,7 @@ mod tests {
         assert_eq!(plain(retention, 0), "");
         assert_eq!(plain(Meaning::Size(Names::NoLimit), 52_428_800), "50 MiB");
         assert_eq!(plain(Meaning::Size(Names::NoLimit), 1_500), "about 1.5 KiB");
-        assert_eq!(
-            plain(Meaning::Size(Names::NoLimit), 2_147_483_647),
-            "no limit"
-        );
+        assert_eq!(plain(Meaning::Size(Names::NoLimit), 2_147_483_647), "no limit");
         assert_eq!(plain(Meaning::Number(Names::NoLeader), 3), "");
     }
 
@@ -277,14 +258,8 @@ mod tests {
         assert_eq!(plain(batch, 0), "uncompressed");
         assert_eq!(plain(batch, 0x34), "zstd, transactional, control");
         assert_eq!(plain(batch, 0x87), "codec 7, bit 7");
-        assert_eq!(
-            plain(Meaning::Attributes(Attributes::Message1), 9),
-            "gzip, log-append time"
-        );
-        assert_eq!(
-            plain(Meaning::Attributes(Attributes::Message0), 9),
-            "gzip, bit 3"
-        );
+        assert_eq!(plain(Meaning::Attributes(Attributes::Message1), 9), "gzip, log-append time");
+        assert_eq!(plain(Meaning::Attributes(Attributes::Message0), 9), "gzip, bit 3");
     }
 
     #[test]
@@ -295,14 +270,8 @@ mod tests {
             uuid(Role::TopicId, Meaning::Plain, 1),
             "AAAAAAAAAAAAAAAAAAAAAQ, __cluster_metadata"
         );
-        assert_eq!(
-            uuid(Role::Plain, Meaning::Directory, 1),
-            "AAAAAAAAAAAAAAAAAAAAAQ, lost"
-        );
-        assert_eq!(
-            uuid(Role::Plain, Meaning::Plain, 2),
-            "AAAAAAAAAAAAAAAAAAAAAg"
-        );
+        assert_eq!(uuid(Role::Plain, Meaning::Directory, 1), "AAAAAAAAAAAAAAAAAAAAAQ, lost");
+        assert_eq!(uuid(Role::Plain, Meaning::Plain, 2), "AAAAAAAAAAAAAAAAAAAAAg");
     }
 
     /// Finds a field at any depth, in the newest version of `message` that has it.
@@ -341,31 +310,16 @@ mod tests {
             ("FetchRequest", "MaxBytes", 52_428_800, "50 MiB"),
             ("ProduceRequest", "Acks", -1, "all in-sync replicas"),
             ("ProduceRequest", "TimeoutMs", 30_000, "30 s"),
-            (
-                "ProduceResponse",
-                "LogAppendTimeMs",
-                -1,
-                "records keep their own timestamps",
-            ),
+            ("ProduceResponse", "LogAppendTimeMs", -1, "records keep their own timestamps"),
             ("ListOffsetsRequest", "Timestamp", -1, "latest"),
             ("ListOffsetsRequest", "Timestamp", -5, "latest tiered"),
-            (
-                "ListOffsetsRequest",
-                "Timestamp",
-                -6,
-                "earliest pending upload",
-            ),
+            ("ListOffsetsRequest", "Timestamp", -6, "earliest pending upload"),
             ("FindCoordinatorRequest", "KeyType", 1, "transaction"),
             ("DescribeConfigsRequest", "ResourceType", 4, "broker"),
             ("DescribeConfigsResponse", "ConfigSource", 5, "default"),
             ("DescribeConfigsResponse", "Source", 4, "static broker"),
             ("DescribeConfigsResponse", "ConfigType", 9, "password"),
-            (
-                "IncrementalAlterConfigsRequest",
-                "ConfigOperation",
-                3,
-                "subtract",
-            ),
+            ("IncrementalAlterConfigsRequest", "ConfigOperation", 3, "subtract"),
             ("CreateAclsRequest", "ResourceType", 4, "cluster"),
             ("CreateAclsRequest", "ResourcePatternType", 3, "literal"),
             ("CreateAclsRequest", "Operation", 9, "cluster action"),
@@ -373,60 +327,25 @@ mod tests {
             ("DescribeAclsRequest", "ResourceTypeFilter", 1, "any"),
             ("AccessControlEntryRecord", "ResourceType", 4, "cluster"),
             ("ConfigRecord", "ResourceType", 4, "broker"),
-            (
-                "MetadataResponse",
-                "TopicAuthorizedOperations",
-                0x108,
-                "read, describe",
-            ),
-            (
-                "MetadataResponse",
-                "ClusterAuthorizedOperations",
-                i32::MIN.into(),
-                "not requested",
-            ),
+            ("MetadataResponse", "TopicAuthorizedOperations", 0x108, "read, describe"),
+            ("MetadataResponse", "ClusterAuthorizedOperations", i32::MIN.into(), "not requested"),
             ("MetadataResponse", "LeaderId", -1, "no leader known"),
             ("ElectLeadersRequest", "ElectionType", 0, "preferred"),
-            (
-                "AlterUserScramCredentialsRequest",
-                "Mechanism",
-                1,
-                "SCRAM-SHA-256",
-            ),
+            ("AlterUserScramCredentialsRequest", "Mechanism", 1, "SCRAM-SHA-256"),
             ("UpdateFeaturesRequest", "UpgradeType", 2, "safe downgrade"),
             ("ShareFetchRequest", "AcknowledgeTypes", 1, "accept"),
             ("ShareAcknowledgeRequest", "AcknowledgeTypes", 4, "renew"),
             ("DescribeClusterRequest", "EndpointType", 2, "controllers"),
             ("ControlRecordTypeSchema", "Type", 1, "commit"),
             ("DescribeClientQuotasRequest", "MatchType", 1, "default"),
-            (
-                "TransactionLogValue",
-                "TransactionStatus",
-                4,
-                "CompleteCommit",
-            ),
+            ("TransactionLogValue", "TransactionStatus", 4, "CompleteCommit"),
             ("JoinGroupRequest", "SessionTimeoutMs", 45_000, "45 s"),
             ("OffsetCommitRequest", "RetentionTimeMs", 604_800_000, "7 d"),
-            (
-                "ConsumerGroupHeartbeatRequest",
-                "MemberEpoch",
-                -1,
-                "leaves the group",
-            ),
+            ("ConsumerGroupHeartbeatRequest", "MemberEpoch", -1, "leaves the group"),
             ("RequestHeader", "RequestApiKey", 18, "ApiVersions"),
             ("StreamsGroupHeartbeatRequest", "Partitions", 0, "as needed"),
-            (
-                "StreamsGroupTargetAssignmentMemberValue",
-                "Partitions",
-                0,
-                "",
-            ),
-            (
-                "OffsetCommitValue",
-                "commitTimestamp",
-                1_730_455_200_000,
-                "2024-11-01T10:00:00.000Z",
-            ),
+            ("StreamsGroupTargetAssignmentMemberValue", "Partitions", 0, ""),
+            ("OffsetCommitValue", "commitTimestamp", 1_730_455_200_000, "2024-11-01T10:00:00.000Z"),
         ];
         for &(message, name, number, expected) in samples {
             let node = field(message, name);
@@ -438,12 +357,8 @@ mod tests {
         let found = meaning(&committed, &Value::Bool(false), ClusterLookup::default()).unwrap();
         assert_eq!(found, "abort");
         let instance = field("JoinGroupRequest", "GroupInstanceId");
-        let found = meaning(
-            &instance,
-            &Value::Null(Prefix::Compact),
-            ClusterLookup::default(),
-        )
-        .unwrap();
+        let found =
+            meaning(&instance, &Value::Null(Prefix::Compact), ClusterLookup::default()).unwrap();
         assert_eq!(found, "dynamic member");
     }
 }

@@ -42,11 +42,7 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
             (6, "delegation token"),
             (7, "user"),
         ],
-        Names::Acks => &[
-            (0, "none"),
-            (1, "leader only"),
-            (-1, "all in-sync replicas"),
-        ],
+        Names::Acks => &[(0, "none"), (1, "leader only"), (-1, "all in-sync replicas")],
         Names::AcquireMode => &[(0, "batch optimized"), (1, "record limit")],
         Names::ConnectError => &[(0, "none"), (1, "configurations differ")],
         Names::ConnectTask => &[(-1, "the connector itself")],
@@ -57,13 +53,7 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
             (3, "assignment error"),
             (4, "shutdown requested"),
         ],
-        Names::Codec => &[
-            (0, "none"),
-            (1, "gzip"),
-            (2, "snappy"),
-            (3, "lz4"),
-            (4, "zstd"),
-        ],
+        Names::Codec => &[(0, "none"), (1, "gzip"), (2, "snappy"), (3, "lz4"), (4, "zstd")],
         Names::ConfigOperation => &[(0, "set"), (1, "delete"), (2, "append"), (3, "subtract")],
         Names::ConfigResource => &[
             (0, "unknown"),
@@ -127,13 +117,9 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
         Names::IsolationLevel => &[(0, "read_uncommitted"), (1, "read_committed")],
         Names::KRaftVersion => &[(0, "fixed voters"), (1, "voters can change")],
         Names::LeaderRecovery => &[(-1, "unchanged"), (0, "recovered"), (1, "recovering")],
-        Names::PatternType => &[
-            (0, "unknown"),
-            (1, "any"),
-            (2, "match"),
-            (3, "literal"),
-            (4, "prefixed"),
-        ],
+        Names::PatternType => {
+            &[(0, "unknown"), (1, "any"), (2, "match"), (3, "literal"), (4, "prefixed")]
+        }
         Names::QuotaMatch => &[(0, "exact"), (1, "default"), (2, "any named")],
         Names::RemoteDeletion => &[(0, "marked"), (1, "started"), (2, "finished")],
         Names::RemoteSegment => &[
@@ -144,26 +130,16 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
         ],
         Names::RequestScope => &[(0, "unknown"), (1, "incremental"), (2, "full")],
         Names::ScramMechanism => &[(0, "unknown"), (1, "SCRAM-SHA-256"), (2, "SCRAM-SHA-512")],
-        Names::SecurityProtocol => &[
-            (0, "PLAINTEXT"),
-            (1, "SSL"),
-            (2, "SASL_PLAINTEXT"),
-            (3, "SASL_SSL"),
-        ],
-        Names::ShareAcknowledge => &[
-            (0, "gap"),
-            (1, "accept"),
-            (2, "release"),
-            (3, "reject"),
-            (4, "renew"),
-        ],
+        Names::SecurityProtocol => {
+            &[(0, "PLAINTEXT"), (1, "SSL"), (2, "SASL_PLAINTEXT"), (3, "SASL_SSL")]
+        }
+        Names::ShareAcknowledge => {
+            &[(0, "gap"), (1, "accept"), (2, "release"), (3, "reject"), (4, "renew")]
+        }
         Names::ShutdownChange => &[(0, "unchanged"), (1, "shutting down")],
-        Names::StreamsMemberState => &[
-            (1, "stable"),
-            (2, "unrevoked tasks"),
-            (3, "unreleased tasks"),
-            (127, "unknown"),
-        ],
+        Names::StreamsMemberState => {
+            &[(1, "stable"), (2, "unrevoked tasks"), (3, "unreleased tasks"), (127, "unknown")]
+        }
         Names::StreamsStatus => &[
             (0, "stale topology"),
             (1, "missing source topics"),
@@ -184,18 +160,12 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
             (6, "Dead"),
             (7, "PrepareEpochFence"),
         ],
-        Names::Upgrade => &[
-            (0, "unknown"),
-            (1, "upgrade"),
-            (2, "safe downgrade"),
-            (3, "unsafe downgrade"),
-        ],
-        Names::ZkMigration => &[
-            (0, "none"),
-            (1, "migrating"),
-            (2, "before the migration"),
-            (3, "migrated"),
-        ],
+        Names::Upgrade => {
+            &[(0, "unknown"), (1, "upgrade"), (2, "safe downgrade"), (3, "unsafe downgrade")]
+        }
+        Names::ZkMigration => {
+            &[(0, "none"), (1, "migrating"), (2, "before the migration"), (3, "migrated")]
+        }
 
         Names::Absent => &[(-1, "none")],
         Names::NullAll => &[(-1, "all")],
@@ -285,12 +255,9 @@ pub(super) fn by_field(field: &str) -> &'static [(i64, &'static str)] {
         "NextRebalanceMs" => &[(0, "immediately"), (i64::MAX, "never")],
         "NodeType" => &[(1, "source"), (2, "processor"), (3, "sink")],
         "StoredDescriptionTopologyEpoch" => &[(-1, "none"), (-2, "uncertain")],
-        "TopologyDescriptionStatus" => &[
-            (0, "not requested"),
-            (1, "not stored"),
-            (2, "error"),
-            (3, "available"),
-        ],
+        "TopologyDescriptionStatus" => {
+            &[(0, "not requested"), (1, "not stored"), (2, "error"), (3, "available")]
+        }
         _ => &[],
     }
 }

@@ -28,9 +28,7 @@ pub struct FieldContext<'a> {
 
 /// The note of the first rule that matches `field`, if any.
 pub fn state_note(field: &FieldContext<'_>) -> Option<&'static str> {
-    let (_, rules) = RULES
-        .iter()
-        .find(|&&(message, _)| message == field.message)?;
+    let (_, rules) = RULES.iter().find(|&&(message, _)| message == field.message)?;
     rules
         .iter()
         .filter(|rule| rule.field == field.name)
@@ -151,20 +149,9 @@ mod tests {
     #[test]
     fn an_empty_fetch_is_attributed_to_throttling_first() {
         let empty = |throttle| {
-            let around = [
-                ("ThrottleTimeMs", throttle),
-                ("SessionId", 7),
-                ("ErrorCode", 0),
-            ];
+            let around = [("ThrottleTimeMs", throttle), ("SessionId", 7), ("ErrorCode", 0)];
             let around = around.map(|(name, value)| (name, FieldValue::Number(value)));
-            note(
-                "FetchResponse",
-                12,
-                "Responses",
-                FieldValue::Number(0),
-                &around,
-            )
-            .unwrap()
+            note("FetchResponse", 12, "Responses", FieldValue::Number(0), &around).unwrap()
         };
         assert!(empty(900).starts_with("throttled"));
         assert!(empty(0).starts_with("no partition"));
@@ -174,14 +161,7 @@ mod tests {
     fn log_start_offset_is_meaningful_with_unknown_producer_id() {
         let with = |code| {
             let around = [("ErrorCode", FieldValue::Number(code))];
-            note(
-                "ProduceResponse",
-                9,
-                "LogStartOffset",
-                FieldValue::Number(5),
-                &around,
-            )
-            .unwrap()
+            note("ProduceResponse", 9, "LogStartOffset", FieldValue::Number(5), &around).unwrap()
         };
         assert!(with(59).contains("retention"));
         assert_eq!(with(6), NOT_MEANINGFUL);
@@ -189,96 +169,44 @@ mod tests {
 
     #[test]
     fn notes_depend_on_version_and_other_fields() {
-        let (ok, failed) = (
-            [("ErrorCode", FieldValue::Number(0))],
-            [("ErrorCode", FieldValue::Number(6))],
-        );
-        let offset = |around| {
-            note(
-                "ProduceResponse",
-                9,
-                "BaseOffset",
-                FieldValue::Number(-1),
-                around,
-            )
-        };
+        let (ok, failed) =
+            ([("ErrorCode", FieldValue::Number(0))], [("ErrorCode", FieldValue::Number(6))]);
+        let offset =
+            |around| note("ProduceResponse", 9, "BaseOffset", FieldValue::Number(-1), around);
         assert_eq!(offset(&failed), Some(NOT_MEANINGFUL));
         assert_eq!(offset(&ok), None);
         let throttle = |version, ms| {
-            note(
-                "FetchResponse",
-                version,
-                "ThrottleTimeMs",
-                FieldValue::Number(ms),
-                &[],
-            )
+            note("FetchResponse", version, "ThrottleTimeMs", FieldValue::Number(ms), &[])
         };
         assert!(throttle(7, 5).is_some());
         assert_eq!((throttle(8, 5), throttle(7, 0)), (None, None));
         let join = |version, around| {
-            note(
-                "JoinGroupRequest",
-                version,
-                "MemberId",
-                FieldValue::Text(b""),
-                around,
-            )
+            note("JoinGroupRequest", version, "MemberId", FieldValue::Text(b""), around)
         };
         assert!(join(3, &[]).unwrap().contains("immediately"));
         assert!(join(4, &[]).unwrap().contains("two rounds"));
         assert!(join(5, &[("GroupInstanceId", FieldValue::Null)]).is_some());
-        assert_eq!(
-            join(5, &[("GroupInstanceId", FieldValue::Text(b"i"))]),
-            None
-        );
+        assert_eq!(join(5, &[("GroupInstanceId", FieldValue::Text(b"i"))]), None);
         let topics = |version, actual| note("MetadataRequest", version, "Topics", actual, &[]);
         assert!(topics(0, FieldValue::Number(0)).unwrap().contains("all"));
-        assert!(
-            topics(1, FieldValue::Number(0))
-                .unwrap()
-                .contains("brokers only")
-        );
+        assert!(topics(1, FieldValue::Number(0)).unwrap().contains("brokers only"));
         assert_eq!(topics(1, FieldValue::Null), None);
         let listed = |version, at| {
-            note(
-                "ListOffsetsRequest",
-                version,
-                "Timestamp",
-                FieldValue::Number(at),
-                &[],
-            )
+            note("ListOffsetsRequest", version, "Timestamp", FieldValue::Number(at), &[])
         };
         assert!(listed(6, -3).is_some() && listed(7, -4).is_some() && listed(8, -5).is_some());
-        assert_eq!(
-            (listed(7, -3), listed(8, -4), listed(9, -5)),
-            (None, None, None)
-        );
+        assert_eq!((listed(7, -3), listed(8, -4), listed(9, -5)), (None, None, None));
         let controller = |version, around| {
             let node = FieldValue::Number(1);
-            note(
-                "DescribeClusterResponse",
-                version,
-                "ControllerId",
-                node,
-                around,
-            )
+            note("DescribeClusterResponse", version, "ControllerId", node, around)
         };
         // Version 0 has no EndpointType and always describes brokers.
         assert!(controller(0, &[]).is_some());
         assert!(controller(1, &[("EndpointType", FieldValue::Number(1))]).is_some());
-        assert_eq!(
-            controller(1, &[("EndpointType", FieldValue::Number(2))]),
-            None
-        );
+        assert_eq!(controller(1, &[("EndpointType", FieldValue::Number(2))]), None);
         let partitions = |version, n, assigned| {
             let around = [("Assignments", FieldValue::Number(assigned))];
-            note(
-                "CreateTopicsRequest",
-                version,
-                "NumPartitions",
-                FieldValue::Number(n),
-                &around,
-            )
+            note("CreateTopicsRequest", version, "NumPartitions", FieldValue::Number(n), &around)
         };
         assert!(partitions(3, -1, 0).unwrap().contains("KIP-464"));
         assert!(partitions(3, -1, 2).unwrap().contains("assignments below"));

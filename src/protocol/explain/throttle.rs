@@ -39,11 +39,7 @@ mod tests {
         ] {
             for version in 0..20 {
                 let context = format!("{message} {version}");
-                assert_eq!(
-                    may_delay_response(message, version),
-                    version < first,
-                    "{context}"
-                );
+                assert_eq!(may_delay_response(message, version), version < first, "{context}");
             }
         }
     }

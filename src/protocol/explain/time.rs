@@ -66,18 +66,8 @@ mod tests {
 
     #[test]
     fn detects_timestamps_written_in_seconds() {
-        assert_eq!(
-            time_if_seconds(1_730_455_200).unwrap_or_default(),
-            "2024-11-01T10:00:00Z"
-        );
-        for ms in [
-            -1,
-            0,
-            1_104_537_599,
-            4_102_444_800,
-            1_730_455_200_000,
-            i64::MAX,
-        ] {
+        assert_eq!(time_if_seconds(1_730_455_200).unwrap_or_default(), "2024-11-01T10:00:00Z");
+        for ms in [-1, 0, 1_104_537_599, 4_102_444_800, 1_730_455_200_000, i64::MAX] {
             assert_eq!(time_if_seconds(ms), None);
         }
     }

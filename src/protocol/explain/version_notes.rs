@@ -37,22 +37,13 @@ pub fn version_notes(code: ErrorCode) -> impl Iterator<Item = &'static VersionNo
 
 /// The rules for the errors of `api`.
 pub fn version_notes_of(api: ApiKey) -> impl Iterator<Item = &'static VersionNote> {
-    NOTES
-        .iter()
-        .filter(move |note| api.name() == Some(note.api))
+    NOTES.iter().filter(move |note| api.name() == Some(note.api))
 }
 
 impl VersionNote {
     /// The note for a response of this version, without a final full stop.
     fn text(&self, version: i16) -> String {
-        let VersionNote {
-            api,
-            code,
-            since,
-            source,
-            stands_for,
-            ..
-        } = self;
+        let VersionNote { api, code, since, source, stands_for, .. } = self;
         if stands_for.is_empty() {
             format!(
                 "{code} is only legal in {api} responses from version {since} ({source}), and \
@@ -66,18 +57,9 @@ impl VersionNote {
 
 impl std::fmt::Display for VersionNote {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let VersionNote {
-            api,
-            since,
-            source,
-            stands_for,
-            ..
-        } = self;
+        let VersionNote { api, since, source, stands_for, .. } = self;
         if stands_for.is_empty() {
-            write!(
-                f,
-                "legal in {api} responses from version {since} ({source})"
-            )
+            write!(f, "legal in {api} responses from version {since} ({source})")
         } else {
             write!(f, "in {api} before version {since} {stands_for} ({source})")
         }
@@ -90,13 +72,7 @@ const fn legal_since(
     since: i16,
     source: &'static str,
 ) -> VersionNote {
-    VersionNote {
-        api,
-        code: ErrorCode(code),
-        since,
-        source,
-        stands_for: "",
-    }
+    VersionNote { api, code: ErrorCode(code), since, source, stands_for: "" }
 }
 
 const fn substitute_before(
@@ -106,13 +82,7 @@ const fn substitute_before(
     source: &'static str,
     stands_for: &'static str,
 ) -> VersionNote {
-    VersionNote {
-        api,
-        code: ErrorCode(code),
-        since,
-        source,
-        stands_for,
-    }
+    VersionNote { api, code: ErrorCode(code), since, source, stands_for }
 }
 
 /// Grouped by API.
@@ -316,10 +286,7 @@ mod tests {
         for note in NOTES {
             let api = ApiKey::parse(note.api).unwrap();
             assert_eq!(api.name(), Some(note.api));
-            let ever = Catalogue::current()
-                .api(api, Direction::Response)
-                .unwrap()
-                .ever;
+            let ever = Catalogue::current().api(api, Direction::Response).unwrap().ever;
             assert!(ever.min < note.since && note.since <= ever.max, "{note:?}");
             assert!(note.code.name().is_some());
         }

@@ -14,22 +14,12 @@ use crate::protocol::wire::{BufferId, Cursor};
 
 /// Identifies a member's subscription metadata.
 pub(super) fn subscription(context: Context, bytes: &[u8]) -> ContentFormat {
-    by_type(
-        context,
-        "ConsumerProtocolSubscription",
-        "ConnectProtocolMetadata",
-        bytes,
-    )
+    by_type(context, "ConsumerProtocolSubscription", "ConnectProtocolMetadata", bytes)
 }
 
 /// Identifies a member's assignment.
 pub(super) fn assignment(context: Context, bytes: &[u8]) -> ContentFormat {
-    by_type(
-        context,
-        "ConsumerProtocolAssignment",
-        "ConnectProtocolAssignment",
-        bytes,
-    )
+    by_type(context, "ConsumerProtocolAssignment", "ConnectProtocolAssignment", bytes)
 }
 
 /// Identifies a Connect worker's current assignment.
@@ -101,18 +91,9 @@ fn newer(plan: &'static Plan, version: i16, body: &[u8]) -> ContentFormat {
 }
 
 fn missing(plan: &Plan, n_fields: usize) -> String {
-    let names: Vec<&str> = plan
-        .body
-        .fields
-        .iter()
-        .skip(n_fields)
-        .map(|field| field.node.name)
-        .collect();
-    format!(
-        "version {} without {}, as some clients write it",
-        plan.version,
-        names.join(" and ")
-    )
+    let names: Vec<&str> =
+        plan.body.fields.iter().skip(n_fields).map(|field| field.node.name).collect();
+    format!("version {} without {}, as some clients write it", plan.version, names.join(" and "))
 }
 
 /// Identifies the assignor's user data in a subscription.

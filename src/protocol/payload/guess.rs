@@ -21,10 +21,7 @@ pub fn guess(bytes: &[u8]) -> Option<String> {
     match (integer(bytes), schema(bytes)) {
         // Many 64-bit integers also have the form of a schema id prefix.
         (Some(integer), Some(schema)) => Some(format!("{integer} or {schema}")),
-        (integer, schema) => integer
-            .or(schema)
-            .or_else(|| uuid(bytes))
-            .or_else(|| protobuf(bytes)),
+        (integer, schema) => integer.or(schema).or_else(|| uuid(bytes)).or_else(|| protobuf(bytes)),
     }
 }
 

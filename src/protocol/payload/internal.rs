@@ -22,9 +22,9 @@ pub fn key(topic: Topic, bytes: &[u8]) -> ContentFormat {
     let plan = record(topic, ty).and_then(|record| catalogue().plan(&record.name, 0));
     match plan {
         Some(plan) => exactly(plan, StructurePrefix::TYPE, body),
-        None => ContentFormat::Doubtful(format!(
-            "not decoded: unknown record type {ty} for this topic"
-        )),
+        None => {
+            ContentFormat::Doubtful(format!("not decoded: unknown record type {ty} for this topic"))
+        }
     }
 }
 
@@ -42,10 +42,7 @@ pub fn value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> ContentFormat {
 }
 
 fn is_coordinator(topic: Topic) -> bool {
-    matches!(
-        topic,
-        Topic::ConsumerOffsets | Topic::TransactionState | Topic::ShareGroupState
-    )
+    matches!(topic, Topic::ConsumerOffsets | Topic::TransactionState | Topic::ShareGroupState)
 }
 
 fn coordinator_value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> ContentFormat {
@@ -90,15 +87,13 @@ fn framed(topic: Topic, bytes: &[u8]) -> ContentFormat {
             "not decoded: unknown record type {ty} for this topic"
         ));
     };
-    let plan = i16::try_from(version)
-        .ok()
-        .and_then(|version| catalogue().plan(&found.name, version));
+    let plan =
+        i16::try_from(version).ok().and_then(|version| catalogue().plan(&found.name, version));
     match plan {
         Some(plan) => exactly(plan, StructurePrefix::Framed, cursor.rest()),
-        None => ContentFormat::Doubtful(format!(
-            "not decoded: {} has no version {version}",
-            found.name
-        )),
+        None => {
+            ContentFormat::Doubtful(format!("not decoded: {} has no version {version}", found.name))
+        }
     }
 }
 
@@ -127,9 +122,8 @@ fn topic_of(kind: Kind, name: &str) -> Option<Topic> {
 fn record_types() -> &'static [RecordType] {
     static RECORD_TYPES: OnceLock<Vec<RecordType>> = OnceLock::new();
     RECORD_TYPES.get_or_init(|| {
-        let names = catalogue()
-            .names()
-            .filter(|name| name.ends_with("Key") || name.ends_with("Record"));
+        let names =
+            catalogue().names().filter(|name| name.ends_with("Key") || name.ends_with("Record"));
         names
             .filter_map(|name| {
                 let definition = catalogue().definition(name)?.ok()?;
@@ -144,7 +138,5 @@ fn record_types() -> &'static [RecordType] {
 }
 
 fn record(topic: Topic, ty: i16) -> Option<&'static RecordType> {
-    record_types()
-        .iter()
-        .find(|record| record.topic == topic && record.ty == ty)
+    record_types().iter().find(|record| record.topic == topic && record.ty == ty)
 }

@@ -11,10 +11,7 @@ pub enum StructurePrefix {
     None,
     /// An int16 that gives the version (values of coordinator records, consumer protocol) or the
     /// record type (keys of coordinator records).
-    Int16 {
-        name: &'static str,
-        about: &'static str,
-    },
+    Int16 { name: &'static str, about: &'static str },
     /// Unsigned varints for the frame version, record type and record version (KIP-631).
     Framed,
     /// The same without the frame version. No Kafka topic uses this layout.
@@ -23,15 +20,11 @@ pub enum StructurePrefix {
 
 impl StructurePrefix {
     /// An int16 version prefix.
-    pub const VERSION: StructurePrefix = StructurePrefix::Int16 {
-        name: "version",
-        about: "version of the structure that follows",
-    };
+    pub const VERSION: StructurePrefix =
+        StructurePrefix::Int16 { name: "version", about: "version of the structure that follows" };
     /// An int16 record type prefix.
-    pub const TYPE: StructurePrefix = StructurePrefix::Int16 {
-        name: "type",
-        about: "record type id",
-    };
+    pub const TYPE: StructurePrefix =
+        StructurePrefix::Int16 { name: "type", about: "record type id" };
 }
 
 /// A schema-defined structure, of which trailing fields may be absent.
@@ -48,12 +41,7 @@ pub struct Structure {
 impl Structure {
     /// A structure with all its fields.
     pub fn complete(plan: &'static Plan, lead: StructurePrefix) -> Structure {
-        Structure {
-            plan,
-            lead,
-            n_fields: plan.body.fields.len(),
-            remark: None,
-        }
+        Structure { plan, lead, n_fields: plan.body.fields.len(), remark: None }
     }
 
     /// Whether all fields are present.

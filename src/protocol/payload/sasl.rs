@@ -55,16 +55,11 @@ impl Token {
         if text.starts_with('{') {
             let json: Json = serde_json::from_str(text).ok()?;
             // Only the members of RFC 7628 section 3.2.2: other JSON may hold credentials.
-            let members = json
-                .as_object()
-                .filter(|members| members.contains_key("status"))?;
+            let members = json.as_object().filter(|members| members.contains_key("status"))?;
             let is_defined = |name: &String| {
                 ["status", "scope", "openid-configuration"].contains(&name.as_str())
             };
-            return members
-                .keys()
-                .all(is_defined)
-                .then_some(Token::OauthbearerError);
+            return members.keys().all(is_defined).then_some(Token::OauthbearerError);
         }
         scram(text)
     }
@@ -72,9 +67,7 @@ impl Token {
     /// Whether `bytes` look like a malformed PLAIN, SCRAM or OAUTHBEARER token, or like one of
     /// AWS_MSK_IAM. No Kafka header starts with this much text.
     pub(crate) fn resembles(bytes: &[u8]) -> bool {
-        let is_text = bytes
-            .iter()
-            .all(|byte| matches!(byte, 0 | 1 | b'\n' | b' '..));
+        let is_text = bytes.iter().all(|byte| matches!(byte, 0 | 1 | b'\n' | b' '..));
         is_text
             && match bytes {
                 [0, user @ ..] => user
@@ -87,9 +80,7 @@ impl Token {
 
     /// Whether `name` is that of a token kind, ignoring case.
     pub fn is_name(name: &str) -> bool {
-        Token::ALL
-            .iter()
-            .any(|token| token.name().eq_ignore_ascii_case(name))
+        Token::ALL.iter().any(|token| token.name().eq_ignore_ascii_case(name))
     }
 
     const ALL: [Token; 9] = [
@@ -193,9 +184,7 @@ pub(super) fn der_length(bytes: &[u8]) -> Option<(usize, usize)> {
     if !(1..=4).contains(&n_bytes) {
         return None;
     }
-    let length = rest
-        .get(..n_bytes)?
-        .iter()
-        .fold(0usize, |length, &byte| length << 8 | usize::from(byte));
+    let length =
+        rest.get(..n_bytes)?.iter().fold(0usize, |length, &byte| length << 8 | usize::from(byte));
     Some((length, 1 + n_bytes))
 }

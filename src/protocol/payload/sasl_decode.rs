@@ -27,10 +27,8 @@ const fn secret(name: &'static str, about: &'static str) -> TokenField {
     TokenField { name, role, about }
 }
 
-const AUTHZID: TokenField = plain(
-    "authzid",
-    "identity to act as; empty for the authenticated user",
-);
+const AUTHZID: TokenField =
+    plain("authzid", "identity to act as; empty for the authenticated user");
 const TOKEN_ID: TokenField = secret("user", "id of the delegation token");
 const FLAG: TokenField = plain(
     "channel_binding_flag",
@@ -122,22 +120,15 @@ fn uses_delegation_token(attributes: &[u8]) -> bool {
 fn attribute(letter: u8) -> Option<TokenField> {
     Some(match letter {
         b'a' => AUTHZID,
-        b'n' => plain(
-            "user",
-            "name of the authenticating user; =2C is a comma, =3D an equals sign",
-        ),
-        b'r' => plain(
-            "nonce",
-            "random string from the client, followed by the server's",
-        ),
+        b'n' => {
+            plain("user", "name of the authenticating user; =2C is a comma, =3D an equals sign")
+        }
+        b'r' => plain("nonce", "random string from the client, followed by the server's"),
         b's' => plain("salt", "salt of the password, base64"),
         b'i' => plain("iterations", "number of password hash iterations"),
         b'c' => plain("channel_binding", "header of the first token, base64"),
         b'p' => secret("proof", "proves that the client knows the password, base64"),
-        b'v' => secret(
-            "signature",
-            "proves that the server knows the password, base64",
-        ),
+        b'v' => secret("signature", "proves that the server knows the password, base64"),
         b'e' => plain("error", "why the server rejected the authentication"),
         _ => return None,
     })
@@ -187,17 +178,10 @@ fn extension<S: Sink>(
 ) {
     // A misplaced separator turns the rest of a token into an extension.
     let is_well_formed = (1..len.saturating_sub(1)).contains(&up_to(b'=', cursor))
-        && cursor
-            .rest()
-            .iter()
-            .take_while(|&&byte| byte != b'=')
-            .all(u8::is_ascii_alphabetic);
+        && cursor.rest().iter().take_while(|&&byte| byte != b'=').all(u8::is_ascii_alphabetic);
     let field = if is_well_formed { plain } else { secret };
     let field = field("extensions", "an extension, as name=value");
-    let node = Node {
-        index: Some(*n_extensions),
-        ..node(field, "string")
-    };
+    let node = Node { index: Some(*n_extensions), ..node(field, "string") };
     *n_extensions += 1;
     let from = cursor.at();
     if let Ok(content) = cursor.take(len) {
@@ -217,10 +201,7 @@ fn gssapi<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     let Some((len, taken)) = oid.filter(|&(len, taken)| 1 + taken + len <= cursor.left()) else {
         return;
     };
-    let mechanism = cursor
-        .rest()
-        .get(1 + taken..1 + taken + len)
-        .unwrap_or_default();
+    let mechanism = cursor.rest().get(1 + taken..1 + taken + len).unwrap_or_default();
     let about = match mechanism {
         KERBEROS => "object id of the mechanism: Kerberos 5",
         SPNEGO => "object id of the mechanism: SPNEGO",
@@ -231,10 +212,7 @@ fn gssapi<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     if mechanism == KERBEROS {
         token_id(walker, cursor);
     }
-    let token = secret(
-        "token",
-        "mechanism-specific data, opaque to all but the two peers",
-    );
+    let token = secret("token", "mechanism-specific data, opaque to all but the two peers");
     bytes(walker, token, cursor.left(), cursor);
 }
 

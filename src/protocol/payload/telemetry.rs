@@ -233,10 +233,8 @@ pub fn metrics<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     content(walker, &DATA, 0, &mut budget, cursor);
     if budget == 0 && cursor.left() > 0 {
         let span = Span::new(cursor.buffer(), cursor.at(), cursor.end());
-        let message = format!(
-            "metrics after the first {} nodes are not shown",
-            limits::MAX_METRICS_NODES
-        );
+        let message =
+            format!("metrics after the first {} nodes are not shown", limits::MAX_METRICS_NODES);
         walker.problem(Severity::Note, Code::Bound, FieldRef::Here, span, message);
     }
 }
@@ -268,19 +266,13 @@ fn content<S: Sink>(
             *count += 1;
             *count - 1
         });
-        let node = Node {
-            index,
-            ..node(name, "bytes")
-        };
+        let node = Node { index, ..node(name, "bytes") };
         let span = ahead.since(from);
         match (kind, value) {
             (FieldType::Message(inner), WireValue::Len(mut within))
                 if depth < limits::MAX_PROTOBUF_NESTING =>
             {
-                let shape = Shape::Struct {
-                    ty: inner.name,
-                    present: true,
-                };
+                let shape = Shape::Struct { ty: inner.name, present: true };
                 let head = Span::new(span.buffer, from, within.at());
                 let node = Node { shape, ..node };
                 let _ = walker.compound_from(&node, from, &mut within, |walker, within| {

@@ -78,10 +78,7 @@ mod tests {
         assert!(all.is_transactional() && all.is_control() && all.has_delete_horizon());
         assert_eq!(all.unknown(), 0);
         let invalid = Attributes(0x85);
-        assert_eq!(
-            (invalid.codec(), invalid.codec_number(), invalid.unknown()),
-            (None, 5, 0x80)
-        );
+        assert_eq!((invalid.codec(), invalid.codec_number(), invalid.unknown()), (None, 5, 0x80));
         assert_eq!(Attributes(0).timestamp_type(), TimestampType::CreateTime);
     }
 }

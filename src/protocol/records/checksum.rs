@@ -63,9 +63,8 @@ pub(super) fn mismatch_message(
     from: usize,
 ) -> String {
     let mistake = mistake(polynomial, stored, computed, bytes, from);
-    let mistake = mistake.map_or(String::new(), |mistake| {
-        format!("; the stored value is {mistake}")
-    });
+    let mistake =
+        mistake.map_or(String::new(), |mistake| format!("; the stored value is {mistake}"));
     format!(
         "crc is 0x{stored:08x}, computed 0x{computed:08x} ({} of the {} after it){mistake}",
         polynomial.name(),
@@ -105,25 +104,13 @@ fn mistake(
     let magic = magic.map(std::slice::from_ref);
     let ranges = [
         (with(1), "these bytes plus one at the start"),
-        (
-            of(covered.get(1..).map(|less| [less, &[]])),
-            "these bytes without the first",
-        ),
-        (
-            of(covered.split_last().map(|(_, less)| [less, &[]])),
-            "these bytes without the last",
-        ),
+        (of(covered.get(1..).map(|less| [less, &[]])), "these bytes without the first"),
+        (of(covered.split_last().map(|(_, less)| [less, &[]])), "these bytes without the last"),
         // A batch is followed by the next base offset, which starts with a zero.
         (of(Some([covered, &[0]])), "these bytes plus one at the end"),
         (with(4), "these bytes and the zeroed crc field"),
-        (
-            of(magic.map(|magic| [magic, covered])),
-            "these bytes and the magic",
-        ),
-        (
-            with(5).filter(|_| is_batch),
-            "these bytes, the magic and the zeroed crc field",
-        ),
+        (of(magic.map(|magic| [magic, covered])), "these bytes and the magic"),
+        (with(5).filter(|_| is_batch), "these bytes, the magic and the zeroed crc field"),
         (with(from), "the entire entry with the crc field zeroed"),
     ];
     for (sum, what) in ranges {

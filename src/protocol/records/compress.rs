@@ -25,9 +25,8 @@ pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
         Codec::Snappy => xerial(content),
         Codec::Lz4 => {
             // Older Kafka readers support only these frame settings.
-            let info = FrameInfo::new()
-                .block_size(BlockSize::Max64KB)
-                .block_mode(BlockMode::Independent);
+            let info =
+                FrameInfo::new().block_size(BlockSize::Max64KB).block_mode(BlockMode::Independent);
             let mut encoder = FrameEncoder::with_frame_info(info, Vec::new());
             encoder.write_all(content)?;
             encoder.finish().map_err(io::Error::other)

@@ -56,7 +56,5 @@ fn count_from_header(header: BatchHeader<'_>, crc: u32) -> Option<u32> {
         && attributes.unknown() == 0
         && (attributes.codec_number() == 0 || attributes.codec().is_some())
         && header.crc() == crc;
-    u32::try_from(header.records_count())
-        .ok()
-        .filter(|_| is_valid)
+    u32::try_from(header.records_count()).ok().filter(|_| is_valid)
 }

@@ -169,9 +169,6 @@ mod tests {
     #[test]
     fn constants_name_their_apis() {
         assert_eq!(ApiKey::METADATA.name(), Some("Metadata"));
-        assert_eq!(
-            ApiKey::UNREGISTER_CONTROLLER.name(),
-            ApiKey::NAMES.last().copied()
-        );
+        assert_eq!(ApiKey::UNREGISTER_CONTROLLER.name(), ApiKey::NAMES.last().copied());
     }
 }

@@ -187,11 +187,7 @@ impl Definition {
             .find(|common| common.name == name)
             .map(|common| common.fields.as_slice())
             .or_else(|| inline(&self.fields, name))
-            .or_else(|| {
-                self.structs
-                    .iter()
-                    .find_map(|common| inline(&common.fields, name))
-            })
+            .or_else(|| self.structs.iter().find_map(|common| inline(&common.fields, name)))
     }
 
     /// The highest version ever defined.

@@ -12,12 +12,7 @@ use super::{Definition, Field, Kind, StructDefinition, Type, Versions};
 pub enum LoadError {
     /// The text is not valid JSON, ignoring comments.
     #[error("{file}: line {line}, column {column}: {message}")]
-    Syntax {
-        file: String,
-        line: usize,
-        column: usize,
-        message: String,
-    },
+    Syntax { file: String, line: usize, column: usize, message: String },
     /// The text is valid JSON but not a valid definition.
     #[error("{file}: {place}: {rule}")]
     Rule {
@@ -95,9 +90,7 @@ fn split_comment(text: &str) -> Option<(&str, &str)> {
 
 /// A scalar as text. Kafka's reader coerces between strings, numbers and booleans.
 pub(super) fn scalar(value: &Value) -> String {
-    value
-        .as_str()
-        .map_or_else(|| value.to_string(), |text| text.trim().to_owned())
+    value.as_str().map_or_else(|| value.to_string(), |text| text.trim().to_owned())
 }
 
 /// The elements of a list. Kafka's reader takes a single value as a list of one.
@@ -119,11 +112,7 @@ struct Loader<'a> {
 
 impl Loader<'_> {
     fn rule_error(&self, path: &str, rule: String) -> LoadError {
-        LoadError::Rule {
-            file: self.file.to_owned(),
-            place: path.to_owned(),
-            rule,
-        }
+        LoadError::Rule { file: self.file.to_owned(), place: path.to_owned(), rule }
     }
 
     fn definition(&self, object: &Map<String, Value>) -> Result<Definition, LoadError> {
@@ -163,9 +152,7 @@ impl Loader<'_> {
             let name = self.string(common, "name", "commonStructs")?;
             structs.push(StructDefinition {
                 name: name.to_owned(),
-                versions: self
-                    .versions(common, "versions", name)?
-                    .unwrap_or(Versions::NONE),
+                versions: self.versions(common, "versions", name)?.unwrap_or(Versions::NONE),
                 fields: self.fields(common, name)?,
             });
         }
@@ -213,9 +200,7 @@ impl Loader<'_> {
                 None => return Err(self.rule_error(path, "missing \"versions\"".to_owned())),
             },
         };
-        let nullable = self
-            .versions(object, "nullableVersions", path)?
-            .unwrap_or(Versions::NONE);
+        let nullable = self.versions(object, "nullableVersions", path)?.unwrap_or(Versions::NONE);
         if !nullable.is_empty() && !ty.can_be_null() {
             return Err(self.rule_error(path, format!("type \"{ty_name}\" cannot be null")));
         }
@@ -228,15 +213,8 @@ impl Loader<'_> {
             tagged,
             flexible: self.versions(object, "flexibleVersions", path)?,
             default: object.get("default").cloned(),
-            entity: object
-                .get("entityType")
-                .and_then(Value::as_str)
-                .map(str::to_owned),
-            about: object
-                .get("about")
-                .and_then(Value::as_str)
-                .unwrap_or_default()
-                .to_owned(),
+            entity: object.get("entityType").and_then(Value::as_str).map(str::to_owned),
+            about: object.get("about").and_then(Value::as_str).unwrap_or_default().to_owned(),
             fields: self.fields(object, path)?,
         })
     }
@@ -249,12 +227,9 @@ impl Loader<'_> {
         let Some(versions) = self.versions(object, "taggedVersions", path)? else {
             return Ok(None);
         };
-        let tag = object
-            .get("tag")
-            .and_then(|tag| scalar(tag).parse().ok())
-            .ok_or_else(|| {
-                self.rule_error(path, "\"taggedVersions\" requires a \"tag\"".to_owned())
-            })?;
+        let tag = object.get("tag").and_then(|tag| scalar(tag).parse().ok()).ok_or_else(|| {
+            self.rule_error(path, "\"taggedVersions\" requires a \"tag\"".to_owned())
+        })?;
         Ok(Some((versions, tag)))
     }
 
@@ -327,11 +302,7 @@ impl Loader<'_> {
 }
 
 fn join(parent: &str, name: &str) -> String {
-    if parent.is_empty() {
-        name.to_owned()
-    } else {
-        format!("{parent}.{name}")
-    }
+    if parent.is_empty() { name.to_owned() } else { format!("{parent}.{name}") }
 }
 
 #[cfg(test)]
@@ -351,10 +322,7 @@ mod tests {
         };
         let recursive = r#""fields": [ { "name": "Root", "type": "Node", "versions": "0+",
             "fields": [ { "name": "Children", "type": "[]Node", "versions": "0+" } ] } ]"#;
-        assert_eq!(
-            definition(recursive),
-            "X.json: Root.Children: struct \"Node\" contains itself"
-        );
+        assert_eq!(definition(recursive), "X.json: Root.Children: struct \"Node\" contains itself");
         assert!(definition(r#""allVersions": "0+""#).contains("more than 1000 versions"));
     }
 

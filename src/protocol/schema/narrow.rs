@@ -86,14 +86,9 @@ mod tests {
     #[test]
     fn narrowed_definition_loads_with_the_fields_of_its_version() {
         fn names(fields: &[crate::protocol::schema::Field], version: i16, all: &mut Vec<String>) {
-            for field in fields
-                .iter()
-                .filter(|field| field.versions.contains(version))
-            {
+            for field in fields.iter().filter(|field| field.versions.contains(version)) {
                 let is_nullable = field.nullable.contains(version);
-                let tag = field
-                    .tagged
-                    .filter(|(versions, _)| versions.contains(version));
+                let tag = field.tagged.filter(|(versions, _)| versions.contains(version));
                 let tag = tag.map(|(_, tag)| tag);
                 all.push(format!("{} {is_nullable} {tag:?}", field.name));
                 names(&field.fields, version, all);

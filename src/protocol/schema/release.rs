@@ -44,11 +44,7 @@ pub enum ReleaseError {
     #[error("{place}: not valid UTF-8 or UTF-16")]
     NoText { place: String },
     #[error("{name} is defined twice, in {first} and in {second}")]
-    Twice {
-        name: String,
-        first: String,
-        second: String,
-    },
+    Twice { name: String, first: String, second: String },
     #[error(transparent)]
     Load(#[from] LoadError),
 }
@@ -72,20 +68,14 @@ pub fn load_release(path: &Path) -> Result<Vec<ReleaseDefinition>, ReleaseError>
         read_jar(path, &mut sources)?;
     }
     if sources.is_empty() {
-        return Err(ReleaseError::Empty {
-            place: path.display().to_string(),
-        });
+        return Err(ReleaseError::Empty { place: path.display().to_string() });
     }
     let mut locations: HashMap<String, String> = HashMap::new();
     let mut definitions = Vec::with_capacity(sources.len());
     for (place, text) in sources {
         let definition = load(&place, &text)?;
         if let Some(first) = locations.insert(definition.name.clone(), place.clone()) {
-            return Err(ReleaseError::Twice {
-                name: definition.name,
-                first,
-                second: place,
-            });
+            return Err(ReleaseError::Twice { name: definition.name, first, second: place });
         }
         definitions.push(ReleaseDefinition { definition, text });
     }
@@ -99,16 +89,8 @@ type Sources = Vec<(String, String)>;
 fn read_directory(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
     let mut found = CandidateFiles::default();
     find_candidates(path, 0, &mut found)?;
-    let CandidateFiles {
-        mut standard,
-        mut top_level,
-        mut jars,
-    } = found;
-    let files = if standard.is_empty() {
-        &mut top_level
-    } else {
-        &mut standard
-    };
+    let CandidateFiles { mut standard, mut top_level, mut jars } = found;
+    let files = if standard.is_empty() { &mut top_level } else { &mut standard };
     files.sort();
     for file in files.iter() {
         let place = file.display().to_string();
@@ -147,9 +129,7 @@ fn find_candidates(
         let entry = entry.map_err(|error| io_error(&place(), error))?;
         let name = entry.file_name();
         let name = name.to_string_lossy();
-        let kind = entry
-            .file_type()
-            .map_err(|error| io_error(&place(), error))?;
+        let kind = entry.file_type().map_err(|error| io_error(&place(), error))?;
         if kind.is_dir() {
             let is_skipped = name.starts_with('.') || SKIPPED_DIRECTORIES.contains(&name.as_ref());
             if !is_skipped && depth < MAX_DEPTH {
@@ -194,9 +174,7 @@ fn read_jar(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
     names.sort();
     for name in names {
         let place = format!("{place}: {name}");
-        let entry = archive
-            .by_name(&name)
-            .map_err(|error| io_error(&place, error.into()))?;
+        let entry = archive.by_name(&name).map_err(|error| io_error(&place, error.into()))?;
         let size = entry.size();
         sources.push((place.clone(), read_text(&place, entry, size)?));
     }
@@ -206,20 +184,12 @@ fn read_jar(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
 /// Reads a definition whose declared length is `size` bytes, which a jar may understate.
 fn read_text(place: &str, reader: impl Read, size: u64) -> Result<String, ReleaseError> {
     let bytes = read_limited(reader, MAX_TEXT_BYTES).map_err(|error| match error.kind() {
-        io::ErrorKind::FileTooLarge => ReleaseError::TooLong {
-            place: place.to_owned(),
-            size,
-        },
+        io::ErrorKind::FileTooLarge => ReleaseError::TooLong { place: place.to_owned(), size },
         _ => io_error(place, error),
     })?;
-    decode_text(&bytes).map_err(|_| ReleaseError::NoText {
-        place: place.to_owned(),
-    })
+    decode_text(&bytes).map_err(|_| ReleaseError::NoText { place: place.to_owned() })
 }
 
 fn io_error(place: &str, error: io::Error) -> ReleaseError {
-    ReleaseError::Io {
-        place: place.to_owned(),
-        error,
-    }
+    ReleaseError::Io { place: place.to_owned(), error }
 }

@@ -33,9 +33,7 @@ const RENAMES: &[Rename] = &[
 impl Rename {
     /// The renames in any version of `message`.
     pub(crate) fn of(message: &str) -> impl Iterator<Item = &'static Rename> {
-        RENAMES
-            .iter()
-            .filter(move |rename| rename.message == message)
+        RENAMES.iter().filter(move |rename| rename.message == message)
     }
 
     /// The renames in one version of `message`.
@@ -60,9 +58,7 @@ impl Plan {
             Rename::in_version(self.name, self.version).find_map(|rename| rename.alias(name));
         let tagged = self.body.tagged.iter().map(|(_, field)| field);
         let fields = self.body.fields.iter().chain(tagged);
-        fields
-            .map(|field| field.node.name)
-            .find(|&known| known == name || Some(known) == alias)
+        fields.map(|field| field.node.name).find(|&known| known == name || Some(known) == alias)
     }
 }
 

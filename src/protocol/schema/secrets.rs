@@ -66,14 +66,8 @@ pub(crate) fn is_public_config(name: &[u8]) -> bool {
 
 /// Whether a config name suggests a credential.
 pub(crate) fn is_credential_config(name: &[u8]) -> bool {
-    const WORDS: [&str; 6] = [
-        "password",
-        "passphrase",
-        "secret",
-        "jaas",
-        "credential",
-        "keystore.key",
-    ];
+    const WORDS: [&str; 6] =
+        ["password", "passphrase", "secret", "jaas", "credential", "keystore.key"];
     let lowercase = String::from_utf8_lossy(name).to_lowercase();
     !is_public_config(name) && WORDS.iter().any(|word| lowercase.contains(word))
 }
@@ -97,9 +91,7 @@ mod tests {
     use crate::protocol::schema::Field;
 
     fn contains(fields: &[Field], name: &str) -> bool {
-        fields
-            .iter()
-            .any(|field| field.name == name || contains(&field.fields, name))
+        fields.iter().any(|field| field.name == name || contains(&field.fields, name))
     }
 
     #[test]

@@ -43,15 +43,8 @@ impl Versions {
 
     /// The intersection of both ranges.
     pub fn and(self, other: Versions) -> Versions {
-        let both = Versions {
-            min: self.min.max(other.min),
-            max: self.max.min(other.max),
-        };
-        if both.is_empty() {
-            Versions::NONE
-        } else {
-            both
-        }
+        let both = Versions { min: self.min.max(other.min), max: self.max.min(other.max) };
+        if both.is_empty() { Versions::NONE } else { both }
     }
 
     /// The smallest range that contains both ranges.
@@ -59,10 +52,7 @@ impl Versions {
         match (self.is_empty(), other.is_empty()) {
             (true, _) => other,
             (_, true) => self,
-            _ => Versions {
-                min: self.min.min(other.min),
-                max: self.max.max(other.max),
-            },
+            _ => Versions { min: self.min.min(other.min), max: self.max.max(other.max) },
         }
     }
 

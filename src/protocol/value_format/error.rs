@@ -18,11 +18,7 @@ pub(super) struct WalkError {
 
 impl WalkError {
     pub(super) fn new(at: usize, message: impl Into<String>) -> WalkError {
-        WalkError {
-            at,
-            path: String::new(),
-            message: message.into(),
-        }
+        WalkError { at, path: String::new(), message: message.into() }
     }
 
     /// Prepends the name of an enclosing field to the path.
@@ -93,10 +89,7 @@ pub(super) struct Budget {
 
 impl Budget {
     pub(super) fn new(cursor: &Cursor<'_>) -> Budget {
-        Budget {
-            max_fields: limits::max_fields(cursor.left()),
-            n_fields: 0,
-        }
+        Budget { max_fields: limits::max_fields(cursor.left()), n_fields: 0 }
     }
 
     /// Accounts for a field at offset `at`, nested `depth` levels deep.

@@ -83,9 +83,9 @@ impl TimeUnit {
         let civil = jiff::tz::Offset::UTC.to_datetime(time);
         match self {
             TimeUnit::Days => Some(civil.date().to_string()),
-            TimeUnit::SinceMidnight(_) => (0..i128::from(DAY))
-                .contains(&nanos)
-                .then(|| civil.time().to_string()),
+            TimeUnit::SinceMidnight(_) => {
+                (0..i128::from(DAY)).contains(&nanos).then(|| civil.time().to_string())
+            }
             TimeUnit::SinceEpoch(_) => Some(time.to_string()),
             TimeUnit::Local(_) => Some(civil.to_string()),
         }
@@ -153,14 +153,7 @@ impl Content {
 impl Field {
     /// A field that its parent has yet to name.
     pub(super) fn new(ty: &'static str, range: Range<usize>, content: Content) -> Field {
-        Field {
-            name: Cow::Borrowed(ty),
-            slot: Slot::Member,
-            ty,
-            about: "",
-            range,
-            content,
-        }
+        Field { name: Cow::Borrowed(ty), slot: Slot::Member, ty, about: "", range, content }
     }
 
     pub(super) fn named(self, name: impl Into<Cow<'static, str>>) -> Field {
@@ -257,7 +250,5 @@ fn decimal_json(digits: String) -> Json {
 
 fn hex(bytes: &[u8]) -> String {
     let nibbles = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
-    nibbles
-        .filter_map(|nibble| char::from_digit(nibble.into(), 16))
-        .collect()
+    nibbles.filter_map(|nibble| char::from_digit(nibble.into(), 16)).collect()
 }

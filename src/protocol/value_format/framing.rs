@@ -135,10 +135,7 @@ impl<'a> Framing<'a> {
         let (kind, id) = match rest.u8().ok()? {
             0 => match rest.i32().ok()? {
                 0 => (FramingKind::Apicurio, SchemaId::Long(rest.u32().ok()?)),
-                id => (
-                    FramingKind::Confluent,
-                    SchemaId::Number(id.try_into().ok()?),
-                ),
+                id => (FramingKind::Confluent, SchemaId::Number(id.try_into().ok()?)),
             },
             1 => {
                 let guid = Uuid::from_bytes(rest.array().ok()?);
@@ -273,9 +270,7 @@ fn message_indexes(cursor: &mut Cursor<'_>) -> Result<Vec<usize>, WalkError> {
     };
     match number("message index count", limits::MAX_DEPTH)? {
         0 => Ok(vec![0]),
-        count => (0..count)
-            .map(|_| number("message index", u32::MAX))
-            .collect(),
+        count => (0..count).map(|_| number("message index", u32::MAX)).collect(),
     }
 }
 

@@ -29,12 +29,7 @@ pub(super) fn walk(kept: &Projection, cursor: Cursor<'_>) -> Result<Field, WalkE
     let may_skip = !kept.is_whole && n_values < max_fields(cursor.left());
     let text = may_skip.then(|| str::from_utf8(cursor.rest()).ok());
     let text = text.flatten().unwrap_or_default();
-    let mut walker = JsonWalker {
-        cursor,
-        budget,
-        text,
-        is_doubtful: is_doubtful(text.as_bytes()),
-    };
+    let mut walker = JsonWalker { cursor, budget, text, is_doubtful: is_doubtful(text.as_bytes()) };
     let field = walker.value(0, kept)?;
     match walker.cursor.left() {
         0 => Ok(field),
@@ -92,11 +87,7 @@ impl<'a> JsonWalker<'a> {
             self.skip_whitespace();
             if let Some(mut field) = field {
                 field.range = from..self.cursor.at();
-                fields.push(if close == b']' {
-                    field.at_index(idx)
-                } else {
-                    field
-                });
+                fields.push(if close == b']' { field.at_index(idx) } else { field });
             }
             idx += 1;
         }

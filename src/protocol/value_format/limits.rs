@@ -27,11 +27,8 @@ pub(super) const MAX_DECIMAL_BYTES: usize = 512;
 pub(super) const REGISTRY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The pauses before a request that failed with a transient status is repeated.
-pub(super) const RETRY_DELAYS: [Duration; 3] = [
-    Duration::from_millis(250),
-    Duration::from_millis(500),
-    Duration::from_secs(1),
-];
+pub(super) const RETRY_DELAYS: [Duration; 3] =
+    [Duration::from_millis(250), Duration::from_millis(500), Duration::from_secs(1)];
 
 /// Consecutive requests that fail despite their retries before the registry is no longer queried.
 pub(super) const MAX_FAILED_RETRIES: u32 = 3;

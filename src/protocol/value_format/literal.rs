@@ -84,9 +84,7 @@ impl Literal {
         let known = (self.is_supplied.read()).map(|known| known.get(&address).copied());
         known.ok().flatten().unwrap_or_else(|| {
             let mut known = (self.is_supplied.write()).unwrap_or_else(PoisonError::into_inner);
-            *known
-                .entry(address)
-                .or_insert_with(|| examine(schema, self))
+            *known.entry(address).or_insert_with(|| examine(schema, self))
         })
     }
 
@@ -122,10 +120,6 @@ mod tests {
             }
         }
         assert!(n_literals > 50);
-        assert!(
-            !Literal::of_shown("order-18", true)
-                .unwrap()
-                .is_in(stored.as_bytes())
-        );
+        assert!(!Literal::of_shown("order-18", true).unwrap().is_in(stored.as_bytes()));
     }
 }

@@ -20,11 +20,8 @@ pub(crate) struct Projection {
 }
 
 /// Keeps everything.
-pub(crate) const WHOLE: &Projection = &Projection {
-    is_whole: true,
-    members: Vec::new(),
-    elements: None,
-};
+pub(crate) const WHOLE: &Projection =
+    &Projection { is_whole: true, members: Vec::new(), elements: None };
 
 impl Projection {
     /// Keeps a member and returns its projection. A number names both a member and an element.

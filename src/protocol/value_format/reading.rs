@@ -108,12 +108,7 @@ impl<'a> Reading<'a> {
     pub(super) fn new(subject: Subject<'a>, framing: Option<Framing<'a>>, is_stated: bool) -> Self {
         let compressed = framing.filter(|framing| framing.is_compressed);
         let inflated = compressed.and_then(|framing| Some(inflate(framing.data()?.rest())));
-        Reading {
-            subject,
-            framing,
-            is_stated,
-            inflated: inflated.transpose(),
-        }
+        Reading { subject, framing, is_stated, inflated: inflated.transpose() }
     }
 
     /// Whether the prefix could well be a coincidence, as it is in many 64-bit integers.
@@ -147,15 +142,13 @@ impl<'a> Reading<'a> {
         }
         let selector = selector.map_err(|error| error.to_string());
         let walk = |selector| schema.walk(self.framing, &selector, self.subject.projection, data);
-        decoded.data = selector
-            .and_then(walk)
-            .map_err(|why| match (schema, file, self.framing) {
-                (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
-                    format!("invalid {}: {why}", format.name())
-                }
-                (_, Some(file), _) => format!("does not match {file}: {why}"),
-                (_, None, Some(framing)) => format!("does not match schema {}: {why}", framing.id),
-            });
+        decoded.data = selector.and_then(walk).map_err(|why| match (schema, file, self.framing) {
+            (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
+                format!("invalid {}: {why}", format.name())
+            }
+            (_, Some(file), _) => format!("does not match {file}: {why}"),
+            (_, None, Some(framing)) => format!("does not match schema {}: {why}", framing.id),
+        });
         decoded
     }
 
@@ -189,20 +182,14 @@ impl<'a> Reading<'a> {
 
     /// Decodes what needs no schema: JSON objects and arrays, and framed Protobuf.
     pub(super) fn guess(&self, payload: Payload) -> Option<Decoded> {
-        let without_schema = |schema| Decoded {
-            has_schema: false,
-            ..self.decode(schema, None)
-        };
+        let without_schema = |schema| Decoded { has_schema: false, ..self.decode(schema, None) };
         let data = self.content().rest();
         if json::starts_container(data) {
             let decoded = without_schema(Schema::Json);
             // Text such as `[INFO] started` is not damaged JSON.
             let is_guess = decoded.data.is_err();
             if !is_guess || data.starts_with(b"{\"") {
-                return Some(Decoded {
-                    is_guess,
-                    ..decoded
-                });
+                return Some(Decoded { is_guess, ..decoded });
             }
         }
         let framing = self.framing?;
@@ -212,10 +199,8 @@ impl<'a> Reading<'a> {
                 ..without_schema(Schema::ProtobufWire)
             });
         }
-        (!self.may_be_unframed()).then(|| Decoded {
-            is_guess: !self.is_stated,
-            ..self.missing_schema(payload)
-        })
+        (!self.may_be_unframed())
+            .then(|| Decoded { is_guess: !self.is_stated, ..self.missing_schema(payload) })
     }
 
     fn looks_like_protobuf(&self, framing: Framing<'_>) -> bool {

@@ -63,12 +63,7 @@ impl SchemaFile {
             }
             Format::Json => Schema::Json,
         };
-        Ok(SchemaFile {
-            topic: None,
-            paths: Vec::new(),
-            name,
-            schema: Some(schema),
-        })
+        Ok(SchemaFile { topic: None, paths: Vec::new(), name, schema: Some(schema) })
     }
 }
 
@@ -128,9 +123,7 @@ fn other_avro_schemas(own: &str, all_arguments: &[&str]) -> Vec<String> {
     let paths = all_arguments.iter().map(|one| Path::new(split(one).1));
     let paths = paths.filter(|path| path.is_file());
     let texts = paths.filter_map(|path| read_text(path).ok());
-    texts
-        .filter(|text| text != own && Format::of_schema(text) == Format::Avro)
-        .collect()
+    texts.filter(|text| text != own && Format::of_schema(text) == Format::Avro).collect()
 }
 
 fn compile_proto(

@@ -172,11 +172,7 @@ impl Sources {
                 let own = framed.as_ref().and_then(from_files);
                 first_match(own.into_iter().chain([found]))
             }
-            found => first_match(
-                found
-                    .into_iter()
-                    .chain(framed.as_ref().and_then(from_files)),
-            ),
+            found => first_match(found.into_iter().chain(framed.as_ref().and_then(from_files))),
         };
         let found = match (with_prefix, bare.as_ref().and_then(from_files)) {
             // The choice between two matches depends on all fields.
@@ -216,11 +212,7 @@ impl Sources {
         let rules = self.rules(subject.payload);
         let applies =
             |file: &&SchemaFile| file.topic.is_none() || file.topic.as_deref() == subject.topic;
-        let files = rules
-            .files
-            .iter()
-            .filter(applies)
-            .filter_map(|file| file.schema);
+        let files = rules.files.iter().filter(applies).filter_map(|file| file.schema);
         let framed = readings(subject, rules.framing(subject.topic)).ok();
         let named = framed.and_then(|(framed, _)| match self.registered(&framed?) {
             Some((schema, _)) => Some(schema.unwrap_or(Schema::ProtobufWire)),
@@ -235,10 +227,9 @@ impl Sources {
             (Ok(_), Err(_), _) | (Ok(_), _, Some(SchemaId::Fingerprint(_))) => (true, false),
             (Ok(_), Ok(_), _) => (framed.cost() <= bare.cost(), true),
             (Err(_), Ok(_), _) => (false, false),
-            (Err(_), Err(_), id) => (
-                is_registered || id.is_some_and(SchemaId::is_plausible),
-                false,
-            ),
+            (Err(_), Err(_), id) => {
+                (is_registered || id.is_some_and(SchemaId::is_plausible), false)
+            }
         };
         if is_ambiguous {
             self.has_met_ambiguity.store(true, Ordering::Relaxed);
@@ -280,10 +271,7 @@ impl Sources {
             Ok(_) => may_be_other,
             Err(_) => reading.may_be_unframed() || may_be_other && decoded.has_schema,
         };
-        Some(Decoded {
-            is_guess,
-            ..decoded
-        })
+        Some(Decoded { is_guess, ..decoded })
     }
 }
 
@@ -296,9 +284,7 @@ impl Rules {
                 Some(&(_, kind)) => Ok((split.map(|(topic, _)| topic.to_owned()), kind)),
                 None => {
                     let names = FramingKind::NAMES.map(|(name, _)| name).join(", ");
-                    Err(format!(
-                        "unknown framing '{name}', expected one of: {names}"
-                    ))
+                    Err(format!("unknown framing '{name}', expected one of: {names}"))
                 }
             }
         };
@@ -340,10 +326,7 @@ fn readings(
     let (in_header, prefix) = (subject.in_header, Framing::of_prefix(subject.bytes));
     Ok(match stated {
         None if in_header.is_some() => (reading(in_header, true), None),
-        None => (
-            prefix.and_then(|_| reading(prefix, false)),
-            reading(None, false),
-        ),
+        None => (prefix.and_then(|_| reading(prefix, false)), reading(None, false)),
         Some(FramingKind::None) => (None, reading(None, true)),
         Some(kind) => {
             let mut found = in_header.into_iter().chain(prefix);

@@ -29,11 +29,7 @@ pub struct Cursor<'a> {
 impl<'a> Cursor<'a> {
     /// Starts at the beginning of `bytes`, the entire content of `buffer`.
     pub fn new(bytes: &'a [u8], buffer: BufferId) -> Cursor<'a> {
-        Cursor {
-            bytes,
-            at: 0,
-            buffer,
-        }
+        Cursor { bytes, at: 0, buffer }
     }
 
     /// Offset of the next byte in the buffer.
@@ -88,11 +84,7 @@ impl<'a> Cursor<'a> {
     pub fn window(&mut self, len: usize) -> Result<Cursor<'a>, Fault> {
         let at = self.at;
         self.take(len)?;
-        Ok(Cursor {
-            bytes: self.bytes.get(..self.at).unwrap_or_default(),
-            at,
-            buffer: self.buffer,
-        })
+        Ok(Cursor { bytes: self.bytes.get(..self.at).unwrap_or_default(), at, buffer: self.buffer })
     }
 
     /// Reads `len` bytes.
@@ -123,10 +115,7 @@ impl<'a> Cursor<'a> {
 
     #[cold]
     fn too_short(&self, needed: usize) -> Fault {
-        Fault::Short {
-            needed: needed as u64,
-            found: self.left(),
-        }
+        Fault::Short { needed: needed as u64, found: self.left() }
     }
 
     /// Reads an unsigned byte.
@@ -194,15 +183,13 @@ impl<'a> Cursor<'a> {
     /// Reads a zigzag varint of at most 32 bits, which records use for lengths and offset deltas.
     #[inline]
     pub fn varint(&mut self) -> Result<i32, Fault> {
-        self.uvarint()
-            .map(|value| (value >> 1) as i32 ^ -((value & 1) as i32))
+        self.uvarint().map(|value| (value >> 1) as i32 ^ -((value & 1) as i32))
     }
 
     /// Reads a zigzag varint of at most 64 bits, which records use for timestamp deltas.
     #[inline]
     pub fn varlong(&mut self) -> Result<i64, Fault> {
-        self.uvarlong()
-            .map(|value| (value >> 1) as i64 ^ -((value & 1) as i64))
+        self.uvarlong().map(|value| (value >> 1) as i64 ^ -((value & 1) as i64))
     }
 
     #[inline]
@@ -253,32 +240,17 @@ mod tests {
         }
         assert_eq!(cursor(&[0x01]).varint(), Ok(-1));
         assert_eq!(cursor(&[0x02]).varint(), Ok(1));
-        assert_eq!(
-            cursor(&[0xa2, 0xd9, 0x9e, 0xea, 0x82, 0x68]).varlong(),
-            Ok(1_787_086_231_121)
-        );
+        assert_eq!(cursor(&[0xa2, 0xd9, 0x9e, 0xea, 0x82, 0x68]).varlong(), Ok(1_787_086_231_121));
     }
 
     #[test]
     fn a_fault_does_not_move_the_cursor() {
         let mut c = cursor(&[0xff; 6]);
         assert_eq!(c.uvarint(), Err(Fault::LongVarint { limit: 5 }));
-        assert_eq!(
-            c.i64(),
-            Err(Fault::Short {
-                needed: 8,
-                found: 6
-            })
-        );
+        assert_eq!(c.i64(), Err(Fault::Short { needed: 8, found: 6 }));
         assert_eq!(c.at(), 0);
         let mut c = cursor(&[0x80]);
-        assert_eq!(
-            c.uvarint(),
-            Err(Fault::Short {
-                needed: 2,
-                found: 1
-            })
-        );
+        assert_eq!(c.uvarint(), Err(Fault::Short { needed: 2, found: 1 }));
     }
 
     #[test]
@@ -288,12 +260,6 @@ mod tests {
         let mut window = c.window(2).unwrap();
         assert_eq!((window.at(), window.end(), c.at()), (1, 3, 3));
         window.u8().unwrap();
-        assert_eq!(
-            window.i16(),
-            Err(Fault::Short {
-                needed: 2,
-                found: 1
-            })
-        );
+        assert_eq!(window.i16(), Err(Fault::Short { needed: 2, found: 1 }));
     }
 }

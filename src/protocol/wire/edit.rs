@@ -13,18 +13,11 @@ pub(crate) struct Edit {
 
 impl Edit {
     pub(crate) fn new(range: Range<usize>, replacement: impl Into<Vec<u8>>) -> Edit {
-        Edit {
-            range,
-            replacement: replacement.into(),
-            is_placeholder: false,
-        }
+        Edit { range, replacement: replacement.into(), is_placeholder: false }
     }
 
     pub(crate) fn placeholder(at: usize, replacement: impl Into<Vec<u8>>) -> Edit {
-        Edit {
-            is_placeholder: true,
-            ..Edit::new(at..at, replacement)
-        }
+        Edit { is_placeholder: true, ..Edit::new(at..at, replacement) }
     }
 
     /// The length of `len` bytes after `edits`.

@@ -14,11 +14,7 @@ pub struct Pieces<'p> {
 impl<'p> Pieces<'p> {
     /// The concatenation of `pieces`.
     pub fn new(pieces: &'p [&'p [u8]]) -> Pieces<'p> {
-        let mut all = Pieces {
-            pieces,
-            at: 0,
-            len: pieces.iter().map(|piece| piece.len()).sum(),
-        };
+        let mut all = Pieces { pieces, at: 0, len: pieces.iter().map(|piece| piece.len()).sum() };
         all.advance(0);
         all
     }
@@ -156,10 +152,7 @@ mod tests {
                 assert_eq!(copy, [&whole[..first], &[0xff]].concat());
                 assert_eq!(rest.take(10 - first).map(|more| more.len()), None);
                 let four = rest.array::<4>();
-                assert_eq!(
-                    four.as_ref().map(|four| &four[..]),
-                    whole.get(first..first + 4)
-                );
+                assert_eq!(four.as_ref().map(|four| &four[..]), whole.get(first..first + 4));
             }
         }
     }

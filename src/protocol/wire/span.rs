@@ -25,11 +25,7 @@ impl Span {
     /// The bytes `at..end` of `buffer`.
     #[inline]
     pub fn new(buffer: BufferId, at: usize, end: usize) -> Span {
-        Span {
-            buffer,
-            at,
-            len: end.saturating_sub(at),
-        }
+        Span { buffer, at, len: end.saturating_sub(at) }
     }
 
     /// Offset just past the last byte.

@@ -36,10 +36,7 @@ struct State<'l> {
 impl<'l> BatchIndex<'l> {
     /// An empty index, which [`Self::run`] fills.
     pub(crate) fn new(logs: &'l Logs) -> BatchIndex<'l> {
-        BatchIndex {
-            logs,
-            state: RwLock::default(),
-        }
+        BatchIndex { logs, state: RwLock::default() }
     }
 
     pub(crate) fn logs(&self) -> &'l Logs {
@@ -108,15 +105,8 @@ impl<'l> BatchIndex<'l> {
         let extent @ Extent::Whole(len) = Extent::of(rest) else {
             return None;
         };
-        let batch = Batch {
-            n,
-            at,
-            len,
-            extent,
-            overview: Overview::of(rest),
-            problems: 0,
-            ending: None,
-        };
+        let batch =
+            Batch { n, at, len, extent, overview: Overview::of(rest), problems: 0, ending: None };
         Some(StoredBatch { batch, ..start })
     }
 

@@ -31,9 +31,7 @@ pub(super) struct BatchScanner {
 
 impl Default for BatchScanner {
     fn default() -> BatchScanner {
-        BatchScanner {
-            budget: VALIDATION_BUDGET_BYTES,
-        }
+        BatchScanner { budget: VALIDATION_BUDGET_BYTES }
     }
 }
 
@@ -190,12 +188,7 @@ pub(super) fn is_segment_with_damaged_start(bytes: &[u8], is_named: bool) -> boo
         return false;
     }
     let mut scanner = BatchScanner::default();
-    let limit = if is_named {
-        MAX_SCAN_BYTES
-    } else {
-        MAX_UNNAMED_SCAN_BYTES
-    }
-    .min(bytes.len());
+    let limit = if is_named { MAX_SCAN_BYTES } else { MAX_UNNAMED_SCAN_BYTES }.min(bytes.len());
     let Some(at) = scanner.find(bytes, limit) else {
         return false;
     };
@@ -214,9 +207,7 @@ pub(super) fn is_segment_with_damaged_start(bytes: &[u8], is_named: bool) -> boo
     let next = scanner.valid_batch_len(batches, 0);
     let next = next.and_then(|len| batches.get(len..));
     let first_size_is_consistent = match Extent::of(bytes) {
-        Extent::Whole(len) => bytes
-            .get(..len)
-            .is_some_and(|batch| sizes_reach_end(batch, at)),
+        Extent::Whole(len) => bytes.get(..len).is_some_and(|batch| sizes_reach_end(batch, at)),
         Extent::Cut(_) | Extent::Rest => false,
     };
     first_size_is_consistent || next.is_some_and(|next| scanner.valid_batch_len(next, 0).is_some())

@@ -70,11 +70,7 @@ impl Logs {
             let files = &mut partition.files;
             files.sort_by_cached_key(|file| segment_base_offset(&file.path));
         }
-        Logs {
-            name,
-            partitions,
-            notes: Vec::new(),
-        }
+        Logs { name, partitions, notes: Vec::new() }
     }
 
     /// All files in reading order.
@@ -103,11 +99,7 @@ impl Partition {
     fn new(file: SegmentFile, topic: Option<&str>) -> Partition {
         let name = topic_partition_of(&file.path);
         let (named_topic, number) = name.map(|name| (name.topic, name.partition)).unzip();
-        Partition {
-            topic: topic.map(str::to_owned).or(named_topic),
-            number,
-            files: vec![file],
-        }
+        Partition { topic: topic.map(str::to_owned).or(named_topic), number, files: vec![file] }
     }
 
     /// The path of the only file, or else of the directory.

@@ -41,10 +41,7 @@ impl Recording {
         path: &Path,
         new: Option<Recording>,
     ) -> io::Result<Option<Recording>> {
-        match files::is_replaced(path)
-            .then(|| Recording::at(path))
-            .flatten()
-        {
+        match files::is_replaced(path).then(|| Recording::at(path)).flatten() {
             Some(old) if Some(old) != new => Err(io::Error::other(format!(
                 "refusing to overwrite {}: it is {old}, and the output has another format",
                 path.display()

@@ -65,12 +65,7 @@ pub enum Ending {
 impl<'f> Segment<'f> {
     /// Starts at the beginning of the file.
     pub fn new(file: &'f MappedFile) -> Segment<'f> {
-        Segment {
-            file,
-            at: 0,
-            n: 0,
-            scanner: BatchScanner::default(),
-        }
+        Segment { file, at: 0, n: 0, scanner: BatchScanner::default() }
     }
 
     /// Whether `bytes` are a log segment, possibly with a damaged first batch. `is_named` specifies
@@ -172,9 +167,7 @@ impl<'f> Segment<'f> {
     }
 
     fn wrong_size(&self, next: usize) -> Ending {
-        Ending::Size {
-            next: self.at + next,
-        }
+        Ending::Size { next: self.at + next }
     }
 
     fn rest(&self) -> &'f [u8] {
@@ -216,10 +209,7 @@ impl Batch {
 
     /// Whether the size field does not lead to the next batch, for a reason other than truncation.
     pub fn is_damaged(&self) -> bool {
-        matches!(
-            self.ending,
-            Some(Ending::Size { .. } | Ending::NoBatch { .. })
-        )
+        matches!(self.ending, Some(Ending::Size { .. } | Ending::NoBatch { .. }))
     }
 
     /// Decodes the batch and its records into `sink`. Only the start of a damaged entry is decoded.
@@ -297,12 +287,8 @@ mod tests {
     fn message(offset: i64) -> Vec<u8> {
         let content = [0, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff];
         let crc = Polynomial::Crc32.of(&content);
-        let parts: [&[u8]; 4] = [
-            &offset.to_be_bytes(),
-            &14_i32.to_be_bytes(),
-            &crc.to_be_bytes(),
-            &content,
-        ];
+        let parts: [&[u8]; 4] =
+            [&offset.to_be_bytes(), &14_i32.to_be_bytes(), &crc.to_be_bytes(), &content];
         parts.concat()
     }
 

@@ -59,9 +59,7 @@ impl Message<'_> {
     /// The context of the partition that the message named last.
     pub(super) fn latest_partition(&mut self) -> Partition {
         let own = self.own.body.rows.pop();
-        let topic = own
-            .as_ref()
-            .and_then(|own| self.own.topic_name(own.partition));
+        let topic = own.as_ref().and_then(|own| self.own.topic_name(own.partition));
         let own = own.unwrap_or_default();
         let reader = self.peer.get_or_insert_with(|| {
             let mut reader = (self.read_peer)();
@@ -71,10 +69,7 @@ impl Message<'_> {
         let rows = &reader.body.rows;
         let wanted = reader.partition(topic.map(AsRef::as_ref), own.partition.index);
         let found = wanted.and_then(|it| rows.binary_search_by_key(&it, |row| row.partition).ok());
-        let mut peer = found
-            .and_then(|idx| rows.get(idx))
-            .cloned()
-            .unwrap_or_default();
+        let mut peer = found.and_then(|idx| rows.get(idx)).cloned().unwrap_or_default();
         peer.acquired.sort_unstable();
         let provenance = Provenance {
             replica_id: reader.body.replica_id,

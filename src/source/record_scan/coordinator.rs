@@ -18,16 +18,10 @@ pub(super) struct Moment {
 }
 
 impl Moment {
-    const EARLIEST: Moment = Moment {
-        time: i64::MIN,
-        exchange: 0,
-    };
+    const EARLIEST: Moment = Moment { time: i64::MIN, exchange: 0 };
 
     pub(super) fn of(exchange: &Exchange) -> Moment {
-        Moment {
-            time: exchange.time(),
-            exchange: exchange.n,
-        }
+        Moment { time: exchange.time(), exchange: exchange.n }
     }
 }
 
@@ -74,10 +68,7 @@ impl RequestGaps {
     }
 
     fn add(&mut self, connection: &Connection, exchange: &Exchange) {
-        let (now, client) = (
-            Moment::of(exchange),
-            (connection.client.addr, exchange.client_id),
-        );
+        let (now, client) = (Moment::of(exchange), (connection.client.addr, exchange.client_id));
         let is_lossy = connection.counts.a.lost > 0;
         let stream = self.streams.entry(exchange.connection);
         let stream = stream.or_insert_with(|| Stream {

@@ -31,10 +31,7 @@ const MAX_RECENT_BATCHES: usize = 16;
 const MAX_LIVE_FACTS: usize = 400_000;
 
 /// Reads only what the history needs.
-const HEADERS_ONLY: Scan<'static> = Scan {
-    marks: None,
-    secrecy: Secrecy::Show,
-};
+const HEADERS_ONLY: Scan<'static> = Scan { marks: None, secrecy: Secrecy::Show };
 
 type Partition = (Option<Arc<str>>, Option<i32>);
 
@@ -123,8 +120,7 @@ impl History {
     /// piled up is forgotten too, which can only cost marks.
     pub(crate) fn discard(&mut self, n: usize) {
         self.retries.retain(|&(exchange, _)| exchange as usize > n);
-        self.fetch_offsets
-            .retain(|&(exchange, _), _| exchange as usize > n);
+        self.fetch_offsets.retain(|&(exchange, _), _| exchange as usize > n);
         let n_facts = self.recent.len() * MAX_RECENT_BATCHES
             + self.readers.len()
             + self.transactions.len()
@@ -163,13 +159,12 @@ impl History {
             return;
         };
         let end = match is_committed {
-            Some(false) => End::Abort {
-                complete_since: self.request_gaps.complete_since(index, exchange),
-            },
+            Some(false) => {
+                End::Abort { complete_since: self.request_gaps.complete_since(index, exchange) }
+            }
             _ => End::Commit,
         };
-        self.transactions
-            .add_end(producer, Moment::of(exchange), end);
+        self.transactions.add_end(producer, Moment::of(exchange), end);
     }
 
     fn add_produced(&mut self, start: &BatchStart<'_>) {
@@ -181,9 +176,7 @@ impl History {
         };
         let recent = self.recent.entry((partition(provenance), sender));
         let recent = recent.or_default();
-        let verdict = recent
-            .iter()
-            .find_map(|attempt| attempt.is_repeated_by(start));
+        let verdict = recent.iter().find_map(|attempt| attempt.is_repeated_by(start));
         if verdict == Some(true) {
             let n = provenance.exchange.unwrap_or_default();
             self.retries.insert((n, start.at));
@@ -282,9 +275,7 @@ impl Attempt {
                 }
                 // A batch that was too large is split. After other failures, newer records may
                 // reuse its sequence numbers.
-                let distance = new_batch
-                    .base_sequence
-                    .wrapping_sub(old_batch.base_sequence);
+                let distance = new_batch.base_sequence.wrapping_sub(old_batch.base_sequence);
                 let overlaps =
                     new_batch.base_sequence >= 0 && distance & i32::MAX < old_batch.records_count;
                 overlaps.then_some(!has_failed || new.max_timestamp <= old.max_timestamp)

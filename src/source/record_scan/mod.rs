@@ -64,9 +64,6 @@ impl Scanner<'_> {
     }
 
     fn scan(&self) -> Scan<'_> {
-        Scan {
-            marks: Some(self.history),
-            secrecy: self.secrecy,
-        }
+        Scan { marks: Some(self.history), secrecy: self.secrecy }
     }
 }

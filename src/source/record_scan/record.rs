@@ -120,12 +120,8 @@ pub(crate) enum Outcome {
 
 impl Outcome {
     /// One of each kind.
-    pub(crate) const ALL: [Outcome; 4] = [
-        Outcome::Acknowledged,
-        Outcome::Failed(-1),
-        Outcome::Unacknowledged,
-        Outcome::Unknown,
-    ];
+    pub(crate) const ALL: [Outcome; 4] =
+        [Outcome::Acknowledged, Outcome::Failed(-1), Outcome::Unacknowledged, Outcome::Unknown];
 
     /// The name in outputs.
     pub(crate) fn name(self) -> &'static str {
@@ -298,10 +294,7 @@ impl OwnedRecord {
             is_append_time: self.is_append_time,
             key: self.key.clone().and_then(|range| self.bytes.get(range)),
             value: self.value.clone().and_then(|range| self.bytes.get(range)),
-            headers: Headers {
-                bytes: &self.bytes,
-                ranges: &self.headers,
-            },
+            headers: Headers { bytes: &self.bytes, ranges: &self.headers },
             producer: self.producer,
             outcome: self.outcome,
             delivery_count: self.delivery_count,
@@ -337,8 +330,7 @@ pub(crate) fn is_same_record(a: &Record<'_>, b: &Record<'_>) -> bool {
 /// The node of the record with this [ordinal](Record::ordinal) in the tree of its message or batch.
 pub(crate) fn record_node(tree: &Tree, ordinal: u32) -> Option<NodeId> {
     let is_record = |&id: &NodeId| {
-        tree.node(id)
-            .is_some_and(|node| matches!(node.role, Role::Record | Role::Message))
+        tree.node(id).is_some_and(|node| matches!(node.role, Role::Record | Role::Message))
     };
     tree.nodes().filter(is_record).nth(ordinal as usize)
 }

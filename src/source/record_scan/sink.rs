@@ -154,20 +154,15 @@ impl<'a, 'v> RecordSink<'a, 'v> {
 
     /// Starts the entry at `at`, and returns whether its records are wanted.
     fn open_entry(&mut self, at: usize) -> bool {
-        self.entry = Entry {
-            depth: self.depth,
-            is_wanted: true,
-            ..Entry::default()
-        };
+        self.entry = Entry { depth: self.depth, is_wanted: true, ..Entry::default() };
         let header = at..self.bytes.len().min(at + BATCH_HEADER_LEN);
         let gap = self.gaps.partition_point(|gap| gap.end <= at);
         let captured = self.gaps.get(gap).map_or(header.end, |gap| gap.start);
         let header = self.bytes.get(at..header.end.min(captured));
         let header = header.unwrap_or_default();
-        let (Some(overview), Some(provenance)) = (
-            Overview::of(header),
-            current_provenance(&self.input, &self.partition),
-        ) else {
+        let (Some(overview), Some(provenance)) =
+            (Overview::of(header), current_provenance(&self.input, &self.partition))
+        else {
             self.partition.next_offset = None;
             return true;
         };
@@ -295,10 +290,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
                 || overview.attributes.timestamp_type() == TimestampType::LogAppendTime,
             key,
             value: masked.as_deref().or(value),
-            headers: Headers {
-                bytes,
-                ranges: &self.headers,
-            },
+            headers: Headers { bytes, ranges: &self.headers },
             producer: batch.map(|batch| Producer {
                 id: batch.producer_id,
                 epoch: batch.producer_epoch,
@@ -380,11 +372,7 @@ impl Sink for RecordSink<'_, '_> {
                 if node.role != Role::Batch {
                     self.n_records += 1;
                     self.headers.clear();
-                    self.record = Pending {
-                        depth: self.depth,
-                        buffer,
-                        ..Pending::default()
-                    };
+                    self.record = Pending { depth: self.depth, buffer, ..Pending::default() };
                 }
             }
             (Role::Payload, Shape::Content { len, .. }) => {

@@ -44,10 +44,9 @@ impl Session {
         let found = match (connections, protocols.as_slice()) {
             (0, _) => format!("{packets} packets, none with TCP data to analyse"),
             (n, []) => format!("{packets} packets and {n} TCP connections"),
-            (n, protocols) => format!(
-                "{packets} packets and {n} TCP connections ({})",
-                protocols.join(", ")
-            ),
+            (n, protocols) => {
+                format!("{packets} packets and {n} TCP connections ({})", protocols.join(", "))
+            }
         };
         let n_encrypted = index
             .connections()
@@ -63,10 +62,7 @@ impl Session {
         let is_undecided = |connection: &Connection| {
             let counts = &connection.counts;
             let is_one_sided = (counts.a.packets == 0) != (counts.b.packets == 0);
-            is_one_sided
-                && connection
-                    .protocol
-                    .is_none_or(|protocol| protocol == Protocol::Unknown)
+            is_one_sided && connection.protocol.is_none_or(|protocol| protocol == Protocol::Unknown)
         };
         if ports.is_empty() && index.connections().iter().any(is_undecided) {
             format!(
@@ -85,19 +81,13 @@ impl Session {
                     format!("Kafka servers are on ports {} and {last}", rest.join(", "))
                 }
             };
-            format!(
-                "no Kafka messages with a server on port {}: {found}",
-                ports.join(" or ")
-            )
+            format!("no Kafka messages with a server on port {}: {found}", ports.join(" or "))
         }
     }
 
     /// The ports of the Kafka servers at the start of the capture, whatever the options select.
     fn server_ports(&self) -> BTreeSet<u16> {
-        let options = Options {
-            ports: Vec::new(),
-            ..self.options.clone()
-        };
+        let options = Options { ports: Vec::new(), ..self.options.clone() };
         let (decrypted, cluster) = (DecryptedRecords::default(), Mutex::default());
         let (mut index, mut summariser) = (Index::default(), NoSummary);
         let reader =

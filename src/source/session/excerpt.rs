@@ -113,9 +113,7 @@ impl<'s> Excerpt<'s> {
                 let message = exchange.message(direction);
                 let origins = message.map(|message| session.bytes(message).origins);
                 let origins = origins.into_iter().flatten();
-                selection
-                    .packets
-                    .extend(origins.map(|origin| origin.packet));
+                selection.packets.extend(origins.map(|origin| origin.packet));
             }
         }
         let capture = session.capture();
@@ -183,10 +181,8 @@ impl<'s> Excerpt<'s> {
     /// The exchanges other than `selected` that have bytes in the chosen packets.
     pub(crate) fn unselected(&self, index: &Index, selected: &[Exchange]) -> Vec<Exchange> {
         let numbers: HashSet<u32> = selected.iter().map(|exchange| exchange.n).collect();
-        let connections: HashSet<u32> = selected
-            .iter()
-            .map(|exchange| exchange.connection)
-            .collect();
+        let connections: HashSet<u32> =
+            selected.iter().map(|exchange| exchange.connection).collect();
         let is_written = |exchange: &Exchange| {
             let connection = index.connection(exchange.connection);
             let mut messages = exchange.request.iter().chain(&exchange.response);
@@ -194,9 +190,7 @@ impl<'s> Excerpt<'s> {
                 || connections.contains(&exchange.connection)
                     && messages.any(|message| self.overlaps(message))
         };
-        let others = index
-            .exchanges()
-            .filter(|exchange| !numbers.contains(&exchange.n));
+        let others = index.exchanges().filter(|exchange| !numbers.contains(&exchange.n));
         others.filter(is_written).collect()
     }
 
@@ -205,14 +199,8 @@ impl<'s> Excerpt<'s> {
             return false;
         };
         // Sequence numbers wrap around, so the neighbours do too.
-        let before = payloads
-            .range(..=message.seq)
-            .next_back()
-            .or(payloads.last_key_value());
-        let after = payloads
-            .range(message.seq..)
-            .next()
-            .or(payloads.first_key_value());
+        let before = payloads.range(..=message.seq).next_back().or(payloads.last_key_value());
+        let after = payloads.range(message.seq..).next().or(payloads.first_key_value());
         before.is_some_and(|(&seq, &len)| message.seq.wrapping_sub(seq) < len)
             || after.is_some_and(|(&seq, _)| seq.wrapping_sub(message.seq) < message.size)
     }
@@ -260,9 +248,7 @@ impl<'s> Excerpt<'s> {
                     let first = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
                     copies.extend(first.map(|first| [first, packet.number]));
                 }
-                let stream = streams
-                    .entry((segment.source, segment.destination))
-                    .or_default();
+                let stream = streams.entry((segment.source, segment.destination)).or_default();
                 let first = segment.seq.wrapping_add(1);
                 // The connection is listed under the addresses of the first copy of the SYN.
                 let is_copy = !stream.has_data && stream.syn.is_some_and(|(_, seq)| seq == first);
@@ -302,20 +288,11 @@ impl<'s> Excerpt<'s> {
     /// that of a later one.
     fn keep_copies(&mut self, mut copies: Vec<[u64; 2]>) {
         let is_kept = |both: &&[u64; 2]| both.iter().any(|number| self.numbers.contains(number));
-        let firsts: HashSet<u64> = copies
-            .iter()
-            .filter(is_kept)
-            .map(|&[first, _]| first)
-            .collect();
+        let firsts: HashSet<u64> = copies.iter().filter(is_kept).map(|&[first, _]| first).collect();
         copies.retain(|[first, _]| firsts.contains(first));
         let numbers: HashSet<u64> = copies.into_iter().flatten().collect();
-        let found = self
-            .scan
-            .packets()
-            .filter(|packet| numbers.contains(&packet.number));
-        found
-            .take(numbers.len())
-            .for_each(|packet| self.keep(&packet));
+        let found = self.scan.packets().filter(|packet| numbers.contains(&packet.number));
+        found.take(numbers.len()).for_each(|packet| self.keep(&packet));
     }
 
     /// Keeps the other IP fragments that a segment depends on, which may have arrived earlier.

@@ -78,8 +78,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
             MorePackets::Yes => NextBatch::AtOnce,
             MorePackets::Later | MorePackets::No => NextBatch::Unknown,
         };
-        self.flows
-            .push_all(&batch.segments, &batch.senders, next, &mut receiver);
+        self.flows.push_all(&batch.segments, &batch.senders, next, &mut receiver);
         let previous_batch_at = mem::replace(&mut self.last_batch_at, Instant::now());
         if batch.packets_read == self.packets_read
             && self.capture.is_live()

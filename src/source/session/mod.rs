@@ -99,11 +99,7 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Options {
-            ports: Vec::new(),
-            catalogue: Catalogue::current(),
-            keylog: None,
-        }
+        Options { ports: Vec::new(), catalogue: Catalogue::current(), keylog: None }
     }
 }
 
@@ -248,13 +244,8 @@ impl Session {
                 scope.spawn(|| scheduler.run_worker());
             }
             let summaries = SummaryQueue::new(&scheduler);
-            let indexer = Indexer::new(
-                &self.capture,
-                &self.options,
-                self.rules,
-                &self.decrypted,
-                summaries,
-            );
+            let indexer =
+                Indexer::new(&self.capture, &self.options, self.rules, &self.decrypted, summaries);
             self.index_batches(indexer, &scheduler)
         })
     }
@@ -360,8 +351,7 @@ impl Session {
         let reassembled =
             retrieve::reassemble(&self.capture, &self.decrypted, &self.nat_aliases, message);
         let origins = reassembled.origins.iter();
-        self.capture
-            .after_reread(origins.map(|origin| (origin.file, origin.offset)));
+        self.capture.after_reread(origins.map(|origin| (origin.file, origin.offset)));
         reassembled
     }
 

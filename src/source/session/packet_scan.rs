@@ -23,10 +23,7 @@ pub(crate) struct WriteOptions<'a> {
 
 impl Default for WriteOptions<'_> {
     fn default() -> Self {
-        WriteOptions {
-            format: Format::Pcap,
-            stop: &|| false,
-        }
+        WriteOptions { format: Format::Pcap, stop: &|| false }
     }
 }
 
@@ -39,10 +36,7 @@ pub(super) struct PacketScan<'s> {
 
 impl<'s> PacketScan<'s> {
     pub(super) fn new(session: &'s Session) -> PacketScan<'s> {
-        PacketScan {
-            capture: session.capture(),
-            n_indexed: session.index().n_packets(),
-        }
+        PacketScan { capture: session.capture(), n_indexed: session.index().n_packets() }
     }
 
     pub(super) fn packets(self) -> impl Iterator<Item = Packet<'s>> {
@@ -82,12 +76,7 @@ pub(crate) fn write_all_packets(
     let capture = session.capture();
     let secrets = capture.secrets().into_iter();
     let secrets: Vec<_> = secrets
-        .map(|secret| {
-            (
-                secret.kind,
-                capture.bytes(secret.place, secret.len as usize),
-            )
-        })
+        .map(|secret| (secret.kind, capture.bytes(secret.place, secret.len as usize)))
         // The window may have discarded the block.
         .filter(|(_, bytes)| !bytes.is_empty())
         .collect();

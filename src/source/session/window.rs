@@ -81,9 +81,7 @@ impl Session {
 
     /// Lets the indexer discard that traffic.
     pub(crate) fn release(&self, due: Due) {
-        self.window
-            .released
-            .fetch_max(due.packet, Ordering::Relaxed);
+        self.window.released.fetch_max(due.packet, Ordering::Relaxed);
     }
 
     /// Lets the indexer discard all traffic as soon as it is due.
@@ -140,10 +138,7 @@ impl Session {
             self.stop();
         }
         marks.extend(horizon.map(|horizon| Mark {
-            horizon: Horizon {
-                n_derived: self.capture.n_derived(),
-                ..horizon
-            },
+            horizon: Horizon { n_derived: self.capture.n_derived(), ..horizon },
             bytes_read,
             index: index.mark(),
             finished: indexer.take_finished(),
@@ -154,22 +149,18 @@ impl Session {
         {
             // The rows that a reader is told to release are complete.
             indexer.flush(index);
-            *lock(&self.window.due) = Due {
-                packet: mark.horizon.packet,
-                n_exchanges: mark.index.n_exchanges,
-            };
+            *lock(&self.window.due) =
+                Due { packet: mark.horizon.packet, n_exchanges: mark.index.n_exchanges };
         }
         if !self.capture.free_discarded() || Arc::strong_count(&self.window.holds) > 1 {
             return;
         }
         let released = self.window.released.load(Ordering::Relaxed);
         let n_released = marks.partition_point(|mark| mark.horizon.packet <= released);
-        let passed = marks
-            .drain(..n_due.min(n_released))
-            .reduce(|mut earlier, mut mark| {
-                mark.finished.append(&mut earlier.finished);
-                mark
-            });
+        let passed = marks.drain(..n_due.min(n_released)).reduce(|mut earlier, mut mark| {
+            mark.finished.append(&mut earlier.finished);
+            mark
+        });
         let Some(mut mark) = passed else {
             return;
         };
@@ -181,8 +172,7 @@ impl Session {
         self.copy_messages_before(&mark.horizon, index);
         let n_unfinished = indexer.discard(mark.horizon.packet, &mark.finished);
         (self.window.n_unfinished_bytes).fetch_add(n_unfinished, Ordering::Relaxed);
-        self.decrypted
-            .discard_before(FileOffset::derived(mark.horizon.n_derived));
+        self.decrypted.discard_before(FileOffset::derived(mark.horizon.n_derived));
         self.capture.discard_before(mark.horizon);
         self.capture.free_discarded();
     }

@@ -8,9 +8,7 @@ use super::normalise::NormalisedText;
 use super::outcome::{LineColumn, ParseOutcome};
 
 /// Escapes that occur in strings of bytes. Prose rarely has two of them in a line.
-const ESCAPES: [&str; 9] = [
-    "\\x", "\\0", "\\u00", "\\NUL", "^@", "<00>", "%00", "&#0;", "=00=",
-];
+const ESCAPES: [&str; 9] = ["\\x", "\\0", "\\u00", "\\NUL", "^@", "<00>", "%00", "&#0;", "=00="];
 
 /// Punctuation between the elements of a row or list, in addition to white space.
 const SEPARATORS: &str = ",[](){}<>\"'`|=;";
@@ -152,20 +150,14 @@ impl Line {
         let text = NormalisedText::new(pasted.as_bytes());
         let bytes = text.as_ref().map_or(pasted.as_bytes(), |text| text.bytes());
         let normalised = String::from_utf8_lossy(bytes).trim().to_owned();
-        Line {
-            pasted: pasted.to_owned(),
-            likeness: likeness(&normalised),
-            normalised,
-        }
+        Line { pasted: pasted.to_owned(), likeness: likeness(&normalised), normalised }
     }
 }
 
 fn likeness(line: &str) -> Likeness {
     let n_escapes: usize = ESCAPES.iter().map(|mark| line.matches(mark).count()).sum();
     let words = words(line);
-    let is_element = line
-        .split_once(',')
-        .is_some_and(|(first, _)| is_cell(first));
+    let is_element = line.split_once(',').is_some_and(|(first, _)| is_cell(first));
     if n_escapes >= 2 || words.iter().any(|word| is_encoded(word)) || rows(&words).any(is_data) {
         Likeness::Bytes
     } else if n_escapes > 0 || is_element || rows(&words).any(may_be_field) {
@@ -204,9 +196,7 @@ fn may_be_field(row: &[&str]) -> bool {
 /// Whether `word` can be one element of a list or one group in a row of hex.
 fn is_cell(word: &str) -> bool {
     let digits = digits(word);
-    let is_byte = word
-        .parse()
-        .is_ok_and(|number: i16| (-128..256).contains(&number));
+    let is_byte = word.parse().is_ok_and(|number: i16| (-128..256).contains(&number));
     is_byte || is_hex(digits) && matches!(digits.len(), 1 | 2 | 4 | 8)
 }
 
@@ -272,9 +262,7 @@ fn continues(previous: &str, line: &str) -> bool {
     // Rows share their log prefix and offset column, if they have any.
     let n_prefix = above.len() - data.len();
     let prefixes = above.iter().zip(&own).take(n_prefix);
-    let n_shared = prefixes
-        .take_while(|(above, own)| are_alike(above, own))
-        .count();
+    let n_shared = prefixes.take_while(|(above, own)| are_alike(above, own)).count();
     let has_prefix = n_shared == n_prefix;
     let rest = own.get(n_shared..).unwrap_or_default();
     if is_mark(line) || is_mark(&rest.join(" ")) {

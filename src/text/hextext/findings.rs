@@ -44,8 +44,7 @@ impl RawPart {
     pub(crate) fn append(&mut self, other: &RawPart) {
         let shift = self.bytes.len();
         let gaps = other.gaps.iter();
-        self.gaps
-            .extend(gaps.map(|&(idx, len, at)| (idx + shift, len, at)));
+        self.gaps.extend(gaps.map(|&(idx, len, at)| (idx + shift, len, at)));
         self.bytes.extend(&other.bytes);
         self.offsets.extend(&other.offsets);
     }
@@ -91,9 +90,7 @@ impl RawPart {
     pub(crate) fn spans(&self) -> impl Iterator<Item = (Range<usize>, Option<u64>)> {
         let ends = self.gaps.iter().map(|gap| (gap.0, gap.1));
         let ends = ends.chain([(self.bytes.len(), Some(0))]);
-        ends.scan(0, |from, (end, gap)| {
-            Some((std::mem::replace(from, end)..end, gap))
-        })
+        ends.scan(0, |from, (end, gap)| Some((std::mem::replace(from, end)..end, gap)))
     }
 
     /// Whether the bytes are exactly one frame: a 4-byte size followed by that many bytes.
@@ -170,19 +167,11 @@ impl RawCandidate {
         let mut gap_locator = text.locator();
         let mut note_locator = text.locator();
         for (part, notes) in self.parts.into_iter().zip(comments) {
-            let places = part
-                .offsets
-                .iter()
-                .map(|&at| byte_locator.position(at))
-                .collect();
+            let places = part.offsets.iter().map(|&at| byte_locator.position(at)).collect();
             let gaps = part
                 .gaps
                 .iter()
-                .map(|&(at, len, offset)| Gap {
-                    at,
-                    len,
-                    place: gap_locator.position(offset),
-                })
+                .map(|&(at, len, offset)| Gap { at, len, place: gap_locator.position(offset) })
                 .collect();
             let notes = notes
                 .into_iter()
@@ -216,10 +205,7 @@ impl RawCandidate {
             remarks: self
                 .warnings
                 .into_iter()
-                .map(|(at, text)| ParseWarning {
-                    place: locator.position(at),
-                    text,
-                })
+                .map(|(at, text)| ParseWarning { place: locator.position(at), text })
                 .collect(),
         }
     }

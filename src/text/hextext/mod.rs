@@ -139,11 +139,7 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
     }
     // A log prefix that was blanked out may end between a host and its port.
     let endpoints = Endpoints::of(text.bytes());
-    for mode in [
-        ScanMode::Strict,
-        ScanMode::CommentsAsText,
-        ScanMode::QuotesAsText,
-    ] {
+    for mode in [ScanMode::Strict, ScanMode::CommentsAsText, ScanMode::QuotesAsText] {
         let scan = scan::scan(&code, text.substitutions(), mode);
         erlang::find(&scan, &mut found);
         escaped_string::find(&scan, &mut found);

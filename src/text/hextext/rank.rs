@@ -26,20 +26,12 @@ pub(super) fn decide(
         let size = |candidate: &RawCandidate| (candidate.confidence, candidate.len());
         size(b).cmp(&size(a))
     });
-    let error = found.errors.into_iter().reduce(|worst, error| {
-        if error.confidence > worst.confidence {
-            error
-        } else {
-            worst
-        }
-    });
-    let best = found
-        .candidates
-        .first()
-        .map_or(0, |candidate| candidate.confidence);
-    let highest = error
-        .as_ref()
-        .map_or(best, |error| error.confidence.max(best));
+    let error = found
+        .errors
+        .into_iter()
+        .reduce(|worst, error| if error.confidence > worst.confidence { error } else { worst });
+    let best = found.candidates.first().map_or(0, |candidate| candidate.confidence);
+    let highest = error.as_ref().map_or(best, |error| error.confidence.max(best));
     if highest < MIN_CONFIDENCE_OVER_NUMBERS && !numbers.is_empty() {
         return ParseOutcome::Numbers(numbers);
     }
@@ -54,9 +46,7 @@ pub(super) fn decide(
         let known = kept.iter().any(|other| other.same_bytes(&candidate));
         // A guess next to a better candidate would only confuse.
         let guess = candidate.confidence < MIN_ALTERNATIVE_CONFIDENCE && !kept.is_empty();
-        let fragment = kept
-            .first()
-            .is_some_and(|best| is_fragment(&candidate, best));
+        let fragment = kept.first().is_some_and(|best| is_fragment(&candidate, best));
         if is_close && !known && !guess && !fragment && kept.len() < MAX_CANDIDATES {
             kept.push(candidate);
         }
@@ -64,11 +54,7 @@ pub(super) fn decide(
     if kept.is_empty() {
         return ParseOutcome::Refused(no_notation_error(text));
     }
-    ParseOutcome::Bytes(
-        kept.into_iter()
-            .map(|candidate| candidate.resolve(text))
-            .collect(),
-    )
+    ParseOutcome::Bytes(kept.into_iter().map(|candidate| candidate.resolve(text)).collect())
 }
 
 /// Whether a candidate is only another parser's view of a fragment of the best one.

@@ -30,13 +30,11 @@ pub fn capture_in(parts: &[Part]) -> Option<String> {
 
 /// Whether `bytes` consist entirely of valid requests.
 pub fn is_request(catalogue: &'static Catalogue, bytes: &[u8]) -> bool {
-    split_messages(catalogue, DecodeAs::Requests, bytes)
-        .into_iter()
-        .all(|piece| {
-            let frame = bytes.get(piece.range).unwrap_or_default();
-            let (tree, _) = decode_message(catalogue, DecodeAs::Requests, piece.framing, frame);
-            !tree.has_errors()
-        })
+    split_messages(catalogue, DecodeAs::Requests, bytes).into_iter().all(|piece| {
+        let frame = bytes.get(piece.range).unwrap_or_default();
+        let (tree, _) = decode_message(catalogue, DecodeAs::Requests, piece.framing, frame);
+        !tree.has_errors()
+    })
 }
 
 /// Whether `frame` is a size-prefixed SASL token.
@@ -68,9 +66,6 @@ fn is_key_length_plausible(bytes: &[u8], size: i32) -> bool {
         Some(1) => 26,
         _ => return true,
     };
-    let len = bytes
-        .get(offset..)
-        .and_then(|len| len.first_chunk().copied());
-    len.map(i32::from_be_bytes)
-        .is_none_or(|len| (-1..=size).contains(&len))
+    let len = bytes.get(offset..).and_then(|len| len.first_chunk().copied());
+    len.map(i32::from_be_bytes).is_none_or(|len| (-1..=size).contains(&len))
 }

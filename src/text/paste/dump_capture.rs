@@ -85,10 +85,7 @@ impl DumpCapture {
             builder.send_bytes(&connection, key, 0, &frame, n_missing);
         }
         let note = "the messages have no times or addresses; those shown are placeholders";
-        Ok(DumpCapture {
-            bytes: write(&builder.packets)?,
-            notes: vec![note.to_owned()],
-        })
+        Ok(DumpCapture { bytes: write(&builder.packets)?, notes: vec![note.to_owned()] })
     }
 }
 
@@ -155,10 +152,7 @@ fn from_conversation(
             builder.add(connection, chunk, time);
         }
     }
-    let mut origin = format!(
-        "read as {} output; packets are reconstructed",
-        conversation.notation
-    );
+    let mut origin = format!("read as {} output; packets are reconstructed", conversation.notation);
     if has_placeholders {
         origin +=
             ", and addresses in 192.0.2.0/24 or 2001:db8::/32 and their ports are placeholders";
@@ -258,22 +252,11 @@ impl SegmentBuilder {
         let seq = self.skip(key, payload.len() + kind.n_flags());
         let ack = Some(self.skip((idx, sender.peer()), 0));
         let (from, to) = connection.endpoints(idx, sender);
-        let segment = MadeUpSegment {
-            from,
-            to,
-            seq,
-            ack,
-            kind,
-        };
+        let segment = MadeUpSegment { from, to, seq, ack, kind };
         if let Some(mut bytes) = segment.packet(&payload) {
             bytes.truncate(bytes.len() - n_missing);
             bytes.shrink_to_fit();
-            self.packets.push(DumpedPacket {
-                time,
-                link: MadeUpSegment::LINK,
-                bytes,
-                n_missing,
-            });
+            self.packets.push(DumpedPacket { time, link: MadeUpSegment::LINK, bytes, n_missing });
         }
     }
 }
@@ -281,9 +264,7 @@ impl SegmentBuilder {
 /// The length assumed for a gap of unstated length after `bytes`: what their frame still needs.
 fn rest_of_frame(bytes: &[u8]) -> u64 {
     let size = bytes.first_chunk().copied().map_or(0, u32::from_be_bytes);
-    (u64::from(size) + 4)
-        .saturating_sub(bytes.len() as u64)
-        .max(1)
+    (u64::from(size) + 4).saturating_sub(bytes.len() as u64).max(1)
 }
 
 fn write(packets: &[DumpedPacket]) -> io::Result<Vec<u8>> {

@@ -23,16 +23,9 @@ pub(crate) enum PasteError {
     /// The bytes are too short for the int16 that precedes the structure.
     MissingPrefix { structure: &'static str, len: usize },
     /// The bytes start with the record type of a different coordinator key.
-    WrongRecordType {
-        structure: &'static str,
-        expected: i16,
-        found: i16,
-    },
+    WrongRecordType { structure: &'static str, expected: i16, found: i16 },
     /// The bytes start with a version that the structure does not have.
-    UnknownVersion {
-        structure: &'static str,
-        version: i16,
-    },
+    UnknownVersion { structure: &'static str, version: i16 },
 }
 
 impl fmt::Display for PasteError {
@@ -48,10 +41,9 @@ impl fmt::Display for PasteError {
                 "input is a hex dump of a {format} capture, not of a message; convert it to a \
                  file with `xxd -r` (`xxd -r -p` for plain hex) and run `kafscope list` on that"
             ),
-            PasteError::BrokerText(description) => write!(
-                f,
-                "input is {description}; it is plain text and has no bytes to decode"
-            ),
+            PasteError::BrokerText(description) => {
+                write!(f, "input is {description}; it is plain text and has no bytes to decode")
+            }
             PasteError::LogNumbers(_) => f.write_str(
                 "input contains no bytes, only numbers in log lines; `kafscope decode` explains \
                  them",
@@ -60,18 +52,13 @@ impl fmt::Display for PasteError {
                 f,
                 "{structure} is stored after an int16 prefix, but the input has only {len} bytes"
             ),
-            PasteError::WrongRecordType {
-                structure,
-                expected,
-                found,
-            } => write!(
+            PasteError::WrongRecordType { structure, expected, found } => write!(
                 f,
                 "{structure} has record type {expected}, but the bytes start with type {found}"
             ),
-            PasteError::UnknownVersion { structure, version } => write!(
-                f,
-                "the bytes start with version {version}, which {structure} does not have"
-            ),
+            PasteError::UnknownVersion { structure, version } => {
+                write!(f, "the bytes start with version {version}, which {structure} does not have")
+            }
         }
     }
 }

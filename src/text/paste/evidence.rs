@@ -47,12 +47,7 @@ pub(super) struct Score {
 impl Score {
     /// A score for a reading that has nothing to decode, such as a file signature.
     pub(super) fn of(bits: f32, reason: &'static str) -> Score {
-        Score {
-            bits,
-            coverage: Coverage::Exact,
-            has_error: false,
-            reasons: vec![reason],
-        }
+        Score { bits, coverage: Coverage::Exact, has_error: false, reasons: vec![reason] }
     }
 
     /// How well the reading matches. It is exact only if it covers every byte without an error.

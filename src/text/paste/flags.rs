@@ -40,9 +40,8 @@ impl<'a> DecodeFlags<'a> {
     /// Parses flags as they are written on the command line.
     pub(crate) fn parse(line: &'a str) -> Result<DecodeFlags<'a>, FlagError> {
         let mut flags = DecodeFlags::default();
-        let mut words = line
-            .split(|c: char| c.is_whitespace() || c == '=')
-            .filter(|word| !word.is_empty());
+        let mut words =
+            line.split(|c: char| c.is_whitespace() || c == '=').filter(|word| !word.is_empty());
         while let Some(flag) = words.next() {
             let mut value = || {
                 let value = words.next().filter(|word| !word.starts_with("--"));
@@ -110,9 +109,9 @@ pub(crate) fn api(name: &str) -> Result<ApiKey, FlagError> {
 fn message_mode(is_request: bool, api: ApiKey, version: i16) -> Result<DecodeMode, FlagError> {
     let definition = Catalogue::current().api(api, Direction::Response);
     match definition.map(|definition| definition.ever) {
-        Some(versions) if !versions.contains(version) => Err(FlagError(format!(
-            "{api} has versions {versions}, not {version}"
-        ))),
+        Some(versions) if !versions.contains(version) => {
+            Err(FlagError(format!("{api} has versions {versions}, not {version}")))
+        }
         _ if is_request => Ok(DecodeMode::Request { api, version }),
         _ => Ok(DecodeMode::Messages(DecodeAs::Responses { api, version })),
     }
@@ -130,11 +129,7 @@ fn structure_mode(spec: &str) -> Result<DecodeMode, FlagError> {
         return Ok(DecodeMode::Content(name));
     }
     let (plan, lead) = structure_spec::plan(name, version, &Vec::from_iter(content_names()))?;
-    Ok(DecodeMode::Structure {
-        plan,
-        lead,
-        is_version_fixed: version.is_some(),
-    })
+    Ok(DecodeMode::Structure { plan, lead, is_version_fixed: version.is_some() })
 }
 
 fn content_names() -> impl Iterator<Item = &'static str> {

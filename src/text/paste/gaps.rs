@@ -15,11 +15,7 @@ pub fn split_at_gaps(part: &Part) -> Vec<Part> {
         if end == from
             && let (Some(before), Some(gap)) = (chunks.last_mut(), gap)
         {
-            before.holes = vec![Gap {
-                at: before.bytes.len(),
-                len: None,
-                ..gap
-            }];
+            before.holes = vec![Gap { at: before.bytes.len(), len: None, ..gap }];
             continue;
         }
         let bytes = part.bytes.get(from..end).unwrap_or_default().to_vec();
@@ -64,11 +60,6 @@ pub fn split_at(chunk: &Part, len: usize) -> (Part, Part) {
     };
     let mut rest = part(len..chunk.bytes.len());
     let holes = chunk.holes.iter().filter(|gap| gap.at > len);
-    rest.holes = holes
-        .map(|gap| Gap {
-            at: gap.at - len,
-            ..*gap
-        })
-        .collect();
+    rest.holes = holes.map(|gap| Gap { at: gap.at - len, ..*gap }).collect();
     (part(0..len), rest)
 }

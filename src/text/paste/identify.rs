@@ -225,8 +225,7 @@ impl Ranking<'_> {
             score.add(small_number_bits(id.into(), 4), "plausible numbers");
         }
         self.add_framing(&mut score, framing);
-        self.label
-            .add_evidence(&mut score, Some(Direction::Response), api.name());
+        self.label.add_evidence(&mut score, Some(Direction::Response), api.name());
         if is_paired {
             // A response in another version than the request's is malformed, however well it fits.
             let other_version = self.best(|Scored { reading, .. }| {
@@ -236,12 +235,7 @@ impl Ranking<'_> {
             let floor = other_version.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
             score.bits = score.bits.max(floor);
         }
-        let reading = Reading::Response {
-            api,
-            version,
-            framing,
-            is_paired,
-        };
+        let reading = Reading::Response { api, version, framing, is_paired };
         self.push(reading, score);
     }
 
@@ -315,8 +309,7 @@ impl Ranking<'_> {
         });
         let names_layout = add_request_header(catalogue, content, &mut score);
         self.add_framing(&mut score, framing);
-        self.label
-            .add_evidence(&mut score, Some(Direction::Request), api.name());
+        self.label.add_evidence(&mut score, Some(Direction::Request), api.name());
         if self.surroundings.is_in_stream {
             score.add(16.0, "the adjacent frames");
         }
@@ -382,9 +375,7 @@ impl Ranking<'_> {
     /// The best score of a layout that explains every byte. Without text, many do so by chance.
     fn best_exact(&self) -> Option<f32> {
         self.best(|Scored { reading, score }| {
-            let is_sized = reading
-                .message()
-                .is_some_and(|(_, framing)| framing != Framing::Bare);
+            let is_sized = reading.message().is_some_and(|(_, framing)| framing != Framing::Bare);
             score.coverage == Coverage::Exact
                 && score.reasons.contains(&READABLE_STRINGS)
                 && (!is_sized || is_size_prefixed(self.bytes))
@@ -410,10 +401,7 @@ impl Ranking<'_> {
         evidence.follows_size = start > 0;
         match matched.coverage {
             Coverage::Exact => decode(content, &mut DynSink(&mut evidence)),
-            _ => decode(
-                self.padded.get(start..).unwrap_or_default(),
-                &mut DynSink(&mut evidence),
-            ),
+            _ => decode(self.padded.get(start..).unwrap_or_default(), &mut DynSink(&mut evidence)),
         }
         let mut score = evidence.finish(matched.coverage);
         score.bits -= matched.penalty as f32;
@@ -451,12 +439,7 @@ impl Ranking<'_> {
 
 /// Whether the structure is one that clients log or that users read from `__consumer_offsets`.
 fn is_often_pasted(name: &str) -> bool {
-    let families = [
-        "ConsumerProtocol",
-        "ControlRecord",
-        "OffsetCommit",
-        "GroupMetadata",
-    ];
+    let families = ["ConsumerProtocol", "ControlRecord", "OffsetCommit", "GroupMetadata"];
     families.iter().any(|family| name.starts_with(family))
 }
 

@@ -81,9 +81,9 @@ pub(super) fn parse_outcome(
             });
             Ok(parsed.collect())
         }
-        ParseOutcome::Numbers(numbers) => Err(PasteError::LogNumbers(log_numbers::explain(
-            catalogue, &numbers,
-        ))),
+        ParseOutcome::Numbers(numbers) => {
+            Err(PasteError::LogNumbers(log_numbers::explain(catalogue, &numbers)))
+        }
         ParseOutcome::Refused(error) => Err(PasteError::Syntax(error)),
     }
 }
@@ -100,10 +100,7 @@ fn is_textual(token: Token) -> bool {
 }
 
 pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
-    let part = Part {
-        bytes: bytes.to_vec(),
-        ..Part::default()
-    };
+    let part = Part { bytes: bytes.to_vec(), ..Part::default() };
     ParsedBytes {
         notation: "raw bytes",
         family: None,

@@ -63,23 +63,13 @@ pub(crate) enum ItemKind {
 
 impl PasteItem {
     pub(super) fn new(tree: Tree, kind: ItemKind, source: SourceMap) -> PasteItem {
-        PasteItem {
-            tree,
-            kind,
-            is_decoded: true,
-            is_guess: false,
-            verdict: None,
-            source,
-        }
+        PasteItem { tree, kind, is_decoded: true, is_guess: false, verdict: None, source }
     }
 
     /// An item that displays `bytes` under `label` without decoding them.
     pub(super) fn undecoded(label: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
         let (tree, ()) = Builder::build(bytes, |bytes, sink| undecoded(label, bytes, sink));
-        PasteItem {
-            is_decoded: false,
-            ..PasteItem::new(tree, ItemKind::Content(label), source)
-        }
+        PasteItem { is_decoded: false, ..PasteItem::new(tree, ItemKind::Content(label), source) }
     }
 
     /// An item for a file that was identified by its name rather than by its content.
@@ -91,11 +81,7 @@ impl PasteItem {
     /// unchanged.
     pub(crate) fn apply_topic(&mut self, topic: &str) {
         if matches!(self.kind, ItemKind::Records) {
-            let bytes = self
-                .tree
-                .buffers()
-                .first()
-                .map(|frame| frame.bytes.to_vec());
+            let bytes = self.tree.buffers().first().map(|frame| frame.bytes.to_vec());
             let secrecy = self.tree.secrecy();
             self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
             self.tree.set_secrecy(secrecy);
@@ -127,18 +113,12 @@ pub(super) struct SourceMap {
 
 impl SourceMap {
     pub(super) fn new(table: Vec<LineColumn>) -> SourceMap {
-        SourceMap {
-            table: Arc::new(table),
-            start: 0,
-        }
+        SourceMap { table: Arc::new(table), start: 0 }
     }
 
     /// The map for the bytes from `offset` onwards.
     pub(super) fn skip(&self, offset: usize) -> SourceMap {
-        SourceMap {
-            table: Arc::clone(&self.table),
-            start: self.start + offset,
-        }
+        SourceMap { table: Arc::clone(&self.table), start: self.start + offset }
     }
 
     /// The position of the first byte.
@@ -174,18 +154,10 @@ pub(crate) enum NoteKind {
 
 impl PasteNote {
     pub(super) fn source(position: LineColumn, text: String) -> PasteNote {
-        PasteNote {
-            kind: NoteKind::Source,
-            position: Some(position),
-            text,
-        }
+        PasteNote { kind: NoteKind::Source, position: Some(position), text }
     }
 
     pub(super) fn hint(item: &SourceMap, text: String) -> PasteNote {
-        PasteNote {
-            kind: NoteKind::Hint,
-            position: item.first(),
-            text,
-        }
+        PasteNote { kind: NoteKind::Hint, position: item.first(), text }
     }
 }

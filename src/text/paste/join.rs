@@ -33,11 +33,7 @@ pub(super) fn join_pieces(
         return;
     }
     let trials = try_parts(catalogue, options, parts);
-    let mut joiner = Joiner {
-        catalogue,
-        options,
-        n_trials: 0,
-    };
+    let mut joiner = Joiner { catalogue, options, n_trials: 0 };
     let mut joined = Vec::new();
     let mut start = 0;
     while let (Some(rest @ [first, ..]), Some(trials)) = (parts.get(start..), trials.get(start..)) {
@@ -102,15 +98,8 @@ impl Joiner {
 /// The numbers of pieces worth trying, likeliest first: as many as the size prefix covers, all up
 /// to the next message, and a few less.
 fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
-    let head: Vec<u8> = parts
-        .iter()
-        .flat_map(|part| &part.bytes)
-        .take(4)
-        .copied()
-        .collect();
-    let size = head
-        .first_chunk()
-        .map(|size| u32::from_be_bytes(*size) as usize);
+    let head: Vec<u8> = parts.iter().flat_map(|part| &part.bytes).take(4).copied().collect();
+    let size = head.first_chunk().map(|size| u32::from_be_bytes(*size) as usize);
     let mut totals = parts.iter().scan(0, |total, part| {
         *total += part.bytes.len();
         Some(*total)
@@ -118,9 +107,7 @@ fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
     let last_in_frame =
         size.and_then(|size| totals.position(|total| total == size.saturating_add(4)));
     let mut later = trials.iter().skip(1);
-    let n_before_valid = later
-        .position(|trial| trial.fit == Fit::Sound)
-        .map(|n| n + 1);
+    let n_before_valid = later.position(|trial| trial.fit == Fit::Sound).map(|n| n + 1);
     let likely = [last_in_frame.map(|idx| idx + 1), n_before_valid];
     let nearly_all = (1..=parts.len()).rev().take(1 + MAX_UNRELATED);
     let mut counts = Vec::new();
@@ -137,10 +124,7 @@ fn concatenate(pieces: &[Part]) -> Part {
     let mut whole = pieces.first().cloned().unwrap_or_default();
     for piece in pieces.iter().skip(1) {
         let shift = whole.bytes.len();
-        whole.holes.extend(piece.holes.iter().map(|gap| Gap {
-            at: gap.at + shift,
-            ..*gap
-        }));
+        whole.holes.extend(piece.holes.iter().map(|gap| Gap { at: gap.at + shift, ..*gap }));
         whole.notes.extend(piece.notes.iter().map(|note| Note {
             at: note.at + shift,
             end: note.end + shift,

@@ -27,11 +27,7 @@ impl Label {
         let api = ApiKey::all()
             .filter(|api| api.name().is_some_and(|name| mentions(&text, name)))
             .max_by_key(|api| api.name().map(str::len));
-        Label {
-            text,
-            direction,
-            api,
-        }
+        Label { text, direction, api }
     }
 
     /// Adds the evidence for a reading of this direction and type name.

@@ -126,9 +126,7 @@ fn unknown_version_fact(
 }
 
 fn limit_fact(limit: i64) -> Option<String> {
-    let (_, setting) = DEFAULT_LIMITS
-        .iter()
-        .find(|(default, _)| *default == limit)?;
+    let (_, setting) = DEFAULT_LIMITS.iter().find(|(default, _)| *default == limit)?;
     Some(format!("{limit} is the default of {setting}"))
 }
 
@@ -149,9 +147,7 @@ fn compact_length(number: &LogNumber) -> Option<Vec<u8>> {
 
 /// An implausible size is often the first four bytes of another protocol.
 fn guess_protocol(bytes: &[u8]) -> Option<&'static str> {
-    let known = PROTOCOL_PREFIXES
-        .iter()
-        .find(|(prefix, _)| bytes.starts_with(prefix));
+    let known = PROTOCOL_PREFIXES.iter().find(|(prefix, _)| bytes.starts_with(prefix));
     let known = known.map(|(_, name)| *name);
     known.or_else(|| Protocol::detect(bytes).map(Protocol::name))
 }

@@ -203,16 +203,9 @@ impl MessageDecoder {
         let content = |name| decode_content(name, bytes.to_vec(), source.clone());
         let mut item = match reading {
             Reading::Request(framing) => self.message((DecodeAs::Requests, framing), bytes, source),
-            Reading::Response {
-                api,
-                version,
-                framing,
-                ..
-            } => self.message(
-                (DecodeAs::Responses { api, version }, framing),
-                bytes,
-                source,
-            ),
+            Reading::Response { api, version, framing, .. } => {
+                self.message((DecodeAs::Responses { api, version }, framing), bytes, source)
+            }
             Reading::Structure(plan, lead) => {
                 let tree = decode_plan(plan, lead, bytes);
                 PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
@@ -259,12 +252,7 @@ impl MessageDecoder {
         bytes: &[u8],
         source: &SourceMap,
     ) -> PasteItem {
-        undecoded(
-            label,
-            bytes,
-            self.first_secret(ranking, bytes, source),
-            source,
-        )
+        undecoded(label, bytes, self.first_secret(ranking, bytes, source), source)
     }
 
     /// The offset of the first byte that the request or a close reading would mask.
@@ -286,12 +274,7 @@ impl MessageDecoder {
         if self.n_malformed > MAX_DIAGNOSED {
             tree.add_problem(diagnosis_limit_problem());
         } else {
-            add_diagnosis(
-                self.catalogue,
-                Subject::Message(claim, framing),
-                bytes,
-                tree,
-            );
+            add_diagnosis(self.catalogue, Subject::Message(claim, framing), bytes, tree);
         }
     }
 }
@@ -316,19 +299,16 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
 fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> bool {
     let tree = &item.tree;
     let is_verified = |id| {
-        tree.node(id)
-            .is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
+        tree.node(id).is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
     };
-    let is_produce = item
-        .header()
-        .is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
+    let is_produce =
+        item.header().is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
     let is_weak = match best.reading {
         // Records are expected after this header, and a diagnosis says more about them.
         Reading::Request(framing) if is_produce && framing != Framing::Bare => false,
-        Reading::Request(_)
-        | Reading::Response {
-            is_paired: true, ..
-        } => best.score.bits < SIGNATURE,
+        Reading::Request(_) | Reading::Response { is_paired: true, .. } => {
+            best.score.bits < SIGNATURE
+        }
         Reading::Response { .. }
             if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
         {

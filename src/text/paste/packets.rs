@@ -165,9 +165,7 @@ pub(super) fn link_layer(part: &Part) -> Option<(LinkType, usize)> {
 
 /// Whether a part is a packet of another protocol, such as UDP or ARP.
 pub(super) fn is_other_traffic(part: &Part) -> bool {
-    let mut packets = LINK_TYPES
-        .into_iter()
-        .filter_map(|(link, at)| ip_packet(link, part, at));
+    let mut packets = LINK_TYPES.into_iter().filter_map(|(link, at)| ip_packet(link, part, at));
     let label = part.label.as_deref().unwrap_or_default();
     packets.any(|(protocol, _)| protocol != TCP) || label.contains("ARP")
 }
@@ -189,16 +187,12 @@ fn ip_packet(link: LinkType, part: &Part, at: usize) -> Option<(u8, usize)> {
         _ => false,
     };
     let (declared_len, protocol, has_valid_checksum) = match ip {
-        [0x45..=0x4f, _, high, low, _, _, _, _, _, protocol, ..] => (
-            usize::from(u16::from_be_bytes([*high, *low])),
-            *protocol,
-            is_checksum_valid(ip),
-        ),
-        [0x60..=0x6f, _, _, _, high, low, next, ..] => (
-            40 + usize::from(u16::from_be_bytes([*high, *low])),
-            *next,
-            false,
-        ),
+        [0x45..=0x4f, _, high, low, _, _, _, _, _, protocol, ..] => {
+            (usize::from(u16::from_be_bytes([*high, *low])), *protocol, is_checksum_valid(ip))
+        }
+        [0x60..=0x6f, _, _, _, high, low, next, ..] => {
+            (40 + usize::from(u16::from_be_bytes([*high, *low])), *next, false)
+        }
         _ => return None,
     };
     let is_padded =
@@ -218,10 +212,7 @@ fn is_checksum_valid(ip: &[u8]) -> bool {
     let Some(header) = pairs.get(..words) else {
         return false;
     };
-    let sum: u32 = header
-        .iter()
-        .map(|pair| u32::from(u16::from_be_bytes(*pair)))
-        .sum();
+    let sum: u32 = header.iter().map(|pair| u32::from(u16::from_be_bytes(*pair))).sum();
     (sum & 0xffff) + (sum >> 16) == 0xffff
 }
 
@@ -248,10 +239,7 @@ fn reassemble(parts: &[Part], mut packets: Vec<PastedSegment>) -> PacketPayloads
     let mut last_direction = None;
     for (direction, packet) in sort_by_sequence(packets) {
         if direction == streams.len() {
-            streams.push(StreamState {
-                next_seq: packet.seq,
-                open: None,
-            });
+            streams.push(StreamState { next_seq: packet.seq, open: None });
         }
         let (Some(stream), Some(part)) = (streams.get_mut(direction), parts.get(packet.idx)) else {
             continue;
@@ -359,19 +347,11 @@ mod tests {
         let mut ip = vec![0x45, 0];
         ip.extend(len.to_be_bytes());
         ip.extend([0, 1, 0x40, 0, 64, 6, 0, 0, 127, 0, 0, 1, 127, 0, 0, 1]);
-        let sum: u32 = ip
-            .as_chunks::<2>()
-            .0
-            .iter()
-            .map(|pair| u32::from(u16::from_be_bytes(*pair)))
-            .sum();
+        let sum: u32 =
+            ip.as_chunks::<2>().0.iter().map(|pair| u32::from(u16::from_be_bytes(*pair))).sum();
         let checksum = !u16::try_from((sum & 0xffff) + (sum >> 16)).unwrap();
         ip.splice(10..12, checksum.to_be_bytes());
-        let ports: [u16; 2] = if is_reverse {
-            [9092, 1000]
-        } else {
-            [1000, 9092]
-        };
+        let ports: [u16; 2] = if is_reverse { [9092, 1000] } else { [1000, 9092] };
         ip.extend(ports.iter().flat_map(|port| port.to_be_bytes()));
         ip.extend(seq.to_be_bytes());
         ip.extend([0, 0, 0, 0, 0x50, 0x18, 2, 0, 0, 0, 0, 0]);
@@ -390,10 +370,7 @@ mod tests {
     }
 
     fn parts(packets: &[Vec<u8>]) -> Vec<Part> {
-        packets
-            .iter()
-            .map(|bytes| part("", bytes.clone()))
-            .collect()
+        packets.iter().map(|bytes| part("", bytes.clone())).collect()
     }
 
     const REQUEST: &[u8] = b"\0\0\0\x04abcd";
@@ -413,16 +390,10 @@ mod tests {
         let payloads = extract_payloads(&parts(&packets)).unwrap();
         let bytes: Vec<&[u8]> = payloads.parts.iter().map(|part| &part.bytes[..]).collect();
         assert_eq!(bytes, [REQUEST, RESPONSE, REQUEST]);
-        assert_eq!(
-            (payloads.n_packets, payloads.n_empty, payloads.n_repeated),
-            (7, 1, 1)
-        );
+        assert_eq!((payloads.n_packets, payloads.n_empty, payloads.n_repeated), (7, 1, 1));
         assert_eq!(payloads.n_header_bytes, 7 * 40);
         let first = &payloads.parts[0];
-        assert_eq!(
-            first.label.as_deref(),
-            Some("127.0.0.1:1000 to 127.0.0.1:9092")
-        );
+        assert_eq!(first.label.as_deref(), Some("127.0.0.1:1000 to 127.0.0.1:9092"));
         // The payload follows 40 bytes of headers.
         assert_eq!(first.places[0].column, 41);
         assert_eq!(first.places.len(), first.bytes.len());
@@ -430,30 +401,15 @@ mod tests {
 
     #[test]
     fn missing_bytes_become_gaps() {
-        let lost = [
-            packet(false, 100, b"\0\0\0\x09abc"),
-            packet(false, 110, b"xyz"),
-        ];
+        let lost = [packet(false, 100, b"\0\0\0\x09abc"), packet(false, 110, b"xyz")];
         let payloads = extract_payloads(&parts(&lost)).unwrap();
         assert_eq!(payloads.parts[0].bytes, b"\0\0\0\x09abcxyz");
-        assert_eq!(
-            (
-                payloads.parts[0].holes[0].at,
-                payloads.parts[0].holes[0].len
-            ),
-            (7, Some(3))
-        );
+        assert_eq!((payloads.parts[0].holes[0].at, payloads.parts[0].holes[0].len), (7, Some(3)));
         // A packet truncated by the snap length is accepted if its checksum is valid.
         let mut truncated = packet(false, 100, REQUEST);
         truncated.truncate(45);
         let payloads = extract_payloads(&parts(&[truncated.clone()])).unwrap();
-        assert_eq!(
-            (
-                payloads.parts[0].holes[0].at,
-                payloads.parts[0].holes[0].len
-            ),
-            (5, Some(3))
-        );
+        assert_eq!((payloads.parts[0].holes[0].at, payloads.parts[0].holes[0].len), (5, Some(3)));
         truncated[10] ^= 1;
         assert!(extract_payloads(&parts(&[truncated.clone()])).is_none());
         // With a trailing gap the checksum is not needed. Truncated headers yield no payload.
@@ -466,10 +422,8 @@ mod tests {
                 place: hextext::LineColumn::default(),
             });
             let payloads = extract_payloads(&packets).unwrap();
-            let bytes: Vec<u8> = payloads.parts[1..]
-                .iter()
-                .flat_map(|part| part.bytes.clone())
-                .collect();
+            let bytes: Vec<u8> =
+                payloads.parts[1..].iter().flat_map(|part| part.bytes.clone()).collect();
             assert_eq!(payloads.parts[0].bytes, RESPONSE);
             assert_eq!(bytes, kept);
         }
@@ -507,9 +461,6 @@ mod tests {
         let first = packet(false, 100, b"\0\0\0\x04");
         let payloads = extract_payloads(&[part("", first), part("", last), reassembled]).unwrap();
         assert_eq!(payloads.parts.len(), 1);
-        assert_eq!(
-            payloads.parts[0].label.as_deref(),
-            Some("127.0.0.1:1000 to 127.0.0.1:9092")
-        );
+        assert_eq!(payloads.parts[0].label.as_deref(), Some("127.0.0.1:1000 to 127.0.0.1:9092"));
     }
 }

@@ -45,12 +45,7 @@ impl Paste {
     }
 
     fn new(catalogue: &'static Catalogue, options: PasteOptions, found: Interpretations) -> Paste {
-        Paste {
-            catalogue,
-            options,
-            best: found.best,
-            alternatives: found.alternatives,
-        }
+        Paste { catalogue, options, best: found.best, alternatives: found.alternatives }
     }
 
     /// Decodes the best interpretation. The alternatives worth mentioning are reported as notes.

@@ -39,10 +39,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             catalogue,
             mode: options.mode,
             messages: MessageDecoder::new(catalogue, claim),
-            visitor: WithSecrecy {
-                inner: visitor,
-                show_secrets: options.show_secrets,
-            },
+            visitor: WithSecrecy { inner: visitor, show_secrets: options.show_secrets },
         }
     }
 
@@ -105,17 +102,11 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             DecodeMode::Request { api, version } => {
                 let stated = (api, version);
                 let items = decode_stated_requests(self.catalogue, stated, &chunk.bytes, &source);
-                return items
-                    .into_iter()
-                    .try_for_each(|item| self.visitor.item(item));
+                return items.into_iter().try_for_each(|item| self.visitor.item(item));
             }
             DecodeMode::Records => decode_records(chunk.bytes, source),
             DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),
-            DecodeMode::Structure {
-                plan,
-                lead,
-                is_version_fixed,
-            } => decode_structure(
+            DecodeMode::Structure { plan, lead, is_version_fixed } => decode_structure(
                 self.catalogue,
                 plan,
                 lead,

@@ -74,11 +74,7 @@ impl RankedInterpretation {
             Some(error) => text += &format!(", but then decoding fails {error}"),
             None => text += ", and those bytes decode equally well",
         }
-        Some(PasteNote {
-            kind: NoteKind::Alternative,
-            position: None,
-            text,
-        })
+        Some(PasteNote { kind: NoteKind::Alternative, position: None, text })
     }
 }
 
@@ -103,13 +99,7 @@ pub(super) fn rank(
                 (fit, first_error, 0)
             }
         };
-        ranked.push(RankedInterpretation {
-            parsed,
-            fit,
-            first_error,
-            score,
-            parser_rank,
-        });
+        ranked.push(RankedInterpretation { parsed, fit, first_error, score, parser_rank });
     }
     ranked.sort_by_key(|interpretation| Reverse((interpretation.fit, interpretation.score)));
     ranked
@@ -124,11 +114,7 @@ struct WorstItem {
 
 impl WorstItem {
     fn of(catalogue: &'static Catalogue, parts: &[Part]) -> WorstItem {
-        let mut worst = WorstItem {
-            fit: Fit::Sound,
-            score: None,
-            first_error: None,
-        };
+        let mut worst = WorstItem { fit: Fit::Sound, score: None, first_error: None };
         let mut decoder = PartDecoder::new(catalogue, PasteOptions::default(), &mut worst);
         if let Err(error) = parts.iter().try_for_each(|part| decoder.decode(part)) {
             worst.fit = Fit::Nothing;
@@ -215,12 +201,10 @@ pub fn first_message_error(
     claim: DecodeAs,
     bytes: &[u8],
 ) -> Option<String> {
-    split_messages(catalogue, claim, bytes)
-        .into_iter()
-        .find_map(|piece| {
-            let frame = bytes.get(piece.range).unwrap_or_default();
-            first_error(&decode_message(catalogue, claim, piece.framing, frame).0)
-        })
+    split_messages(catalogue, claim, bytes).into_iter().find_map(|piece| {
+        let frame = bytes.get(piece.range).unwrap_or_default();
+        first_error(&decode_message(catalogue, claim, piece.framing, frame).0)
+    })
 }
 
 /// Formats the first error in `tree` with its byte offset.

@@ -90,9 +90,7 @@ pub(super) fn avro_string_bits(data: &[u8]) -> f32 {
         let len = usize::from(length / 2);
         let text = data.get(at + 1..at + 1 + len)?;
         let is_delimited = !length.is_ascii_alphabetic()
-            && !data
-                .get(at + 1 + len)
-                .is_some_and(|&next| next > b' ' && next.is_ascii());
+            && !data.get(at + 1 + len).is_some_and(|&next| next > b' ' && next.is_ascii());
         let is_string = length % 2 == 0 && length < 0x80 && len >= 3 && is_delimited;
         (is_string && text.is_ascii()).then(|| string_bits(text, Prefix::Varint))
     });

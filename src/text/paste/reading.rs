@@ -46,12 +46,9 @@ impl Reading {
     pub(super) fn message(self) -> Option<(DecodeAs, Framing<'static>)> {
         match self {
             Reading::Request(framing) => Some((DecodeAs::Requests, framing)),
-            Reading::Response {
-                api,
-                version,
-                framing,
-                ..
-            } => Some((DecodeAs::Responses { api, version }, framing)),
+            Reading::Response { api, version, framing, .. } => {
+                Some((DecodeAs::Responses { api, version }, framing))
+            }
             _ => None,
         }
     }

@@ -43,10 +43,8 @@ impl PastedRecords {
         }
         let frames = batches.iter().filter_map(|tree| tree.buffers().first());
         let bytes = frames.flat_map(|frame| frame.bytes.iter().copied());
-        let segment = SegmentFile {
-            path: name.into(),
-            content: MappedFile::in_memory(bytes.collect()),
-        };
+        let segment =
+            SegmentFile { path: name.into(), content: MappedFile::in_memory(bytes.collect()) };
         let logs = Logs::new(name.to_owned(), vec![segment], topic);
         Ok(Some(PastedRecords::Batches(logs)))
     }

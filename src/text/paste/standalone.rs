@@ -21,38 +21,27 @@ pub(crate) const RECORD_VALUE: &str = "RecordValue";
 
 /// A compressed block. Its content is decoded if it is record batches or a message set.
 pub(super) fn compressed_block(codec: Codec, bytes: &[u8]) -> Tree {
-    build(
-        COMPRESSED_BLOCK,
-        Section::Record,
-        bytes,
-        |walker, cursor| {
-            let shape = Shape::Struct {
-                ty: "decompressed",
-                present: true,
+    build(COMPRESSED_BLOCK, Section::Record, bytes, |walker, cursor| {
+        let shape = Shape::Struct { ty: "decompressed", present: true };
+        let inner = node("decompressed", shape, Role::Plain, Section::Record);
+        compressed(walker, codec, inner, cursor, |walker, cursor| {
+            if looks_like_records(cursor.rest()) {
+                let shape = Shape::Content { ty: "records", len: cursor.left() };
+                let records = node("records", shape, Role::Records, Section::RecordBatch);
+                return walker.compound(&records, cursor, |walker, cursor| {
+                    RecordSetReader::new(Source::Log, &Opaque).read(walker, cursor);
+                    Ok(())
+                });
+            }
+            let role = match Token::of(cursor.rest()) {
+                Some(_) => Role::Secret,
+                None => Role::Payload,
             };
-            let inner = node("decompressed", shape, Role::Plain, Section::Record);
-            compressed(walker, codec, inner, cursor, |walker, cursor| {
-                if looks_like_records(cursor.rest()) {
-                    let shape = Shape::Content {
-                        ty: "records",
-                        len: cursor.left(),
-                    };
-                    let records = node("records", shape, Role::Records, Section::RecordBatch);
-                    return walker.compound(&records, cursor, |walker, cursor| {
-                        RecordSetReader::new(Source::Log, &Opaque).read(walker, cursor);
-                        Ok(())
-                    });
-                }
-                let role = match Token::of(cursor.rest()) {
-                    Some(_) => Role::Secret,
-                    None => Role::Payload,
-                };
-                let data = leaf("data", "bytes", role, "the decompressed bytes");
-                take_bytes(walker, &data, cursor.left(), cursor)
-            });
-            Ok(())
-        },
-    )
+            let data = leaf("data", "bytes", role, "the decompressed bytes");
+            take_bytes(walker, &data, cursor.left(), cursor)
+        });
+        Ok(())
+    })
 }
 
 /// A key or value that starts with a schema id; `None` if `bytes` do not.
@@ -99,10 +88,7 @@ fn value_score(decoded: &Decoded, bytes: &[u8]) -> Option<Score> {
         (Some(Content::Bytes(_)), Some(_)) if is_confluent && !decoded.is_stated => return None,
         (Some(Content::Bytes(_)), _) => return Some(Score::of(BARELY, MATCH)),
         (Some(_), _) if decoded.has_schema => {
-            let len = decoded
-                .inflated
-                .as_ref()
-                .map_or(0, |inflated| inflated.len());
+            let len = decoded.inflated.as_ref().map_or(0, |inflated| inflated.len());
             let saved = (8.0 * (bytes.len() + len) as f64 - decoded.cost()) as f32;
             let bits = (SIGNATURE + saved).clamp(BARELY, 2.0 * SIGNATURE);
             return Some(Score::of(bits, MATCH));
@@ -148,10 +134,7 @@ fn build(
     bytes: &[u8],
     read: impl FnOnce(&mut Walker<'_, Builder>, &mut Cursor<'_>) -> Result<(), Stop>,
 ) -> Tree {
-    let shape = Shape::Content {
-        ty: "bytes",
-        len: bytes.len(),
-    };
+    let shape = Shape::Content { ty: "bytes", len: bytes.len() };
     let root = node(name, shape, Role::Plain, section);
     let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
         let mut cursor = Cursor::new(bytes, BufferId::FRAME);
@@ -176,20 +159,9 @@ fn take_bytes(
 }
 
 fn leaf(name: &'static str, ty: &'static str, role: Role, about: &'static str) -> Node {
-    Node {
-        about,
-        ..node(name, Shape::Leaf { ty }, role, Section::Record)
-    }
+    Node { about, ..node(name, Shape::Leaf { ty }, role, Section::Record) }
 }
 
 fn node(name: &'static str, shape: Shape, role: Role, section: Section) -> Node {
-    Node {
-        name,
-        index: None,
-        shape,
-        role,
-        meaning: Meaning::Plain,
-        section,
-        about: "",
-    }
+    Node { name, index: None, shape, role, meaning: Meaning::Plain, section, about: "" }
 }

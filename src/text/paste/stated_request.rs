@@ -24,11 +24,7 @@ pub(super) fn decode_stated_requests(
     bytes: &[u8],
     source: &SourceMap,
 ) -> Vec<PasteItem> {
-    let stated = StatedRequest {
-        catalogue,
-        api,
-        version,
-    };
+    let stated = StatedRequest { catalogue, api, version };
     let frames = split_messages(catalogue, DecodeAs::Requests, bytes);
     let has_sizes = frames
         .first()
@@ -129,15 +125,9 @@ impl StatedRequest {
     }
 
     fn body(&self, bytes: &[u8], source: &SourceMap) -> Option<PasteItem> {
-        let plan = self
-            .catalogue
-            .api_plan(self.api, Direction::Request, self.version)?;
+        let plan = self.catalogue.api_plan(self.api, Direction::Request, self.version)?;
         let tree = decode_plan(plan, StructurePrefix::None, bytes);
-        Some(PasteItem::new(
-            tree,
-            ItemKind::Structure(plan),
-            source.clone(),
-        ))
+        Some(PasteItem::new(tree, ItemKind::Structure(plan), source.clone()))
     }
 
     /// The diagnosis follows the header, so it applies only if that agrees.
@@ -152,10 +142,7 @@ impl StatedRequest {
 /// The API and version in the request header.
 fn header(framing: Framing<'_>, bytes: &[u8]) -> Option<(ApiKey, i16)> {
     let &[a, b, c, d] = bytes.get(header_offset(framing)..)?.first_chunk::<4>()?;
-    Some((
-        ApiKey(i16::from_be_bytes([a, b])),
-        i16::from_be_bytes([c, d]),
-    ))
+    Some((ApiKey(i16::from_be_bytes([a, b])), i16::from_be_bytes([c, d])))
 }
 
 fn header_offset(framing: Framing<'_>) -> usize {

@@ -91,10 +91,7 @@ fn content_item(
 ) -> PasteItem {
     let is_decoded = !matches!(format, ContentFormat::Opaque | ContentFormat::Doubtful(_));
     let (tree, ()) = Builder::build(bytes, |bytes, sink| content(name, format, bytes, sink));
-    PasteItem {
-        is_decoded,
-        ..PasteItem::new(tree, ItemKind::Content(name), source)
-    }
+    PasteItem { is_decoded, ..PasteItem::new(tree, ItemKind::Content(name), source) }
 }
 
 /// The plan for the version in the structure's first field, if it has such a field.
@@ -124,16 +121,11 @@ fn plan_from_prefix(
     };
     match (plan.kind, plan.api_key) {
         (Kind::CoordinatorKey, Some(expected)) if expected == prefix => Ok(plan),
-        (Kind::CoordinatorKey, Some(expected)) => Err(PasteError::WrongRecordType {
-            structure,
-            expected,
-            found: prefix,
-        }),
+        (Kind::CoordinatorKey, Some(expected)) => {
+            Err(PasteError::WrongRecordType { structure, expected, found: prefix })
+        }
         _ => catalogue
             .plan(structure, prefix)
-            .ok_or(PasteError::UnknownVersion {
-                structure,
-                version: prefix,
-            }),
+            .ok_or(PasteError::UnknownVersion { structure, version: prefix }),
     }
 }

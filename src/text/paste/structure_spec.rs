@@ -32,18 +32,14 @@ pub(crate) fn split(spec: &str) -> Result<(&str, Option<i16>), FlagError> {
         return Ok((spec, None));
     };
     let version = version.parse::<i16>().map_err(|_| {
-        FlagError(format!(
-            "--as {spec}: invalid version \"{version}\"; expected NAME:VERSION"
-        ))
+        FlagError(format!("--as {spec}: invalid version \"{version}\"; expected NAME:VERSION"))
     })?;
     Ok((name, Some(version)))
 }
 
 /// Whether `name` refers to record batches or message set entries.
 pub(crate) fn is_records(name: &str) -> bool {
-    RECORD_NAMES
-        .iter()
-        .any(|known| known.eq_ignore_ascii_case(name))
+    RECORD_NAMES.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
 /// Returns the plan for `name` and the kind of prefix it is stored with. An explicit version means
@@ -59,19 +55,17 @@ pub(crate) fn plan(
         true => CONTROL_KEY.1,
         false => name,
     };
-    let known = catalogue
-        .names()
-        .find(|known| known.eq_ignore_ascii_case(name))
-        .ok_or_else(|| {
+    let known =
+        catalogue.names().find(|known| known.eq_ignore_ascii_case(name)).ok_or_else(|| {
             let others = RECORD_NAMES.into_iter().chain(others.iter().copied());
             let near = match ApiKey::parse(name).and_then(ApiKey::name) {
                 Some(api) => Some(format!("{api}Request or {api}Response")),
                 None => nearest(name, catalogue.names().chain(others)).map(str::to_owned),
             };
             match near {
-                Some(near) => FlagError(format!(
-                    "--as {name}: unknown definition; did you mean {near}?"
-                )),
+                Some(near) => {
+                    FlagError(format!("--as {name}: unknown definition; did you mean {near}?"))
+                }
                 None => FlagError(format!("--as {name}: unknown definition")),
             }
         })?;
@@ -88,10 +82,7 @@ pub(crate) fn plan(
     };
     let version = version.unwrap_or(definition.newest());
     let plan = catalogue.plan(known, version).ok_or_else(|| {
-        FlagError(format!(
-            "{known} has versions {}, not {version}",
-            definition.ever
-        ))
+        FlagError(format!("{known} has versions {}, not {version}", definition.ever))
     })?;
     Ok((plan, lead))
 }

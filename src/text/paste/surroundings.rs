@@ -63,12 +63,7 @@ pub(super) fn ignore_surroundings(
     let excerpts = read_excerpts(catalogue, options, &lines, &whole);
     let all_parts = excerpts.iter().flat_map(|paste| &paste.best.parsed.parts);
     let excerpt_trials = try_parts(catalogue, options, &Vec::from_iter(all_parts.cloned()));
-    let n_valid = |trials: &[Trial]| {
-        trials
-            .iter()
-            .filter(|trial| trial.fit == Fit::Sound)
-            .count()
-    };
+    let n_valid = |trials: &[Trial]| trials.iter().filter(|trial| trial.fit == Fit::Sound).count();
     let excerpted = combine(&lines, excerpts, &excerpt_trials);
     let Some(mut excerpted) = excerpted.filter(|_| n_valid(&excerpt_trials) >= n_valid(&trials))
     else {
@@ -154,9 +149,7 @@ fn combine(
 ) -> Option<Interpretations> {
     let readings = excerpts.iter().map(|paste| &paste.best.parsed);
     let of_each_part = readings.flat_map(|parsed| parsed.parts.iter().map(move |_| parsed));
-    let recognised = of_each_part
-        .zip(trials)
-        .filter(|(_, trial)| trial.is_recognised());
+    let recognised = of_each_part.zip(trials).filter(|(_, trial)| trial.is_recognised());
     let (main, _) = recognised.max_by_key(|(_, trial)| trial.score)?;
     let (notation, evidence) = (main.notation, main.evidence.clone());
     let mut trials = trials.iter();
@@ -192,10 +185,7 @@ fn have_same_bytes(some: &[Part], others: &[Part]) -> bool {
 fn lines_note(parts: &[Part]) -> Option<ParseWarning> {
     let mut ranges: Vec<(u32, u32)> = Vec::new();
     for part in parts {
-        let (first, last) = (
-            part.places.iter().min()?.line,
-            part.places.iter().max()?.line,
-        );
+        let (first, last) = (part.places.iter().min()?.line, part.places.iter().max()?.line);
         match ranges.last_mut() {
             Some((_, end)) if first <= *end + 1 => *end = last,
             _ => ranges.push((first, last)),

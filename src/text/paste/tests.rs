@@ -17,11 +17,7 @@ fn decode(
 }
 
 fn decode_text(text: &str) -> Result<DecodedPaste, PasteError> {
-    decode(
-        Catalogue::current(),
-        text.as_bytes(),
-        PasteOptions::default(),
-    )
+    decode(Catalogue::current(), text.as_bytes(), PasteOptions::default())
 }
 
 #[test]

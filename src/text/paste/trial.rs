@@ -56,10 +56,7 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    const EMPTY: Trial = Trial {
-        fit: Fit::Sound,
-        score: 0,
-    };
+    const EMPTY: Trial = Trial { fit: Fit::Sound, score: 0 };
 
     /// Whether any item is recognised.
     pub(super) fn is_recognised(self) -> bool {
@@ -87,9 +84,10 @@ pub(super) fn try_parts(
 
 /// How well `item` decodes, and its score.
 pub(super) fn item_fit(item: &PasteItem) -> (Fit, i32) {
-    let score = item.verdict.as_ref().map_or(UNRANKED_SCORE, |verdict| {
-        verdict.chosen.as_ref().map_or(0, |chosen| chosen.score)
-    });
+    let score = item
+        .verdict
+        .as_ref()
+        .map_or(UNRANKED_SCORE, |verdict| verdict.chosen.as_ref().map_or(0, |chosen| chosen.score));
     // A few bytes can match a layout by chance, so that is only a partial fit.
     let is_weak = item.is_guess && (score as f32) < 1.5 * CONVINCING;
     let fit = match item.is_decoded {

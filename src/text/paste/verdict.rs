@@ -117,15 +117,10 @@ impl Verdict {
         let mut hint = match reading {
             // The tree already shows the header that identifies it.
             Reading::Request(_) if self.alternatives.is_empty() => return Vec::new(),
-            Reading::Response {
-                api,
-                is_paired: true,
-                ..
-            } => paired_response(api),
-            Reading::Foreign(_) => format!(
-                "not recognised as Kafka: the signature is that of {}",
-                with_article(what)
-            ),
+            Reading::Response { api, is_paired: true, .. } => paired_response(api),
+            Reading::Foreign(_) => {
+                format!("not recognised as Kafka: the signature is that of {}", with_article(what))
+            }
             Reading::EmptyFrame => format!("these bytes are {what}"),
             Reading::Compressed(_) if !self.recognised => format!(
                 "not recognised as Kafka: {what} whose content is not record batches or a message set"
@@ -182,19 +177,13 @@ impl Verdict {
     }
 
     fn strings_hint(&self) -> Option<String> {
-        let quoted: Vec<_> = self
-            .strings
-            .iter()
-            .map(|text| format!("{text:?}"))
-            .collect();
+        let quoted: Vec<_> = self.strings.iter().map(|text| format!("{text:?}")).collect();
         (!quoted.is_empty()).then(|| format!("readable strings: {}", quoted.join(", ")))
     }
 
     fn alternative_list(&self) -> String {
         let names = self.alternatives.iter();
-        let names: Vec<_> = names
-            .map(|found| found.what.clone() + &flags(found))
-            .collect();
+        let names: Vec<_> = names.map(|found| found.what.clone() + &flags(found)).collect();
         match self.more_alternatives {
             0 => names.join(", "),
             more => format!("{} and {more} more", names.join(", ")),

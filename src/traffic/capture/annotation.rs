@@ -39,17 +39,13 @@ impl Capture {
         let Some(block) = block_at(header.offset()) else {
             return annotation;
         };
-        let block = section
-            .parse(block)
-            .unwrap_or_else(|| recovery::salvage_block(&section, block));
+        let block =
+            section.parse(block).unwrap_or_else(|| recovery::salvage_block(&section, block));
         let Block::Packet(packet) = block else {
             return annotation;
         };
         annotation.packet = packet.options.comments().collect();
-        if let Some(block) = section
-            .interface_offset(packet.interface)
-            .and_then(block_at)
-        {
+        if let Some(block) = section.interface_offset(packet.interface).and_then(block_at) {
             let options = section.interface_options(block);
             annotation.interface = options.comments().collect();
             annotation.interface_name = options.interface_name();

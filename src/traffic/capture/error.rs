@@ -12,11 +12,7 @@ pub enum Error {
     Open { name: String, source: io::Error },
     /// Reading failed.
     #[error("cannot read {name} at offset {at}")]
-    Read {
-        name: String,
-        at: u64,
-        source: io::Error,
-    },
+    Read { name: String, at: u64, source: io::Error },
     /// Compressed or piped input cannot be written to a temporary file.
     #[error("cannot spool {name}")]
     Spool { name: String, source: io::Error },
@@ -34,11 +30,7 @@ pub enum Error {
     FollowStdin,
     /// A glob pattern is invalid.
     #[error("{pattern} is not a valid pattern: {why} at character {at}")]
-    Pattern {
-        pattern: String,
-        at: usize,
-        why: &'static str,
-    },
+    Pattern { pattern: String, at: usize, why: &'static str },
     /// A directory, pattern or archive without captures.
     #[error("{name}: no packet captures found{}", other_files(*n_others))]
     NothingFound { name: String, n_others: usize },
@@ -62,11 +54,7 @@ pub enum Error {
     NotCapture { name: String, found: LeadingBytes },
     /// Decompression failed before it produced any output.
     #[error("{name} looks like {kind} but cannot be decompressed")]
-    Decompress {
-        name: String,
-        kind: &'static str,
-        source: io::Error,
-    },
+    Decompress { name: String, kind: &'static str, source: io::Error },
     /// There are more inputs than a `FileOffset` can address.
     #[error("{found} inputs were given, at most 65534 can be read as one capture")]
     TooManyInputs { found: usize },

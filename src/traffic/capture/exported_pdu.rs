@@ -45,11 +45,7 @@ fn first_link(source: &Source) -> Option<LinkType> {
     let number = |big: usize, little: usize| {
         let at = if is_big_endian { big } else { little };
         let number = u16::from_le_bytes(*source.head(at + 2).get(at..)?.first_chunk()?);
-        Some(if is_big_endian {
-            number.swap_bytes()
-        } else {
-            number
-        })
+        Some(if is_big_endian { number.swap_bytes() } else { number })
     };
     if !is_pcapng {
         return number(22, 20).map(LinkType);
@@ -79,10 +75,7 @@ impl Read for Converter {
             let step = self.reader.next(&self.pdus);
             let mut notes = self.reader.take_notes();
             notes.retain(|note| !matches!(note.trouble, CaptureWarning::Comment { .. }));
-            self.damage = self
-                .damage
-                .take()
-                .or(notes.first().map(ToString::to_string));
+            self.damage = self.damage.take().or(notes.first().map(ToString::to_string));
             match step {
                 Step::Packet(packet) => {
                     if let Some(pdu) = Pdu::parse(&packet) {
@@ -98,10 +91,7 @@ impl Read for Converter {
                 }
                 Step::End => {
                     self.discard_before(None);
-                    return self
-                        .damage
-                        .take()
-                        .map_or(Ok(0), |it| Err(io::Error::other(it)));
+                    return self.damage.take().map_or(Ok(0), |it| Err(io::Error::other(it)));
                 }
             }
         }
@@ -138,17 +128,7 @@ impl<'a> Pdu<'a> {
             }
             bytes = rest;
         }
-        let [
-            ..,
-            src4,
-            dst4,
-            src6,
-            dst6,
-            Some([0, 0, 0, 2]),
-            src_port,
-            dst_port,
-        ] = tags
-        else {
+        let [.., src4, dst4, src6, dst6, Some([0, 0, 0, 2]), src_port, dst_port] = tags else {
             return None;
         };
         let endpoint = |v4: Option<&[u8]>, v6: Option<&[u8]>, port: Option<&[u8]>| {
@@ -158,17 +138,9 @@ impl<'a> Pdu<'a> {
             };
             Some((address, u16::from_be_bytes(*port?.last_chunk()?)))
         };
-        let (from, to) = (
-            endpoint(src4, src6, src_port)?,
-            endpoint(dst4, dst6, dst_port)?,
-        );
+        let (from, to) = (endpoint(src4, src6, src_port)?, endpoint(dst4, dst6, dst_port)?);
         let is_heuristic = tags[13].is_some();
-        (from.0.is_ipv4() == to.0.is_ipv4()).then_some(Pdu {
-            from,
-            to,
-            is_heuristic,
-            bytes,
-        })
+        (from.0.is_ipv4() == to.0.is_ipv4()).then_some(Pdu { from, to, is_heuristic, bytes })
     }
 
     fn write(
@@ -180,14 +152,7 @@ impl<'a> Pdu<'a> {
         let (from, to) = (self.from, self.to);
         let mut send = |(from, to): (Endpoint, Endpoint), seq, ack, kind, payload: &[u8]| {
             let (from, to) = (from.into(), to.into());
-            let bytes = MadeUpSegment {
-                from,
-                to,
-                seq,
-                ack,
-                kind,
-            }
-            .packet(payload);
+            let bytes = MadeUpSegment { from, to, seq, ack, kind }.packet(payload);
             let bytes = bytes.ok_or(io::ErrorKind::InvalidData)?;
             writer.any_packet(&Packet::made_up(packet.time, MadeUpSegment::LINK, &bytes))
         };
@@ -197,13 +162,7 @@ impl<'a> Pdu<'a> {
             let n_syn = u32::from(from.1 > to.1);
             if n_syn > 0 {
                 send((from, to), initial, None, SegmentKind::Syn, &[])?;
-                send(
-                    (to, from),
-                    reply,
-                    Some(initial.wrapping_add(1)),
-                    SegmentKind::SynAck,
-                    &[],
-                )?;
+                send((to, from), reply, Some(initial.wrapping_add(1)), SegmentKind::SynAck, &[])?;
             }
             streams.entry((from, to)).or_default().seq = initial.wrapping_add(n_syn);
             streams.entry((to, from)).or_default().seq = reply.wrapping_add(n_syn);
@@ -214,15 +173,10 @@ impl<'a> Pdu<'a> {
             send((from, to), stream.seq, ack, SegmentKind::Data, payload)?;
             stream.seq = stream.seq.wrapping_add(payload.len() as u32);
         }
-        let n_truncated = packet
-            .original_len
-            .saturating_sub(packet.bytes.len() as u32);
+        let n_truncated = packet.original_len.saturating_sub(packet.bytes.len() as u32);
         if n_truncated > 0 {
             let seq = stream.seq.wrapping_add(n_truncated);
-            *stream = Stream {
-                seq,
-                ..Stream::default()
-            };
+            *stream = Stream { seq, ..Stream::default() };
         }
         Ok(())
     }
@@ -250,10 +204,7 @@ impl Stream {
         self.previous_len = (!pdu.is_heuristic).then_some(len);
         let is_repeat =
             pdu.bytes.starts_with(&self.prefix) && (self.n_sent < 4 || len >= self.message_len());
-        let new = pdu
-            .bytes
-            .get(if is_repeat { self.n_sent } else { 0 }..)
-            .unwrap_or_default();
+        let new = pdu.bytes.get(if is_repeat { self.n_sent } else { 0 }..).unwrap_or_default();
         let mut rest = new;
         while !rest.is_empty() {
             let (part, after) = rest.split_at(rest.len().min(self.message_len() - self.n_sent));
@@ -267,9 +218,6 @@ impl Stream {
     }
 
     fn message_len(&self) -> usize {
-        4 + self
-            .prefix
-            .first_chunk()
-            .map_or(0, |size| u32::from_be_bytes(*size) as usize)
+        4 + self.prefix.first_chunk().map_or(0, |size| u32::from_be_bytes(*size) as usize)
     }
 }

@@ -99,20 +99,13 @@ impl Piece {
     #[must_use]
     pub fn skip(self, n: u32) -> Piece {
         let n = n.min(self.len);
-        Piece {
-            place: self.place.plus(u64::from(n)),
-            len: self.len - n,
-            ..self
-        }
+        Piece { place: self.place.plus(u64::from(n)), len: self.len - n, ..self }
     }
 
     /// The first `n` bytes of the piece.
     #[must_use]
     pub fn take(self, n: u32) -> Piece {
-        Piece {
-            len: self.len.min(n),
-            ..self
-        }
+        Piece { len: self.len.min(n), ..self }
     }
 }
 

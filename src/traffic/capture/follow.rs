@@ -47,15 +47,11 @@ impl Rotation {
     /// Adds a file and finishes its predecessor.
     fn add(&mut self, file: Arc<FollowedFile>) {
         let own_series = series(file.path());
-        let predecessor = self
-            .open
-            .iter()
-            .position(|other| series(other.path()) == own_series);
+        let predecessor = self.open.iter().position(|other| series(other.path()) == own_series);
         let predecessor = predecessor.or((self.open.len() >= MAX_SERIES).then_some(0));
         if let Some(predecessor) = predecessor.and_then(|idx| self.open.remove(idx)) {
             predecessor.end();
-            self.finished
-                .insert(predecessor.path().to_owned(), predecessor);
+            self.finished.insert(predecessor.path().to_owned(), predecessor);
         }
         self.finished.remove(file.path());
         self.open.push_back(file);
@@ -67,10 +63,7 @@ impl Rotation {
 /// in `eth0.pcap` is kept.
 fn series(path: &Path) -> PathBuf {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let name: Vec<char> = name
-        .trim_end_matches(|c: char| c.is_ascii_digit())
-        .chars()
-        .collect();
+    let name: Vec<char> = name.trim_end_matches(|c: char| c.is_ascii_digit()).chars().collect();
     let runs = name.chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
     let name: String = runs.filter(|run| run.len() == 1).flatten().collect();
     path.with_file_name(name)
@@ -156,12 +149,7 @@ impl Follower {
             let (name, n_unread) = (file.name(), file.n_unread());
             (n_unread > 0).then_some(Error::Outgrown { name, n_unread })
         };
-        state
-            .rotation
-            .finished
-            .values()
-            .filter_map(to_error)
-            .collect()
+        state.rotation.finished.values().filter_map(to_error).collect()
     }
 
     /// Opens new files, at most once per [`POLL_INTERVAL`].
@@ -174,12 +162,9 @@ impl Follower {
             let file = FollowedFile::new(path);
             let n_sources = capture.n_sources();
             let Some(slot) = capture.sources.get(n_sources) else {
-                return capture.limit_report().record(
-                    &file.name(),
-                    &Error::TooManyInputs {
-                        found: n_sources + 1,
-                    },
-                );
+                return capture
+                    .limit_report()
+                    .record(&file.name(), &Error::TooManyInputs { found: n_sources + 1 });
             };
             let source = match follow(&file, &capture.scheduler) {
                 Ok(source) => source,
@@ -218,20 +203,12 @@ mod tests {
             ("k.pcap", "k.pcap1", true),
             ("eth0.pcap9", "eth0.pcap10", true),
             ("k-2026-01-31T23:59.pcap", "k-2026-02-01T00:00.pcap", true),
-            (
-                "k_00001_20260131235900.pcapng",
-                "k_00002_20260201000000.pcapng",
-                true,
-            ),
+            ("k_00001_20260131235900.pcapng", "k_00002_20260201000000.pcapng", true),
             ("eth0.pcap1", "eth1.pcap1", false),
             ("in.pcap", "out.pcap", false),
             ("10/k.pcap", "11/k.pcap", false),
         ] {
-            assert_eq!(
-                series(Path::new(a)) == series(Path::new(b)),
-                is_same_series,
-                "{a} {b}"
-            );
+            assert_eq!(series(Path::new(a)) == series(Path::new(b)), is_same_series, "{a} {b}");
         }
     }
 }

@@ -32,9 +32,7 @@ impl Capture {
 
     /// Why the proxy's file is no longer written, although its packets are still read.
     pub(crate) fn abandoned_copy(&self) -> Option<String> {
-        Some(self.monitor()?.status())
-            .filter(LiveStatus::is_proxy)?
-            .copy_failure
+        Some(self.monitor()?.status()).filter(LiveStatus::is_proxy)?.copy_failure
     }
 
     /// From when, and why, the traffic of a live source is missing altogether. `period` has the
@@ -47,10 +45,9 @@ impl Capture {
             .or(status.copy_failure.filter(|_| ends_with_copy))?;
         let end = period.and_then(|(_, end)| Timestamp::from_nanosecond(end.into()).ok());
         Some(match end {
-            Some(end) => format!(
-                "no message after {} UTC was recorded: {cause}",
-                end.strftime("%T")
-            ),
+            Some(end) => {
+                format!("no message after {} UTC was recorded: {cause}", end.strftime("%T"))
+            }
             None => format!("no message was recorded: {cause}"),
         })
     }

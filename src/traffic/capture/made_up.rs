@@ -34,10 +34,7 @@ pub(crate) enum SegmentKind {
 impl SegmentKind {
     /// The sequence numbers that its flags take.
     pub(crate) fn n_flags(self) -> usize {
-        usize::from(matches!(
-            self,
-            SegmentKind::Syn | SegmentKind::SynAck | SegmentKind::Fin
-        ))
+        usize::from(matches!(self, SegmentKind::Syn | SegmentKind::SynAck | SegmentKind::Fin))
     }
 }
 

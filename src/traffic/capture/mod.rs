@@ -168,10 +168,7 @@ impl Capture {
         inputs: FoundInputs,
         window: Option<WindowSize>,
     ) -> Result<Capture, Error> {
-        let FoundInputs {
-            inputs,
-            left_out: mut skipped,
-        } = inputs;
+        let FoundInputs { inputs, left_out: mut skipped } = inputs;
         crate::platform::raise_file_limit(inputs.len());
         let scheduler = SpoolScheduler::new(inputs.len(), window.filter(|_| inputs.len() == 1));
         let mut sources = Vec::new();
@@ -266,9 +263,7 @@ impl Capture {
         scheduler: Arc<SpoolScheduler>,
     ) -> Result<Capture, Error> {
         if sources.len() > file_offset::MAX_INPUTS {
-            return Err(Error::TooManyInputs {
-                found: sources.len(),
-            });
+            return Err(Error::TooManyInputs { found: sources.len() });
         }
         if sources.len() > 1 {
             for source in &mut sources {
@@ -282,10 +277,7 @@ impl Capture {
         }
         Ok(Capture {
             n_sources: AtomicUsize::new(sources.len()),
-            sources: sources
-                .into_iter()
-                .map(|source| OnceLock::from(Box::new(source)))
-                .collect(),
+            sources: sources.into_iter().map(|source| OnceLock::from(Box::new(source))).collect(),
             skipped: Vec::new(),
             monitor: None,
             checkpoints: Checkpoints::default(),
@@ -319,16 +311,12 @@ impl Capture {
 
     /// An error for each followed file that grew after it was assumed to have been rotated.
     pub fn grown_after_rotation(&self) -> Vec<Error> {
-        self.follower
-            .iter()
-            .flat_map(|follower| follower.grown_after_rotation())
-            .collect()
+        self.follower.iter().flat_map(|follower| follower.grown_after_rotation()).collect()
     }
 
     /// File format of an input, and its compression if that is gzip or zstd.
     pub fn format(&self, file: usize) -> Option<(Format, Option<Compression>)> {
-        self.source(file)
-            .map(|source| (source.format(), source.compression()))
+        self.source(file).map(|source| (source.format(), source.compression()))
     }
 
     /// The `len` bytes at `place`, or fewer if the input ends first.
@@ -357,8 +345,7 @@ impl Capture {
     /// Maps the pages that a reader will need next; returns whether there were any. Intended for
     /// idle worker threads.
     pub fn read_ahead(&self) -> bool {
-        self.sources()
-            .any(|source| source.readahead().assist(source))
+        self.sources().any(|source| source.readahead().assist(source))
     }
 
     /// Detects files that another process has truncated. Call it before accessing their bytes.
@@ -409,9 +396,7 @@ impl Capture {
         if self.is_live() {
             return None;
         }
-        self.sources()
-            .map(|source| source.settled().flatten())
-            .sum()
+        self.sources().map(|source| source.settled().flatten()).sum()
     }
 
     /// Whether an input is a pipe or a followed file, and so may grow indefinitely.
@@ -421,8 +406,7 @@ impl Capture {
 
     /// Whether any input is pcapng, which can embed secrets.
     pub fn may_carry_secrets(&self) -> bool {
-        self.sources()
-            .any(|source| source.format() == Format::Pcapng)
+        self.sources().any(|source| source.format() == Format::Pcapng)
     }
 
     /// Whether several inputs are merged, so that record offsets are not in packet order.

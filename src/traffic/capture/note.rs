@@ -46,18 +46,10 @@ pub enum CaptureWarning {
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "packet {} at offset {}: ",
-            self.packet,
-            self.place.offset()
-        )?;
+        write!(f, "packet {} at offset {}: ", self.packet, self.place.offset())?;
         match &self.trouble {
             CaptureWarning::Cut { needed, found } => {
-                write!(
-                    f,
-                    "the file is truncated ({needed} bytes needed, {found} available)"
-                )
+                write!(f, "the file is truncated ({needed} bytes needed, {found} available)")
             }
             CaptureWarning::AbsurdLength { claimed, limit } => write!(
                 f,
@@ -74,14 +66,12 @@ impl fmt::Display for Note {
                 "block of type 0x{block_type:08x} and {length} bytes has a different \
                  trailing length"
             ),
-            CaptureWarning::Skipped { len } => write!(
-                f,
-                "skipped {len} invalid bytes; resuming at the next packet record"
-            ),
-            CaptureWarning::Garbage { len } => write!(
-                f,
-                "the last {len} bytes of the file are not a packet record"
-            ),
+            CaptureWarning::Skipped { len } => {
+                write!(f, "skipped {len} invalid bytes; resuming at the next packet record")
+            }
+            CaptureWarning::Garbage { len } => {
+                write!(f, "the last {len} bytes of the file are not a packet record")
+            }
             CaptureWarning::Comment { text, is_last } => {
                 let more = match is_last {
                     true => "; use show --provenance to see further comments",
@@ -90,10 +80,7 @@ impl fmt::Display for Note {
                 write!(f, "comment: {text}{more}")
             }
             CaptureWarning::UnknownInterface { interface } => {
-                write!(
-                    f,
-                    "captured on interface {interface}, which the file does not describe"
-                )
+                write!(f, "captured on interface {interface}, which the file does not describe")
             }
             CaptureWarning::NoTime { is_first } => {
                 let shown = match is_first {

@@ -121,11 +121,7 @@ impl Failure {
         cause: impl Into<String>,
         fix: impl Into<String>,
     ) -> Failure {
-        Failure {
-            kind,
-            cause: cause.into(),
-            fix: fix.into(),
-        }
+        Failure { kind, cause: cause.into(), fix: fix.into() }
     }
 
     /// A failure about which nothing is known but its kind.
@@ -228,10 +224,9 @@ impl FailureKind {
                 "the proxy has too many connections",
                 "send fewer clients through the proxy, or raise its limits on files and threads",
             ),
-            Self::NoPort => (
-                "the proxy has no port for a broker",
-                "choose other ports with --listen",
-            ),
+            Self::NoPort => {
+                ("the proxy has no port for a broker", "choose other ports with --listen")
+            }
             Self::NeverConnected => (
                 "a client got Metadata, but never connected to a broker's port",
                 "make the brokers' local ports reachable from the client, and name their host with \

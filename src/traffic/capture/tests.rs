@@ -22,14 +22,7 @@ fn swap(bytes: &[u8], big_endian: bool) -> Vec<u8> {
 
 fn pcap(magic: u32, big_endian: bool) -> Vec<u8> {
     let mut file = swap(&magic.to_be_bytes(), big_endian);
-    for part in [
-        &[0, 2][..],
-        &[0, 4],
-        &[0; 4],
-        &[0; 4],
-        &[0, 0, 0xff, 0xff],
-        &[0, 0, 0, 101],
-    ] {
+    for part in [&[0, 2][..], &[0, 4], &[0; 4], &[0; 4], &[0, 0, 0xff, 0xff], &[0, 0, 0, 101]] {
         file.extend(swap(part, big_endian));
     }
     for (idx, data) in DATA.iter().enumerate() {
@@ -43,13 +36,7 @@ fn pcap(magic: u32, big_endian: bool) -> Vec<u8> {
 
 fn block(block_type: u32, body: &[u8], big_endian: bool) -> Vec<u8> {
     let len = swap(&(body.len() as u32 + 12).to_be_bytes(), big_endian);
-    [
-        &swap(&block_type.to_be_bytes(), big_endian),
-        &len,
-        body,
-        &len,
-    ]
-    .concat()
+    [&swap(&block_type.to_be_bytes(), big_endian), &len, body, &len].concat()
 }
 
 fn words(numbers: &[u32], big_endian: bool) -> Vec<u8> {
@@ -71,11 +58,7 @@ fn pcapng() -> Vec<u8> {
         let short = |number: u16| swap(&number.to_be_bytes(), be);
         let head = [words(&[0x1a2b_3c4d], be), short(1), short(0), vec![0xff; 8]].concat();
         file.extend(block(0x0a0d_0d0a, &head, be));
-        file.extend(block(
-            1,
-            &[short(1), short(0), words(&[4], be)].concat(),
-            be,
-        ));
+        file.extend(block(1, &[short(1), short(0), words(&[4], be)].concat(), be));
         // Nanoseconds, and a clock that is off by ten seconds.
         let options = [
             short(9),
@@ -93,11 +76,7 @@ fn pcapng() -> Vec<u8> {
             be,
         ));
         let ticks = 5_000_000u32;
-        file.extend(block(
-            6,
-            &[words(&[0, 0, ticks, 3, 3], be), padded(b"one")].concat(),
-            be,
-        ));
+        file.extend(block(6, &[words(&[0, 0, ticks, 3, 3], be), padded(b"one")].concat(), be));
         file.extend(block(0x0bad, &words(&[1], be), be));
         file.extend(block(
             6,
@@ -110,11 +89,7 @@ fn pcapng() -> Vec<u8> {
             &[short(1), short(0), words(&[0, 7, 2, 2], be), padded(b"pb")].concat(),
             be,
         ));
-        file.extend(block(
-            10,
-            &[words(&[0x544c_534b, 3], be), padded(b"key")].concat(),
-            be,
-        ));
+        file.extend(block(10, &[words(&[0x544c_534b, 3], be), padded(b"key")].concat(), be));
         file.extend(block(6, &[words(&[5, 0, 0, 0, 0], be)].concat(), be));
     }
     file
@@ -129,10 +104,7 @@ fn packets(capture: &Capture) -> (Vec<PacketFields>, Vec<Note>) {
     loop {
         match reader.next(capture) {
             Step::Packet(packet) => {
-                assert_eq!(
-                    capture.bytes(packet.place, packet.bytes.len()),
-                    packet.bytes
-                );
+                assert_eq!(capture.bytes(packet.place, packet.bytes.len()), packet.bytes);
                 // Every packet can be reread from its record offset.
                 let mut again =
                     PacketReader::at(capture, packet.record, packet.number, packet.time);
@@ -141,13 +113,7 @@ fn packets(capture: &Capture) -> (Vec<PacketFields>, Vec<Note>) {
                     other => panic!("{other:?}"),
                 }
                 let bytes = packet.bytes.to_vec();
-                found.push((
-                    packet.number,
-                    packet.time,
-                    packet.link.0,
-                    bytes,
-                    packet.original_len,
-                ));
+                found.push((packet.number, packet.time, packet.link.0, bytes, packet.original_len));
             }
             Step::Pending => capture.wait(Duration::from_secs(1)),
             Step::End => return (found, reader.take_notes()),
@@ -189,18 +155,11 @@ fn reads_pcapng_sections_interfaces_and_obsolete_blocks() {
     assert_eq!(found.len(), 8);
     for (idx, (_, time, link, bytes, original_len)) in found.iter().enumerate() {
         let expected = once[idx % 4];
-        assert_eq!(
-            (*time, *link, &bytes[..], *original_len),
-            expected,
-            "packet {idx}"
-        );
+        assert_eq!((*time, *link, &bytes[..], *original_len), expected, "packet {idx}");
     }
     // Packets on an undeclared interface still take a number, as in other tools.
     assert_eq!(found[4].0, 6);
-    let reported: Vec<_> = notes
-        .into_iter()
-        .map(|note| (note.packet, note.trouble))
-        .collect();
+    let reported: Vec<_> = notes.into_iter().map(|note| (note.packet, note.trouble)).collect();
     let unknown = |packet| (packet, CaptureWarning::UnknownInterface { interface: 5 });
     // Reported once per file.
     let untimed = (3, CaptureWarning::NoTime { is_first: false });
@@ -225,20 +184,8 @@ fn compressed_inputs_read_like_plain_ones() {
     assert_eq!(packets(&open(&zstd)).0, expected);
     let (found, notes) = packets(&open(&gzip[..gzip.len() - 30]));
     assert!(found.len() < expected.len());
-    assert!(matches!(
-        notes[..],
-        [
-            ..,
-            Note {
-                trouble: CaptureWarning::Decompression { .. },
-                ..
-            }
-        ]
-    ));
-    assert_eq!(
-        open(&gzip).format(0),
-        Some((Format::Pcapng, Some(Compression::Gzip)))
-    );
+    assert!(matches!(notes[..], [.., Note { trouble: CaptureWarning::Decompression { .. }, .. }]));
+    assert_eq!(open(&gzip).format(0), Some((Format::Pcapng, Some(Compression::Gzip))));
 }
 
 #[test]
@@ -251,11 +198,7 @@ fn merges_several_inputs_by_time() {
     // Packets 5 and 10 are on an undeclared interface. The two pcap inputs interleave.
     let numbers: Vec<u64> = found.iter().map(|packet| packet.0).collect();
     assert_eq!(numbers, [1, 2, 3, 4, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16]);
-    let times: Vec<i64> = found
-        .iter()
-        .skip(8)
-        .map(|packet| packet.1 % 1_000_000)
-        .collect();
+    let times: Vec<i64> = found.iter().skip(8).map(|packet| packet.1 % 1_000_000).collect();
     assert_eq!(times, [0, 0, 1, 2, 1000, 2000]);
 }
 
@@ -269,9 +212,8 @@ fn truncation_keeps_earlier_packets_and_is_reported_at_most_once() {
             };
             let (found, notes) = packets(&capture);
             assert_eq!(found[..], complete[..found.len()]);
-            let truncations = notes
-                .iter()
-                .filter(|note| matches!(note.trouble, CaptureWarning::Cut { .. }));
+            let truncations =
+                notes.iter().filter(|note| matches!(note.trouble, CaptureWarning::Cut { .. }));
             assert!(truncations.count() <= 1);
         }
     }
@@ -286,41 +228,25 @@ fn impossible_length_stops_reading_if_no_record_follows() {
     assert_eq!(found, []);
     assert_eq!(
         notes[0].trouble,
-        CaptureWarning::AbsurdLength {
-            claimed: u64::from(u32::MAX),
-            limit: 1 << 24
-        }
+        CaptureWarning::AbsurdLength { claimed: u64::from(u32::MAX), limit: 1 << 24 }
     );
     let mut file = pcapng();
     file.truncate(28 + 20);
     file[28 + 4..28 + 8].copy_from_slice(&[7, 0, 0, 0]);
     let (_, notes) = packets(&open(&file));
-    assert_eq!(
-        notes[0].trouble,
-        CaptureWarning::BadBlock {
-            block_type: 1,
-            length: 7
-        }
-    );
+    assert_eq!(notes[0].trouble, CaptureWarning::BadBlock { block_type: 1, length: 7 });
 }
 
 #[test]
 fn explains_why_an_input_is_not_a_capture() {
-    let error = |bytes: &[u8]| {
-        Capture::from_bytes(vec![bytes.to_vec()])
-            .unwrap_err()
-            .to_string()
-    };
+    let error = |bytes: &[u8]| Capture::from_bytes(vec![bytes.to_vec()]).unwrap_err().to_string();
     assert_eq!(
         error(b"GET / HTTP/1.1\r\n"),
         "input 1 is not a packet capture: it starts with 0x47455420 'GET ', \
          expected pcap or pcapng, plain, compressed or in an archive; \
          use kafscope decode for pasted text, raw bytes and log segments"
     );
-    assert_eq!(
-        error(b""),
-        "input 1 is empty, expected a pcap or pcapng capture"
-    );
+    assert_eq!(error(b""), "input 1 is empty, expected a pcap or pcapng capture");
     assert!(error(b"\x00\x01").contains("it starts with 0x0001,"));
     assert!(error(b"\x0a\x0d\x0d\x0atext text text").contains("0x0a0d0d0a"));
     assert!(
@@ -329,14 +255,7 @@ fn explains_why_an_input_is_not_a_capture() {
         error(b"\x1f\x8b\x08garbage")
     );
     let missing = Capture::open(&[Input::named("/nonexistent.pcap")][..]).unwrap_err();
-    assert!(
-        missing
-            .to_string()
-            .starts_with("cannot open /nonexistent.pcap")
-    );
+    assert!(missing.to_string().starts_with("cannot open /nonexistent.pcap"));
     let directory = Capture::open(&[Input::named("/")][..]).unwrap_err();
-    assert_eq!(
-        directory.to_string(),
-        "/ is a directory, expected a capture file"
-    );
+    assert_eq!(directory.to_string(), "/ is a directory, expected a capture file");
 }

@@ -97,17 +97,9 @@ impl<W: Write> CaptureWriter<W> {
             header.put_u32_le(SNAP_LEN);
             header.put_u32_le(link.into());
             out.write_all(&header)?;
-            return Ok(CaptureWriter {
-                out,
-                links: profile.links,
-                format: Format::Pcap { unit },
-            });
+            return Ok(CaptureWriter { out, links: profile.links, format: Format::Pcap { unit } });
         }
-        let mut writer = CaptureWriter {
-            out,
-            links: profile.links,
-            format: Format::Pcapng,
-        };
+        let mut writer = CaptureWriter { out, links: profile.links, format: Format::Pcapng };
         let mut section = Vec::new();
         section.put_u32_le(0x1a2b_3c4d);
         section.put_u16_le(1);
@@ -192,13 +184,7 @@ impl<W: Write> CaptureWriter<W> {
         };
         let len = (octets.len() + name.len() + 1) as u16;
         // The zeros end the name, and then the records.
-        let parts = [
-            &kind.to_le_bytes(),
-            &len.to_le_bytes(),
-            &*octets,
-            name.as_bytes(),
-            &[0; 5],
-        ];
+        let parts = [&kind.to_le_bytes(), &len.to_le_bytes(), &*octets, name.as_bytes(), &[0; 5]];
         self.block(NAMES, &parts)
     }
 
@@ -241,8 +227,7 @@ impl<W: Write> CaptureWriter<W> {
         for part in parts {
             self.out.write_all(part)?;
         }
-        self.out
-            .write_all([0; 4].get(..padding).unwrap_or_default())?;
+        self.out.write_all([0; 4].get(..padding).unwrap_or_default())?;
         self.out.write_all(&total.to_le_bytes())
     }
 }
@@ -271,9 +256,7 @@ mod tests {
         packets.iter().for_each(|packet| profile.observe(packet));
         let mut file = Vec::new();
         let mut writer = CaptureWriter::new(&mut file, profile, secrets).unwrap();
-        packets
-            .iter()
-            .for_each(|packet| writer.packet(packet).unwrap());
+        packets.iter().for_each(|packet| writer.packet(packet).unwrap());
         writer.finish().unwrap();
         file
     }
@@ -283,13 +266,7 @@ mod tests {
         let mut reader = PacketReader::new();
         let mut packets = Vec::new();
         while let Step::Packet(packet) = reader.next(&capture) {
-            let Packet {
-                time,
-                link,
-                bytes,
-                original_len,
-                ..
-            } = packet;
+            let Packet { time, link, bytes, original_len, .. } = packet;
             packets.push((time, link.0, bytes.to_vec(), original_len));
         }
         assert!(reader.take_notes().is_empty());
@@ -300,15 +277,9 @@ mod tests {
     fn written_packets_round_trip() {
         const MICROS: i64 = 1_700_000_000_123_456_000;
         for (packets, magic) in [
-            (
-                vec![packet(MICROS, 1, b"abc"), packet(MICROS + 1_000, 1, b"")],
-                0xa1b2_c3d4u32,
-            ),
+            (vec![packet(MICROS, 1, b"abc"), packet(MICROS + 1_000, 1, b"")], 0xa1b2_c3d4u32),
             (vec![packet(MICROS + 1, 101, b"abcde")], 0xa1b2_3c4d),
-            (
-                vec![packet(MICROS, 1, b"a"), packet(MICROS + 7, 113, b"abcd")],
-                SECTION,
-            ),
+            (vec![packet(MICROS, 1, b"a"), packet(MICROS + 7, 113, b"abcd")], SECTION),
             (vec![packet(1 << 62, 1, b"late")], SECTION),
         ] {
             let file = written(&packets, &[]);
@@ -330,9 +301,6 @@ mod tests {
         assert!(matches!(reader.next(&capture), Step::Packet(_)));
         let found = capture.secrets();
         assert_eq!(found.len(), 1);
-        assert_eq!(
-            capture.bytes(found[0].place, found[0].len as usize),
-            secret.1
-        );
+        assert_eq!(capture.bytes(found[0].place, found[0].len as usize), secret.1);
     }
 }

@@ -83,10 +83,6 @@ impl Acks {
 
     #[cold]
     fn add_late(&mut self, start: i64, end: i64, is_proven: bool) {
-        self.late.push(LateAck {
-            start,
-            end,
-            is_proven,
-        });
+        self.late.push(LateAck { start, end, is_proven });
     }
 }

@@ -95,10 +95,7 @@ impl TcpAnalyser {
     ) -> SegmentAnalysis {
         let (flags, time) = (segment.flags, segment.payload.time);
         if flags.has(Flags::SYN) {
-            self.senders
-                .of_mut(from)
-                .anchor
-                .get_or_insert((segment.seq, 0));
+            self.senders.of_mut(from).anchor.get_or_insert((segment.seq, 0));
             if !flags.has(Flags::ACK) {
                 self.syn_time = Some((from, time));
             }
@@ -121,9 +118,7 @@ impl TcpAnalyser {
             self.check_acknowledgment(from, segment, has_sack, &mut analysis);
         }
         if segment.missing > 0 {
-            analysis
-                .flags
-                .push(AnalysisFlag::Truncated(segment.missing));
+            analysis.flags.push(AnalysisFlag::Truncated(segment.missing));
         }
         analysis
     }

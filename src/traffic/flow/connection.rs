@@ -40,10 +40,7 @@ struct Stall {
 
 impl Connection {
     pub(super) fn counts(&self) -> Both<StreamStats> {
-        Both {
-            a: self.halves.a.counts,
-            b: self.halves.b.counts,
-        }
+        Both { a: self.halves.a.counts, b: self.halves.b.counts }
     }
 
     /// Whether both directions have been delivered up to their FIN.
@@ -125,9 +122,7 @@ impl Connection {
         let acked = peer.offset(segment.ack);
         let is_in_order = self.is_steady
             && segment.flags.has(Flags::ACK)
-            && !segment
-                .flags
-                .has_any(Flags::SYN.with(Flags::FIN).with(Flags::RST))
+            && !segment.flags.has_any(Flags::SYN.with(Flags::FIN).with(Flags::RST))
             && segment.missing == 0
             && (half.started || segment.payload.len == 0)
             && segment.seq == half.seq(half.next)
@@ -142,8 +137,7 @@ impl Connection {
         if segment.payload.len > 0 {
             half.data(from, segment.payload, to);
         }
-        self.recorder
-            .record_established(segment, from, &*to.receiver);
+        self.recorder.record_established(segment, from, &*to.receiver);
         true
     }
 
@@ -270,11 +264,7 @@ impl Connection {
             }
             let n_packets = self.n_packets;
             let stalled = **self.stalled.get_or_insert_with(|| {
-                Box::new(Stall {
-                    n_packets,
-                    since: time,
-                    has_paused: false,
-                })
+                Box::new(Stall { n_packets, since: time, has_paused: false })
             });
             let late = self.is_late(stalled, time);
             let full = [End::A, End::B].into_iter().any(|end| {
@@ -282,9 +272,8 @@ impl Connection {
                 pending.len() > limits::MAX_PENDING_RUNS
                     || pending.bytes() > limits::MAX_PENDING_BYTES
             });
-            let acked = [End::A, End::B]
-                .into_iter()
-                .any(|end| self.halves.of(end).has_acked_hole());
+            let acked =
+                [End::A, End::B].into_iter().any(|end| self.halves.of(end).has_acked_hole());
             let long_acked = acked
                 && n_packets.wrapping_sub(stalled.n_packets) >= limits::MAX_PENDING_RUNS as u32;
             if !(full || long_acked || late && acked) || !self.skip_hole(to) {
@@ -366,14 +355,11 @@ impl Connection {
         // An acknowledged hole is final, while an unacknowledged one may still be retransmitted.
         let hole = |end: End| {
             let half = self.halves.of(end);
-            half.hole_end()
-                .map(|until| (!half.has_acked_hole(), until - half.next, end, until))
+            half.hole_end().map(|until| (!half.has_acked_hole(), until - half.next, end, until))
         };
         let holes = [hole(End::A), hole(End::B)];
-        if let Some((_, _, end, until)) = holes
-            .into_iter()
-            .flatten()
-            .min_by_key(|&(open, len, ..)| (open, len))
+        if let Some((_, _, end, until)) =
+            holes.into_iter().flatten().min_by_key(|&(open, len, ..)| (open, len))
         {
             let half = self.halves.of_mut(end);
             let len = until - half.next;

@@ -16,11 +16,7 @@ pub(super) struct Outlet<'o, R> {
 
 impl<'o, R> Outlet<'o, R> {
     pub(super) fn new(flow: FlowId, receiver: &'o mut R, history: &'o mut History) -> Self {
-        Outlet {
-            flow,
-            receiver,
-            history,
-        }
+        Outlet { flow, receiver, history }
     }
 }
 
@@ -29,13 +25,9 @@ impl HalfStream {
     pub(super) fn data(&mut self, from: End, piece: Piece, to: &mut Outlet<'_, impl Receiver>) {
         if !self.started {
             self.started = true;
-            to.receiver
-                .started(to.flow, from, self.is_at_stream_start());
+            to.receiver.started(to.flow, from, self.is_at_stream_start());
         }
-        let run = Run {
-            piece,
-            seq: self.seq(self.next),
-        };
+        let run = Run { piece, seq: self.seq(self.next) };
         self.remember(&piece, to.history);
         self.next += u64::from(piece.len);
         self.counts.bytes += u64::from(piece.len);
@@ -51,8 +43,7 @@ impl HalfStream {
     ) {
         if !self.started {
             self.started = true;
-            to.receiver
-                .started(to.flow, from, self.is_at_stream_start());
+            to.receiver.started(to.flow, from, self.is_at_stream_start());
         }
         self.next += len;
         self.counts.lost += len;
@@ -61,8 +52,7 @@ impl HalfStream {
     }
 
     fn is_at_stream_start(&self) -> bool {
-        self.syn
-            .is_some_and(|syn| self.seq(self.next) == syn.seq.wrapping_add(1))
+        self.syn.is_some_and(|syn| self.seq(self.next) == syn.seq.wrapping_add(1))
     }
 
     /// Delivers the FIN if it is next in the stream; returns whether it was.
@@ -119,12 +109,7 @@ impl HalfStream {
             }
         }
         let mut conflict = false;
-        let new = |at, len, piece| PendingRun {
-            at,
-            len,
-            piece,
-            ack,
-        };
+        let new = |at, len, piece| PendingRun { at, len, piece, ack };
         let data = new(at, payload.len, Some(payload)).part(self.next, u64::MAX);
         if let Some(run) = data {
             let n_added = self.pending.insert(run, |old, new| {

@@ -44,11 +44,7 @@ pub(super) struct Syn {
 impl Syn {
     /// A SYN with the number `seq`, captured in or implied by `segment`.
     pub(super) fn new(seq: u32, segment: &Segment) -> Syn {
-        Syn {
-            seq,
-            millis: millis(segment.payload.time),
-            file: segment.payload.place.file() as u16,
-        }
+        Syn { seq, millis: millis(segment.payload.time), file: segment.payload.place.file() as u16 }
     }
 
     /// Whether a segment duplicates this SYN. A much later copy starts a replayed connection
@@ -66,11 +62,7 @@ impl Syn {
 
     fn is_recent(self, segment: &Segment) -> bool {
         let is_same_clock = usize::from(self.file) == segment.payload.place.file();
-        let longest = if is_same_clock {
-            REORDER_TIMEOUT
-        } else {
-            MAX_CLOCK_SKEW
-        };
+        let longest = if is_same_clock { REORDER_TIMEOUT } else { MAX_CLOCK_SKEW };
         !is_ago(self.millis, segment.payload.time, longest)
     }
 }
@@ -226,9 +218,7 @@ impl HalfStream {
 
     /// Sequence number of the byte at `offset`.
     pub(super) fn seq(&self, offset: u64) -> u32 {
-        self.origin
-            .unwrap_or_default()
-            .wrapping_add(offset.wrapping_sub(ORIGIN) as u32)
+        self.origin.unwrap_or_default().wrapping_add(offset.wrapping_sub(ORIGIN) as u32)
     }
 
     /// The stream offset for `seq` that is closest to the next byte.

@@ -44,10 +44,7 @@ impl History {
     pub(super) fn back_from(&self, last: DeliveredRun) -> impl Iterator<Item = DeliveredRun> {
         let previous = |run: &DeliveredRun| {
             let is_kept = self.n_runs - run.previous <= limits::MAX_HISTORY_RUNS;
-            self.ring
-                .get(slot(run.previous))
-                .filter(|_| is_kept)
-                .copied()
+            self.ring.get(slot(run.previous)).filter(|_| is_kept).copied()
         };
         iter::successors(Some(last), previous)
             .take_while(|run| run.len > 0)

@@ -139,25 +139,15 @@ impl Nat {
 
     /// Compares a packet with recent ones. Returns the same as [`Nat::undo`].
     fn compare(&mut self, segment: &Segment, sender: Sender, hop: Hop) -> Option<u64> {
-        let (key, packet) = (
-            (segment.seq, segment.ack, hop.marks),
-            segment.payload.packet,
-        );
+        let (key, packet) = ((segment.seq, segment.ack, hop.marks), segment.payload.packet);
         let copies = self
             .recent
             .get_mut(segment.seq.wrapping_add(segment.ack) as usize % MAX_RECENT_PACKETS)?;
         let is_first = copies.key != key;
         if is_first {
-            *copies = Copies {
-                key,
-                packet,
-                senders: [None; 3],
-            };
+            *copies = Copies { key, packet, senders: [None; 3] };
         }
-        let earlier = *copies
-            .senders
-            .get_mut(hop.stage as usize)?
-            .get_or_insert(sender);
+        let earlier = *copies.senders.get_mut(hop.stage as usize)?.get_or_insert(sender);
         if is_first {
             return None;
         }

@@ -40,10 +40,7 @@ impl EndpointPairs {
         let mut keys = Vec::with_capacity(segments.len());
         let keyed = |segment| {
             let Some((key, from)) = v4_key(segment) else {
-                return Sender {
-                    pair: UNNUMBERED,
-                    from: End::A,
-                };
+                return Sender { pair: UNNUMBERED, from: End::A };
             };
             if keys.last() != Some(&key) {
                 keys.push(key);
@@ -127,13 +124,7 @@ fn ordered<T: Ord>(source: T, destination: T) -> ((T, T), End) {
 #[inline]
 pub(super) fn ends(source: Endpoint, destination: Endpoint, from: End) -> Both<Endpoint> {
     match from {
-        End::A => Both {
-            a: source,
-            b: destination,
-        },
-        End::B => Both {
-            a: destination,
-            b: source,
-        },
+        End::A => Both { a: source, b: destination },
+        End::B => Both { a: destination, b: source },
     }
 }

@@ -59,10 +59,7 @@ impl Reassembler {
 
     /// Like release 0.1.0, keeps a connection open if its RST follows the same end's FIN.
     pub(crate) fn as_of_first_release() -> Reassembler {
-        Reassembler {
-            ignores_reset_after_fin: true,
-            ..Reassembler::default()
-        }
+        Reassembler { ignores_reset_after_fin: true, ..Reassembler::default() }
     }
 
     /// Number of pending runs in all connections.
@@ -108,10 +105,7 @@ impl Reassembler {
         // No segment is deferred twice.
         let n_due = match next {
             NextBatch::AtOnce => {
-                all.len()
-                    + segments
-                        .len()
-                        .saturating_sub(limits::MAX_LOOKAHEAD_SEGMENTS)
+                all.len() + segments.len().saturating_sub(limits::MAX_LOOKAHEAD_SEGMENTS)
             }
             NextBatch::Unknown => usize::MAX,
         };
@@ -256,9 +250,7 @@ impl Reassembler {
         self.is_two_way = self.is_two_way || flow.is_two_way();
         self.n_pending = self.n_pending.saturating_add_signed(pending_delta);
         if self.n_pending > limits::MAX_TOTAL_PENDING_RUNS {
-            self.n_pending = self
-                .n_pending
-                .saturating_add_signed(flow.drain(&mut outlet));
+            self.n_pending = self.n_pending.saturating_add_signed(flow.drain(&mut outlet));
         }
         if flow.is_closed() {
             self.finish(id, to);
@@ -300,9 +292,7 @@ impl Reassembler {
     pub fn finish_all(&mut self, to: &mut impl Receiver) {
         self.push_all(&[], &[], NextBatch::Unknown, to);
         let mut idx = self.flows.next_idx();
-        self.flows
-            .indexes()
-            .for_each(|idx| self.finish(FlowId(idx), to));
+        self.flows.indexes().for_each(|idx| self.finish(FlowId(idx), to));
         // Finishing a connection may open another one for its outlier.
         while idx < self.flows.next_idx() {
             self.finish(FlowId(idx as u32), to);
@@ -464,26 +454,14 @@ impl Reassembler {
         self.timelines.push((id, flow.recorder.finish(&counts)));
         let outlier = flow.outlier.take();
         *slot = Slot::Finished(Box::new(FinishedConnection {
-            syns: Both {
-                a: flow.halves.a.syn,
-                b: flow.halves.b.syn,
-            },
-            ranges: Both {
-                a: flow.halves.a.range(),
-                b: flow.halves.b.range(),
-            },
-            seen: Both {
-                a: flow.halves.a.seen,
-                b: flow.halves.b.seen,
-            },
+            syns: Both { a: flow.halves.a.syn, b: flow.halves.b.syn },
+            ranges: Both { a: flow.halves.a.range(), b: flow.halves.b.range() },
+            seen: Both { a: flow.halves.a.seen, b: flow.halves.b.seen },
             ended: Both {
                 a: flow.halves.a.close == Some(Close::Fin),
                 b: flow.halves.b.close == Some(Close::Fin),
             },
-            acked: Both {
-                a: flow.halves.a.acked_seq(),
-                b: flow.halves.b.acked_seq(),
-            },
+            acked: Both { a: flow.halves.a.acked_seq(), b: flow.halves.b.acked_seq() },
             last_active: flow.last_active,
         }));
         to.finished(id, counts);

@@ -13,12 +13,7 @@ pub(crate) struct SparseVec<T> {
 
 impl<T> Default for SparseVec<T> {
     fn default() -> Self {
-        SparseVec {
-            entries: Vec::new(),
-            old: Vec::new(),
-            first_new: 0,
-            n_removed: 0,
-        }
+        SparseVec { entries: Vec::new(), old: Vec::new(), first_new: 0, n_removed: 0 }
     }
 }
 
@@ -80,8 +75,7 @@ impl<T> SparseVec<T> {
         let is_kept = |idx: &u32| removed.binary_search(idx).is_err();
         let (mut indexes, next_idx) = (self.indexes(), self.next_idx());
         self.old = self.indexes().filter(is_kept).collect();
-        self.entries
-            .retain(|_| indexes.next().is_some_and(|idx| is_kept(&idx)));
+        self.entries.retain(|_| indexes.next().is_some_and(|idx| is_kept(&idx)));
         (self.first_new, self.n_removed) = (next_idx, next_idx - self.entries.len());
     }
 }

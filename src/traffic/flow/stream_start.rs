@@ -17,14 +17,7 @@ pub(super) fn adjust(
     from: End,
     later: &[Segment],
 ) {
-    let &Segment {
-        source,
-        destination,
-        seq,
-        ack,
-        flags,
-        ..
-    } = segment;
+    let &Segment { source, destination, seq, ack, flags, .. } = segment;
     if !halves.of(from).is_start_unknown() || segment.payload.len == 0 || flags.has(Flags::SYN) {
         return;
     }
@@ -53,11 +46,7 @@ fn earliest(source: Endpoint, destination: Endpoint, seq: u32, later: &[Segment]
     };
     // Each segment's distance before `seq`, and its length.
     let mut runs = Vec::new();
-    for other in later
-        .iter()
-        .take(MAX_LOOKAHEAD_SEGMENTS)
-        .filter(is_candidate)
-    {
+    for other in later.iter().take(MAX_LOOKAHEAD_SEGMENTS).filter(is_candidate) {
         let len = other.payload.len.saturating_add(other.missing);
         // A single byte may be a keep-alive probe with arbitrary content.
         if len > 1 && !other.flags.has_any(Flags::SYN.with(Flags::RST)) {

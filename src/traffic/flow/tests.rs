@@ -44,17 +44,13 @@ impl Receiver for Log {
         assert!(run.piece.len > 0);
         let bytes = self.bytes(run.piece.place, run.piece.len).to_vec();
         self.order.extend(bytes.iter().map(|&byte| (from, byte)));
-        self.flows[flow.idx()]
-            .of_mut(from)
-            .bytes
-            .extend(bytes.into_iter().map(Some));
+        self.flows[flow.idx()].of_mut(from).bytes.extend(bytes.into_iter().map(Some));
     }
     fn gap(&mut self, flow: FlowId, from: End, len: u64, _: GapCause) {
         assert!(len > 0);
         let out = self.flows[flow.idx()].of_mut(from);
         // Random input produces gaps of gigabytes.
-        out.bytes
-            .resize(out.bytes.len() + len.min(1000) as usize, None);
+        out.bytes.resize(out.bytes.len() + len.min(1000) as usize, None);
     }
     fn conflict(&mut self, _: FlowId, _: End, _: Piece) {
         self.conflicts += 1;
@@ -112,10 +108,7 @@ impl Simulation {
         payload: &[u8],
         missing: u32,
     ) {
-        let end = |idx| Endpoint {
-            addr: IpAddr::V4(Ipv4Addr::new(10, 0, 0, idx)),
-            port: 9000,
-        };
+        let end = |idx| Endpoint { addr: IpAddr::V4(Ipv4Addr::new(10, 0, 0, idx)), port: 9000 };
         let (source, destination) = match from {
             End::A => (end(1), end(2)),
             End::B => (end(2), end(1)),
@@ -176,20 +169,8 @@ fn reassembles_a_simple_conversation() {
     sim.data(End::A, 0, Some(0), b"ask");
     sim.data(End::B, 0, Some(3), b"answer");
     sim.data(End::A, 3, Some(6), b"");
-    sim.send(
-        End::A,
-        ISN.wrapping_add(4),
-        Some(ISN.wrapping_add(7)),
-        Flags::FIN,
-        b"",
-    );
-    sim.send(
-        End::B,
-        ISN.wrapping_add(7),
-        Some(ISN.wrapping_add(5)),
-        Flags::FIN,
-        b"",
-    );
+    sim.send(End::A, ISN.wrapping_add(4), Some(ISN.wrapping_add(7)), Flags::FIN, b"");
+    sim.send(End::B, ISN.wrapping_add(7), Some(ISN.wrapping_add(5)), Flags::FIN, b"");
     // Late duplicates after the connection has finished.
     sim.data(End::A, 0, Some(0), b"ask");
     sim.data(End::A, 4, Some(7), b"");
@@ -197,15 +178,9 @@ fn reassembles_a_simple_conversation() {
     assert_eq!(log.flows.len(), 1);
     assert_eq!(log.initiators, [Some(End::A)]);
     let flow = &log.flows[0];
-    assert_eq!(
-        (text(&flow.a), text(&flow.b)),
-        ("ask".into(), "answer".into())
-    );
+    assert_eq!((text(&flow.a), text(&flow.b)), ("ask".into(), "answer".into()));
     assert!(flow.a.whole && flow.b.whole);
-    assert_eq!(
-        (flow.a.close, flow.b.close),
-        (Some(Close::Fin), Some(Close::Fin))
-    );
+    assert_eq!((flow.a.close, flow.b.close), (Some(Close::Fin), Some(Close::Fin)));
     assert_eq!(log.counts.len(), 1);
 }
 
@@ -246,11 +221,7 @@ fn a_response_waits_for_its_request() {
     sim.data(End::B, 0, Some(3), b"answer");
     sim.data(End::A, 0, Some(0), b"ask");
     let log = sim.end();
-    let order: String = log
-        .order
-        .iter()
-        .map(|&(_, byte)| char::from(byte))
-        .collect();
+    let order: String = log.order.iter().map(|&(_, byte)| char::from(byte)).collect();
     assert_eq!(order, "askanswer");
 }
 
@@ -345,20 +316,8 @@ fn ignores_a_duplicate_of_an_entire_connection() {
         sim.handshake();
         sim.data(End::A, 0, Some(0), b"ask");
         sim.data(End::B, 0, Some(3), b"answer");
-        sim.send(
-            End::A,
-            ISN.wrapping_add(4),
-            Some(ISN.wrapping_add(7)),
-            Flags::FIN,
-            b"",
-        );
-        sim.send(
-            End::B,
-            ISN.wrapping_add(7),
-            Some(ISN.wrapping_add(5)),
-            Flags::FIN,
-            b"",
-        );
+        sim.send(End::A, ISN.wrapping_add(4), Some(ISN.wrapping_add(7)), Flags::FIN, b"");
+        sim.send(End::B, ISN.wrapping_add(7), Some(ISN.wrapping_add(5)), Flags::FIN, b"");
     }
     let log = sim.end();
     assert_eq!(log.flows.len(), 1);
@@ -436,13 +395,7 @@ fn a_reset_ends_its_direction() {
     let mut sim = Simulation::new();
     sim.handshake();
     sim.data(End::A, 0, Some(0), b"ask");
-    sim.send(
-        End::B,
-        ISN.wrapping_add(1),
-        Some(ISN.wrapping_add(4)),
-        Flags::RST,
-        b"go away",
-    );
+    sim.send(End::B, ISN.wrapping_add(1), Some(ISN.wrapping_add(4)), Flags::RST, b"go away");
     let log = sim.end();
     assert_eq!(log.flows[0].b.close, Some(Close::Reset));
     assert_eq!(text(&log.flows[0].b), "");
@@ -517,10 +470,7 @@ fn one_distant_number_indicates_port_reuse_after_a_close() {
     for (a, b, n_flows) in [(0, 0, 1), (5000, far, 2), (far, 5000, 2)] {
         let mut sim = Simulation::new();
         short_connection(&mut sim, Both { a: 900, b: 1700 });
-        let isns = Both {
-            a: 900 + a,
-            b: 1700 + b,
-        };
+        let isns = Both { a: 900 + a, b: 1700 + b };
         short_connection(&mut sim, isns);
         let log = sim.end();
         assert_eq!(log.flows.len(), n_flows, "{a} {b}");

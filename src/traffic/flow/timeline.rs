@@ -247,10 +247,7 @@ impl TimelineRecorder {
             _ => before,
         };
         if segment.flags.has(Flags::ACK) {
-            self.senders
-                .of_mut(from.other())
-                .acked
-                .get_or_insert(segment.ack);
+            self.senders.of_mut(from.other()).acked.get_or_insert(segment.ack);
             self.timeline.lacks_syn |= before == Handshake::NotCaptured;
             if before == Handshake::TimedOut {
                 self.add_stall(StallCause::Retransmission, from.other(), start, time);
@@ -322,10 +319,7 @@ impl TimelineRecorder {
                 && sender.acked.is_some_and(|acked| seq_precedes(acked, end))
             {
                 self.timeline.acks.of_mut(from).is_retransmitted = true;
-                if sender
-                    .acked
-                    .is_some_and(|acked| !seq_precedes(acked, segment.seq))
-                {
+                if sender.acked.is_some_and(|acked| !seq_precedes(acked, segment.seq)) {
                     self.timeline.sizes.of_mut(from).timed_out(len, end);
                 }
                 self.add_stall(StallCause::Retransmission, from, sent, time);
@@ -366,13 +360,7 @@ impl TimelineRecorder {
         {
             last.end = end;
         } else if stalls.len() < MAX_STALLS {
-            stalls.push(Stall {
-                cause,
-                sender,
-                start,
-                end,
-                seq,
-            });
+            stalls.push(Stall { cause, sender, start, end, seq });
         }
     }
 }

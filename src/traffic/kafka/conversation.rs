@@ -125,12 +125,7 @@ impl Conversation {
         {
             return None;
         }
-        let origin = framing::FrameOrigin {
-            side,
-            at,
-            other_end,
-            exchange,
-        };
+        let origin = framing::FrameOrigin { side, at, other_end, exchange };
         framing::read_in_segment(state, origin, segment, emit)?;
         let stream = &mut state.streams[side];
         let end = stream.position()?;

@@ -85,14 +85,7 @@ impl RequestHeader {
         let capacity = i64::from(frame_len) - i64::from(FIXED_HEADER_LEN) - 2;
         let Some((length, mut rest)) = rest.split_first_chunk() else {
             // Truncated before the client id: assess the fixed part alone.
-            return Some((
-                header,
-                if capacity >= 0 {
-                    fit
-                } else {
-                    HeaderFit::Invalid
-                },
-            ));
+            return Some((header, if capacity >= 0 { fit } else { HeaderFit::Invalid }));
         };
         let length = i16::from_be_bytes(*length);
         if i64::from(length) > capacity || length < -1 {

@@ -152,14 +152,12 @@ impl StartDetector {
         window: &impl Window,
         other: &impl Window,
     ) -> bool {
-        self.retry_at
-            .as_deref()
-            .is_none_or(|&[own_end, other_end]| {
-                state.streams[side].is_closed()
-                    || state.classification.is_known_broker(side.other())
-                    || window.end() >= own_end
-                    || other.end() >= other_end
-            })
+        self.retry_at.as_deref().is_none_or(|&[own_end, other_end]| {
+            state.streams[side].is_closed()
+                || state.classification.is_known_broker(side.other())
+                || window.end() >= own_end
+                || other.end() >= other_end
+        })
     }
 
     /// Postpones the next attempt until either stream has grown by an eighth. The first frame may
@@ -226,11 +224,8 @@ fn is_followed_by_request(
     let end = frame_end(at, window);
     let segments = iter::successors(Some(end), |at| window.next_segment(at + 1));
     let itself = window.lost(at..end).map(|_| at);
-    let starts: Vec<u64> = itself
-        .into_iter()
-        .chain(segments)
-        .take(limits::MAX_REQUEST_PROBES)
-        .collect();
+    let starts: Vec<u64> =
+        itself.into_iter().chain(segments).take(limits::MAX_REQUEST_PROBES).collect();
     let is_request = |at| resync::assess_request(state, side, at, window) == Assessment::Accept;
     starts.into_iter().any(is_request)
 }

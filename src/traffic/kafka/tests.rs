@@ -44,8 +44,7 @@ impl TestStream {
         self.append(&vec![0; len]);
     }
     fn append(&mut self, bytes: &[u8]) {
-        self.met
-            .push((self.bytes.len() as u64, self.other_end.get()));
+        self.met.push((self.bytes.len() as u64, self.other_end.get()));
         self.bytes.extend_from_slice(bytes);
         self.own_end.set(self.bytes.len() as u64);
     }
@@ -68,16 +67,11 @@ impl Window for TestStream {
     }
     fn segment(&self, at: u64) -> &[u8] {
         let gaps = self.lost.iter().map(|gap| gap.start);
-        let ends = gaps
-            .filter(|&end| end > at)
-            .chain(self.next_segment(at + 1));
+        let ends = gaps.filter(|&end| end > at).chain(self.next_segment(at + 1));
         let end = ends.min().unwrap_or(self.end());
         match self.lost(at..at + 1) {
             Some(_) => &[],
-            None => self
-                .bytes
-                .get(at as usize..end as usize)
-                .unwrap_or_default(),
+            None => self.bytes.get(at as usize..end as usize).unwrap_or_default(),
         }
     }
     fn lost(&self, range: Range<u64>) -> Option<Range<u64>> {
@@ -186,11 +180,7 @@ impl TestConnection {
 /// A one-line description of an event.
 fn describe(events: StreamEvent) -> String {
     match events {
-        StreamEvent::Request {
-            frame,
-            head,
-            answered,
-        } => format!(
+        StreamEvent::Request { frame, head, answered } => format!(
             "request {}:{} #{} {}/{}{}",
             head.api_key,
             head.version,
@@ -199,12 +189,7 @@ fn describe(events: StreamEvent) -> String {
             frame.len,
             if answered { "" } else { " unanswered" }
         ),
-        StreamEvent::Response {
-            frame,
-            correlation_id,
-            answers,
-            standing,
-        } => format!(
+        StreamEvent::Response { frame, correlation_id, answers, standing } => format!(
             "response #{correlation_id} {}/{}{}{}",
             frame.had,
             frame.len,
@@ -219,16 +204,10 @@ fn describe(events: StreamEvent) -> String {
         ),
         StreamEvent::TokenFromClient { frame, .. } => format!("token {}", frame.len),
         StreamEvent::TokenFromServer { frame, answers } => {
-            format!(
-                "token {} to {:?}",
-                frame.len,
-                answers.map(|ticket| ticket.0)
-            )
+            format!("token {} to {:?}", frame.len, answers.map(|ticket| ticket.0))
         }
         StreamEvent::Client { side } => format!("client {side:?}"),
-        StreamEvent::Other {
-            protocol, first, ..
-        } => format!("{protocol} {first:?}"),
+        StreamEvent::Other { protocol, first, .. } => format!("{protocol} {first:?}"),
         StreamEvent::GivenUp { side, len } => format!("gave up {len} of {side:?}"),
         StreamEvent::LostFraming { side, .. } => format!("lost {side:?}"),
     }
@@ -261,13 +240,7 @@ fn sized(frame: &[u8]) -> Vec<u8> {
 
 /// Heartbeat v0: group, generation, member.
 fn heartbeat(correlation_id: i32) -> Vec<u8> {
-    request(
-        12,
-        0,
-        correlation_id,
-        "app",
-        b"\0\x05group\0\0\0\x07\0\x06member",
-    )
+    request(12, 0, correlation_id, "app", b"\0\x05group\0\0\0\x07\0\x06member")
 }
 
 #[test]
@@ -284,11 +257,7 @@ fn framing_is_independent_of_segment_size() {
             conn.broker_sends(piece);
         }
         let events = conn.finish();
-        assert_eq!(
-            expected.get_or_insert_with(|| events.clone()),
-            &events,
-            "pieces of {pieces}"
-        );
+        assert_eq!(expected.get_or_insert_with(|| events.clone()), &events, "pieces of {pieces}");
     }
     assert_eq!(
         expected.unwrap(),
@@ -304,20 +273,12 @@ fn framing_is_independent_of_segment_size() {
 
 #[test]
 fn handles_every_truncation_of_a_stream() {
-    let requests = [
-        heartbeat(1),
-        request(3, 1, 2, "app", &[0, 0, 0, 0]),
-        heartbeat(3),
-    ]
-    .concat();
+    let requests = [heartbeat(1), request(3, 1, 2, "app", &[0, 0, 0, 0]), heartbeat(3)].concat();
     for len in 0..requests.len() {
         for mut conn in [TestConnection::from_start(), TestConnection::midstream()] {
             conn.client_sends(&requests[..len]);
             let events = conn.finish();
-            let n_requests = events
-                .iter()
-                .filter(|name| name.starts_with("request"))
-                .count();
+            let n_requests = events.iter().filter(|name| name.starts_with("request")).count();
             assert!(n_requests <= 3, "{events:?}");
         }
     }
@@ -325,13 +286,9 @@ fn handles_every_truncation_of_a_stream() {
 
 #[test]
 fn produce_with_acks_zero_expects_no_response() {
-    for (version, id) in [
-        (0, &b""[..]),
-        (3, b"\xff\xff"),
-        (3, b"\0\x02tx"),
-        (9, b"\0"),
-        (9, b"\x03tx"),
-    ] {
+    for (version, id) in
+        [(0, &b""[..]), (3, b"\xff\xff"), (3, b"\0\x02tx"), (9, b"\0"), (9, b"\x03tx")]
+    {
         for acks in [0i16, 1, -1] {
             let flexible = if version >= 9 { &b"\0"[..] } else { b"" };
             let body = [flexible, id, &acks.to_be_bytes(), &[0; 8]].concat();
@@ -355,10 +312,7 @@ fn detects_api_versions_fallback_to_v0() {
     conn.client_sends(&request(18, 4, 7, "app", body));
     // Error 35 and one version range, encoded as v0.
     conn.broker_sends(&response(7, b"\0\x23\0\0\0\x01\0\x12\0\0\0\x03"));
-    assert_eq!(
-        conn.finish().last().unwrap(),
-        "response #7 20/20 to 0 as 18:0"
-    );
+    assert_eq!(conn.finish().last().unwrap(), "response #7 20/20 to 0 as 18:0");
 }
 
 #[test]
@@ -394,11 +348,7 @@ fn gap_inside_message_keeps_framing() {
     conn.client_sends(&heartbeat(3));
     assert_eq!(
         conn.finish()[1..],
-        [
-            "request 12:0 #1 36/36",
-            "request 12:0 #2 36/36",
-            "request 12:0 #3 36/36"
-        ]
+        ["request 12:0 #1 36/36", "request 12:0 #2 36/36", "request 12:0 #3 36/36"]
     );
 }
 
@@ -452,26 +402,14 @@ fn midstream_capture_starts_at_next_boundary() {
 #[test]
 fn identifies_other_protocols() {
     for (bytes, name) in [
-        (
-            &b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"[..],
-            "HTTP Some(1195725856)",
-        ),
-        (
-            b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03",
-            "TLS Some(369295618)",
-        ),
+        (&b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"[..], "HTTP Some(1195725856)"),
+        (b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", "TLS Some(369295618)"),
         (b"\x15\x03\x03\x00\x02\x02\x46", "TLS alert Some(352518912)"),
         (b"ruok", "ZooKeeper Some(1920298859)"),
         (b"*1\r\n$4\r\nPING\r\n", "Redis Some(707857674)"),
-        (
-            b"\x00\x00\x00\x10\x00\x00\x00\x15\x00\x00\x00\x00\x00\x00\x00\x01",
-            "SMPP Some(16)",
-        ),
+        (b"\x00\x00\x00\x10\x00\x00\x00\x15\x00\x00\x00\x00\x00\x00\x00\x01", "SMPP Some(16)"),
         (b"SSH-2.0-OpenSSH_9.9\r\n", "SSH Some(1397966893)"),
-        (
-            b"\xde\xad\xbe\xef and bytes of an unknown protocol.",
-            "unknown Some(-559038737)",
-        ),
+        (b"\xde\xad\xbe\xef and bytes of an unknown protocol.", "unknown Some(-559038737)"),
     ] {
         let mut conn = TestConnection::from_start();
         conn.client_sends(bytes);
@@ -487,11 +425,7 @@ fn skips_proxy_protocol_header() {
             let mut conn = TestConnection::from_start();
             conn.client_sends(&proxy[..len]);
             conn.client_sends(&[&proxy[len..], &heartbeat(1)].concat());
-            assert_eq!(
-                conn.finish(),
-                ["client A", "request 12:0 #1 36/36"],
-                "{len}"
-            );
+            assert_eq!(conn.finish(), ["client A", "request 12:0 #1 36/36"], "{len}");
         }
     }
 }
@@ -541,14 +475,10 @@ fn keeps_requests_with_malformed_header() {
             let mut conn = TestConnection::from_start();
             let requests = [&heartbeat(1), &malformed, &heartbeat(3)];
             if pieces == 0 {
-                requests
-                    .into_iter()
-                    .for_each(|frame| conn.client_sends(frame));
+                requests.into_iter().for_each(|frame| conn.client_sends(frame));
             } else {
                 let requests: Vec<u8> = requests.into_iter().flatten().copied().collect();
-                requests
-                    .chunks(pieces)
-                    .for_each(|piece| conn.client_sends(piece));
+                requests.chunks(pieces).for_each(|piece| conn.client_sends(piece));
             }
             for id in 1..=3 {
                 conn.broker_sends(&response(id, &[0, 0]));
@@ -567,11 +497,7 @@ fn first_request_may_be_malformed() {
     conn.broker_sends(&response(1, &[0, 0]));
     assert_eq!(
         conn.finish(),
-        [
-            "client A",
-            "request 12:0 #1 36/36",
-            "response #1 10/10 to 0 as 12:0"
-        ]
+        ["client A", "request 12:0 #1 36/36", "response #1 10/10 to 0 as 12:0"]
     );
 }
 
@@ -608,11 +534,8 @@ fn lost_response_does_not_shift_matching() {
             conn.broker_sends(&response(7, &[0, n]));
         }
     }
-    let answered: Vec<String> = conn
-        .finish()
-        .into_iter()
-        .filter(|name| name.starts_with("response"))
-        .collect();
+    let answered: Vec<String> =
+        conn.finish().into_iter().filter(|name| name.starts_with("response")).collect();
     let to = |n| format!("response #7 10/10 to {n} as 12:0");
     assert_eq!(answered, [to(0), to(1), to(3), to(4), to(5)]);
 
@@ -631,11 +554,8 @@ fn lost_response_does_not_shift_matching() {
             }
         }
     }
-    let answered: Vec<String> = conn
-        .finish()
-        .into_iter()
-        .filter(|name| name.starts_with("response"))
-        .collect();
+    let answered: Vec<String> =
+        conn.finish().into_iter().filter(|name| name.starts_with("response")).collect();
     assert_eq!(answered, [0, 1, 2, 4, 5, 6, 7, 8].map(to));
 
     // Cycling ids, and a request that the broker never answers.
@@ -652,14 +572,5 @@ fn lost_response_does_not_shift_matching() {
         .filter(|name| name.starts_with("response"))
         .map(|name| name[21..].to_owned())
         .collect();
-    assert_eq!(
-        answered,
-        [
-            "0 as 12:0",
-            "2 as 12:0",
-            "3 as 12:0",
-            "4 as 12:0",
-            "5 as 12:0"
-        ]
-    );
+    assert_eq!(answered, ["0 as 12:0", "2 as 12:0", "3 as 12:0", "4 as 12:0", "5 as 12:0"]);
 }

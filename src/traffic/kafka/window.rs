@@ -45,19 +45,13 @@ pub(super) fn read_i32(window: &mut impl Window, at: u64) -> Option<i32> {
 /// Up to `len` bytes starting at `at`, stopping at the first gap.
 pub(super) fn captured_prefix(window: &mut impl Window, at: u64, len: usize) -> &[u8] {
     let gap = window.lost(at..at + len as u64);
-    window.bytes(
-        at,
-        gap.map_or(len, |gap| gap.start.saturating_sub(at) as usize),
-    )
+    window.bytes(at, gap.map_or(len, |gap| gap.start.saturating_sub(at) as usize))
 }
 
 /// Whether `end` is the end of a segment or of the whole window. A size prefix that predicts where
 /// the sender stopped writing is unlikely to be a coincidence.
 pub(super) fn ends_segment(end: u64, window: &impl Window) -> bool {
-    let starts_gap = || {
-        window
-            .lost(end.saturating_sub(1)..end + 1)
-            .is_some_and(|gap| gap.start == end)
-    };
+    let starts_gap =
+        || window.lost(end.saturating_sub(1)..end + 1).is_some_and(|gap| gap.start == end);
     window.end() == end || window.end() > end && (window.starts_segment(end) || starts_gap())
 }

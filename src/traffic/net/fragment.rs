@@ -78,10 +78,7 @@ impl FragmentTable {
         packet.first = Some((segment, header_len));
         packet.release(released);
         self.put(packet);
-        Segment {
-            flags: fragment.flags(segment.flags),
-            ..segment
-        }
+        Segment { flags: fragment.flags(segment.flags), ..segment }
     }
 
     /// Adds a fragment. `bytes` are the packet's protocol and the fragment's data, if that may
@@ -114,13 +111,11 @@ impl FragmentTable {
     /// Removes or creates the entry for `key`. The caller puts it back.
     fn take(&mut self, key: FragmentKey) -> FragmentedPacket {
         let known = self.packets.iter().rposition(|packet| packet.key == key);
-        known
-            .and_then(|idx| self.packets.remove(idx))
-            .unwrap_or(FragmentedPacket {
-                key,
-                first: None,
-                waiting: Vec::new(),
-            })
+        known.and_then(|idx| self.packets.remove(idx)).unwrap_or(FragmentedPacket {
+            key,
+            first: None,
+            waiting: Vec::new(),
+        })
     }
 
     fn put(&mut self, packet: FragmentedPacket) {
@@ -144,9 +139,7 @@ impl FragmentedPacket {
         if self.waiting.len() >= MAX_WAITING && fragment.at > 0 {
             return;
         }
-        let len = MAX_HEADERS_LEN
-            .saturating_sub(fragment.at as usize)
-            .min(bytes.len());
+        let len = MAX_HEADERS_LEN.saturating_sub(fragment.at as usize).min(bytes.len());
         let head = bytes.get(..len).unwrap_or_default().into();
         self.waiting.push(WaitingFragment { fragment, head });
     }
@@ -154,10 +147,7 @@ impl FragmentedPacket {
     /// Parses the TCP header once enough of it has arrived, and returns the first fragment's
     /// segment, which may be empty. The other waiting fragments are pushed to `released`.
     fn parse_header(&mut self, protocol: IpNumber, released: &mut Vec<Segment>) -> Option<Segment> {
-        let start = self
-            .waiting
-            .iter()
-            .find(|waiting| waiting.fragment.at == 0)?;
+        let start = self.waiting.iter().find(|waiting| waiting.fragment.at == 0)?;
         let fragment = start.fragment;
         let mut payload = fragment.payload;
         let mut head = start.head.to_vec();
@@ -186,10 +176,7 @@ impl FragmentedPacket {
         self.first = Some((first, header_len));
         self.waiting.retain(|waiting| waiting.fragment.at > 0);
         self.release(released);
-        Some(Segment {
-            flags: fragment.flags(first.flags),
-            ..first
-        })
+        Some(Segment { flags: fragment.flags(first.flags), ..first })
     }
 
     /// Converts the waiting fragments to segments.
@@ -231,9 +218,7 @@ fn pad_tcp_header(bytes: &[u8]) -> Option<[u8; TcpHeader::MAX_LEN]> {
 
 /// Converts a fragment to a segment, given the segment that starts its packet.
 fn to_segment(first: Segment, header_len: u32, fragment: Fragment) -> Option<Segment> {
-    let payload = fragment
-        .payload
-        .skip(header_len.saturating_sub(fragment.at));
+    let payload = fragment.payload.skip(header_len.saturating_sub(fragment.at));
     let missing = fragment.missing_payload(header_len);
     // SYN, RST and FIN apply once per packet, not to every fragment.
     let mut flags = Flags::ACK.0 | Flags::PSH.0;
@@ -245,9 +230,7 @@ fn to_segment(first: Segment, header_len: u32, fragment: Fragment) -> Option<Seg
         return None;
     }
     Some(Segment {
-        seq: first
-            .seq
-            .wrapping_add(fragment.at.saturating_sub(header_len)),
+        seq: first.seq.wrapping_add(fragment.at.saturating_sub(header_len)),
         flags,
         payload: Piece {
             // Rereading this fragment has to start at the TCP header.

@@ -52,9 +52,7 @@ impl Hop {
             4 => Stage::Outgoing,
             _ => return None,
         };
-        let ip = packet
-            .bytes
-            .get(link::plain_ip_offset(packet.link, packet.bytes)?..)?;
+        let ip = packet.bytes.get(link::plain_ip_offset(packet.link, packet.bytes)?..)?;
         let (id, hop_limit, protocol, header) = match Ipv4HeaderSlice::from_slice(ip) {
             Ok(v4) => (v4.identification(), v4.ttl(), v4.protocol(), v4.slice()),
             Err(_) => {

@@ -131,10 +131,7 @@ impl<'a> IpPacket<'a> {
 #[inline(always)]
 fn trim_payload(captured: &[u8], declared_len: Option<usize>, truncated: usize) -> (&[u8], u32) {
     let (payload, missing) = match declared_len {
-        Some(len) => (
-            captured.get(..len).unwrap_or(captured),
-            len.saturating_sub(captured.len()),
-        ),
+        Some(len) => (captured.get(..len).unwrap_or(captured), len.saturating_sub(captured.len())),
         None => (captured, truncated),
     };
     (payload, u32::try_from(missing).unwrap_or(0))

@@ -58,10 +58,7 @@ impl SegmentParser {
 
     /// A parser that finds the same segments as release 0.1.0, whose bookmark files depend on them.
     pub(crate) fn as_of_first_release() -> SegmentParser {
-        SegmentParser {
-            is_first_release: true,
-            ..SegmentParser::default()
-        }
+        SegmentParser { is_first_release: true, ..SegmentParser::default() }
     }
 
     /// The TCP segment in a packet, if there is one.

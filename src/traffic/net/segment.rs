@@ -23,10 +23,7 @@ pub struct Endpoint {
 
 impl Default for Endpoint {
     fn default() -> Self {
-        Endpoint {
-            addr: IpAddr::V4(Ipv4Addr::UNSPECIFIED),
-            port: 0,
-        }
+        Endpoint { addr: IpAddr::V4(Ipv4Addr::UNSPECIFIED), port: 0 }
     }
 }
 
@@ -99,14 +96,8 @@ impl Segment {
         missing: u32,
     ) -> Segment {
         Segment {
-            source: Endpoint {
-                addr: source,
-                port: header.source_port(),
-            },
-            destination: Endpoint {
-                addr: destination,
-                port: header.destination_port(),
-            },
+            source: Endpoint { addr: source, port: header.source_port() },
+            destination: Endpoint { addr: destination, port: header.destination_port() },
             seq: header.sequence_number(),
             ack: header.acknowledgment_number(),
             flags: Flags(header.slice().get(FLAGS_AT).copied().unwrap_or_default()),

@@ -33,9 +33,7 @@ fn build(step: Tcp, payload: &[u8]) -> Vec<u8> {
 }
 
 fn tcp_v4() -> Tcp {
-    PacketBuilder::ipv4([10, 0, 0, 1], [10, 0, 0, 2], 64)
-        .tcp(50000, 9092, 0x0102_0304, 512)
-        .ack(99)
+    PacketBuilder::ipv4([10, 0, 0, 1], [10, 0, 0, 2], 64).tcp(50000, 9092, 0x0102_0304, 512).ack(99)
 }
 
 fn ethernet(ether_type: &[u8], inner: &[u8]) -> Vec<u8> {
@@ -88,11 +86,8 @@ fn reports_an_unsupported_link_type_once() {
     for link in [147, 1, 147, 105, 105] {
         assert_eq!(parser.read(&packet(link, &[0; 60])), None);
     }
-    let reported: Vec<u16> = parser
-        .take_unsupported_links()
-        .iter()
-        .map(|unsupported| unsupported.link.0)
-        .collect();
+    let reported: Vec<u16> =
+        parser.take_unsupported_links().iter().map(|unsupported| unsupported.link.0).collect();
     assert_eq!(reported, [147, 105]);
     assert!(parser.take_unsupported_links().is_empty());
 }
@@ -111,35 +106,25 @@ fn finds_the_payload_inside_tunnels() {
         .unwrap();
     assert_payload(101, &gre, b"kafka");
     let mut ipip = Vec::new();
-    outer()
-        .write(&mut ipip, etherparse::ip_number::IPV4, &ip)
-        .unwrap();
+    outer().write(&mut ipip, etherparse::ip_number::IPV4, &ip).unwrap();
     assert_payload(101, &ipip, b"kafka");
     let frame = ethernet(&[0x08, 0x00], &ip);
     let mut vxlan = Vec::new();
     outer()
         .udp(5555, 4789)
-        .write(
-            &mut vxlan,
-            &[&[0x08, 0, 0, 0, 0, 0, 7, 0][..], &frame].concat(),
-        )
+        .write(&mut vxlan, &[&[0x08, 0, 0, 0, 0, 0, 7, 0][..], &frame].concat())
         .unwrap();
     assert_payload(101, &vxlan, b"kafka");
     let mut geneve = Vec::new();
     outer()
         .udp(5555, 6081)
-        .write(
-            &mut geneve,
-            &[&[0x01, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 4][..], &frame].concat(),
-        )
+        .write(&mut geneve, &[&[0x01, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 4][..], &frame].concat())
         .unwrap();
     assert_payload(101, &geneve, b"kafka");
 }
 
 fn tcp_v6() -> Tcp {
-    PacketBuilder::ipv6([1; 16], [2; 16], 64)
-        .tcp(50000, 9092, 0x0102_0304, 512)
-        .ack(99)
+    PacketBuilder::ipv6([1; 16], [2; 16], 64).tcp(50000, 9092, 0x0102_0304, 512).ack(99)
 }
 
 /// Inserts extension headers, each given with its protocol number, before the TCP header.
@@ -188,13 +173,7 @@ fn skips_ipv6_extension_headers() {
         assert_payload(229, &extended(&plain, &headers), b"kafka");
     }
     // A header that overruns the packet, and one that is not followed by TCP.
-    assert_eq!(
-        read(
-            229,
-            &extended(&plain, &[(135, vec![0, 40, 0, 0, 0, 0, 0, 0])])
-        ),
-        None
-    );
+    assert_eq!(read(229, &extended(&plain, &[(135, vec![0, 40, 0, 0, 0, 0, 0, 0])])), None);
     let mut alone = extended(&plain, &[(135, short)]);
     alone[40] = 59;
     assert_eq!(read(229, &alone), None);
@@ -209,10 +188,7 @@ fn excludes_padding_and_counts_truncated_bytes() {
     let whole = ethernet(&[0x08, 0x00], &ip);
     let truncated = packet(1, &whole[..whole.len() - 3]);
     let segment = SegmentParser::new()
-        .read(&Packet {
-            original_len: whole.len() as u32,
-            ..truncated
-        })
+        .read(&Packet { original_len: whole.len() as u32, ..truncated })
         .unwrap();
     assert_eq!((segment.payload.len, segment.missing), (2, 3));
 }
@@ -224,10 +200,7 @@ fn a_length_of_zero_means_the_rest_of_the_frame() {
     let bytes = ethernet(&[0x08, 0x00], &ip);
     assert_payload(1, &bytes, b"kafka");
     let segment = SegmentParser::new()
-        .read(&Packet {
-            original_len: bytes.len() as u32 + 1000,
-            ..packet(1, &bytes)
-        })
+        .read(&Packet { original_len: bytes.len() as u32 + 1000, ..packet(1, &bytes) })
         .unwrap();
     assert_eq!((segment.payload.len, segment.missing), (5, 1000));
 }
@@ -236,10 +209,7 @@ fn a_length_of_zero_means_the_rest_of_the_frame() {
 fn payload_stays_within_truncated_and_corrupt_packets() {
     let ip = build(tcp_v4(), b"kafka");
     let samples = [
-        (
-            1,
-            ethernet(&[0x81, 0x00], &[&[0, 5, 0x08, 0][..], &ip].concat()),
-        ),
+        (1, ethernet(&[0x81, 0x00], &[&[0, 5, 0x08, 0][..], &ip].concat())),
         (113, [&[0; 14][..], &[0x08, 0x00], &ip].concat()),
         (101, fragments()[1].clone()),
         (101, ip),
@@ -274,10 +244,7 @@ fn agrees_with_the_lax_parser_of_etherparse() {
     }
     let (mut n_segments, mut n_all) = (0, 0);
     let mut compare = |bytes: &[u8], original_len: usize| {
-        let packet = Packet {
-            original_len: original_len as u32,
-            ..packet(101, bytes)
-        };
+        let packet = Packet { original_len: original_len as u32, ..packet(101, bytes) };
         n_all += 1;
         let segment = SegmentParser::new().read(&packet);
         let stateless = ip::read_tcp(Frame::new(&packet, 0));
@@ -297,10 +264,8 @@ fn agrees_with_the_lax_parser_of_etherparse() {
     };
     for packet in packets {
         let padded = [&packet[..], &[0; 6]].concat();
-        for (bytes, at) in [&packet, &padded]
-            .map(|b| (0..b.len()).map(move |at| (b, at)))
-            .into_iter()
-            .flatten()
+        for (bytes, at) in
+            [&packet, &padded].map(|b| (0..b.len()).map(move |at| (b, at))).into_iter().flatten()
         {
             compare(&bytes[..at], bytes.len());
             for bit in 0..8 {
@@ -310,10 +275,7 @@ fn agrees_with_the_lax_parser_of_etherparse() {
             }
         }
     }
-    assert!(
-        n_segments * 2 > n_all && n_segments < n_all,
-        "{n_segments} of {n_all}"
-    );
+    assert!(n_segments * 2 > n_all && n_segments < n_all, "{n_segments} of {n_all}");
 }
 
 #[test]

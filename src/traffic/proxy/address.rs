@@ -18,10 +18,7 @@ pub(crate) struct BrokerAddress {
 impl BrokerAddress {
     /// An IPv6 address may be in brackets.
     pub(super) fn new(host: &str, port: u16) -> BrokerAddress {
-        let host = host
-            .trim_start_matches('[')
-            .trim_end_matches(']')
-            .to_owned();
+        let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
         BrokerAddress { host, port }
     }
 
@@ -71,10 +68,7 @@ impl FromStr for BrokerAddress {
     /// Like Kafka's clients, ignores a scheme such as `SASL_SSL://`.
     fn from_str(text: &str) -> Result<BrokerAddress, &'static str> {
         let text = text.split_once("://").map_or(text, |(_, rest)| rest).trim();
-        match text
-            .rsplit_once(':')
-            .map(|(host, port)| (host, port.parse()))
-        {
+        match text.rsplit_once(':').map(|(host, port)| (host, port.parse())) {
             Some((host, Ok(port @ 1..))) if !host.is_empty() => Ok(BrokerAddress::new(host, port)),
             _ => Err("expected HOST:PORT, e.g. broker.example.com:9093"),
         }

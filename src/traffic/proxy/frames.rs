@@ -66,9 +66,7 @@ impl Splitter {
 
     /// Takes the bytes of the current frame that follow its head.
     fn take_rest<'b>(&mut self, bytes: &mut &'b [u8]) -> &'b [u8] {
-        let rest = bytes
-            .split_off(..self.n_left.min(bytes.len()))
-            .unwrap_or_default();
+        let rest = bytes.split_off(..self.n_left.min(bytes.len())).unwrap_or_default();
         self.n_left -= rest.len();
         rest
     }
@@ -81,16 +79,12 @@ impl Splitter {
             if n == 0 || bytes.is_empty() {
                 return n == 0;
             }
-            self.head
-                .extend(bytes.split_off(..n.min(bytes.len())).unwrap_or_default());
+            self.head.extend(bytes.split_off(..n.min(bytes.len())).unwrap_or_default());
         }
     }
 
     fn take_head(&mut self) -> Vec<u8> {
-        self.n_left = self
-            .frame_len()
-            .unwrap_or(0)
-            .saturating_sub(self.head.len());
+        self.n_left = self.frame_len().unwrap_or(0).saturating_sub(self.head.len());
         std::mem::take(&mut self.head)
     }
 }
@@ -112,9 +106,7 @@ impl Requests {
             let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
                 ("Acks", Value::Int16(0)) => is_answered = false,
                 ("Mechanism", Value::String(name, _)) => {
-                    mechanism = HOST_BOUND_MECHANISMS
-                        .into_iter()
-                        .find(|it| it.as_bytes() == name);
+                    mechanism = HOST_BOUND_MECHANISMS.into_iter().find(|it| it.as_bytes() == name);
                 }
                 _ => {}
             };
@@ -122,10 +114,7 @@ impl Requests {
             let Some(&[_, _, _, _, a, b, c, d, id @ ..]) = head.first_chunk::<12>() else {
                 continue;
             };
-            let api = (
-                ApiKey(i16::from_be_bytes([a, b])),
-                i16::from_be_bytes([c, d]),
-            );
+            let api = (ApiKey(i16::from_be_bytes([a, b])), i16::from_be_bytes([c, d]));
             if matches!(api.0, ApiKey::PRODUCE | ApiKey::SASL_HANDSHAKE) {
                 decode::request(
                     Catalogue::current(),

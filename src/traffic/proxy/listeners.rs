@@ -213,9 +213,7 @@ impl Proxy {
     fn announce(&self, route: &Route) {
         let (node_id, broker) = (route.node_id, &route.broker);
         let local = self.advertised(route.local_port);
-        (self.recorder).inform(format!(
-            "broker {node_id} at {broker} is proxied on {local}"
-        ));
+        (self.recorder).inform(format!("broker {node_id} at {broker} is proxied on {local}"));
     }
 
     /// A local port with the host that clients are given, or else with the listening address.

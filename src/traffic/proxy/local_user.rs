@@ -96,11 +96,7 @@ fn parse(text: &str) -> Option<(IpAddr, u16)> {
     let (words, port) = text.split_once(':')?;
     let mut bytes = Vec::new();
     for at in (0..words.len()).step_by(8) {
-        bytes.extend(
-            u32::from_str_radix(words.get(at..at + 8)?, 16)
-                .ok()?
-                .to_ne_bytes(),
-        );
+        bytes.extend(u32::from_str_radix(words.get(at..at + 8)?, 16).ok()?.to_ne_bytes());
     }
     let address = match <[u8; 4]>::try_from(bytes) {
         Ok(v4) => IpAddr::from(v4),

@@ -92,11 +92,7 @@ pub(crate) fn start(
         let port = address.port();
         (capture.monitor()).advertise(BrokerAddress { host, port }.to_string());
     }
-    let front = Front {
-        listen: options.listen,
-        advertise,
-        is_private,
-    };
+    let front = Front { listen: options.listen, advertise, is_private };
     Proxy::start((listener, front), options.bootstrap, tls, feed)?;
     Ok((capture, packets))
 }

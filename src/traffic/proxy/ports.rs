@@ -101,11 +101,7 @@ impl Ports {
                 None => (self.open(*node_id, serve))
                     .map_err(|error| format!("cannot open a port for {broker}: {error}"))?,
             };
-            let route = Route {
-                node_id: *node_id,
-                broker: broker.clone(),
-                local_port,
-            };
+            let route = Route { node_id: *node_id, broker: broker.clone(), local_port };
             self.routes.push(route.clone());
             added.push(route);
             Ok(local_port)

@@ -76,10 +76,7 @@ impl Recorder {
 
     /// Reports that the connection of `client`, which was meant for one of `brokers`, has failed.
     pub(super) fn fail(&self, client: &TcpStream, brokers: &[BrokerAddress], failure: &Failure) {
-        let is_unread = matches!(
-            failure.kind,
-            FailureKind::NotAdmitted | FailureKind::TooMany
-        );
+        let is_unread = matches!(failure.kind, FailureKind::NotAdmitted | FailureKind::TooMany);
         if is_unread && has_left(client) {
             return;
         }
@@ -148,10 +145,8 @@ impl Recorder {
             state.advance(Sender::Client, SegmentKind::Syn, &[]),
             state.advance(Sender::Broker, SegmentKind::SynAck, &[]),
         ]);
-        let recording = Arc::new(Recording {
-            feed: Arc::clone(&self.feed),
-            state: Mutex::new(state),
-        });
+        let recording =
+            Arc::new(Recording { feed: Arc::clone(&self.feed), state: Mutex::new(state) });
         lock(&self.open).push(Arc::downgrade(&recording));
         recording
     }
@@ -256,13 +251,7 @@ impl State {
             Sender::Broker => (broker, &*client),
         };
         let seq = std::mem::replace(next, next.wrapping_add((len + kind.n_flags()) as u32));
-        MadeUpSegment {
-            from: *from,
-            to,
-            seq,
-            ack: Some(ack),
-            kind,
-        }
+        MadeUpSegment { from: *from, to, seq, ack: Some(ack), kind }
     }
 }
 

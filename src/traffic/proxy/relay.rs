@@ -154,21 +154,14 @@ impl<'p> Relay<'p> {
         self.recorder.distrust(self.broker);
         let reset = io::Error::from(io::ErrorKind::ConnectionReset);
         let is_reset = self.is_reset(Sender::Broker).load(Ordering::Relaxed);
-        if let Some(failure) = self
-            .upstream
-            .rejection(error.or(is_reset.then_some(&reset)))
-        {
+        if let Some(failure) = self.upstream.rejection(error.or(is_reset.then_some(&reset))) {
             self.report(Sender::Broker, failure);
         }
     }
 
     fn is_reset(&self, sender: Sender) -> &AtomicBool {
         let [client, broker] = &self.is_reset;
-        if sender == Sender::Client {
-            client
-        } else {
-            broker
-        }
+        if sender == Sender::Client { client } else { broker }
     }
 
     /// Records how `sender` ended, and passes on a RST. Returns whether to pass on a FIN.

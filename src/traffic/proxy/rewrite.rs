@@ -72,10 +72,7 @@ fn has_role(plan: &StructPlan, role: Role) -> bool {
         }
     }
     let tagged = plan.tagged.iter().map(|(_, field)| field);
-    plan.fields
-        .iter()
-        .chain(tagged)
-        .any(|field| is_in(field, role))
+    plan.fields.iter().chain(tagged).any(|field| is_in(field, role))
 }
 
 /// Rewrites a complete response frame.
@@ -103,10 +100,8 @@ pub(super) fn rewrite(
     // Ports are chosen once all addresses are known.
     let (nodes, mut edits) = find("", &[]);
     if !nodes.is_empty() {
-        let (host, ports) = local(Advertised {
-            nodes: &nodes,
-            lookup: &|| purpose.lookup(frame, (api, version)),
-        })?;
+        let (host, ports) =
+            local(Advertised { nodes: &nodes, lookup: &|| purpose.lookup(frame, (api, version)) })?;
         (_, edits) = find(&host, &ports);
     }
     edits.sort_by_key(|(range, _)| range.start);
@@ -139,8 +134,7 @@ impl EditFinder<'_> {
     fn replace(&mut self, span: Span, write: impl FnOnce(&mut Writer)) {
         let mut writer = Writer::default();
         write(&mut writer);
-        self.edits
-            .push((span.at..span.at + span.len, writer.into_bytes()));
+        self.edits.push((span.at..span.at + span.len, writer.into_bytes()));
     }
 
     fn replace_address(&mut self, port: i32, port_span: Span) {
@@ -206,9 +200,7 @@ impl Sink for EditFinder<'_> {
             return;
         };
         let inside = self.edits.get(n_before..).unwrap_or_default().iter();
-        let new = inside.fold(size as usize, |size, (old, new)| {
-            size + new.len() - old.len()
-        });
+        let new = inside.fold(size as usize, |size, (old, new)| size + new.len() - old.len());
         if new != size as usize {
             self.replace(span, |writer| writer.uvarint(new as u64));
         }
@@ -239,9 +231,7 @@ mod tests {
         };
         let catalogue = Catalogue::current();
         let mut found = Vec::from_iter(ApiKey::all().filter(|&api| {
-            let text = catalogue
-                .api_text(api, Direction::Response)
-                .unwrap_or_default();
+            let text = catalogue.api_text(api, Direction::Response).unwrap_or_default();
             // By name, so that a field without the role is noticed too.
             !exempt(api) && text.contains("Port\"")
         }));

@@ -14,9 +14,7 @@ const USE_KEY_LOG: &str = "or capture with a key log instead (--keylog)";
 /// The cause in TLS, if there is one, of a connection that ended before any data.
 /// `lacks_certificate` is whether the broker asked for a certificate and there was none.
 pub(super) fn refusal(error: Option<&io::Error>, lacks_certificate: bool) -> Option<Failure> {
-    let cause = error
-        .and_then(io::Error::get_ref)
-        .and_then(|inner| inner.downcast_ref());
+    let cause = error.and_then(io::Error::get_ref).and_then(|inner| inner.downcast_ref());
     Some(match cause {
         Some(Error::InvalidCertificate(cause)) => invalid_certificate(cause),
         // A broker that only requests one may close for any other reason.
@@ -31,10 +29,9 @@ pub(super) fn refusal(error: Option<&io::Error>, lacks_certificate: bool) -> Opt
             "check that this listener uses TLS, and leave out --tls if it does not",
         ),
         Some(Error::PeerIncompatible(_)) => nothing_in_common(),
-        Some(Error::NoCertificatesPresented) => failure(
-            "the broker sent no certificate",
-            "check the key store of its listener",
-        ),
+        Some(Error::NoCertificatesPresented) => {
+            failure("the broker sent no certificate", "check the key store of its listener")
+        }
         Some(Error::DecryptError) => failure(
             "a TLS record from the broker cannot be decrypted",
             "check for a device on the path that alters TLS",
@@ -91,10 +88,9 @@ fn nothing_in_common() -> Failure {
 fn invalid_certificate(cause: &CertificateError) -> Failure {
     use CertificateError as Cause;
     match cause {
-        Cause::UnknownIssuer => failure(
-            "its certificate has an unknown issuer",
-            "give the cluster's CA with --tls-ca",
-        ),
+        Cause::UnknownIssuer => {
+            failure("its certificate has an unknown issuer", "give the cluster's CA with --tls-ca")
+        }
         Cause::Expired | Cause::ExpiredContext { .. } => failure(
             "its certificate has expired",
             "renew the broker's certificate, or correct this host's clock",
@@ -103,10 +99,7 @@ fn invalid_certificate(cause: &CertificateError) -> Failure {
             "its certificate is not valid yet",
             "compare this host's clock with that of the issuer",
         ),
-        Cause::Revoked => failure(
-            "its certificate is revoked",
-            "replace the broker's certificate",
-        ),
+        Cause::Revoked => failure("its certificate is revoked", "replace the broker's certificate"),
         Cause::NotValidForName | Cause::NotValidForNameContext { .. } => failure(
             "wrong name: the system accepts only a matching subject alternative name",
             "give the cluster's CA with --tls-ca, and the name with --tls-name",
@@ -126,10 +119,9 @@ fn invalid_certificate(cause: &CertificateError) -> Failure {
             "its certificate is signed with an unsupported algorithm, such as SHA-1 or P-521",
             TRUST_IT,
         ),
-        Cause::BadEncoding => failure(
-            "its certificate is malformed",
-            format!("reissue it, {USE_KEY_LOG}"),
-        ),
+        Cause::BadEncoding => {
+            failure("its certificate is malformed", format!("reissue it, {USE_KEY_LOG}"))
+        }
         Cause::Other(other) => other_cause(other),
         _ => failure("its certificate cannot be verified", TRUST_IT),
     }
@@ -141,10 +133,9 @@ fn other_cause(OtherError(error): &OtherError) -> Failure {
     if let Some(rejection) = error.downcast_ref::<Rejection>() {
         return match rejection {
             Rejection::WrongName { .. } => failure(format!("wrong name: {rejection}"), NAME_IT),
-            Rejection::NoName => failure(
-                rejection.to_string(),
-                "verify only the chain with --tls-any-name",
-            ),
+            Rejection::NoName => {
+                failure(rejection.to_string(), "verify only the chain with --tls-any-name")
+            }
             Rejection::IndirectIssuer => failure(
                 rejection.to_string(),
                 "give its issuer, or the certificate itself, with --tls-ca",

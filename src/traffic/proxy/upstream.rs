@@ -43,10 +43,7 @@ pub(super) struct Unreached {
 
 impl From<Failure> for Unreached {
     fn from(failure: Failure) -> Unreached {
-        Unreached {
-            address: None,
-            failure,
-        }
+        Unreached { address: None, failure }
     }
 }
 
@@ -58,23 +55,15 @@ impl Dialer {
         let lacks_certificate = Arc::default();
         let tls = tls.map(|settings| settings.connection(&broker.host, &lacks_certificate));
         let tls = (tls.transpose()).map_err(|cause| Failure::new(FailureKind::Tls, cause, ""))?;
-        Ok(Dialer {
-            broker: broker.clone(),
-            tls,
-            lacks_certificate,
-        })
+        Ok(Dialer { broker: broker.clone(), tls, lacks_certificate })
     }
 
     /// Connects and completes the TLS handshake.
     pub(super) fn connect(self) -> Result<Upstream, Unreached> {
         let (socket, address) = connect_tcp(&self.broker)?;
         let _ = socket.set_nodelay(true);
-        let mut upstream = Upstream {
-            socket,
-            address,
-            tls: None,
-            lacks_certificate: self.lacks_certificate,
-        };
+        let mut upstream =
+            Upstream { socket, address, tls: None, lacks_certificate: self.lacks_certificate };
         if let Some(mut tls) = self.tls {
             // The writer's thread sends everything at once.
             tls.set_buffer_limit(None);
@@ -117,11 +106,10 @@ impl Upstream {
     fn shake_hands(&self, tls: &mut ClientConnection) -> io::Result<()> {
         self.socket.set_read_timeout(Some(SETUP_TIMEOUT))?;
         while tls.is_handshaking() || tls.wants_write() {
-            tls.complete_io(&mut &self.socket)
-                .map_err(|error| match error.kind() {
-                    ErrorKind::WouldBlock => ErrorKind::TimedOut.into(),
-                    _ => error,
-                })?;
+            tls.complete_io(&mut &self.socket).map_err(|error| match error.kind() {
+                ErrorKind::WouldBlock => ErrorKind::TimedOut.into(),
+                _ => error,
+            })?;
         }
         self.socket.set_read_timeout(None)
     }
@@ -143,12 +131,7 @@ impl Upstream {
     }
 
     fn tls(&self) -> Option<MutexGuard<'_, ClientConnection>> {
-        Some(
-            self.tls
-                .as_ref()?
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner),
-        )
+        Some(self.tls.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     pub(super) fn write_all(&self, bytes: &[u8]) -> io::Result<()> {
@@ -166,9 +149,7 @@ impl Upstream {
 
     /// Ends the direction to the broker.
     pub(super) fn close(&self) {
-        self.tls()
-            .into_iter()
-            .for_each(|mut tls| tls.send_close_notify());
+        self.tls().into_iter().for_each(|mut tls| tls.send_close_notify());
         // Both fail only if the broker has gone.
         let _ = self.write_all(&[]);
         let _ = self.socket.shutdown(Shutdown::Write);

@@ -89,10 +89,7 @@ mod tests {
         let alert = Alert::read(&[2, 48]).unwrap();
         assert_eq!(alert.to_string(), "fatal alert unknown_ca");
         assert!(!alert.is_close() && Alert::read(&[1, 0]).unwrap().is_close());
-        assert_eq!(
-            Alert::read(&[1, 200]).unwrap().to_string(),
-            "warning alert 200"
-        );
+        assert_eq!(Alert::read(&[1, 200]).unwrap().to_string(), "warning alert 200");
         assert_eq!(Alert::read(&[2, 48, 0]), None);
         assert_eq!(Alert::read(&[7, 48]), None);
     }

@@ -118,9 +118,7 @@ impl Tls {
     pub fn finish(&mut self) {
         let has_failed = self.state.client.n_failed + self.state.server.n_failed > 0;
         if has_failed && self.state.negotiated.decrypted_with.is_none() {
-            self.state
-                .failure
-                .get_or_insert(DecryptionFailure::Unauthentic);
+            self.state.failure.get_or_insert(DecryptionFailure::Unauthentic);
         }
     }
 

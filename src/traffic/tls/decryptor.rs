@@ -36,12 +36,7 @@ impl<'a> RecordDecryptor<'a> {
         keys: &'a KeyLog,
         output: &'a mut Output,
     ) -> RecordDecryptor<'a> {
-        RecordDecryptor {
-            state,
-            from,
-            keys,
-            output,
-        }
+        RecordDecryptor { state, from, keys, output }
     }
 
     /// Processes the next item of the stream. Returns the number of bytes consumed, or `None` if the
@@ -167,11 +162,7 @@ impl<'a> RecordDecryptor<'a> {
             ContentType::APPLICATION_DATA => {
                 self.stream().has_data = true;
                 if !plain.is_empty() {
-                    self.output.events.push(Event::Data {
-                        from: self.from,
-                        record: at,
-                        plain,
-                    });
+                    self.output.events.push(Event::Data { from: self.from, record: at, plain });
                 }
                 return;
             }
@@ -194,10 +185,7 @@ impl<'a> RecordDecryptor<'a> {
         if let Some(alert) = Alert::read(content)
             && !alert.is_close()
         {
-            self.output.events.push(Event::Alert {
-                from: self.from,
-                alert,
-            });
+            self.output.events.push(Event::Alert { from: self.from, alert });
         }
     }
 
@@ -301,11 +289,7 @@ impl<'a> RecordDecryptor<'a> {
 
     /// Explains why there are no keys for the next record.
     fn missing_keys_cause(&mut self) -> DecryptionFailure {
-        match self
-            .state
-            .negotiated
-            .missing_keys_cause(self.from, self.keys)
-        {
+        match self.state.negotiated.missing_keys_cause(self.from, self.keys) {
             DecryptionFailure::NoServerHello | DecryptionFailure::NoClientHello
                 if self.stream().hello_wait == HelloWait::Overflowed =>
             {
@@ -316,12 +300,7 @@ impl<'a> RecordDecryptor<'a> {
     }
 
     fn next_epochs(&mut self) -> Vec<(Epoch, (Version, Suite))> {
-        let phase = self
-            .stream()
-            .epoch
-            .as_ref()
-            .map(|epoch| &epoch.phase)
-            .cloned();
+        let phase = self.stream().epoch.as_ref().map(|epoch| &epoch.phase).cloned();
         let negotiated = &self.state.negotiated;
         negotiated.next_epochs(self.from, phase.as_ref(), self.keys)
     }
@@ -361,27 +340,20 @@ impl<'a> RecordDecryptor<'a> {
             return false;
         }
         let LostRecords { certain, possible } = self.stream().loss;
-        let max_seq = certain
-            .saturating_add(possible)
-            .min(limits::MAX_SEQUENCE_TRIALS_PER_SESSION);
+        let max_seq = certain.saturating_add(possible).min(limits::MAX_SEQUENCE_TRIALS_PER_SESSION);
         let mut plain = Vec::new();
         for random in self.keys.randoms().take(limits::MAX_SESSION_TRIALS) {
             self.state.negotiated.client_random = Some(*random);
             let mut epochs = self.next_epochs().into_iter();
             if epochs.any(|(epoch, _)| {
-                let decrypted = epoch
-                    .cipher
-                    .decrypt(header, fragment, 0..=max_seq, &mut plain);
+                let decrypted = epoch.cipher.decrypt(header, fragment, 0..=max_seq, &mut plain);
                 decrypted.is_some()
             }) {
                 return true;
             }
         }
         self.state.negotiated.client_random = None;
-        self.charge_failure(
-            limits::MAX_SESSION_TRIALS as u64,
-            limits::KEY_DERIVATION_COST,
-        );
+        self.charge_failure(limits::MAX_SESSION_TRIALS as u64, limits::KEY_DERIVATION_COST);
         false
     }
 
@@ -410,20 +382,15 @@ impl<'a> RecordDecryptor<'a> {
             let expected = epoch.seq;
             let first = epoch.seq.saturating_add(certain);
             let seqs = first..=first.saturating_add(possible);
-            in_use = epoch
-                .cipher
-                .decrypt(header, fragment, seqs, plain)
-                .map(|decrypted| {
-                    epoch.seq = decrypted.seq.saturating_add(1);
-                    (decrypted, expected, None)
-                });
+            in_use = epoch.cipher.decrypt(header, fragment, seqs, plain).map(|decrypted| {
+                epoch.seq = decrypted.seq.saturating_add(1);
+                (decrypted, expected, None)
+            });
         }
         let (decrypted, expected, new_epoch) = match in_use {
             Some(found) => found,
             None => {
-                let max_seq = certain
-                    .saturating_add(possible)
-                    .min(limits::MAX_SEQUENCE_TRIALS);
+                let max_seq = certain.saturating_add(possible).min(limits::MAX_SEQUENCE_TRIALS);
                 let next = self.next_epochs();
                 has_keys |= !next.is_empty();
                 let plain = &mut self.output.plain;

@@ -93,9 +93,7 @@ impl Negotiated {
                 let epoch = secret.and_then(|secret| tls13_epoch(suite, secret, phase(secret)));
                 next.extend(epoch.map(|epoch| (epoch, (Version::TLS13, suite))));
             };
-            let application = |secret: &[u8]| Phase::Application {
-                secret: secret.to_vec(),
-            };
+            let application = |secret: &[u8]| Phase::Application { secret: secret.to_vec() };
             match phase {
                 Some(Phase::Application { secret }) => {
                     if let Some((_, hash)) = suite.protection() {
@@ -130,9 +128,7 @@ impl Negotiated {
         (hello.version == Version::TLS12).then_some(Epoch {
             cipher: RecordCipher::tls12(protection, hash, order, master, randoms, from)?,
             seq: 0,
-            phase: Phase::Tls12 {
-                n_hellos: self.n_hellos,
-            },
+            phase: Phase::Tls12 { n_hellos: self.n_hellos },
         })
     }
 
@@ -181,9 +177,5 @@ fn labels(sender: Peer) -> (Label, Label) {
 
 fn tls13_epoch(suite: Suite, secret: &[u8], phase: Phase) -> Option<Epoch> {
     let (protection, hash): (_, Hash) = suite.protection()?;
-    Some(Epoch {
-        cipher: RecordCipher::tls13(protection, hash, secret)?,
-        seq: 0,
-        phase,
-    })
+    Some(Epoch { cipher: RecordCipher::tls13(protection, hash, secret)?, seq: 0, phase })
 }

@@ -52,10 +52,7 @@ impl fmt::Display for DecryptionFailure {
                 write!(f, "the key log has no {label} for this session")
             }
             DecryptionFailure::Version(version) => {
-                write!(
-                    f,
-                    "{version} is not supported (only TLS 1.2 and TLS 1.3 are)"
-                )
+                write!(f, "{version} is not supported (only TLS 1.2 and TLS 1.3 are)")
             }
             DecryptionFailure::Suite(suite) => write!(f, "{suite} is not supported"),
             DecryptionFailure::Compressed => f.write_str("TLS compression is not supported"),

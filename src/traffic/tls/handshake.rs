@@ -94,10 +94,8 @@ impl HandshakeReassembler {
             let kind = HandshakeType(self.header.first().copied().unwrap_or_default());
             let (body, after) = rest.split_at(left.min(rest.len()));
             rest = after;
-            let is_hello = matches!(
-                kind,
-                HandshakeType::CLIENT_HELLO | HandshakeType::SERVER_HELLO
-            );
+            let is_hello =
+                matches!(kind, HandshakeType::CLIENT_HELLO | HandshakeType::SERVER_HELLO);
             if is_hello && self.body.len() + body.len() <= limits::MAX_HELLO_LEN {
                 self.body.extend_from_slice(body);
             }
@@ -275,11 +273,7 @@ mod tests {
             ]
         );
         for split in 0..=stream.len() {
-            assert_eq!(
-                messages(&[&stream[..split], &stream[split..]]),
-                full,
-                "{split}"
-            );
+            assert_eq!(messages(&[&stream[..split], &stream[split..]]), full, "{split}");
         }
         let bytes: Vec<&[u8]> = stream.chunks(1).collect();
         assert_eq!(messages(&bytes), full);

@@ -54,14 +54,12 @@ pub(super) fn expand_label(hash: Hash, secret: &[u8], label: &str, len: usize) -
     ];
     let mut output = vec![0; len];
     match hash {
-        Hash::Sha256 => Hkdf::<Sha256>::from_prk(secret)
-            .ok()?
-            .expand_multi_info(&info, &mut output)
-            .ok()?,
-        Hash::Sha384 => Hkdf::<Sha384>::from_prk(secret)
-            .ok()?
-            .expand_multi_info(&info, &mut output)
-            .ok()?,
+        Hash::Sha256 => {
+            Hkdf::<Sha256>::from_prk(secret).ok()?.expand_multi_info(&info, &mut output).ok()?
+        }
+        Hash::Sha384 => {
+            Hkdf::<Sha384>::from_prk(secret).ok()?.expand_multi_info(&info, &mut output).ok()?
+        }
     }
     Some(output)
 }

@@ -65,11 +65,7 @@ pub enum KeyLogFault {
     /// The client random is not 64 hexadecimal digits.
     Random { found: usize },
     /// The secret has `found` characters instead of the `expected` number of hexadecimal digits.
-    Secret {
-        label: &'static str,
-        found: usize,
-        expected: &'static str,
-    },
+    Secret { label: &'static str, found: usize, expected: &'static str },
     /// The character in this column, starting at 1, is not a hexadecimal digit.
     Digit { column: usize },
 }
@@ -86,11 +82,7 @@ impl fmt::Display for KeyLogFault {
                 f,
                 "found a client random of {found} characters, expected 64 hexadecimal digits"
             ),
-            KeyLogFault::Secret {
-                label,
-                found,
-                expected,
-            } => write!(
+            KeyLogFault::Secret { label, found, expected } => write!(
                 f,
                 "found a secret of {found} characters for {label}, expected {expected} \
                  hexadecimal digits"
@@ -121,8 +113,7 @@ impl KeyLog {
                 }
                 line => {
                     let room = (limits::MAX_LINE_LEN + 1).saturating_sub(self.partial_line.len());
-                    self.partial_line
-                        .extend_from_slice(line.get(..room).unwrap_or(line));
+                    self.partial_line.extend_from_slice(line.get(..room).unwrap_or(line));
                 }
             }
         }
@@ -164,17 +155,12 @@ impl KeyLog {
 
     /// Whether the log has the secrets for all application data. TLS 1.3 logs them last.
     pub(crate) fn is_complete(&self, random: &Random, session_id: &[u8]) -> bool {
-        let has = |label| {
-            self.session(random, session_id)
-                .is_some_and(|it| it.of(label).is_some())
-        };
+        let has = |label| self.session(random, session_id).is_some_and(|it| it.of(label).is_some());
         has(Label::Master) || has(Label::ClientTraffic) && has(Label::ServerTraffic)
     }
 
     pub(super) fn session(&self, random: &Random, session_id: &[u8]) -> Option<&Secrets> {
-        self.sessions
-            .get(random)
-            .or_else(|| self.by_session_id.get(session_id))
+        self.sessions.get(random).or_else(|| self.by_session_id.get(session_id))
     }
 
     pub(super) fn randoms(&self) -> impl Iterator<Item = &Random> {
@@ -189,33 +175,21 @@ impl KeyLog {
         if let Err(fault) = self.parse_line(line) {
             self.n_bad += 1;
             if self.bad_lines.len() < limits::MAX_BAD_LINES {
-                self.bad_lines.push(BadLine {
-                    line: self.n_lines,
-                    fault,
-                });
+                self.bad_lines.push(BadLine { line: self.n_lines, fault });
             }
         }
     }
 
     fn parse_line(&mut self, line: &[u8]) -> Result<(), KeyLogFault> {
-        let mut words = line
-            .split(u8::is_ascii_whitespace)
-            .filter(|word| !word.is_empty());
+        let mut words = line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
         let (Some(name), Some(random), Some(secret), None) =
             (words.next(), words.next(), words.next(), words.next())
         else {
-            let found = line
-                .split(u8::is_ascii_whitespace)
-                .filter(|word| !word.is_empty())
-                .count();
+            let found = line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).count();
             return Err(KeyLogFault::Words { found });
         };
-        let session_id = random
-            .strip_prefix(b"Session-ID:")
-            .filter(|_| name == b"RSA");
-        let label = Label::ALL
-            .into_iter()
-            .find(|label| label.name().as_bytes() == name);
+        let session_id = random.strip_prefix(b"Session-ID:").filter(|_| name == b"RSA");
+        let label = Label::ALL.into_iter().find(|label| label.name().as_bytes() == name);
         let (label, id, secret) = match (label, session_id, secret.strip_prefix(b"Master-Key:")) {
             (Some(label), ..) => (label, random, secret),
             // A session without an id cannot be recognised.
@@ -224,16 +198,13 @@ impl KeyLog {
         };
         // The column at which `word`, a subslice of `line`, starts.
         let column = |word: &[u8]| word.as_ptr() as usize - line.as_ptr() as usize + 1;
-        let id_bytes = unhex(id).map_err(|at| KeyLogFault::Digit {
-            column: column(id) + at,
-        })?;
+        let id_bytes = unhex(id).map_err(|at| KeyLogFault::Digit { column: column(id) + at })?;
         let random = Random::try_from(id_bytes.as_slice());
         if random.is_err() && session_id.is_none() {
             return Err(KeyLogFault::Random { found: id.len() });
         }
-        let secret_bytes = unhex(secret).map_err(|at| KeyLogFault::Digit {
-            column: column(secret) + at,
-        })?;
+        let secret_bytes =
+            unhex(secret).map_err(|at| KeyLogFault::Digit { column: column(secret) + at })?;
         if secret.len() % 2 != 0 || !label.lengths().contains(&secret_bytes.len()) {
             return Err(KeyLogFault::Secret {
                 label: session_id.map_or(label.name(), |_| "Master-Key"),
@@ -302,11 +273,7 @@ fn unhex(digits: &[u8]) -> Result<Vec<u8>, usize> {
     }
     Ok(digits
         .chunks_exact(2)
-        .map(|pair| {
-            pair.iter().fold(0, |byte, &digit| {
-                byte << 4 | value(digit).unwrap_or(0) as u8
-            })
-        })
+        .map(|pair| pair.iter().fold(0, |byte, &digit| byte << 4 | value(digit).unwrap_or(0) as u8))
         .collect())
 }
 
@@ -369,17 +336,9 @@ mod tests {
         );
         let log = log(&text);
         assert_eq!(log.n_sessions(), 0);
-        let secret = |found| KeyLogFault::Secret {
-            label: "CLIENT_RANDOM",
-            found,
-            expected: "96",
-        };
-        let faults: Vec<(u64, KeyLogFault)> = log
-            .bad_lines()
-            .0
-            .iter()
-            .map(|bad| (bad.line, bad.fault.clone()))
-            .collect();
+        let secret = |found| KeyLogFault::Secret { label: "CLIENT_RANDOM", found, expected: "96" };
+        let faults: Vec<(u64, KeyLogFault)> =
+            log.bad_lines().0.iter().map(|bad| (bad.line, bad.fault.clone())).collect();
         assert_eq!(
             faults,
             [
@@ -401,10 +360,7 @@ mod tests {
             let mut log = KeyLog::new();
             log.extend(&text.as_bytes()[..split]);
             log.extend(&text.as_bytes()[split..]);
-            assert_eq!(
-                (log.n_sessions(), log.n_lines(), log.bad_lines().1),
-                (1, 2, 0)
-            );
+            assert_eq!((log.n_sessions(), log.n_lines(), log.bad_lines().1), (1, 2, 0));
         }
         let mut endless = KeyLog::new();
         for _ in 0..100 {

@@ -114,10 +114,7 @@ mod tests {
             StreamStart::of(&[22, 3, 3, 0, 122, 2, 0, 0, 118]),
             StreamStart::Hello(Peer::Server)
         );
-        assert_eq!(
-            StreamStart::of(&[22, 3, 3, 0, 4, 1, 0, 0, 0]),
-            StreamStart::Other
-        );
+        assert_eq!(StreamStart::of(&[22, 3, 3, 0, 4, 1, 0, 0, 0]), StreamStart::Other);
         assert_eq!(StreamStart::of(&[0, 0, 0, 22, 3, 3, 0]), StreamStart::Other);
         assert_eq!(StreamStart::of(&[23, 3, 3, 0, 122]), StreamStart::Other);
     }

@@ -119,9 +119,7 @@ impl RecordCipher {
         let iv = key_schedule::expand_label(hash, secret, "iv", 12)?;
         Some(RecordCipher {
             cipher: protection.cipher(&key)?,
-            layout: RecordLayout::Tls13 {
-                iv: iv.try_into().ok()?,
-            },
+            layout: RecordLayout::Tls13 { iv: iv.try_into().ok()? },
         })
     }
 
@@ -166,21 +164,11 @@ impl RecordCipher {
         };
         let (mac_key, key, iv) = (part(mac_len)?, part(key_len)?, part(iv_len)?);
         let layout = match protection.mac() {
-            Some(mac) => RecordLayout::Cbc {
-                mac: Box::new(MacKey::new(mac, mac_key)?),
-                order,
-            },
-            None if iv_len == 4 => RecordLayout::ExplicitNonce {
-                salt: iv.try_into().ok()?,
-            },
-            None => RecordLayout::Tls12 {
-                iv: iv.try_into().ok()?,
-            },
+            Some(mac) => RecordLayout::Cbc { mac: Box::new(MacKey::new(mac, mac_key)?), order },
+            None if iv_len == 4 => RecordLayout::ExplicitNonce { salt: iv.try_into().ok()? },
+            None => RecordLayout::Tls12 { iv: iv.try_into().ok()? },
         };
-        Some(RecordCipher {
-            cipher: protection.cipher(key)?,
-            layout,
-        })
+        Some(RecordCipher { cipher: protection.cipher(key)?, layout })
     }
 
     /// Bytes that a record adds to its content; `None` if padding makes that vary.
@@ -283,11 +271,7 @@ impl RecordCipher {
                 let (ciphertext, tag) =
                     fragment.split_at_checked(fragment.len().checked_sub(mac.len())?)?;
                 let seq = seqs.find(|&seq| {
-                    mac.verify(
-                        &additional_data(seq, header, ciphertext.len()),
-                        ciphertext,
-                        tag,
-                    )
+                    mac.verify(&additional_data(seq, header, ciphertext.len()), ciphertext, tag)
                 })?;
                 (ciphertext, Some(seq))
             }
@@ -301,10 +285,7 @@ impl RecordCipher {
         let content = plain.get(from..)?;
         let n_padding = usize::from(*content.last()?) + 1;
         let (content, padding) = content.split_at_checked(content.len().checked_sub(n_padding)?)?;
-        if padding
-            .iter()
-            .any(|&byte| usize::from(byte) + 1 != n_padding)
-        {
+        if padding.iter().any(|&byte| usize::from(byte) + 1 != n_padding) {
             return None;
         }
         let (len, seq) = match verified_seq {
@@ -319,10 +300,7 @@ impl RecordCipher {
             }
         };
         plain.truncate(from + len);
-        Some(DecryptedRecord {
-            kind: header.kind,
-            seq,
-        })
+        Some(DecryptedRecord { kind: header.kind, seq })
     }
 }
 
@@ -385,21 +363,15 @@ impl MacKey {
 
     fn verify(&self, prefix: &[u8], content: &[u8], tag: &[u8]) -> bool {
         match self {
-            MacKey::Sha1(mac) => mac
-                .clone()
-                .chain_update(prefix)
-                .chain_update(content)
-                .verify_slice(tag),
-            MacKey::Sha256(mac) => mac
-                .clone()
-                .chain_update(prefix)
-                .chain_update(content)
-                .verify_slice(tag),
-            MacKey::Sha384(mac) => mac
-                .clone()
-                .chain_update(prefix)
-                .chain_update(content)
-                .verify_slice(tag),
+            MacKey::Sha1(mac) => {
+                mac.clone().chain_update(prefix).chain_update(content).verify_slice(tag)
+            }
+            MacKey::Sha256(mac) => {
+                mac.clone().chain_update(prefix).chain_update(content).verify_slice(tag)
+            }
+            MacKey::Sha384(mac) => {
+                mac.clone().chain_update(prefix).chain_update(content).verify_slice(tag)
+            }
         }
         .is_ok()
     }

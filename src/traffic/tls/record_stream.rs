@@ -150,11 +150,8 @@ impl RecordStream {
                 return;
             }
         }
-        self.loss.possible = self
-            .loss
-            .possible
-            .saturating_add(len / limits::MIN_RECORD_LEN)
-            .saturating_add(2);
+        self.loss.possible =
+            self.loss.possible.saturating_add(len / limits::MIN_RECORD_LEN).saturating_add(2);
         self.position = self.position.saturating_add(self.buffer.len() as u64);
         self.position = self.position.saturating_add(len);
         self.buffer.clear();
@@ -216,18 +213,12 @@ impl RecordStream {
             return StreamItem::NeedMore;
         }
         let Some(header) = RecordHeader::read(rest) else {
-            return StreamItem::Noise {
-                len: 0,
-                lost_sync: true,
-            };
+            return StreamItem::Noise { len: 0, lost_sync: true };
         };
         let len = RecordHeader::LEN + header.len;
         match rest.get(RecordHeader::LEN..len) {
             None => StreamItem::NeedMore,
-            Some(_) if self.has_gap => StreamItem::Damaged {
-                kind: header.kind,
-                len,
-            },
+            Some(_) if self.has_gap => StreamItem::Damaged { kind: header.kind, len },
             Some(fragment) => StreamItem::Record(Record { header, fragment }),
         }
     }
@@ -245,17 +236,11 @@ fn find_candidate(rest: &[u8]) -> StreamItem<'_> {
         let len = rest.len().saturating_sub(RecordHeader::LEN - 1);
         return match len {
             0 => StreamItem::NeedMore,
-            len => StreamItem::Noise {
-                len,
-                lost_sync: false,
-            },
+            len => StreamItem::Noise { len, lost_sync: false },
         };
     };
     if position > 0 {
-        return StreamItem::Noise {
-            len: position,
-            lost_sync: false,
-        };
+        return StreamItem::Noise { len: position, lost_sync: false };
     }
     let Some(header) = RecordHeader::read(rest) else {
         return StreamItem::NeedMore;

@@ -26,10 +26,7 @@ fn unhex(text: &str) -> Vec<u8> {
 fn sessions() -> &'static [Session] {
     static SESSIONS: OnceLock<Vec<Session>> = OnceLock::new();
     SESSIONS.get_or_init(|| {
-        let path = concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/tests/data/tls-sessions.jsonl.zst"
-        );
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/tls-sessions.jsonl.zst");
         let lines = zstd::decode_all(std::fs::File::open(path).unwrap()).unwrap();
         let text = |json: &Json| json.as_str().unwrap().to_owned();
         std::str::from_utf8(&lines)
@@ -107,11 +104,7 @@ impl Decrypted {
     fn take(&mut self, output: &Output) {
         for event in &output.events {
             let (from, part) = match event {
-                Event::Data {
-                    from,
-                    record,
-                    plain,
-                } => (
+                Event::Data { from, record, plain } => (
                     *from,
                     Part::Data {
                         plain: output.plain[plain.clone()].to_vec(),
@@ -273,11 +266,7 @@ fn output_is_independent_of_chunk_size() {
                 }
             });
             for from in BOTH {
-                assert!(
-                    decrypted.plain(from) == session.sent(from),
-                    "{}",
-                    session.name
-                );
+                assert!(decrypted.plain(from) == session.sent(from), "{}", session.name);
             }
         }
     }
@@ -439,13 +428,8 @@ fn decrypts_single_direction_in_tls_13() {
     let mut decrypted = decrypted;
     assert!(decrypted.tls.is_waiting(Peer::Client) && decrypted.tls.failure().is_none());
     let mut output = Output::default();
-    decrypted
-        .tls
-        .resume(Peer::Client, false, &keys, &mut output);
-    assert_eq!(
-        decrypted.tls.failure(),
-        Some(DecryptionFailure::NoServerHello)
-    );
+    decrypted.tls.resume(Peer::Client, false, &keys, &mut output);
+    assert_eq!(decrypted.tls.failure(), Some(DecryptionFailure::NoServerHello));
 }
 
 #[test]
@@ -457,11 +441,7 @@ fn identifies_session_without_client_hello() {
         let decrypted = session.with_gap(&all, Peer::Client, 0..len);
         for from in BOTH {
             // After a HelloRetryRequest, the second ClientHello is still captured.
-            assert!(
-                decrypted.plain(from) == session.sent(from),
-                "{}",
-                session.name
-            );
+            assert!(decrypted.plain(from) == session.sent(from), "{}", session.name);
         }
         let none = session.with_gap(&keys(""), Peer::Client, 0..len);
         if session.name != "retry-13" {
@@ -481,11 +461,7 @@ fn decrypts_without_handshake_secrets() {
         let keys = keys(&keylog);
         let decrypted = session.replay(|decrypted, from, bytes| decrypted.push(from, bytes, &keys));
         for from in BOTH {
-            assert!(
-                decrypted.plain(from) == session.sent(from),
-                "{}",
-                session.name
-            );
+            assert!(decrypted.plain(from) == session.sent(from), "{}", session.name);
         }
     }
 }
@@ -517,17 +493,12 @@ fn reports_why_decryption_fails() {
     assert!(decrypted.client.is_empty() && decrypted.server.is_empty());
     assert_eq!(decrypted.tls.failure(), None);
     decrypted.tls.finish();
-    assert_eq!(
-        decrypted.tls.failure(),
-        Some(DecryptionFailure::Unauthentic)
-    );
+    assert_eq!(decrypted.tls.failure(), Some(DecryptionFailure::Unauthentic));
     // Only one direction has secrets.
     let session13 = session("gcm128-13");
     let lines = session13.keylog.lines();
-    let client_only: String = lines
-        .filter(|line| !line.contains("SERVER"))
-        .map(|line| format!("{line}\n"))
-        .collect();
+    let client_only: String =
+        lines.filter(|line| !line.contains("SERVER")).map(|line| format!("{line}\n")).collect();
     let decrypted = replay(session13, &client_only);
     assert!(decrypted.plain(Peer::Client) == session13.client);
     // The server's data is not decrypted, but is reported as lost.
@@ -535,14 +506,9 @@ fn reports_why_decryption_fails() {
     assert!(!decrypted.server.is_empty() && decrypted.server.iter().all(lost));
     assert_eq!(
         decrypted.tls.failure(),
-        Some(DecryptionFailure::NoSecret {
-            label: Label::ServerTraffic
-        })
+        Some(DecryptionFailure::NoSecret { label: Label::ServerTraffic })
     );
-    assert_eq!(
-        decrypted.tls.selected(),
-        Some((Version(0x304), Suite(0x1301)))
-    );
+    assert_eq!(decrypted.tls.selected(), Some((Version(0x304), Suite(0x1301))));
 }
 
 #[test]
@@ -561,10 +527,7 @@ fn record_like_noise_exhausts_work_budget() {
         decrypted.push(Peer::Client, piece, &keys);
     }
     assert_eq!(decrypted.plain(Peer::Client), before);
-    assert_eq!(
-        decrypted.tls.failure(),
-        Some(DecryptionFailure::Unauthentic)
-    );
+    assert_eq!(decrypted.tls.failure(), Some(DecryptionFailure::Unauthentic));
 }
 
 /// Replays all of one peer's bytes before the other's, as two taps with different clocks might.
@@ -599,10 +562,7 @@ fn records_wait_for_late_peer_hello() {
         for first in BOTH {
             let decrypted = one_peer_first(session, &keys, first, false);
             for from in BOTH {
-                assert!(
-                    decrypted.plain(from) == session.sent(from),
-                    "{name} {first:?}"
-                );
+                assert!(decrypted.plain(from) == session.sent(from), "{name} {first:?}");
             }
             assert_eq!(decrypted.tls.failure(), None);
         }

@@ -228,10 +228,7 @@ impl App {
                 return self.change_layout(id, open, page, action);
             }
         }
-        if !matches!(
-            action,
-            Action::WireDiagram | Action::Schema | Action::Example
-        ) {
+        if !matches!(action, Action::WireDiagram | Action::Schema | Action::Example) {
             return None;
         }
         let Some(id) = self.layout_of_selection() else {
@@ -431,9 +428,7 @@ impl App {
                 return;
             }
         }
-        let has_bytes = self
-            .selected_table_row()
-            .is_some_and(|row| !row.carried.is_empty());
+        let has_bytes = self.selected_table_row().is_some_and(|row| !row.carried.is_empty());
         let Some(id) = self.wanted_message().filter(|_| has_bytes) else {
             return self.notify("this segment carries no part of a message");
         };

@@ -92,11 +92,7 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
     if let Some(text) = app.status.failure.as_ref().or(app.status.absence.as_ref()) {
         text.into()
     } else if let Some(n) = app.list.query_progress() {
-        format!(
-            "scanning {}, {n} of {total} so far; F shows all",
-            app.list.unit.plural()
-        )
-        .into()
+        format!("scanning {}, {n} of {total} so far; F shows all", app.list.unit.plural()).into()
     } else if total > 0 && app.list.hides_routine() {
         let key = app.keymap.name_of(Action::HideRoutine);
         format!("nothing to list with routine traffic hidden: {key} shows it, f edits the filter")

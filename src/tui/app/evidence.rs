@@ -16,10 +16,7 @@ use crate::tui::{
 impl App {
     /// Lists `list` above the tree and the grid, and selects the piece at index `row`.
     pub(super) fn open_evidence(&mut self, list: Arc<EvidenceList>, row: usize) {
-        let data = TableData {
-            initial_row: Some(row),
-            ..list.table()
-        };
+        let data = TableData { initial_row: Some(row), ..list.table() };
         let link = EvidenceLink::new(list, row);
         self.start_detour(Subject::Evidence(link), Pane::Exchanges);
         self.tables.push(TableId::Evidence);

@@ -86,9 +86,7 @@ impl App {
         let Some(other) = self.list.scope.time_mark.take() else {
             self.list.scope.time_mark = Some(time);
             let (time, key) = (time_of_day(time), self.keymap.name_of(Action::MarkTime));
-            self.notify(format!(
-                "marked {time}; select the other end and press {key}"
-            ));
+            self.notify(format!("marked {time}; select the other end and press {key}"));
             return Effect::None;
         };
         let base = self.list.filter_without_range();

@@ -65,14 +65,12 @@ impl App {
 /// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
 /// included first.
 pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
-    let hints = current_hints(app)
-        .into_iter()
-        .filter_map(|(actions, label)| {
-            let keys = actions.iter();
-            let keys = keys.filter_map(|&action| app.keymap.key_of(action));
-            let keys: Vec<String> = keys.map(Key::name).collect();
-            (!keys.is_empty()).then(|| (keys.join("/"), label))
-        });
+    let hints = current_hints(app).into_iter().filter_map(|(actions, label)| {
+        let keys = actions.iter();
+        let keys = keys.filter_map(|&action| app.keymap.key_of(action));
+        let keys: Vec<String> = keys.map(Key::name).collect();
+        (!keys.is_empty()).then(|| (keys.join("/"), label))
+    });
     let mut hints: Vec<(String, &str)> = hints.collect();
     let mut free = available + GAP.len();
     let mut fits = |(keys, label): &(String, &str)| {
@@ -118,10 +116,7 @@ fn in_detour(app: &App) -> Vec<Hint> {
             other_side(id.side),
             (&[Action::WireDiagram], "wire"),
             (&[Action::Schema], "schema"),
-            (
-                &[Action::Example],
-                if id.is_example { "layout" } else { "example" },
-            ),
+            (&[Action::Example], if id.is_example { "layout" } else { "example" }),
             (&[Action::Notes], "about"),
             (&[Action::Edit], "edit"),
             COPY,
@@ -203,12 +198,7 @@ fn in_pager(app: &App) -> Vec<Hint> {
     };
     let quit = (&[Action::Quit] as &[Action], back);
     let mut hints = vec![HELP];
-    hints.extend(
-        app.pagers
-            .top()
-            .and_then(|pager| pager.link())
-            .map(link_hint),
-    );
+    hints.extend(app.pagers.top().and_then(|pager| pager.link()).map(link_hint));
     hints.push(SEARCH);
     hints.extend(ROW_KEYS.into_iter().skip(1));
     hints.extend([COMMAND, quit, (&[Action::Exit], "quit")]);
@@ -242,11 +232,7 @@ fn in_records(app: &App) -> Vec<Hint> {
     if app.is_indexing() {
         hints.push(follow_hint(app.records.is_following()));
     }
-    hints.extend::<[Hint; 3]>([
-        (&[Action::Open], "open"),
-        (&[Action::Filter], "filter"),
-        SEARCH,
-    ]);
+    hints.extend::<[Hint; 3]>([(&[Action::Open], "open"), (&[Action::Filter], "filter"), SEARCH]);
     hints.extend(ROW_KEYS);
     hints.push((&[Action::TraceRecord], trace));
     if !app.list.has_batches() || app.records.has_hidden_routine() {
@@ -259,10 +245,7 @@ fn in_records(app: &App) -> Vec<Hint> {
 }
 
 fn follow_hint(follows: bool) -> Hint {
-    (
-        &[Action::Follow],
-        if follows { "unfollow" } else { "follow" },
-    )
+    (&[Action::Follow], if follows { "unfollow" } else { "follow" })
 }
 
 pub(super) fn routine_hint(app: &App) -> Hint {
@@ -296,11 +279,7 @@ fn in_panes(app: &App) -> Vec<Hint> {
 
 fn in_list(app: &App) -> Vec<Hint> {
     let query = app.list.query();
-    let sort = if query.sort.is_empty() {
-        "slowest"
-    } else {
-        "sort"
-    };
+    let sort = if query.sort.is_empty() { "slowest" } else { "sort" };
     let mut hints: Vec<Hint> = vec![(&[Action::Open], "open"), (&[Action::Filter], "filter")];
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
@@ -351,11 +330,9 @@ fn within_message(app: &App) -> Vec<Hint> {
             (&[Action::Meanings], "descriptions"),
             zoom,
         ],
-        Pane::Grid => vec![
-            (&[Action::Inspect], "inspector"),
-            (&[Action::ThroughCodec], "decompressed"),
-            zoom,
-        ],
+        Pane::Grid => {
+            vec![(&[Action::Inspect], "inspector"), (&[Action::ThroughCodec], "decompressed"), zoom]
+        }
     }
 }
 

@@ -35,11 +35,7 @@ impl App {
             return self.quit();
         }
         let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
-        if let Some(result) = self
-            .overlay
-            .as_mut()
-            .and_then(|it| it.menu_key(ui, event, action))
-        {
+        if let Some(result) = self.overlay.as_mut().and_then(|it| it.menu_key(ui, event, action)) {
             return self.on_overlay_event(result);
         }
         if self.layout.focus != Pane::Grid {
@@ -76,11 +72,7 @@ impl App {
                 Some(action) => return self.perform(action),
                 None => false,
             };
-        if is_changed {
-            self.redecode()
-        } else {
-            Effect::None
-        }
+        if is_changed { self.redecode() } else { Effect::None }
     }
 
     /// Looks a key up in the keymap, collecting two-key sequences.
@@ -191,11 +183,7 @@ impl App {
             Action::Quit if !self.has_content_under_pager() => return Some(self.quit()),
             Action::Back | Action::Quit => drop(self.pagers.pop()),
             Action::NextExchange | Action::PreviousExchange => {
-                let by = if action == Action::NextExchange {
-                    1
-                } else {
-                    -1
-                };
+                let by = if action == Action::NextExchange { 1 } else { -1 };
                 if let Some(view) = self.pagers.top().and_then(|it| it.adjacent_version(by)) {
                     return Some(self.toggle_view(view));
                 }
@@ -270,15 +258,8 @@ impl App {
             Action::ColumnLeft => self.scroll_horizontally(Pane::Exchanges, -1),
             Action::ColumnRight => self.scroll_horizontally(Pane::Exchanges, 1),
             Action::Narrower | Action::Wider => {
-                let by = if action == Action::Wider {
-                    COLUMN_STEP
-                } else {
-                    -COLUMN_STEP
-                };
-                self.notice = self
-                    .list
-                    .widen_column(by, self.areas().exchanges)
-                    .map(Notice::Text);
+                let by = if action == Action::Wider { COLUMN_STEP } else { -COLUMN_STEP };
+                self.notice = self.list.widen_column(by, self.areas().exchanges).map(Notice::Text);
                 self.list.save_widths(self.history.edit());
             }
             Action::FitColumn => {
@@ -303,9 +284,7 @@ impl App {
             Action::Zoom => self.layout.zoomed ^= true,
             Action::Inspect => self.layout.show_inspector ^= true,
             Action::BothSides if self.layout.size.0 < MIN_PAIR_WIDTH => {
-                self.notify(format!(
-                    "side by side needs at least {MIN_PAIR_WIDTH} columns"
-                ));
+                self.notify(format!("side by side needs at least {MIN_PAIR_WIDTH} columns"));
             }
             Action::BothSides => {
                 self.layout.side_by_side = Some(!self.is_paired() && !self.layout.wants_pair())
@@ -345,11 +324,7 @@ impl App {
             (Action::ScrollLeft, _) => self.scroll_horizontally(self.layout.focus, -1),
             (Action::ScrollRight, _) => self.scroll_horizontally(self.layout.focus, 1),
             (Action::Edit, _) => {
-                self.notice = self
-                    .panes
-                    .start_editing()
-                    .map(str::to_owned)
-                    .map(Notice::Text);
+                self.notice = self.panes.start_editing().map(str::to_owned).map(Notice::Text);
                 if self.panes.is_editing() {
                     self.layout.focus = Pane::Grid;
                 }
@@ -392,11 +367,7 @@ impl App {
             text if text.len() < usize::from(self.layout.size.0) * 19 / 10 => self.notify(text),
             _ => self.overlay = Some(Overlay::text("repair: Esc closes".to_owned(), &lines)),
         }
-        if is_repaired {
-            self.redecode()
-        } else {
-            Effect::None
-        }
+        if is_repaired { self.redecode() } else { Effect::None }
     }
 
     /// Goes to the next exchange with a problem from the list, or else to the next problem in the
@@ -455,14 +426,8 @@ impl App {
 
     /// Opens the filter prompt with a condition on the selected field, or else on the API.
     fn prompt_filter_from_selection(&mut self) {
-        let message = self
-            .panes
-            .message()
-            .filter(|_| self.layout.focus != Pane::Exchanges);
-        let api = self
-            .list
-            .selected_row()
-            .map(|row| row.text(ExchangeField::Api));
+        let message = self.panes.message().filter(|_| self.layout.focus != Pane::Exchanges);
+        let api = self.list.selected_row().map(|row| row.text(ExchangeField::Api));
         let condition = match api.map(|api| ApiKey::parse(api).and_then(ApiKey::name)) {
             // Filters do not see the fields of a message whose API is unknown or a guess.
             Some(None) if self.screen() != Screen::Pastes => {

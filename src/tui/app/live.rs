@@ -54,9 +54,7 @@ impl App {
             self.layout.focus = Pane::Tree;
         } else if len > 0 {
             let n = idx + 1;
-            self.notify(format!(
-                "there is no {noun} {n}; {nouns} are numbered 1 to {len}"
-            ));
+            self.notify(format!("there is no {noun} {n}; {nouns} are numbered 1 to {len}"));
         }
         true
     }
@@ -103,10 +101,7 @@ impl App {
 
     /// Whether the process may be suspended. If not, says why.
     pub(in crate::tui) fn allows_suspending(&mut self, launch: &Launch) -> bool {
-        let is_proxy = launch
-            .live
-            .as_ref()
-            .is_some_and(|it| it.status().is_proxy());
+        let is_proxy = launch.live.as_ref().is_some_and(|it| it.status().is_proxy());
         if is_proxy {
             self.notify("not suspended, because that would stall the proxy's clients");
         } else if !CAN_SUSPEND {
@@ -167,18 +162,11 @@ impl LiveState {
     pub(super) fn placeholder(&self) -> Option<String> {
         let status = self.status.as_ref().filter(|_| self.is_capturing())?;
         Some(match &status.source {
-            LiveSource::Interface {
-                name,
-                program,
-                filter,
-            } => escape_user_input(&format!(
+            LiveSource::Interface { name, program, filter } => escape_user_input(&format!(
                 "waiting for Kafka messages on {name} ({program}, filter \"{filter}\") ..."
             )),
             LiveSource::Proxy { listener } => {
-                format!(
-                    "waiting for a client; give it {}",
-                    status.client_settings(*listener)
-                )
+                format!("waiting for a client; give it {}", status.client_settings(*listener))
             }
         })
     }

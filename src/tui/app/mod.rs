@@ -120,11 +120,7 @@ impl App {
     pub fn new(title: String, width: u16, height: u16, coloured: bool) -> App {
         App {
             title,
-            theme: if coloured {
-                Theme::Sixteen
-            } else {
-                Theme::Plain
-            },
+            theme: if coloured { Theme::Sixteen } else { Theme::Plain },
             keymap: Keymap::default(),
             status: Status::default(),
             n_unresolved_topic_ids: 0,

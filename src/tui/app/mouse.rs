@@ -90,10 +90,7 @@ impl App {
             }
             return Effect::None;
         }
-        match Pane::ALL
-            .into_iter()
-            .find(|&pane| areas.pane(pane).contains(at))
-        {
+        match Pane::ALL.into_iter().find(|&pane| areas.pane(pane).contains(at)) {
             Some(pane) => self.on_pane_mouse(event, pane, areas.pane(pane)),
             None => Effect::None,
         }
@@ -166,9 +163,7 @@ impl App {
         if let Some(rows) = vertical_scroll(event) {
             self.records.move_cursor(rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left)
-            && self
-                .records
-                .click(Position::new(event.column, event.row), self.pager_area())
+            && self.records.click(Position::new(event.column, event.row), self.pager_area())
         {
             return self.perform(Action::Open);
         }

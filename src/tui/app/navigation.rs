@@ -46,10 +46,7 @@ impl App {
     /// Moves the focus from the list to the message, and to its error if it has one.
     pub(super) fn enter_message(&mut self) {
         self.layout.focus = Pane::Tree;
-        if let Some(idx) = self
-            .list
-            .selected_exchange()
-            .filter(|_| !self.pastes.is_shown())
+        if let Some(idx) = self.list.selected_exchange().filter(|_| !self.pastes.is_shown())
             && self.list.selected_row().is_some_and(Row::has_error_code)
         {
             self.panes.show_error(idx);
@@ -143,10 +140,7 @@ impl App {
     }
 
     fn jump_location(&self) -> Option<JumpLocation> {
-        Some(JumpLocation {
-            idx: self.list.selected_exchange()?,
-            side: self.panes.choice.side,
-        })
+        Some(JumpLocation { idx: self.list.selected_exchange()?, side: self.panes.choice.side })
     }
 
     fn reveal(&mut self, location: JumpLocation) {
@@ -363,10 +357,7 @@ impl App {
                 self.layout.focus = Pane::Tree;
                 return Effect::None;
             }
-            Some(Link::Filter(filter)) => Query {
-                filter,
-                ..Query::default()
-            },
+            Some(Link::Filter(filter)) => Query { filter, ..Query::default() },
             Some(Link::Narrow(filter)) => self.list.with_filter(conjunction(&view_filter, &filter)),
         };
         self.pagers.suspend(None);

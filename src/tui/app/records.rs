@@ -65,10 +65,9 @@ impl App {
         self.close_views();
         match filter {
             Some(filter) => self.records.set_filter(filter),
-            None => self.records.show(
-                self.list.selected_exchange().unwrap_or(0),
-                self.list.follows,
-            ),
+            None => {
+                self.records.show(self.list.selected_exchange().unwrap_or(0), self.list.follows)
+            }
         }
     }
 
@@ -140,10 +139,7 @@ impl App {
     /// Traces the record at the cursor of the object tree.
     pub(super) fn trace_record_in_message(&mut self) {
         let message = self.panes.message();
-        match (
-            self.panes.loaded(),
-            message.and_then(|it| it.selected_record()),
-        ) {
+        match (self.panes.loaded(), message.and_then(|it| it.selected_record())) {
             (_, None) => self.notify("select a record, or one of its fields, to trace it"),
             (Some((idx, _)), Some(nth)) if message.is_some_and(|it| it.is_unmodified()) => {
                 if !self.can_resume_records() {

@@ -55,9 +55,7 @@ impl App {
         let rows = self.row_noun().into_iter().flat_map(|noun| {
             let suffix = if noun.ends_with("ch") { "es" } else { "s" };
             let label = move |format| format!("the listed {noun}{suffix} as {format}");
-            choices
-                .iter()
-                .map(move |&(key, format, _)| (key, label(format)))
+            choices.iter().map(move |&(key, format, _)| (key, label(format)))
         });
         let listed = self.listed_exchanges();
         let mut menu = match self.can_save_capture() {
@@ -66,16 +64,10 @@ impl App {
         };
         // In the pager, a name that ends in .txt stands for its text.
         if screen != Screen::Pager && (!menu.is_empty() || self.panes.message().is_some()) {
-            menu.push((
-                MESSAGE_KEY,
-                "the open message, as bytes, text or HTML".to_owned(),
-            ));
+            menu.push((MESSAGE_KEY, "the open message, as bytes, text or HTML".to_owned()));
         }
-        let at = if screen == Screen::Exchanges || listed.finding.is_some() {
-            menu.len()
-        } else {
-            0
-        };
+        let at =
+            if screen == Screen::Exchanges || listed.finding.is_some() { menu.len() } else { 0 };
         menu.splice(at..at, rows);
         self.overlay = Some(Overlay::save_menu(menu));
     }
@@ -146,9 +138,7 @@ impl App {
         let is_rows = RowFormat::of(name)
             .is_some_and(|format| format != RowFormat::Text || self.screen() == Screen::Pager);
         if choice.is_none() && is_rows {
-            return Ok(Effect::Save(
-                self.saver.start_rows(self.listed_rows()?, name)?,
-            ));
+            return Ok(Effect::Save(self.saver.start_rows(self.listed_rows()?, name)?));
         }
         if choice.is_none() && !is_capture_name(name) {
             return Ok(Effect::Save(self.saver.start(self.panes.message(), name)?));
@@ -169,11 +159,7 @@ impl App {
 
     pub(super) fn on_saved(&mut self, name: &str, result: io::Result<usize>) -> Effect {
         let has_packets = self.saver.choice.is_some_and(|choice| !choice.is_redacted);
-        if let Some(monitor) = self
-            .live
-            .monitor
-            .as_ref()
-            .filter(|_| has_packets && result.is_ok())
+        if let Some(monitor) = self.live.monitor.as_ref().filter(|_| has_packets && result.is_ok())
         {
             monitor.set_saved();
         }

@@ -33,11 +33,7 @@ impl Screen {
 impl App {
     /// The screen on top.
     pub(super) fn screen(&self) -> Screen {
-        if self.pagers.is_open() {
-            Screen::Pager
-        } else {
-            self.screen_under_pager()
-        }
+        if self.pagers.is_open() { Screen::Pager } else { self.screen_under_pager() }
     }
 
     /// The screen that closing every text view would show.

@@ -39,11 +39,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
     }
     // Details never share a line with a message, and give way to it.
     let n_lines = draw_parts(buffer, area, &messages(app), "");
-    let rest = Rect {
-        y: area.y + n_lines,
-        height: area.height - n_lines,
-        ..area
-    };
+    let rest = Rect { y: area.y + n_lines, height: area.height - n_lines, ..area };
     let has_more = !app.screen().covers_panes();
     let more = has_more.then(|| format!(" {} more", app.keymap.name_of(Action::Whole)));
     draw_parts(buffer, rest, &details(app, rest), &more.unwrap_or_default());
@@ -80,19 +76,13 @@ fn messages(app: &App) -> Vec<(String, Style)> {
         parts.push((text, app.theme.notice()));
     }
     if let Some((name, n_bytes)) = app.saver.progress() {
-        let text = format!(
-            "saving {}, {n_bytes} bytes so far; Esc cancels",
-            escape_user_input(name)
-        );
+        let text =
+            format!("saving {}, {n_bytes} bytes so far; Esc cancels", escape_user_input(name));
         parts.push((text, app.theme.notice()));
     }
     parts.extend(app.live.failure().map(|text| (text, app.theme.error())));
     parts.extend(app.live.warning().map(|text| (text, app.theme.warning())));
-    parts.extend(
-        app.live
-            .drop_warning()
-            .map(|text| (text, app.theme.notice())),
-    );
+    parts.extend(app.live.drop_warning().map(|text| (text, app.theme.notice())));
     let summary = app.search.summary(&app.panes, app.status.len);
     if let Some(summary) = summary.filter(|_| app.screen() != Screen::Records) {
         parts.push((summary, app.theme.mark()));
@@ -102,23 +92,14 @@ fn messages(app: &App) -> Vec<(String, Style)> {
         let text = format!("{key} on another message compares it with {}", marked.label);
         parts.push((text, app.theme.mark()));
     }
-    let note = app
-        .list
-        .selected_exchange()
-        .and_then(|idx| app.bookmarks.note(idx));
+    let note = app.list.selected_exchange().and_then(|idx| app.bookmarks.note(idx));
     if let Some(note) = note.filter(|note| !note.is_empty() && app.screen() != Screen::Records) {
-        parts.push((
-            format!("note: {}", escape_user_input(note)),
-            app.theme.mark(),
-        ));
+        parts.push((format!("note: {}", escape_user_input(note)), app.theme.mark()));
     }
     let is_in_list = app.layout.enlarged() == Pane::Exchanges && app.screen() == Screen::Exchanges;
     let stalled = (app.list.selected_row()).filter(|row| is_in_list && row.is_stalled);
     if let Some(nanos) = stalled.and_then(|row| row.latency_to_last) {
-        let text = format!(
-            "+ response stalled: last byte after {}",
-            latency_text(nanos)
-        );
+        let text = format!("+ response stalled: last byte after {}", latency_text(nanos));
         parts.push((text, app.theme.warning()));
     }
     if let Some(link) = app.origin() {
@@ -151,12 +132,7 @@ fn details(app: &App, area: Rect) -> Vec<(String, Style)> {
         }
         (Screen::Records, _) => {
             let details = app.records.selected().map(RecordRow::details);
-            parts.extend(
-                details
-                    .into_iter()
-                    .flatten()
-                    .map(|text| (text, Style::new())),
-            );
+            parts.extend(details.into_iter().flatten().map(|text| (text, Style::new())));
         }
         (_, Some(message)) => field(app, message, area, &mut parts),
         (_, None) => {}
@@ -222,11 +198,7 @@ fn field(app: &App, message: &OpenMessage, area: Rect, parts: &mut Vec<(String, 
     }
     parts.push((columns.meaning, app.theme.dim()));
     if let Some((origin, file)) = message.origin() {
-        let file = if message.has_several_files() {
-            file
-        } else {
-            "the file"
-        };
+        let file = if message.has_several_files() { file } else { "the file" };
         let location = provenance::byte(origin, message.byte, file);
         let used: usize = parts.iter().map(|(text, _)| text.width() + 2).sum();
         if area.height > 1 || used + location.width() <= usize::from(area.width) {
@@ -264,11 +236,8 @@ fn error_code(message: &OpenMessage, id: NodeId) -> Option<ErrorCode> {
 }
 
 fn raw(bytes: &[u8]) -> String {
-    let mut text: Vec<String> = bytes
-        .iter()
-        .take(MAX_RAW_BYTES)
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
+    let mut text: Vec<String> =
+        bytes.iter().take(MAX_RAW_BYTES).map(|byte| format!("{byte:02x}")).collect();
     if bytes.len() > MAX_RAW_BYTES {
         text.push("…".to_owned());
     }
@@ -313,10 +282,7 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         state.push_str(&text);
     };
     app.discard_notice().into_iter().for_each(&mut append);
-    let traffic = app
-        .traffic
-        .traffic()
-        .filter(|_| app.summary_area().is_none());
+    let traffic = app.traffic.traffic().filter(|_| app.summary_area().is_none());
     match traffic.map_or(0, |traffic| traffic.n_errors) {
         0 => {}
         n => append(counted(n, "error")),

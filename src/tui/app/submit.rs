@@ -82,15 +82,9 @@ impl App {
         let unresolved = match self.n_unresolved_topic_ids {
             n if n == 0 || !filter.uses_topics() => None,
             1 => Some("1 topic id is unresolved and matches no name; see --topic-ids".to_owned()),
-            n => Some(format!(
-                "{n} topic ids are unresolved and match no name; see --topic-ids"
-            )),
+            n => Some(format!("{n} topic ids are unresolved and match no name; see --topic-ids")),
         };
-        filter
-            .warnings()
-            .first()
-            .map(ToString::to_string)
-            .or(unresolved)
+        filter.warnings().first().map(ToString::to_string).or(unresolved)
     }
 
     /// Toggles the list column for `name` and returns a notice. `name` is a column, a field path
@@ -196,11 +190,8 @@ impl App {
                 let filter = filter.map(expand_bare_word);
                 if let Some(filter) = filter.as_deref().filter(|filter| !filter.is_empty()) {
                     let filter = RecordFilter::parse(filter)?;
-                    self.notice = filter
-                        .warnings()
-                        .first()
-                        .map(ToString::to_string)
-                        .map(Notice::Text);
+                    self.notice =
+                        filter.warnings().first().map(ToString::to_string).map(Notice::Text);
                 }
                 self.show_records(filter);
                 Effect::None
@@ -310,9 +301,7 @@ impl App {
         };
         if idx >= len {
             let n = idx + 1;
-            return Err(format!(
-                "there is no {noun} {n}; {nouns} are numbered 1 to {len}"
-            ));
+            return Err(format!("there is no {noun} {n}; {nouns} are numbered 1 to {len}"));
         }
         Ok(())
     }
@@ -330,9 +319,7 @@ impl App {
         let message = self.panes.message_mut().ok_or(NO_MESSAGE)?;
         let len = message.bytes().len();
         if at >= len {
-            return Err(format!(
-                "offset {at} is beyond the end of the message ({len} bytes)"
-            ));
+            return Err(format!("offset {at} is beyond the end of the message ({len} bytes)"));
         }
         message.select_byte(at);
         self.layout.leave_list_for(Pane::Grid);

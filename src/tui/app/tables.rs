@@ -101,10 +101,7 @@ impl App {
         // Checking a growing index takes a copy of it, so a file is checked only once it is indexed.
         let has_caught_up = !status.is_sized || status.progress >= CAUGHT_UP;
         let is_settled = !is_growing || (self.live.is_live && has_caught_up);
-        let input = InputVersion {
-            revision: status.revision,
-            is_growing,
-        };
+        let input = InputVersion { revision: status.revision, is_growing };
         let has_input = status.len > 0 || status.absence.is_some();
         self.tables.next_task(input, is_settled && has_input)
     }
@@ -146,10 +143,8 @@ impl App {
 
     /// Whether the screen is a table that does not describe exchanges, so that its filter is text.
     pub(super) fn filters_rows_by_text(&self) -> bool {
-        let table = self
-            .tables
-            .top()
-            .filter(|_| matches!(self.screen(), Screen::Table | Screen::Linked));
+        let table =
+            self.tables.top().filter(|_| matches!(self.screen(), Screen::Table | Screen::Linked));
         table.is_some_and(|it| it.id.is_reference() || it.id.is_linked() || self.list.has_batches())
     }
 

@@ -90,15 +90,9 @@ impl App {
             Msg::Opened { idx, side, page } => {
                 return self.on_opened((idx, side), page.map(|page| *page));
             }
-            Msg::Reread {
-                idx,
-                side,
-                bytes,
-                page,
-            } => {
+            Msg::Reread { idx, side, bytes, page } => {
                 if let Some(page) = page {
-                    self.panes
-                        .set_redecoded(idx.map(|idx| (idx, side)), &bytes, *page);
+                    self.panes.set_redecoded(idx.map(|idx| (idx, side)), &bytes, *page);
                 }
             }
             Msg::Pasted(Ok(messages)) => {
@@ -121,14 +115,8 @@ impl App {
             Msg::Searched(hit) => self.on_hit(hit),
             Msg::SearchedPasted(hit) => return self.on_pasted_hit(hit),
             Msg::Counted(pattern, count) => self.search.add_count(&pattern, count, &self.list),
-            Msg::Marked {
-                idx,
-                side,
-                pattern,
-                places,
-            } => {
-                self.search
-                    .set_matches(&mut self.panes, (idx, side), pattern, places);
+            Msg::Marked { idx, side, pattern, places } => {
+                self.search.set_matches(&mut self.panes, (idx, side), pattern, places);
             }
             Msg::Occurring(values) => self.completer.set_values(values),
             Msg::Listed(directory, names) => self.completer.set_listing(directory, names),
@@ -160,13 +148,11 @@ impl App {
             self.pastes.scroll_to_selection(list_height);
         }
         self.panes.scroll_to_cursor(&areas);
-        self.records
-            .scroll_to_cursor(areas.pager(self.layout.screen()));
-        self.tables
-            .scroll_to_cursor(match self.screen_under_pager() {
-                Screen::Linked => areas.exchanges,
-                _ => areas.pager(self.layout.screen()),
-            });
+        self.records.scroll_to_cursor(areas.pager(self.layout.screen()));
+        self.tables.scroll_to_cursor(match self.screen_under_pager() {
+            Screen::Linked => areas.exchanges,
+            _ => areas.pager(self.layout.screen()),
+        });
         if let Some(pager) = self.pagers.top_mut() {
             pager.scroll_to_cursor(areas.pager(self.layout.screen()));
         }
@@ -252,10 +238,8 @@ impl App {
     }
 
     fn on_hit(&mut self, hit: Option<Hit>) {
-        self.notice = self
-            .search
-            .finish(hit.as_ref(), &self.list, self.status.len)
-            .map(Notice::Text);
+        self.notice =
+            self.search.finish(hit.as_ref(), &self.list, self.status.len).map(Notice::Text);
         let Some(hit) = hit else {
             return;
         };

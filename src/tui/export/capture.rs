@@ -94,9 +94,7 @@ pub(crate) fn parse_flags(mut rest: &str) -> Result<(Option<CaptureChoice>, &str
             "--finding" => choice.scope = CaptureScope::Finding,
             "--redact" => choice.is_redacted = true,
             _ => {
-                return Err(format!(
-                    "{flag} is not --listed, --selected, --finding or --redact"
-                ));
+                return Err(format!("{flag} is not --listed, --selected, --finding or --redact"));
             }
         }
         rest = after.trim_start();
@@ -280,10 +278,7 @@ impl CaptureContent {
         if excerpt.changes_conclusion() {
             (self.caveat).get_or_init(|| format!("but check explains its {kind} differently"));
         }
-        self.note(&Differences {
-            lost: Vec::new(),
-            added: excerpt.added,
-        });
+        self.note(&Differences { lost: Vec::new(), added: excerpt.added });
         match excerpt.packets {
             Packets::Redacted(copy) => copy.write_to(out),
             Packets::Original(packets) => packets.write(out, CarriedSecrets::LeaveOut),

@@ -182,14 +182,7 @@ fn json(open: &OpenMessage) -> Option<String> {
 
 /// Writes the tree, problems and grid as `show` prints them.
 pub(crate) fn write_annotated(out: &mut impl Write, tree: &Tree) -> fmt::Result {
-    message(
-        out,
-        tree,
-        Parts::All,
-        Truncation::Wide,
-        Palette::Plain,
-        |_| None,
-    )
+    message(out, tree, Parts::All, Truncation::Wide, Palette::Plain, |_| None)
 }
 
 #[cfg(test)]
@@ -215,22 +208,12 @@ mod tests {
     #[test]
     fn copies_the_selected_field() {
         let mut message = open(2);
-        let name = message
-            .tree
-            .nodes()
-            .find(|&id| message.tree.path(id) == "Topics[1].Name");
+        let name = message.tree.nodes().find(|&id| message.tree.path(id) == "Topics[1].Name");
         message.select(name.unwrap());
         assert_eq!(text(&message, CopyFormat::Value).unwrap(), "topic-1");
         assert_eq!(text(&message, CopyFormat::Path).unwrap(), "Topics[1].Name");
-        assert_eq!(
-            text(&message, CopyFormat::FieldHex).unwrap(),
-            "0007746f7069632d31"
-        );
-        assert!(
-            text(&message, CopyFormat::Annotated)
-                .unwrap()
-                .contains("\"topic-1\"")
-        );
+        assert_eq!(text(&message, CopyFormat::FieldHex).unwrap(), "0007746f7069632d31");
+        assert!(text(&message, CopyFormat::Annotated).unwrap().contains("\"topic-1\""));
         let json = text(&message, CopyFormat::Json).unwrap();
         assert!(json.contains(r#""Name":"topic-1""#), "{json}");
     }

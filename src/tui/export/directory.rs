@@ -50,10 +50,7 @@ mod tests {
         }
         fs::create_dir(directory.path().join("pages")).unwrap();
         let path = format!("{}/", directory.path().display());
-        assert_eq!(
-            list_directory(&path, &|| false),
-            ["a.BIN", "b.txt", "c.pcap", "pages/"]
-        );
+        assert_eq!(list_directory(&path, &|| false), ["a.BIN", "b.txt", "c.pcap", "pages/"]);
         assert!(list_directory("/no/such/directory/", &|| false).is_empty());
     }
 }

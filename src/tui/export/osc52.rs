@@ -40,10 +40,7 @@ mod tests {
 
     #[test]
     fn text_is_base64_encoded() {
-        assert_eq!(
-            sequence("\x07key", Multiplexer::None),
-            "\x1b]52;c;B2tleQ==\x07"
-        );
+        assert_eq!(sequence("\x07key", Multiplexer::None), "\x1b]52;c;B2tleQ==\x07");
         assert_eq!(
             sequence("key", Multiplexer::Tmux),
             "\x1b]52;c;a2V5\x07\x1bPtmux;\x1b\x1b]52;c;a2V5\x07\x1b\\"

@@ -88,12 +88,7 @@ impl RowsContent {
                 write_exchanges(exchanges, listed, names, is_csv, &mut out)
             }
             ListedRows::Records(index, history) => {
-                let reader = RecordReader {
-                    exchanges,
-                    history,
-                    secrecy: Secrecy::Hide,
-                    stop,
-                };
+                let reader = RecordReader { exchanges, history, secrecy: Secrecy::Hide, stop };
                 write_records(&reader, index, is_csv, &mut out)
             }
         }?;
@@ -134,15 +129,12 @@ fn write_exchanges(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let Some(session) = exchanges.session() else {
-        let rows = listed
-            .iter()
-            .filter_map(|&idx| exchanges.row(idx))
-            .map(|row| {
-                let columns = BATCH_COLUMNS.iter().enumerate();
-                let cells =
-                    columns.map(|(idx, it)| (it.name.to_owned(), row.batch_cell(idx).to_owned()));
-                cells.collect()
-            });
+        let rows = listed.iter().filter_map(|&idx| exchanges.row(idx)).map(|row| {
+            let columns = BATCH_COLUMNS.iter().enumerate();
+            let cells =
+                columns.map(|(idx, it)| (it.name.to_owned(), row.batch_cell(idx).to_owned()));
+            cells.collect()
+        });
         return write_cells(rows, is_csv, out);
     };
     let columns: Result<_, _> = names.iter().map(|name| Column::named(name)).collect();

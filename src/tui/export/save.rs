@@ -167,11 +167,7 @@ impl Saver {
         let choice = self.choice.ok_or("no packets are chosen")?;
         let name = self.output_path(&choice.file_name(name))?;
         let content = SaveContent::Capture(CaptureContent::new(choice, listed, &name)?);
-        Ok(self.track(SaveRequest {
-            name,
-            existing: Existing::Keep,
-            content,
-        }))
+        Ok(self.track(SaveRequest { name, existing: Existing::Keep, content }))
     }
 
     pub(crate) fn ensure_idle(&self) -> Result<(), String> {
@@ -195,10 +191,7 @@ impl Saver {
     /// Retries the last request if `overwrite` is set, and otherwise discards it.
     pub(crate) fn confirm_overwrite(&mut self, overwrite: bool) -> Option<SaveRequest> {
         let request = self.last_request.take().filter(|_| overwrite)?;
-        Some(self.track(SaveRequest {
-            existing: Existing::Replace,
-            ..request
-        }))
+        Some(self.track(SaveRequest { existing: Existing::Replace, ..request }))
     }
 
     /// Records the worker thread's result.
@@ -331,14 +324,8 @@ impl SaveRequest {
             Existing::Keep => OutputFile::create_new(path)?,
             Existing::Replace => OutputFile::create(path)?,
         };
-        let mut out = ProgressWriter {
-            out: file,
-            n_bytes: 0,
-            n_reported: 0,
-            stop,
-            progress,
-            error: None,
-        };
+        let mut out =
+            ProgressWriter { out: file, n_bytes: 0, n_reported: 0, stop, progress, error: None };
         let result = match &self.content {
             SaveContent::Message(message) => message.write(&mut out),
             SaveContent::Capture(capture) => capture.write(exchanges.session(), &mut out, stop),

@@ -39,10 +39,9 @@ pub(super) fn draw(
             (true, false) => ("◆", theme.title(false).bg(Color::Reset)),
             (false, true) if theme == Theme::Plain && is_alarming => ("!", theme.error()),
             // The underline keeps the lowest bar visible.
-            (false, true) => (
-                bar(period.n_exchanges, peak),
-                error.add_modifier(Modifier::UNDERLINED),
-            ),
+            (false, true) => {
+                (bar(period.n_exchanges, peak), error.add_modifier(Modifier::UNDERLINED))
+            }
             (false, false) if period.n_exchanges == 0 => ("·", theme.faint()),
             (false, false) => (bar(period.n_exchanges, peak), theme.ansi(Color::Blue)),
         };
@@ -51,10 +50,7 @@ pub(super) fn draw(
             Some((severity, _)) if !has_errors => (symbol, theme.severity(severity)),
             _ => (symbol, style),
         };
-        let style = match range
-            .as_ref()
-            .is_some_and(|it| it.contains(&usize::from(x)))
-        {
+        let style = match range.as_ref().is_some_and(|it| it.contains(&usize::from(x))) {
             true => style.add_modifier(Modifier::REVERSED),
             false => style,
         };

@@ -67,10 +67,7 @@ struct Item {
 
 impl Item {
     fn text(text: String, style: Style) -> Item {
-        Item {
-            spans: vec![(text, style)],
-            action: None,
-        }
+        Item { spans: vec![(text, style)], action: None }
     }
 
     /// Appends the key of `action`, if it has one. A sequence such as `] e` would not read as keys.
@@ -146,8 +143,7 @@ impl Summary<'_> {
 
     /// Whether the findings include a warning or an error. Healthy clusters return error codes too.
     pub(super) fn is_alarming(&self) -> bool {
-        self.findings
-            .is_some_and(|it| it.n_errors + it.n_warnings > 0)
+        self.findings.is_some_and(|it| it.n_errors + it.n_warnings > 0)
     }
 
     pub(super) fn error_style(&self, theme: Theme) -> Style {

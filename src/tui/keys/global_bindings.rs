@@ -15,38 +15,18 @@ pub(super) const GLOBAL: &[Section] = &[
     section(
         "general",
         &[
-            bind(
-                &[Char('q')],
-                Everywhere,
-                Quit,
-                "quit, or close a view or the help",
-            ),
+            bind(&[Char('q')], Everywhere, Quit, "quit, or close a view or the help"),
             bind(&[Ctrl('c')], Everywhere, Exit, "quit from anywhere"),
-            bind(
-                &[Char('?'), Code(KeyCode::F(1))],
-                Everywhere,
-                Help,
-                "show this help",
-            ),
+            bind(&[Char('?'), Code(KeyCode::F(1))], Everywhere, Help, "show this help"),
             bind(
                 &[Code(KeyCode::Esc)],
                 Everywhere,
                 Back,
                 "go back: cancel, close or leave the message",
             ),
-            bind(
-                &[Char(':')],
-                Everywhere,
-                Command,
-                "enter a command or an exchange number",
-            ),
+            bind(&[Char(':')], Everywhere, Command, "enter a command or an exchange number"),
             bind(&[Code(KeyCode::Tab)], Everywhere, NextPane, "next pane"),
-            bind(
-                &[Code(KeyCode::BackTab)],
-                Everywhere,
-                PreviousPane,
-                "previous pane",
-            ),
+            bind(&[Code(KeyCode::BackTab)], Everywhere, PreviousPane, "previous pane"),
             bind(&[Ctrl('t')], Everywhere, NextTheme, "next theme"),
             bind(&[Ctrl('z')], Everywhere, Suspend, "suspend to the shell"),
         ],
@@ -55,36 +35,11 @@ pub(super) const GLOBAL: &[Section] = &[
         "navigation",
         &[
             bind(&[Char('k'), Code(KeyCode::Up)], Everywhere, Up, "move up"),
-            bind(
-                &[Char('j'), Code(KeyCode::Down)],
-                Everywhere,
-                Down,
-                "move down",
-            ),
-            bind(
-                &[Ctrl('u'), Code(KeyCode::PageUp)],
-                Everywhere,
-                PageUp,
-                "page up",
-            ),
-            bind(
-                &[Ctrl('d'), Code(KeyCode::PageDown)],
-                Everywhere,
-                PageDown,
-                "page down",
-            ),
-            bind(
-                &[Char('g'), Code(KeyCode::Home)],
-                Everywhere,
-                Top,
-                "go to first",
-            ),
-            bind(
-                &[Char('G'), Code(KeyCode::End)],
-                Everywhere,
-                Bottom,
-                "go to last",
-            ),
+            bind(&[Char('j'), Code(KeyCode::Down)], Everywhere, Down, "move down"),
+            bind(&[Ctrl('u'), Code(KeyCode::PageUp)], Everywhere, PageUp, "page up"),
+            bind(&[Ctrl('d'), Code(KeyCode::PageDown)], Everywhere, PageDown, "page down"),
+            bind(&[Char('g'), Code(KeyCode::Home)], Everywhere, Top, "go to first"),
+            bind(&[Char('G'), Code(KeyCode::End)], Everywhere, Bottom, "go to last"),
             bind(
                 &[Char('n')],
                 Everywhere,
@@ -97,24 +52,9 @@ pub(super) const GLOBAL: &[Section] = &[
                 PreviousExchange,
                 "previous exchange, message, version, difference or event",
             ),
-            bind(
-                &[Ctrl('o'), Alt(KeyCode::Left)],
-                Everywhere,
-                Earlier,
-                "jump back",
-            ),
-            bind(
-                &[Ctrl('p'), Alt(KeyCode::Right)],
-                Everywhere,
-                Later,
-                "jump forward",
-            ),
-            bind(
-                &[Char('L')],
-                Everywhere,
-                Follow,
-                "follow: keep the newest exchange selected",
-            ),
+            bind(&[Ctrl('o'), Alt(KeyCode::Left)], Everywhere, Earlier, "jump back"),
+            bind(&[Ctrl('p'), Alt(KeyCode::Right)], Everywhere, Later, "jump forward"),
+            bind(&[Char('L')], Everywhere, Follow, "follow: keep the newest exchange selected"),
         ],
     ),
     section(
@@ -144,12 +84,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 Previous(Target::Problem),
                 "previous exchange with a problem",
             ),
-            bind(
-                &[Pair(']', 'a')],
-                Everywhere,
-                Next(Target::Api),
-                "next exchange with this API",
-            ),
+            bind(&[Pair(']', 'a')], Everywhere, Next(Target::Api), "next exchange with this API"),
             bind(
                 &[Pair('[', 'a')],
                 Everywhere,
@@ -205,12 +140,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 "previous exchange with this correlation id",
             ),
             bind(&[Pair(']', 'b')], Everywhere, NextBookmark, "next bookmark"),
-            bind(
-                &[Pair('[', 'b')],
-                Everywhere,
-                PreviousBookmark,
-                "previous bookmark",
-            ),
+            bind(&[Pair('[', 'b')], Everywhere, PreviousBookmark, "previous bookmark"),
         ],
     ),
     section(
@@ -261,12 +191,7 @@ pub(super) const GLOBAL: &[Section] = &[
             ),
             bind(&[Char('.')], Everywhere, NextHit, "next match"),
             bind(&[Char(',')], Everywhere, PreviousHit, "previous match"),
-            bind(
-                &[Char('b')],
-                Everywhere,
-                Bookmark,
-                "add a bookmark with a note, or remove it",
-            ),
+            bind(&[Char('b')], Everywhere, Bookmark, "add a bookmark with a note, or remove it"),
         ],
     ),
     section(
@@ -290,12 +215,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 Compare,
                 "mark a message; on a second one, compare the two",
             ),
-            bind(
-                &[Char('W')],
-                Everywhere,
-                WireDiagram,
-                "wire diagram of the API",
-            ),
+            bind(&[Char('W')], Everywhere, WireDiagram, "wire diagram of the API"),
             bind(&[Char('Z')], Everywhere, Schema, "schema of the API"),
             bind(
                 &[Char('Y')],
@@ -303,18 +223,8 @@ pub(super) const GLOBAL: &[Section] = &[
                 Example,
                 "example of the API; again, its smallest message",
             ),
-            bind(
-                &[Char('N')],
-                Everywhere,
-                Notes,
-                "notes about the capture, message or API",
-            ),
-            bind(
-                &[Char('V')],
-                Everywhere,
-                Pasted,
-                "return to the pasted messages",
-            ),
+            bind(&[Char('N')], Everywhere, Notes, "notes about the capture, message or API"),
+            bind(&[Char('V')], Everywhere, Pasted, "return to the pasted messages"),
         ],
     ),
     section(
@@ -326,18 +236,8 @@ pub(super) const GLOBAL: &[Section] = &[
                 OtherSide,
                 "toggle request/response, or next pasted message",
             ),
-            bind(
-                &[Char('|')],
-                Everywhere,
-                BothSides,
-                "show request and response side by side",
-            ),
-            bind(
-                &[Char('m')],
-                Everywhere,
-                Meanings,
-                "show or hide field descriptions",
-            ),
+            bind(&[Char('|')], Everywhere, BothSides, "show request and response side by side"),
+            bind(&[Char('m')], Everywhere, Meanings, "show or hide field descriptions"),
             bind(
                 &[Char('i')],
                 Everywhere,
@@ -350,12 +250,7 @@ pub(super) const GLOBAL: &[Section] = &[
     section(
         "layout",
         &[
-            bind(
-                &[Char('z')],
-                Everywhere,
-                Zoom,
-                "maximise or restore the pane",
-            ),
+            bind(&[Char('z')], Everywhere, Zoom, "maximise or restore the pane"),
             bind(
                 &[Char('+')],
                 Everywhere,
@@ -368,18 +263,8 @@ pub(super) const GLOBAL: &[Section] = &[
                 Lower,
                 "decrease the pane's height, or the timeline's zoom",
             ),
-            bind(
-                &[Char('<')],
-                Everywhere,
-                BorderLeft,
-                "move the vertical divider left",
-            ),
-            bind(
-                &[Char('>')],
-                Everywhere,
-                BorderRight,
-                "move the vertical divider right",
-            ),
+            bind(&[Char('<')], Everywhere, BorderLeft, "move the vertical divider left"),
+            bind(&[Char('>')], Everywhere, BorderRight, "move the vertical divider right"),
         ],
     ),
     section(
@@ -387,36 +272,11 @@ pub(super) const GLOBAL: &[Section] = &[
         &[
             bind(&[Char('R')], Everywhere, Records, "records"),
             bind(&[Char('S')], Everywhere, Show(ViewShortcut::Stats), "stats"),
-            bind(
-                &[Char('C')],
-                Everywhere,
-                Show(ViewShortcut::Connections),
-                "connections",
-            ),
-            bind(
-                &[Char('U')],
-                Everywhere,
-                Show(ViewShortcut::Groups),
-                "groups",
-            ),
-            bind(
-                &[Char('T')],
-                Everywhere,
-                Show(ViewShortcut::Transactions),
-                "transactions",
-            ),
-            bind(
-                &[Char('P')],
-                Everywhere,
-                Show(ViewShortcut::Problems),
-                "findings",
-            ),
-            bind(
-                &[Char('A')],
-                Everywhere,
-                Show(ViewShortcut::Apis),
-                "reference",
-            ),
+            bind(&[Char('C')], Everywhere, Show(ViewShortcut::Connections), "connections"),
+            bind(&[Char('U')], Everywhere, Show(ViewShortcut::Groups), "groups"),
+            bind(&[Char('T')], Everywhere, Show(ViewShortcut::Transactions), "transactions"),
+            bind(&[Char('P')], Everywhere, Show(ViewShortcut::Problems), "findings"),
+            bind(&[Char('A')], Everywhere, Show(ViewShortcut::Apis), "reference"),
         ],
     ),
 ];

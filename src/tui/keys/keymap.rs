@@ -29,9 +29,7 @@ impl Default for Keymap {
                 binding,
             })
         });
-        Keymap {
-            rows: rows.collect(),
-        }
+        Keymap { rows: rows.collect() }
     }
 }
 
@@ -69,11 +67,7 @@ impl Keymap {
             false => Ok(()),
             true => {
                 let names: Vec<String> = bindings().map(|binding| binding.action.name()).collect();
-                Err(unknown_name(
-                    "action",
-                    name,
-                    names.iter().map(String::as_str),
-                ))
+                Err(unknown_name("action", name, names.iter().map(String::as_str)))
             }
         }
     }
@@ -82,10 +76,8 @@ impl Keymap {
     pub(crate) fn release_taken_defaults(&mut self) {
         let is_default =
             |row: &ActiveBinding| row.binding.action.is_recent() && row.keys == row.binding.keys;
-        let others = self
-            .rows
-            .iter()
-            .filter(|row| !is_default(row) && row.binding.scope != Scope::Editing);
+        let others =
+            self.rows.iter().filter(|row| !is_default(row) && row.binding.scope != Scope::Editing);
         let taken: Vec<Key> = others
             .flat_map(|row| &row.keys)
             .map(|&key| match key {
@@ -125,8 +117,7 @@ impl Keymap {
             return None;
         };
         let mut keys = self.rows.iter().flat_map(|row| &row.keys);
-        keys.any(|key| matches!(key, Key::Pair(first, _) if *first == c))
-            .then_some(c)
+        keys.any(|key| matches!(key, Key::Pair(first, _) if *first == c)).then_some(c)
     }
 
     /// Describes each key that can follow `first`, such as `e with an error`.
@@ -252,16 +243,10 @@ pub(crate) fn parse_key(text: &str) -> Result<Key, String> {
     if let Some(code) = named(&lower) {
         return Ok(Key::Code(code));
     }
-    let function = lower
-        .strip_prefix('f')
-        .and_then(|digits| digits.parse().ok());
+    let function = lower.strip_prefix('f').and_then(|digits| digits.parse().ok());
     match function {
         Some(n @ 1..=24) => Ok(Key::Code(KeyCode::F(n))),
-        _ => Err(unknown_name(
-            "key",
-            text,
-            NAMED_KEYS.iter().map(|(name, _)| *name),
-        )),
+        _ => Err(unknown_name("key", text, NAMED_KEYS.iter().map(|(name, _)| *name))),
     }
 }
 
@@ -312,11 +297,6 @@ mod tests {
         keymap.bind("quit", vec![Key::Char('Q')]).unwrap();
         assert_eq!(press(&keymap, 'q'), None);
         assert_eq!(press(&keymap, 'Q'), Some(Action::Quit));
-        assert!(
-            keymap
-                .bind("quits", Vec::new())
-                .unwrap_err()
-                .contains("quit")
-        );
+        assert!(keymap.bind("quits", Vec::new()).unwrap_err().contains("quit"));
     }
 }

@@ -154,10 +154,7 @@ impl Action {
     /// Whether the action moves a cursor.
     pub(crate) fn is_move(self) -> bool {
         use Action::{Bottom, Down, Left, PageDown, PageUp, Right, Top, Up};
-        matches!(
-            self,
-            Up | Down | Left | Right | PageUp | PageDown | Top | Bottom
-        )
+        matches!(self, Up | Down | Left | Right | PageUp | PageDown | Top | Bottom)
     }
 
     /// Whether the action folds the tree, or moves between the bytes or buffers of a message.
@@ -228,12 +225,7 @@ pub(crate) struct Binding {
 }
 
 const fn bind(keys: &'static [Key], scope: Scope, action: Action, help: &'static str) -> Binding {
-    Binding {
-        keys,
-        scope,
-        action,
-        help,
-    }
+    Binding { keys, scope, action, help }
 }
 
 /// Bindings that share a heading in the help.

@@ -12,12 +12,7 @@ pub(super) const TABS: &[Section] = &[section(
             Action::Tab(Tab::Exchanges),
             "exchanges: requests and their responses",
         ),
-        bind(
-            &[Char('2')],
-            Everywhere,
-            Action::Tab(Tab::Records),
-            "records: keys and values",
-        ),
+        bind(&[Char('2')], Everywhere, Action::Tab(Tab::Records), "records: keys and values"),
         bind(
             &[Char('3')],
             Everywhere,
@@ -30,12 +25,7 @@ pub(super) const TABS: &[Section] = &[section(
             Action::Tab(Tab::Stats),
             "stats: counts, sizes and latencies",
         ),
-        bind(
-            &[Char('5')],
-            Everywhere,
-            Action::Tab(Tab::Groups),
-            "groups: members and rebalances",
-        ),
+        bind(&[Char('5')], Everywhere, Action::Tab(Tab::Groups), "groups: members and rebalances"),
         bind(
             &[Char('6')],
             Everywhere,

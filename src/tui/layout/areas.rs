@@ -35,9 +35,7 @@ impl Areas {
     /// The area of the pager: everything above the status and hint lines.
     pub(crate) fn pager(&self, screen: Rect) -> Rect {
         Rect {
-            height: screen
-                .height
-                .saturating_sub(self.status.height + self.hints.height),
+            height: screen.height.saturating_sub(self.status.height + self.hints.height),
             ..screen
         }
     }
@@ -103,11 +101,7 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let tiny = area.height < 12 || area.width < 40;
     let bars = if area.height < 6 { 0 } else { 1 };
     let is_long = content.has_long_status || area.height >= TALL_SCREEN_HEIGHT;
-    let status = if is_long && area.height >= 20 {
-        2
-    } else {
-        bars
-    };
+    let status = if is_long && area.height >= 20 { 2 } else { bars };
     let notes = match layout.zoomed || tiny {
         true => 0,
         false => content.note_rows.min(area.height / 4 + 1),
@@ -119,13 +113,8 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
         Constraint::Length(bars),
     ])
     .areas(area);
-    let mut areas = Areas {
-        notes,
-        status,
-        hints,
-        active_side: content.active_side,
-        ..Areas::default()
-    };
+    let mut areas =
+        Areas { notes, status, hints, active_side: content.active_side, ..Areas::default() };
     if content.list_share == ListShare::All {
         areas.exchanges = main;
         return areas;
@@ -248,25 +237,18 @@ fn divide_message(
         (trees, grid)
     } else {
         // A short message leaves the spare rows of its grid to the tree.
-        let needed = content
-            .grid_rows
-            .and_then(|rows| rows.checked_add(GRID_HEADER_ROWS));
+        let needed = content.grid_rows.and_then(|rows| rows.checked_add(GRID_HEADER_ROWS));
         let needed = needed.and_then(|rows| u16::try_from(rows).ok());
         let (_, share) = shares(layout, content.list_share);
         let mut default = share.min(needed.unwrap_or(u16::MAX));
         // Make the grid as tall as the inspector beside it.
         if layout.show_inspector && !content.is_paired && inspector_fits_beside(content, message) {
-            let max = message
-                .height
-                .saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
+            let max = message.height.saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
             default = default.max(INSPECTOR_HEIGHT.min(max));
         }
         let rows = layout.splits.grid_rows.unwrap_or(default);
-        let rows = clamp_max_first(
-            MIN_GRID_HEIGHT,
-            rows,
-            message.height.saturating_sub(MIN_TREE_HEIGHT),
-        );
+        let rows =
+            clamp_max_first(MIN_GRID_HEIGHT, rows, message.height.saturating_sub(MIN_TREE_HEIGHT));
         let [trees, grid] =
             Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(message);
         (trees, grid)
@@ -296,11 +278,7 @@ fn divide_sides(layout: &ScreenLayout, content: LayoutContent, trees: Rect, area
     };
     let grids = areas.grid;
     if !grids.is_empty() {
-        let below = |tree: Rect| Rect {
-            x: tree.x,
-            width: tree.width,
-            ..grids
-        };
+        let below = |tree: Rect| Rect { x: tree.x, width: tree.width, ..grids };
         (areas.grid, areas.other_grid) = (below(areas.tree), below(areas.other));
     }
 }
@@ -339,10 +317,7 @@ fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Ar
         // Do not cover the focused pane.
         areas.inspector = bottom_right(grid);
     } else if grid.y > main.y {
-        areas.inspector = bottom_right(Rect {
-            height: grid.y - main.y,
-            ..main
-        });
+        areas.inspector = bottom_right(Rect { height: grid.y - main.y, ..main });
     } else if !grid.is_empty() {
         [areas.grid, areas.inspector] = split_bottom(grid, inspector_height(grid));
     } else if !areas.exchanges.is_empty() && !areas.tree.is_empty() {
@@ -392,16 +367,8 @@ mod tests {
 
     #[test]
     fn every_visible_pane_has_content_rows() {
-        let custom = |exchanges, grid_rows| Splits {
-            exchanges,
-            grid_rows,
-            ..Splits::default()
-        };
-        let splits = [
-            Splits::default(),
-            custom(Some(0), Some(0)),
-            custom(Some(99), Some(99)),
-        ];
+        let custom = |exchanges, grid_rows| Splits { exchanges, grid_rows, ..Splits::default() };
+        let splits = [Splits::default(), custom(Some(0), Some(0)), custom(Some(99), Some(99))];
         for (width, height) in (20..=260).flat_map(|w| (6..=60).map(move |h| (w, h))) {
             for pane in [Pane::Exchanges, Pane::Tree, Pane::Grid] {
                 for (splits, paired) in splits.iter().zip([false, true, false]) {

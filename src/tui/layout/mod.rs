@@ -112,10 +112,7 @@ pub(super) enum Divider {
 
 impl ScreenLayout {
     pub(super) fn new(width: u16, height: u16) -> ScreenLayout {
-        ScreenLayout {
-            size: (width, height),
-            ..ScreenLayout::default()
-        }
+        ScreenLayout { size: (width, height), ..ScreenLayout::default() }
     }
 
     /// The tab bar and the summary row. A short terminal has only the first, or neither.
@@ -164,8 +161,7 @@ impl ScreenLayout {
 
     /// The user's choice, or else whether both trees of a pair would keep their columns.
     pub(super) fn wants_pair(&self) -> bool {
-        self.side_by_side
-            .unwrap_or(self.size.0 > 2 * FULL_TREE_WIDTH)
+        self.side_by_side.unwrap_or(self.size.0 > 2 * FULL_TREE_WIDTH)
     }
 
     /// Closes the inspector, ends the zoom or leaves the grid. Returns false if none applies.

@@ -23,10 +23,7 @@ pub(crate) struct ActiveQuery {
 impl ActiveQuery {
     /// Lists every exchange in capture order.
     pub(crate) fn clear(&mut self) {
-        *self = ActiveQuery {
-            n_discarded: self.n_discarded,
-            ..ActiveQuery::default()
-        };
+        *self = ActiveQuery { n_discarded: self.n_discarded, ..ActiveQuery::default() };
     }
 
     pub(crate) fn n_discarded(&self) -> usize {
@@ -70,11 +67,8 @@ impl ActiveQuery {
     /// Lists exactly `members`, in capture order.
     pub(crate) fn set_subset(&mut self, label: String, members: Arc<Vec<u32>>) {
         self.query = Query::default();
-        self.result = Some(QueryResult {
-            members: Arc::clone(&members),
-            examined: usize::MAX,
-            done: true,
-        });
+        self.result =
+            Some(QueryResult { members: Arc::clone(&members), examined: usize::MAX, done: true });
         self.subset = Some((label, members));
         self.discard(self.n_discarded);
     }
@@ -108,9 +102,7 @@ impl ActiveQuery {
     pub(crate) fn len(&self, total: usize) -> usize {
         self.result
             .as_ref()
-            .map_or(total.saturating_sub(self.n_discarded), |result| {
-                result.members.len()
-            })
+            .map_or(total.saturating_sub(self.n_discarded), |result| result.members.len())
     }
 
     /// The exchange at a list position.

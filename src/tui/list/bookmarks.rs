@@ -64,12 +64,7 @@ impl Line {
             Anchor::Number => (Some(VERSION), None),
             Anchor::Position(position) => (Some(VERSION), Some(position)),
         };
-        Line {
-            version,
-            n: idx + 1,
-            note: Some(bookmark.note.clone()),
-            position,
-        }
+        Line { version, n: idx + 1, note: Some(bookmark.note.clone()), position }
     }
 
     /// The exchange index and bookmark in `text`, or what is wrong with it.
@@ -116,9 +111,7 @@ impl Bookmarks {
             })?;
             // Lines of different versions can have the same number and mean different exchanges.
             let displaced = bookmarks.attached.insert(idx, bookmark);
-            bookmarks
-                .detached
-                .extend(displaced.map(|other| (idx, other)));
+            bookmarks.detached.extend(displaced.map(|other| (idx, other)));
         }
         Ok(bookmarks)
     }
@@ -152,10 +145,7 @@ impl Bookmarks {
         let own = self.entries().filter(|&it| is_kept(identity(it)));
         let foreign = stored.entries().filter(|&it| is_foreign(identity(it)));
         let entries = own.chain(foreign).map(|(idx, it)| (idx, it.clone()));
-        Bookmarks {
-            detached: entries.collect(),
-            ..Bookmarks::default()
-        }
+        Bookmarks { detached: entries.collect(), ..Bookmarks::default() }
     }
 
     fn entries(&self) -> impl Iterator<Item = (usize, &Bookmark)> {
@@ -210,8 +200,7 @@ impl Bookmarks {
     /// Hides the bookmarks whose number may be out of date until they are attached again.
     pub(in crate::tui) fn detach_all(&mut self) {
         let is_anchored = |_: &usize, bookmark: &mut Bookmark| bookmark.anchor != Anchor::Number;
-        self.detached
-            .extend(self.attached.extract_if(.., is_anchored));
+        self.detached.extend(self.attached.extract_if(.., is_anchored));
     }
 
     pub(in crate::tui) fn n_detached(&self) -> usize {
@@ -235,19 +224,15 @@ impl Bookmarks {
     }
 
     pub(in crate::tui) fn detached_positions(&self) -> impl Iterator<Item = Position> {
-        self.detached
-            .iter()
-            .filter_map(|(_, bookmark)| match bookmark.anchor {
-                Anchor::Position(position) => Some(position),
-                _ => None,
-            })
+        self.detached.iter().filter_map(|(_, bookmark)| match bookmark.anchor {
+            Anchor::Position(position) => Some(position),
+            _ => None,
+        })
     }
 
     /// Shows the detached bookmarks with `anchor` on exchange `idx`. Notes on one exchange are joined.
     pub(in crate::tui) fn attach(&mut self, anchor: Anchor, idx: usize) {
-        let found = self
-            .detached
-            .extract_if(.., |(_, bookmark)| bookmark.anchor == anchor);
+        let found = self.detached.extract_if(.., |(_, bookmark)| bookmark.anchor == anchor);
         for (_, mut bookmark) in found {
             if let Some(other) = self.attached.remove(&idx) {
                 let mut notes = vec![other.note, bookmark.note];
@@ -294,19 +279,9 @@ mod tests {
             }
             bookmarks
         };
-        let base = with(&[
-            (0, "same"),
-            (1, "we remove"),
-            (2, "they remove"),
-            (3, "old"),
-        ]);
+        let base = with(&[(0, "same"), (1, "we remove"), (2, "they remove"), (3, "old")]);
         let ours = with(&[(0, "same"), (2, "they remove"), (3, "ours"), (4, "we add")]);
-        let stored = with(&[
-            (0, "same"),
-            (1, "we remove"),
-            (3, "theirs"),
-            (5, "they add"),
-        ]);
+        let stored = with(&[(0, "same"), (1, "we remove"), (3, "theirs"), (5, "they add")]);
         let merged = ours.merged(&base, &stored);
         let notes = Vec::from_iter(merged.entries().map(|(_, bookmark)| &bookmark.note));
         assert_eq!(notes, ["same", "ours", "we add", "theirs", "they add"]);

@@ -61,11 +61,7 @@ impl ListWidget<'_> {
                 continue;
             }
             let y = 1 + u16::try_from(position - list.scroll).unwrap_or(u16::MAX);
-            let line = Rect {
-                y: area.y + y,
-                height: 1,
-                ..area
-            };
+            let line = Rect { y: area.y + y, height: 1, ..area };
             self.draw_row(ui, &layout, (position, row), line, buffer);
             if position == list.selected {
                 ui.theme.paint_selection(is_focused, line, buffer);
@@ -119,11 +115,8 @@ impl ListWidget<'_> {
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
-            let text = aligned(
-                text.unwrap_or(PENDING_CELL),
-                visible.width,
-                column.is_right_aligned(),
-            );
+            let text =
+                aligned(text.unwrap_or(PENDING_CELL), visible.width, column.is_right_aligned());
             let end = text_at(buffer, line, to_u16(visible.x), 0, &text, style);
             // Marks are characters in the gap, so that they survive the selection's colour.
             let (mark, style) = match column.name.as_str() {
@@ -137,11 +130,8 @@ impl ListWidget<'_> {
 
     /// Draws the scrollbar if the list is longer than its pane, and returns the remaining area.
     fn draw_scrollbar(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) -> Rect {
-        let rows = Rect {
-            y: area.y.saturating_add(1),
-            height: area.height.saturating_sub(1),
-            ..area
-        };
+        let rows =
+            Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area };
         if self.list.len() <= usize::from(rows.height) {
             return area;
         }
@@ -158,10 +148,7 @@ impl ListWidget<'_> {
             marks: &[(Mark::Bookmark, &bookmarks), (Mark::Hit, self.matches)],
         };
         scrollbar::draw(ui.theme, &scrolled, rows, buffer);
-        Rect {
-            width: area.width.saturating_sub(scrollbar::WIDTH),
-            ..area
-        }
+        Rect { width: area.width.saturating_sub(scrollbar::WIDTH), ..area }
     }
 }
 
@@ -178,12 +165,9 @@ fn heading(list: &ExchangeList) -> String {
         Some(idx) if list.members().is_none() => {
             text.push_str(&format!("{unit} {} of {}", idx + 1, list.total));
         }
-        Some(idx) if query.filter.is_empty() && !list.hides_routine() => text.push_str(&format!(
-            "{unit} {}, {} of {}",
-            idx + 1,
-            list.selected + 1,
-            list.len()
-        )),
+        Some(idx) if query.filter.is_empty() && !list.hides_routine() => {
+            text.push_str(&format!("{unit} {}, {} of {}", idx + 1, list.selected + 1, list.len()))
+        }
         Some(idx) => text.push_str(&format!(
             "{unit} {}, {} of {} ({} total)",
             idx + 1,
@@ -261,9 +245,5 @@ fn to_u16(x: usize) -> u16 {
 fn aligned(text: &str, width: usize, right: bool) -> String {
     let text = cut_to_width(text, width);
     let pad = " ".repeat(width.saturating_sub(text.width()));
-    if right {
-        format!("{pad}{text}")
-    } else {
-        format!("{text}{pad}")
-    }
+    if right { format!("{pad}{text}") } else { format!("{text}{pad}") }
 }

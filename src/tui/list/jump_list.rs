@@ -57,10 +57,7 @@ mod tests {
     use super::*;
 
     fn location(idx: usize) -> JumpLocation {
-        JumpLocation {
-            idx,
-            side: Side::Request,
-        }
+        JumpLocation { idx, side: Side::Request }
     }
 
     #[test]

@@ -36,16 +36,8 @@ pub(super) use unit::Unit;
 pub(super) const SLOWEST_FIRST: &str = "-latency_last";
 
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
-const SORT_PRESETS: [&str; 8] = [
-    SLOWEST_FIRST,
-    "latency",
-    "-bytes",
-    "api",
-    "client_id",
-    "-records",
-    "-problems",
-    "",
-];
+const SORT_PRESETS: [&str; 8] =
+    [SLOWEST_FIRST, "latency", "-bytes", "api", "client_id", "-records", "-problems", ""];
 
 /// The state of the exchange list.
 #[derive(Debug, Default)]
@@ -238,10 +230,7 @@ impl ExchangeList {
         if is_resorted {
             self.selected = 0;
         }
-        Effect::Choose {
-            query: self.query.effective(),
-            so_far: QueryResult::default(),
-        }
+        Effect::Choose { query: self.query.effective(), so_far: QueryResult::default() }
     }
 
     /// Lists exactly `members`, which are ascending, and selects one of them or else the first.
@@ -312,17 +301,9 @@ impl ExchangeList {
 
     /// The current query with the next of `SORT_PRESETS`.
     pub(super) fn with_next_sort_preset(&self) -> Query {
-        let current = SORT_PRESETS
-            .iter()
-            .position(|sort| *sort == self.query().sort);
+        let current = SORT_PRESETS.iter().position(|sort| *sort == self.query().sort);
         let next = current.map_or(0, |at| (at + 1) % SORT_PRESETS.len());
-        self.with_sort(
-            SORT_PRESETS
-                .get(next)
-                .copied()
-                .unwrap_or_default()
-                .to_owned(),
-        )
+        self.with_sort(SORT_PRESETS.get(next).copied().unwrap_or_default().to_owned())
     }
 
     /// The current query sorted by the cursor column: ascending, then descending, then unsorted.
@@ -417,11 +398,7 @@ impl ExchangeList {
         history: &mut History,
     ) -> Result<String, String> {
         let is_present = self.columns.all().iter().any(|column| column.name == name);
-        let (sign, verb) = if is_present {
-            ('-', "removed")
-        } else {
-            ('+', "added")
-        };
+        let (sign, verb) = if is_present { ('-', "removed") } else { ('+', "added") };
         self.set_columns(&[format!("{sign}{name}")], history)?;
         Ok(format!("{verb} column {name}"))
     }
@@ -445,11 +422,7 @@ impl ExchangeList {
     /// The width of the pane without its scrollbar, if it has one.
     fn width_for_columns(&self, area: Rect) -> usize {
         let height = usize::from(area.height).saturating_sub(LIST_HEADER_ROWS);
-        let bar = if self.len() > height {
-            scrollbar::WIDTH
-        } else {
-            0
-        };
+        let bar = if self.len() > height { scrollbar::WIDTH } else { 0 };
         usize::from(area.width.saturating_sub(bar))
     }
 }

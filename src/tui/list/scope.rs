@@ -66,11 +66,7 @@ impl ExchangeList {
         let condition = format!("time >= {} && time <= {}", literal(start), literal(end));
         let filter = conjunction(&base, &condition);
         let query = self.with_filter(filter.clone());
-        self.scope.range = Some(TimeRange {
-            filter,
-            base,
-            times,
-        });
+        self.scope.range = Some(TimeRange { filter, base, times });
         query
     }
 
@@ -82,10 +78,7 @@ impl ExchangeList {
             previous: self.query().clone(),
             subset: self.query.take_subset(),
         });
-        self.set_query(Query {
-            filter,
-            ..Query::default()
-        })
+        self.set_query(Query { filter, ..Query::default() })
     }
 
     /// Undoes [`Self::show_connection`], if its filter is still active.

@@ -19,8 +19,7 @@ impl ExchangeList {
         self.query.discard(n);
         let position = selected.map_or(0, |idx| self.position_of(idx));
         let shift = self.selected.saturating_sub(position);
-        self.rows
-            .drain(..shift.saturating_sub(self.first_row).min(self.rows.len()));
+        self.rows.drain(..shift.saturating_sub(self.first_row).min(self.rows.len()));
         self.first_row = self.first_row.saturating_sub(shift);
         (self.selected, self.scroll) = (position, self.scroll.saturating_sub(shift));
         self.discarded = (selected.filter(|&idx| idx < n && !self.follows)).map(|idx| (idx, row));

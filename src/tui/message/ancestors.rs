@@ -9,10 +9,7 @@ const SEPARATOR: &str = " › ";
 /// The path down to and including node `id`, without the steps that the next one implies.
 pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
     let tree = message.tree.as_ref();
-    let summariser = Summariser {
-        tree,
-        leaves: &message.leaves,
-    };
+    let summariser = Summariser { tree, leaves: &message.leaves };
     let mut labels = Vec::new();
     let mut is_list = false;
     let path = std::iter::once(id).chain(tree.ancestors(id));
@@ -22,10 +19,7 @@ pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
         };
         // An element stands for its list, and a field for what only wraps it.
         let is_wrapper = node.role == Role::Compressed
-            || matches!(
-                node.shape,
-                Shape::TaggedFields { .. } | Shape::TaggedField { .. }
-            );
+            || matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. });
         let is_implied = is_list || is_wrapper && step != id;
         is_list = node.index.is_some();
         let subject = node.index.and_then(|_| summariser.subject(step));

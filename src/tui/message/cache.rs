@@ -28,8 +28,7 @@ impl MessageCache {
 
     pub(super) fn store_view_state(&mut self, message: &OpenMessage) {
         if message.offered_error != Some(message.selected()) {
-            self.view_states
-                .insert(message.kind(), ViewState::of(message));
+            self.view_states.insert(message.kind(), ViewState::of(message));
         }
     }
 
@@ -48,9 +47,7 @@ impl MessageCache {
         message: Option<&mut OpenMessage>,
     ) -> bool {
         let edits = self.edits.remove(&id);
-        message
-            .zip(edits)
-            .is_some_and(|(message, edits)| message.restore_edits(edits))
+        message.zip(edits).is_some_and(|(message, edits)| message.restore_edits(edits))
     }
 
     pub(super) fn has_edits(&self) -> bool {

@@ -47,9 +47,7 @@ pub(super) fn decode_as(
     if let Choice::Whole(Interpretation::Structure { at, .. }) | Choice::Excerpt { at, .. } = choice
         && at >= len
     {
-        return Err(format!(
-            "offset {at} is beyond the end of the message ({len} bytes)"
-        ));
+        return Err(format!("offset {at} is beyond the end of the message ({len} bytes)"));
     }
     Ok(match choice {
         Choice::Whole(interpretation) => {
@@ -105,17 +103,9 @@ fn parse_choice(
         false => line.to_owned(),
     };
     let mode = DecodeFlags::parse(&flags).and_then(DecodeFlags::mode);
-    let message = |direction, api, version| Interpretation::Message {
-        direction,
-        api,
-        version,
-    };
+    let message = |direction, api, version| Interpretation::Message { direction, api, version };
     let interpretation = match mode.map_err(|error| error.to_string())? {
-        DecodeMode::Structure {
-            plan,
-            is_version_fixed: true,
-            ..
-        } => {
+        DecodeMode::Structure { plan, is_version_fixed: true, .. } => {
             let fits = |at: usize| frame.get(at..).is_some_and(|rest| plan.fits(rest));
             let at = match (offset, cursor) {
                 (Some(at), _) => at,
@@ -129,11 +119,7 @@ fn parse_choice(
                     );
                 }
             };
-            Interpretation::Structure {
-                name: plan.name.to_owned(),
-                version: plan.version,
-                at,
-            }
+            Interpretation::Structure { name: plan.name.to_owned(), version: plan.version, at }
         }
         _ if offset.is_some_and(|at| at > 0) => {
             let at = offset.unwrap_or_default();
@@ -158,11 +144,9 @@ fn expand(line: &str, side: Side) -> Result<String, String> {
         [api, version, direction @ ("request" | "response")] => (api, version, direction),
         [_, _, other] => return Err(format!("\"{other}\" is neither request nor response")),
         _ => {
-            return Err(
-                "expected Metadata 12 response, RecordBatch or the like, or the flags \
+            return Err("expected Metadata 12 response, RecordBatch or the like, or the flags \
                         of decode"
-                    .to_owned(),
-            );
+                .to_owned());
         }
     };
     Ok(format!("--{direction} --api {api} --version {version}"))
@@ -204,10 +188,7 @@ mod tests {
             })
         );
         let structure = read("DeleteTopicsRequest:6@0x1f");
-        assert!(matches!(
-            structure,
-            Ok(Interpretation::Structure { at: 31, .. })
-        ));
+        assert!(matches!(structure, Ok(Interpretation::Structure { at: 31, .. })));
         let decompressed = parse_interpretation("DeleteTopicsRequest:6", Side::Request, None);
         assert!(decompressed.unwrap_err().contains("decompressed"));
         for invalid in [
@@ -222,10 +203,6 @@ mod tests {
         ] {
             assert!(read(invalid).is_err(), "{invalid}");
         }
-        assert!(
-            read("DeleteTopicRequest:6")
-                .unwrap_err()
-                .contains("DeleteTopicsRequest")
-        );
+        assert!(read("DeleteTopicRequest:6").unwrap_err().contains("DeleteTopicsRequest"));
     }
 }

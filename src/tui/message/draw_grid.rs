@@ -57,10 +57,7 @@ pub(super) fn max_rows(message: &OpenMessage) -> usize {
 /// Scrolls a grid that occupies `area` so that its cursor is visible.
 pub(super) fn scroll_to_cursor(message: &mut OpenMessage, area: Rect) {
     let per_row = bytes_per_row(message, area);
-    let (row, n_rows) = (
-        message.byte / per_row,
-        message.bytes().len().div_ceil(per_row),
-    );
+    let (row, n_rows) = (message.byte / per_row, message.bytes().len().div_ceil(per_row));
     let height = usize::from(area.height).saturating_sub(GRID_HEADER_ROWS);
     if message.is_centring {
         message.grid_scroll = row.saturating_sub(height.saturating_sub(1) / 2);
@@ -98,17 +95,9 @@ impl RowLayout {
         let hex = digits as u16 + 1;
         let lengths = (0..=BYTES_PER_ROW.ilog2()).map(|shift| BYTES_PER_ROW >> shift);
         let mut layouts = lengths.flat_map(|bytes| RowLayout::variants(digits, hex, bytes));
-        let shortest = RowLayout {
-            digits,
-            bytes: 1,
-            hex,
-            text: None,
-            is_closed: false,
-            width: hex + 4,
-        };
-        layouts
-            .find(|layout| layout.width <= available)
-            .unwrap_or(shortest)
+        let shortest =
+            RowLayout { digits, bytes: 1, hex, text: None, is_closed: false, width: hex + 4 };
+        layouts.find(|layout| layout.width <= available).unwrap_or(shortest)
     }
 
     /// The layouts for `bytes` per row, widest first: full, compact, and without the ASCII column.
@@ -117,25 +106,14 @@ impl RowLayout {
         let n = bytes as u16;
         // One extra cell for the cursor bracket after the last byte.
         let end = hex + 3 * n + 1;
-        let layout = RowLayout {
-            digits,
-            bytes,
-            hex,
-            text: None,
-            is_closed: false,
-            width: end + 1,
-        };
+        let layout = RowLayout { digits, bytes, hex, text: None, is_closed: false, width: end + 1 };
         let full = RowLayout {
             text: Some(end + 2),
             is_closed: true,
             width: end + 2 + n + 1 + scrollbar::WIDTH,
             ..layout
         };
-        let compact = RowLayout {
-            text: Some(end + 1),
-            width: end + 1 + n + 1,
-            ..layout
-        };
+        let compact = RowLayout { text: Some(end + 1), width: end + 1 + n + 1, ..layout };
         let hex_only = (bytes < BYTES_PER_ROW).then_some(layout);
         [full, compact].into_iter().chain(hex_only)
     }
@@ -174,13 +152,7 @@ pub(super) fn draw(
     let len = message.bytes().len();
     let layout = RowLayout::of(len, body.width);
     draw_scrollbar(ui, message, layout, body, buffer);
-    let grid = Grid {
-        ui,
-        message,
-        edit_cursor,
-        body,
-        layout,
-    };
+    let grid = Grid { ui, message, edit_cursor, body, layout };
     grid.draw_column_numbers(buffer);
     for y in 1..body.height {
         let start = (message.grid_scroll + usize::from(y) - 1) * layout.bytes;
@@ -209,10 +181,7 @@ fn draw_scrollbar(
     let bar = scrollbar::Scrolled {
         len: message.bytes().len().div_ceil(layout.bytes),
         first: message.grid_scroll,
-        marks: &[
-            (Mark::Problem, &marks.problems),
-            (Mark::Hit, &marks.matches),
-        ],
+        marks: &[(Mark::Problem, &marks.problems), (Mark::Hit, &marks.matches)],
     };
     scrollbar::draw(ui.theme, &bar, rows, buffer);
 }
@@ -237,12 +206,7 @@ impl Grid<'_> {
 
     /// Draws the row that starts at offset `start`.
     fn row(&self, y: u16, start: usize, bytes: &[u8], buffer: &mut Buffer) {
-        let Grid {
-            message,
-            body,
-            layout,
-            ..
-        } = *self;
+        let Grid { message, body, layout, .. } = *self;
         let digits = layout.digits;
         let dim = self.ui.theme.dim();
         text_at(buffer, body, 0, y, &format!("{start:0digits$x}"), dim);
@@ -273,9 +237,7 @@ impl Grid<'_> {
         continues: bool,
         buffer: &mut Buffer,
     ) {
-        let Grid {
-            ui, message, body, ..
-        } = *self;
+        let Grid { ui, message, body, .. } = *self;
         let selected = message.span();
         let in_buffer = message.buffer();
         // A whole message is selected on opening, and would fill the grid.
@@ -294,10 +256,7 @@ impl Grid<'_> {
         let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
         let gap = match (continues, joined) {
             (true, _) => style,
-            (false, true) => ui
-                .theme
-                .section(owner.section)
-                .patch(selection(false, false)),
+            (false, true) => ui.theme.section(owner.section).patch(selection(false, false)),
             (false, false) if column > 0 && message.highlights.has_byte(in_buffer, at) => {
                 ui.theme.matching_row()
             }
@@ -340,10 +299,9 @@ impl Grid<'_> {
         let edited = match self.edit_cursor {
             None => return,
             // Without an ASCII column, underline the hex digits instead.
-            Some(EditCursor::Text) => self
-                .layout
-                .text
-                .map_or((x + 1, 2), |text| (text + column, 1)),
+            Some(EditCursor::Text) => {
+                self.layout.text.map_or((x + 1, 2), |text| (text + column, 1))
+            }
             Some(EditCursor::Hex(Digit::High)) => (x + 1, 1),
             Some(EditCursor::Hex(Digit::Low)) => (x + 2, 1),
         };
@@ -355,8 +313,7 @@ impl Grid<'_> {
         };
         buffer.set_style(
             area.intersection(body).intersection(buffer.area),
-            bold.add_modifier(Modifier::UNDERLINED)
-                .remove_modifier(Modifier::REVERSED),
+            bold.add_modifier(Modifier::UNDERLINED).remove_modifier(Modifier::REVERSED),
         );
     }
 }
@@ -378,15 +335,8 @@ fn draw_header(
         }
         (0 | 1, _) => format!("bytes ({len})"),
         (2, 0) => format!("bytes ({len})  {}: decompressed", key(Action::NextBuffer)),
-        (n, 0) => format!(
-            "bytes ({len})  {}: {} decompressed",
-            key(Action::NextBuffer),
-            n - 1
-        ),
-        (2, _) => format!(
-            "decompressed ({len})  {}: source field",
-            key(Action::ThroughCodec)
-        ),
+        (n, 0) => format!("bytes ({len})  {}: {} decompressed", key(Action::NextBuffer), n - 1),
+        (2, _) => format!("decompressed ({len})  {}: source field", key(Action::ThroughCodec)),
         (n, nth) => format!(
             "decompressed {nth} of {} ({len})  {}: source field",
             n - 1,
@@ -409,10 +359,8 @@ fn selection(focused: bool, cursor: bool) -> Style {
 
 /// Draws the section legend after the title, abbreviated if the full names do not fit.
 fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buffer: &mut Buffer) {
-    let sections: Vec<Section> = LEGEND
-        .into_iter()
-        .filter(|&section| message.has_section(section))
-        .collect();
+    let sections: Vec<Section> =
+        LEGEND.into_iter().filter(|&section| message.has_section(section)).collect();
     let available = usize::from(area.width.saturating_sub(from));
     let full_name = |section| message.tree.section_name(section);
     let needed: usize = sections.iter().map(|&it| full_name(it).len() + 1).sum();
@@ -447,10 +395,7 @@ mod tests {
             let layout = RowLayout::of(1_000, available);
             (layout.bytes, layout.text.is_some())
         };
-        assert_eq!(
-            (of(200), of(75), of(72)),
-            ((16, true), (16, true), (16, true))
-        );
+        assert_eq!((of(200), of(75), of(72)), ((16, true), (16, true), (16, true)));
         assert_eq!((of(71), of(40)), ((8, true), (8, true)));
         assert_eq!((of(39), of(31)), ((8, false), (8, false)));
         assert_eq!((of(30), of(24)), ((4, true), (4, true)));
@@ -460,10 +405,7 @@ mod tests {
         for len in [1, 1_000, 1 << 20, 1 << 30] {
             for available in 14..200 {
                 let layout = RowLayout::of(len, available);
-                assert!(
-                    layout.width <= available,
-                    "{len} in {available}: {layout:?}"
-                );
+                assert!(layout.width <= available, "{len} in {available}: {layout:?}");
             }
         }
     }

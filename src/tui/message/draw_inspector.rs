@@ -45,14 +45,7 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
             false => 21,
         };
         let bold = Style::new().add_modifier(Modifier::BOLD);
-        text_at(
-            buffer,
-            area,
-            11,
-            y,
-            &cut_to_width(&entry.value, width),
-            bold,
-        );
+        text_at(buffer, area, 11, y, &cut_to_width(&entry.value, width), bold);
         text_at(buffer, area, 33, y, &entry.swapped, Style::new());
     }
 }

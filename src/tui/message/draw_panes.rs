@@ -106,17 +106,8 @@ impl MessagePanes {
             ..active
         };
         draw_tree::draw(ui, &other_pane, areas.other, buffer);
-        let unfocused = DrawContext {
-            focus: Pane::Exchanges,
-            ..ui
-        };
-        draw_grid::draw(
-            unfocused,
-            other_pane.message,
-            None,
-            areas.other_grid,
-            buffer,
-        );
+        let unfocused = DrawContext { focus: Pane::Exchanges, ..ui };
+        draw_grid::draw(unfocused, other_pane.message, None, areas.other_grid, buffer);
         draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
         if let Some(message) = self.message() {
             draw_field::draw(ui, message, areas.field, buffer);

@@ -61,12 +61,9 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         .count();
     let label = message.label.as_deref().or(pane.label);
     let mut text = label.unwrap_or(pane.side.name()).to_owned();
-    if let Some(columns) = node_text(
-        &message.tree,
-        NodeId::ROOT,
-        Wording::Counted,
-        Truncation::Short,
-    ) {
+    if let Some(columns) =
+        node_text(&message.tree, NodeId::ROOT, Wording::Counted, Truncation::Short)
+    {
         text = match columns.name == columns.ty {
             true => format!("{text}: {} {}", columns.name, columns.range),
             false => format!("{text}: {} {} {}", columns.name, columns.ty, columns.range),
@@ -125,10 +122,7 @@ fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
 /// The area of the rows without the scrollbar.
 fn content_area(window: TreeWindow<'_>) -> Rect {
     let area = window.rows_area();
-    Rect {
-        width: area.width.saturating_sub(scrollbar::WIDTH),
-        ..area
-    }
+    Rect { width: area.width.saturating_sub(scrollbar::WIDTH), ..area }
 }
 
 fn draw_scrollbar(ui: DrawContext<'_>, window: TreeWindow<'_>, buffer: &mut Buffer) {

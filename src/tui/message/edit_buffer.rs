@@ -21,12 +21,7 @@ struct Change {
 
 impl EditBuffer {
     pub(super) fn new(original: Arc<Vec<u8>>) -> EditBuffer {
-        EditBuffer {
-            bytes: original.to_vec(),
-            original,
-            done: Vec::new(),
-            undone: Vec::new(),
-        }
+        EditBuffer { bytes: original.to_vec(), original, done: Vec::new(), undone: Vec::new() }
     }
 
     /// The current bytes.
@@ -48,24 +43,16 @@ impl EditBuffer {
     pub(super) fn replace(&mut self, at: usize, len: usize, inserted: &[u8]) {
         let at = at.min(self.bytes.len());
         let end = at.saturating_add(len).min(self.bytes.len());
-        let removed: Vec<u8> = self
-            .bytes
-            .splice(at..end, inserted.iter().copied())
-            .collect();
+        let removed: Vec<u8> = self.bytes.splice(at..end, inserted.iter().copied()).collect();
         self.undone.clear();
-        self.done.push(Change {
-            at,
-            removed,
-            inserted: inserted.to_vec(),
-        });
+        self.done.push(Change { at, removed, inserted: inserted.to_vec() });
     }
 
     /// Undoes the last change and returns its offset.
     pub(super) fn undo(&mut self) -> Option<usize> {
         let change = self.done.pop()?;
         let end = change.at + change.inserted.len();
-        self.bytes
-            .splice(change.at..end, change.removed.iter().copied());
+        self.bytes.splice(change.at..end, change.removed.iter().copied());
         let at = change.at;
         self.undone.push(change);
         Some(at)
@@ -75,8 +62,7 @@ impl EditBuffer {
     pub(super) fn redo(&mut self) -> Option<usize> {
         let change = self.undone.pop()?;
         let end = change.at + change.removed.len();
-        self.bytes
-            .splice(change.at..end, change.inserted.iter().copied());
+        self.bytes.splice(change.at..end, change.inserted.iter().copied());
         let at = change.at;
         self.done.push(change);
         Some(at)

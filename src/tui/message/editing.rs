@@ -99,9 +99,7 @@ impl OpenMessage {
         let Some(frame) = self.tree.buffers().first() else {
             return;
         };
-        let edit = self
-            .edit
-            .get_or_insert_with(|| EditBuffer::new(frame.bytes.clone()));
+        let edit = self.edit.get_or_insert_with(|| EditBuffer::new(frame.bytes.clone()));
         edit.replace(at, len, bytes);
         self.byte = self.byte.min(self.frame().len().saturating_sub(1));
     }
@@ -202,12 +200,9 @@ impl OpenMessage {
     /// A display name, such as `Metadata 12 response`.
     pub(crate) fn name(&self) -> String {
         match &self.decoded {
-            Some(decoded) => format!(
-                "{} {} {}",
-                decoded.api,
-                decoded.version,
-                decoded.direction.name()
-            ),
+            Some(decoded) => {
+                format!("{} {} {}", decoded.api, decoded.version, decoded.direction.name())
+            }
             None => self.kind().to_owned(),
         }
     }
@@ -227,9 +222,7 @@ pub(crate) fn head<'a>(
     if let (Some(Interpretation::Structure { name, version, .. }), _)
     | (_, Some(Interpretation::Structure { name, version, .. })) = (stated, &detected)
     {
-        return Catalogue::current()
-            .plan(name, *version)
-            .map(DecodedAs::Structure);
+        return Catalogue::current().plan(name, *version).map(DecodedAs::Structure);
     }
     let root = tree.node(NodeId::ROOT)?;
     Some(match root.shape {
@@ -266,8 +259,7 @@ pub(super) fn detected_interpretation(tree: &Tree, decoded: Option<&Decoded>) ->
 }
 
 fn is_token(tree: &Tree) -> bool {
-    tree.node(NodeId::ROOT)
-        .is_some_and(|root| root.name == "SaslToken")
+    tree.node(NodeId::ROOT).is_some_and(|root| root.name == "SaslToken")
 }
 
 /// The standalone structure at the root of a tree that has no header, if it is one.

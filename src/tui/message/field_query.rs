@@ -63,18 +63,13 @@ pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
 /// So a length prefix stands for its array, and an array for its size.
 fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
     let mut chain: Vec<NodeId> = std::iter::once(id).chain(tree.ancestors(id)).collect();
-    let is_body = |&id: &NodeId| {
-        tree.node(id)
-            .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
-    };
+    let is_body =
+        |&id: &NodeId| tree.node(id).is_some_and(|node| matches!(node.shape, Shape::Body { .. }));
     chain.truncate(chain.iter().rposition(is_body)? + 1);
     let (mut field, mut variable) = (chain.pop()?, "body".to_owned());
     for step in chain.into_iter().rev() {
         let shape = tree.node(step)?.shape;
-        if matches!(
-            shape,
-            Shape::TaggedFields { .. } | Shape::TaggedField { known: true, .. }
-        ) {
+        if matches!(shape, Shape::TaggedFields { .. } | Shape::TaggedField { known: true, .. }) {
             continue;
         }
         let Some(selector) = selector(tree, field, step) else {
@@ -93,18 +88,12 @@ fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
             false => format!("{variable}.size() > 0"),
         }),
         Shape::Array { .. } => {
-            let elements = tree
-                .children(field)
-                .filter_map(|child| selector(tree, field, child));
+            let elements = tree.children(field).filter_map(|child| selector(tree, field, child));
             Some(format!("{variable}.size() == {}", elements.count()))
         }
         // A struct is known by its first field, such as a name or an index.
         Shape::Struct { .. } => tree.children(field).find_map(|child| {
-            equality(
-                tree,
-                child,
-                &format!("{variable}{}", selector(tree, field, child)?),
-            )
+            equality(tree, child, &format!("{variable}{}", selector(tree, field, child)?))
         }),
         _ => equality(tree, field, &variable),
     }
@@ -164,17 +153,12 @@ fn record_filter(tree: &Tree, record: NodeId, id: NodeId) -> Option<String> {
         }
     }
     let close = ")".repeat(depth);
-    Some(format!(
-        "{filter}.exists(b, b.records.exists(r, {condition}{close}"
-    ))
+    Some(format!("{filter}.exists(b, b.records.exists(r, {condition}{close}"))
 }
 
 /// A condition that `variable` has the value of field `id`; `None` for a secret or a compound.
 fn equality(tree: &Tree, id: NodeId, variable: &str) -> Option<String> {
-    if std::iter::once(id)
-        .chain(tree.descendants(id))
-        .any(|id| tree.is_hidden(id))
-    {
+    if std::iter::once(id).chain(tree.descendants(id)).any(|id| tree.is_hidden(id)) {
         return None;
     }
     let node = tree.node(id)?;

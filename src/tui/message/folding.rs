@@ -121,9 +121,7 @@ impl Folding {
     }
 
     pub(super) fn is_unfolded(&self, id: NodeId) -> bool {
-        self.unfolded
-            .get(id.idx() / 64)
-            .is_some_and(|word| word >> (id.idx() % 64) & 1 == 1)
+        self.unfolded.get(id.idx() / 64).is_some_and(|word| word >> (id.idx() % 64) & 1 == 1)
     }
 
     /// The row of a node or, if it is hidden, of its nearest visible ancestor.
@@ -188,10 +186,7 @@ impl Folding {
     fn visible(&self, tree: &Tree, id: NodeId) -> Vec<NodeId> {
         let end = tree.after(id);
         let mut rows = Vec::new();
-        let mut next = self
-            .is_unfolded(id)
-            .then(|| tree.children(id).next())
-            .flatten();
+        let mut next = self.is_unfolded(id).then(|| tree.children(id).next()).flatten();
         while let Some(id) = next.filter(|&id| end.is_none_or(|end| id < end)) {
             rows.extend(self.is_listed(tree, id).then_some(id));
             next = match self.is_unfolded(id) {
@@ -221,17 +216,12 @@ mod tests {
         assert!(tree.len() > MAX_UNFOLDED_NODES);
         let mut folding = Folding::new(&tree, FoldMode::BySize);
         let check = |folding: &Folding| {
-            assert_eq!(
-                folding.rows(),
-                slow_rows(&tree, |id| folding.is_unfolded(id))
-            );
+            assert_eq!(folding.rows(), slow_rows(&tree, |id| folding.is_unfolded(id)));
         };
         check(&folding);
         let mut state = 7_usize;
         for step in 0..2_000 {
-            state = state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1);
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             let nth = (state >> 33) % tree.len();
             let id = tree.nodes().nth(nth).unwrap();
             match step % 3 {

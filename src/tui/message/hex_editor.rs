@@ -26,9 +26,7 @@ impl EditCursor {
     /// Overwrites bytes with a typed character. Returns false if the key is not valid input here,
     /// in which case it may be a key binding.
     pub(super) fn type_key(&mut self, event: KeyEvent, message: &mut OpenMessage) -> bool {
-        let has_modifier = event
-            .modifiers
-            .intersects(KeyModifiers::CONTROL | KeyModifiers::ALT);
+        let has_modifier = event.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT);
         let (KeyCode::Char(c), false) = (event.code, has_modifier) else {
             return false;
         };
@@ -69,11 +67,7 @@ impl EditCursor {
             }
             _ => {
                 let is_text = (*self == EditCursor::Text) != (action == Action::OtherColumn);
-                *self = if is_text {
-                    EditCursor::Text
-                } else {
-                    EditCursor::START
-                };
+                *self = if is_text { EditCursor::Text } else { EditCursor::START };
                 return false;
             }
         }

@@ -18,11 +18,7 @@ impl Highlights {
     pub(crate) fn new(mut nodes: Vec<NodeId>, mut spans: Vec<Span>) -> Highlights {
         nodes.sort_unstable();
         spans.sort_unstable_by_key(|span| (span.buffer, span.at));
-        Highlights {
-            nodes,
-            spans,
-            shows_segment_starts: false,
-        }
+        Highlights { nodes, spans, shows_segment_starts: false }
     }
 
     pub(super) fn has_byte(&self, buffer: BufferId, at: usize) -> bool {

@@ -32,10 +32,7 @@ pub(super) fn inspect(bytes: &[u8]) -> Vec<InspectorRow> {
         };
         ($type:ty, $show:expr) => {{
             let raw = bytes.first_chunk().copied();
-            (
-                raw.map(<$type>::from_be_bytes).map($show),
-                raw.map(<$type>::from_le_bytes).map($show),
-            )
+            (raw.map(<$type>::from_be_bytes).map($show), raw.map(<$type>::from_le_bytes).map($show))
         }};
     }
     let uvarint = varint(bytes, |cursor| cursor.uvarlong().ok());
@@ -153,19 +150,10 @@ mod tests {
     #[test]
     fn decodes_times_uuids_and_text() {
         let ms = 1_793_527_200_000_i64.to_be_bytes();
-        assert_eq!(
-            value(&ms, "time ms").0,
-            explain::time(1_793_527_200_000).unwrap()
-        );
+        assert_eq!(value(&ms, "time ms").0, explain::time(1_793_527_200_000).unwrap());
         let s = 1_793_527_200_u32.to_be_bytes();
-        assert_eq!(
-            value(&s, "time s").0,
-            explain::time(1_793_527_200_000).unwrap()
-        );
-        assert_eq!(
-            value(&[0; 16], "uuid").0,
-            "00000000-0000-0000-0000-000000000000"
-        );
+        assert_eq!(value(&s, "time s").0, explain::time(1_793_527_200_000).unwrap());
+        assert_eq!(value(&[0; 16], "uuid").0, "00000000-0000-0000-0000-000000000000");
         assert_eq!(value(b"orders\xff", "text").0, "\"orders\"");
         assert_eq!(value(b"\x1b[2J", "text").0, "\"\\u{1b}[2J\"");
         assert_eq!(value(&[0xff], "text").0, "-");

@@ -91,11 +91,7 @@ impl LeafIndex {
             };
             let end = span.end().saturating_sub(at).min(len);
             if let (Some(node), Some(run)) = (tree.node(id), owners.get_mut(first..end)) {
-                run.fill(ByteOwner {
-                    section: node.section,
-                    ordinal,
-                    is_error: self.is_error(id),
-                });
+                run.fill(ByteOwner { section: node.section, ordinal, is_error: self.is_error(id) });
             }
         }
         owners
@@ -136,10 +132,7 @@ mod tests {
         let leaves = LeafIndex::new(&tree);
         let sections = render::sections(&tree, BufferId::FRAME);
         for at in 0..sections.len() {
-            assert_eq!(
-                leaves.at(&tree, BufferId::FRAME, at),
-                tree.at(BufferId::FRAME, at)
-            );
+            assert_eq!(leaves.at(&tree, BufferId::FRAME, at), tree.at(BufferId::FRAME, at));
             let len = (sections.len() - at).min(16);
             let owners = leaves.owners(&tree, BufferId::FRAME, at, len);
             let found: Vec<Section> = owners.iter().map(|owner| owner.section).collect();

@@ -17,9 +17,7 @@ const LABEL: &str = "note: ";
 pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
     let width = usize::from(width).saturating_sub(LABEL.len() + 1);
     tree.notes().iter().flat_map(move |note| {
-        let lines = note
-            .lines()
-            .flat_map(move |line| wrap(&escape_unquoted(line), width));
+        let lines = note.lines().flat_map(move |line| wrap(&escape_unquoted(line), width));
         lines.enumerate().map(|(idx, line)| {
             let label = if idx == 0 { LABEL } else { "" };
             format!("{label:0$}{line}", LABEL.len())
@@ -45,14 +43,7 @@ pub(crate) fn draw_notes(ui: DrawContext<'_>, tree: &Tree, area: Rect, buffer: &
             return;
         };
         if row + 1 == area.height && lines.peek().is_some() {
-            text_at(
-                buffer,
-                area,
-                0,
-                row,
-                "... N shows all notes",
-                ui.theme.dim(),
-            );
+            text_at(buffer, area, 0, row, "... N shows all notes", ui.theme.dim());
         } else {
             text_at(buffer, area, 0, row, &line, Style::new());
         }

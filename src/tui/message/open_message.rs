@@ -63,12 +63,7 @@ pub(crate) struct OpenMessage {
 
 impl OpenMessage {
     pub(crate) fn new(page: DecodedMessage) -> OpenMessage {
-        let DecodedMessage {
-            tree,
-            decoded,
-            origins,
-            files,
-        } = page;
+        let DecodedMessage { tree, decoded, origins, files } = page;
         let mut message = OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
             leaves: LeafIndex::new(&tree),
@@ -104,10 +99,7 @@ impl OpenMessage {
 
     /// The selected node.
     pub(crate) fn selected(&self) -> NodeId {
-        self.rows()
-            .get(self.cursor)
-            .copied()
-            .unwrap_or(NodeId::ROOT)
+        self.rows().get(self.cursor).copied().unwrap_or(NodeId::ROOT)
     }
 
     /// The span of the selected node.
@@ -147,9 +139,7 @@ impl OpenMessage {
         if self.buffer() != BufferId::FRAME || self.is_edited() {
             return None;
         }
-        let idx = self
-            .origins
-            .partition_point(|origin| origin.range.end <= self.byte);
+        let idx = self.origins.partition_point(|origin| origin.range.end <= self.byte);
         let origin = self.origins.get(idx)?;
         let file = self.files.get(origin.file).map_or("", String::as_str);
         origin.range.contains(&self.byte).then_some((origin, file))
@@ -223,9 +213,7 @@ impl OpenMessage {
 
     /// Whether the matches of `pattern` are known.
     pub(crate) fn has_matches_for(&self, pattern: &Pattern) -> bool {
-        self.matches
-            .as_ref()
-            .is_some_and(|(known, _)| known == pattern)
+        self.matches.as_ref().is_some_and(|(known, _)| known == pattern)
     }
 
     pub(crate) fn set_matches(&mut self, pattern: Pattern, spans: Vec<Span>) {
@@ -284,12 +272,8 @@ impl OpenMessage {
         let record = self.record_around(self.selected())?;
         let earlier = self.tree.nodes().take_while(|&id| id < record);
         let roles = earlier.filter_map(|id| Some(self.tree.node(id)?.role));
-        u32::try_from(
-            roles
-                .filter(|role| matches!(role, Role::Record | Role::Message))
-                .count(),
-        )
-        .ok()
+        u32::try_from(roles.filter(|role| matches!(role, Role::Record | Role::Message)).count())
+            .ok()
     }
 
     /// Selects and unfolds a record, and scrolls it to the top of the tree and grid.
@@ -357,9 +341,8 @@ impl OpenMessage {
             Step::Forward => (current + 1) % n.max(1),
             Step::Back => (current + n).saturating_sub(1) % n.max(1),
         };
-        let first = u16::try_from(next)
-            .ok()
-            .and_then(|next| self.tree.nodes_in(BufferId(next)).next());
+        let first =
+            u16::try_from(next).ok().and_then(|next| self.tree.nodes_in(BufferId(next)).next());
         match first {
             Some(id) if next != current => {
                 self.select(id);
@@ -374,11 +357,7 @@ impl OpenMessage {
     pub(crate) fn toggle_decompressed(&mut self) -> bool {
         let span = self.span();
         let current = usize::from(self.buffer().0);
-        let source = self
-            .tree
-            .buffers()
-            .get(current)
-            .and_then(|buffer| buffer.source);
+        let source = self.tree.buffers().get(current).and_then(|buffer| buffer.source);
         let decompressed = self.tree.buffers().iter().position(|buffer| {
             let source = buffer.source;
             source.is_some_and(|source| source.len > 0 && span.covers(source))

@@ -441,10 +441,7 @@ impl MessagePanes {
 
     /// Whether any open or captured message has edited bytes.
     pub(crate) fn has_edits(&self) -> bool {
-        let other = self
-            .other
-            .as_ref()
-            .and_then(|(_, message)| message.as_ref());
+        let other = self.other.as_ref().and_then(|(_, message)| message.as_ref());
         self.active.iter().chain(other).any(OpenMessage::is_edited) || self.cache.has_edits()
     }
 }
@@ -461,10 +458,7 @@ impl MessagePanes {
             Secrecy::Show => (Secrecy::Hide, "secrets are hidden"),
         };
         self.secrecy = secrecy;
-        let other = self
-            .other
-            .as_mut()
-            .and_then(|(_, message)| message.as_mut());
+        let other = self.other.as_mut().and_then(|(_, message)| message.as_mut());
         for message in self.active.iter_mut().chain(other) {
             message.set_secrecy(secrecy);
         }

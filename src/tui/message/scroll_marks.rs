@@ -18,11 +18,7 @@ impl ScrollMarks {
     pub(super) fn for_tree(message: &OpenMessage) -> ScrollMarks {
         ScrollMarks::collect(message, |span, fallback| {
             let leaf = message.leaves.at(&message.tree, span.buffer, span.at);
-            Some(
-                message
-                    .folding
-                    .row_of(&message.tree, leaf.unwrap_or(fallback)),
-            )
+            Some(message.folding.row_of(&message.tree, leaf.unwrap_or(fallback)))
         })
     }
 

@@ -124,9 +124,7 @@ impl<'a> Summariser<'a> {
             let broker = text(Role::BrokerId).filter(|_| !host.is_empty())?;
             Some(format!("broker {broker} at {host}:{port}"))
         };
-        self.topic(id)
-            .or_else(broker)
-            .or_else(|| text(Role::ApiKey))
+        self.topic(id).or_else(broker).or_else(|| text(Role::ApiKey))
     }
 
     /// The topic that a struct names, or else gives the id of.
@@ -203,11 +201,7 @@ impl<'a> Summariser<'a> {
                 _ => {}
             }
         }
-        BatchFacts {
-            offsets,
-            count,
-            attributes: attributes.map(String::from),
-        }
+        BatchFacts { offsets, count, attributes: attributes.map(String::from) }
     }
 
     /// The start of what an array, bytes field or tagged field contains, to follow its `size`.
@@ -288,16 +282,10 @@ impl<'a> Summariser<'a> {
             return None;
         }
         let span = self.tree.value_span(id);
-        let start = Span {
-            len: span.len.min(4 * MAX_VALUE_WIDTH),
-            ..span
-        };
+        let start = Span { len: span.len.min(4 * MAX_VALUE_WIDTH), ..span };
         let bytes = self.tree.masked(start);
         let text = text_start(&bytes)?;
-        Some(cut_to_width(
-            &escape(text).replace("\\\"", "\""),
-            MAX_VALUE_WIDTH,
-        ))
+        Some(cut_to_width(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH))
     }
 
     /// The value of a leaf, without quotes; `None` if it is null or the nil UUID.
@@ -341,10 +329,7 @@ impl<'a> Summariser<'a> {
         match self.tree.value(id) {
             None => matches!(
                 node.shape,
-                Shape::Array {
-                    len: None | Some(0),
-                    ..
-                } | Shape::Content { len: 0, .. }
+                Shape::Array { len: None | Some(0), .. } | Shape::Content { len: 0, .. }
             ),
             Some(Value::Null(_) | Value::String([], _) | Value::Bytes([], _)) => true,
             Some(Value::Uuid(uuid)) => uuid.is_nil(),

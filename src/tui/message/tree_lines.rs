@@ -56,13 +56,7 @@ impl<'m> TreeLines<'m> {
         columns.retain(|&column| column != TreeColumn::Meaning || !window.describes_below);
         let needs = needs(&rows, &columns, width.is_some());
         let widths = Widths::fit(needs, width.unwrap_or(usize::MAX));
-        TreeLines {
-            max_indent: widths.max_indent(needs),
-            window,
-            columns,
-            rows,
-            widths,
-        }
+        TreeLines { max_indent: widths.max_indent(needs), window, columns, rows, widths }
     }
 
     pub(super) fn has_descriptions(&self) -> bool {
@@ -94,11 +88,7 @@ impl<'m> TreeLines<'m> {
                 TreeColumn::Name => {
                     let text = self.branch(row, is_marked);
                     let indent = text.width();
-                    let style = if is_marked {
-                        theme.warning()
-                    } else {
-                        theme.dim()
-                    };
+                    let style = if is_marked { theme.warning() } else { theme.dim() };
                     segments.push(Segment { x, text, style });
                     x += indent;
                     let section = message.tree.node(id).map(|node| node.section);
@@ -145,11 +135,7 @@ impl<'m> TreeLines<'m> {
             text: row.text.meaning.clone(),
             style: theme.dim().add_modifier(Modifier::ITALIC),
         };
-        let guides = Segment {
-            x: 0,
-            text: guides,
-            style: theme.dim(),
-        };
+        let guides = Segment { x: 0, text: guides, style: theme.dim() };
         vec![guides, description]
     }
 
@@ -196,12 +182,7 @@ impl Row {
             Some(siblings.any(|next| message.folding.is_listed(tree, next)))
         }));
         levels.reverse();
-        Some(Row {
-            value: ValueCell::new(message, id, text.value.as_deref()),
-            id,
-            levels,
-            text,
-        })
+        Some(Row { value: ValueCell::new(message, id, text.value.as_deref()), id, levels, text })
     }
 
     fn value_prefix(&self) -> &'static str {
@@ -231,9 +212,7 @@ fn needs(rows: &[Row], columns: &[TreeColumn], is_fitted: bool) -> Needs {
         false => 0,
     };
     let name = |level: usize| {
-        widest(TreeColumn::Name, &|row| {
-            level * row.levels.len() + row.text.name.width()
-        })
+        widest(TreeColumn::Name, &|row| level * row.levels.len() + row.text.name.width())
     };
     let value = |row: &Row| match (row.value.wish, is_fitted) {
         (0, _) => row.text.ty.width(),

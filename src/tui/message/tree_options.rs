@@ -44,10 +44,7 @@ pub(crate) struct TreeOptions {
 
 impl Default for TreeOptions {
     fn default() -> TreeOptions {
-        TreeOptions {
-            columns: TreeColumn::ALL.to_vec(),
-            show_descriptions: None,
-        }
+        TreeOptions { columns: TreeColumn::ALL.to_vec(), show_descriptions: None }
     }
 }
 

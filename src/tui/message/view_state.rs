@@ -80,10 +80,9 @@ fn path(tree: &Tree, id: NodeId) -> NodePath {
 fn find(tree: &Tree, path: &NodePath) -> (NodeId, bool) {
     let mut at = NodeId::ROOT;
     for step in path {
-        let next = tree.children(at).find(|&id| {
-            tree.node(id)
-                .is_some_and(|node| (node.name, node.index) == *step)
-        });
+        let next = tree
+            .children(at)
+            .find(|&id| tree.node(id).is_some_and(|node| (node.name, node.index) == *step));
         match next {
             Some(id) => at = id,
             None => return (at, false),
@@ -111,10 +110,7 @@ mod tests {
         let mut second = open(40);
         assert_eq!(second.kind(), first.kind());
         ViewState::of(&first).apply(&mut second);
-        assert_eq!(
-            second.tree.path(second.selected()),
-            "Topics[7].Partitions[2].LeaderId"
-        );
+        assert_eq!(second.tree.path(second.selected()), "Topics[7].Partitions[2].LeaderId");
         assert_eq!(second.byte, second.span().at + 2);
         assert_eq!(second.cursor - second.scroll, 5);
         assert!(second.is_unfolded(node(&second, "Topics[7]")));

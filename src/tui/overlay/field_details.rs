@@ -20,11 +20,7 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     }
     paragraphs.extend(explanations(message, id));
     let mut lines = vec![format!("{}  {}", columns.ty, columns.range)];
-    lines.extend(
-        paragraphs
-            .into_iter()
-            .flat_map(|text| [String::new(), text]),
-    );
+    lines.extend(paragraphs.into_iter().flat_map(|text| [String::new(), text]));
     let path = message.tree.path(id);
     Some((if path.is_empty() { columns.name } else { path }, lines))
 }

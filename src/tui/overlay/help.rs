@@ -44,26 +44,11 @@ const TIPS: [&str; 6] = [
 
 /// Common tasks: the actions to perform in turn, and what they achieve.
 const TASKS: [(&[Action], &str); 7] = [
-    (
-        &[Action::Tab(Tab::Findings), Action::Open],
-        "find the main problem and see its evidence",
-    ),
-    (
-        &[Action::Tab(Tab::Groups), Action::Open],
-        "learn why a group rebalanced",
-    ),
-    (
-        &[Action::Tab(Tab::Records), Action::Search],
-        "find a record: type its key",
-    ),
-    (
-        &[Action::Filter, Action::Sort],
-        "find the slowest produce: type Produce as the filter",
-    ),
-    (
-        &[Action::Save],
-        "save a redacted excerpt of the listed exchanges",
-    ),
+    (&[Action::Tab(Tab::Findings), Action::Open], "find the main problem and see its evidence"),
+    (&[Action::Tab(Tab::Groups), Action::Open], "learn why a group rebalanced"),
+    (&[Action::Tab(Tab::Records), Action::Search], "find a record: type its key"),
+    (&[Action::Filter, Action::Sort], "find the slowest produce: type Produce as the filter"),
+    (&[Action::Save], "save a redacted excerpt of the listed exchanges"),
     (&[Action::NextProblem], "go to the next error"),
     (&[Action::HideRoutine], "hide routine traffic"),
 ];
@@ -204,11 +189,7 @@ impl Help {
                 let text = heading.to_owned();
                 lines.push(Line { text, entry: None });
             }
-            for Entry {
-                lines: texts,
-                action,
-            } in entries
-            {
+            for Entry { lines: texts, action } in entries {
                 let entry = Some((n_entries, action));
                 lines.extend(texts.into_iter().map(|text| Line { text, entry }));
                 n_entries += 1;
@@ -244,14 +225,9 @@ impl Help {
 
 /// The tabs, common tasks and other views, then the remaining keys, commands and tips.
 fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry>)> {
-    let passive = |lines| Entry {
-        lines,
-        action: None,
-    };
+    let passive = |lines| Entry { lines, action: None };
     let tasks = TASKS.iter().filter_map(|(actions, description)| {
-        let keys = actions
-            .iter()
-            .map(|&action| Some(ui.keymap.key_of(action)?.name()));
+        let keys = actions.iter().map(|&action| Some(ui.keymap.key_of(action)?.name()));
         let keys = keys.collect::<Option<Vec<String>>>()?.join(", then ");
         Some(Entry {
             lines: format_entry(&keys, KEY_WIDTH + 1, description, available),
@@ -276,9 +252,7 @@ fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry
         passive(format_entry(&command, COMMAND_WIDTH, entry.help, available))
     });
     let tips = TIPS.map(|line| line.replace("{config}", CONFIG_LOCATION));
-    let tips = tips
-        .iter()
-        .map(|line| passive(wrap(line, available.max(1))));
+    let tips = tips.iter().map(|line| passive(wrap(line, available.max(1))));
     topics.push(("commands (after :)", commands.collect()));
     topics.push(("tips", tips.collect()));
     topics
@@ -380,9 +354,7 @@ mod tests {
         assert_eq!(merge_opposites("a row up", "a row up and on"), None);
         let lines = lines(80);
         let shown = |text: &str| lines.iter().any(|line| line.contains(text));
-        assert!(shown(
-            "] e, ] x / [ e, [ x  next/previous exchange with an error"
-        ));
+        assert!(shown("] e, ] x / [ e, [ x  next/previous exchange with an error"));
         assert!(shown("k, ↑ / j, ↓"), "{lines:#?}");
     }
 

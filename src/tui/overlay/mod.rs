@@ -88,9 +88,7 @@ impl Overlay {
 
     /// Shows lines of unescaped text.
     pub(crate) fn text(title: String, lines: &[String]) -> Overlay {
-        let lines = lines
-            .iter()
-            .map(|line| (String::new(), escape_unquoted(line)));
+        let lines = lines.iter().map(|line| (String::new(), escape_unquoted(line)));
         let lines = lines.collect();
         Overlay::new(Content::Field { title, lines })
     }
@@ -106,21 +104,12 @@ impl Overlay {
     pub(crate) fn copy_menu_of(texts: Vec<(String, String)>) -> Overlay {
         let mut rows: Vec<(char, String, OverlayEvent)> = Vec::new();
         for (name, text) in texts {
-            let initial = name
-                .chars()
-                .take(1)
-                .flat_map(|c| [c, c.to_ascii_uppercase()]);
-            let mut keys = initial
-                .chain(name.chars())
-                .chain('a'..='z')
-                .chain('A'..='Z');
+            let initial = name.chars().take(1).flat_map(|c| [c, c.to_ascii_uppercase()]);
+            let mut keys = initial.chain(name.chars()).chain('a'..='z').chain('A'..='Z');
             let is_free = |c: &char| {
                 c.is_ascii_alphabetic() && !"jkq".contains(*c) && rows.iter().all(|it| it.0 != *c)
             };
-            let start = text
-                .chars()
-                .take_while(|&c| c != '\n')
-                .take(MENU_WIDTH.into());
+            let start = text.chars().take_while(|&c| c != '\n').take(MENU_WIDTH.into());
             let label = format!("{name}: {}", start.collect::<String>());
             let key = keys.find(is_free).unwrap_or(' ');
             rows.push((key, label, OverlayEvent::CopyText { name, text }));
@@ -129,27 +118,18 @@ impl Overlay {
     }
 
     pub(crate) fn save_menu(rows: Vec<(char, String)>) -> Overlay {
-        let rows = rows
-            .into_iter()
-            .map(|(key, label)| (key, label, OverlayEvent::Save(key)));
+        let rows = rows.into_iter().map(|(key, label)| (key, label, OverlayEvent::Save(key)));
         Overlay::menu("save: a letter or Enter; Esc closes", rows.collect())
     }
 
     fn menu(title: &'static str, rows: Vec<(char, String, OverlayEvent)>) -> Overlay {
-        Overlay::new(Content::Menu(Menu {
-            title,
-            rows,
-            selected: 0,
-        }))
+        Overlay::new(Content::Menu(Menu { title, rows, selected: 0 }))
     }
 
     /// Shows the selected field of `message` in full.
     pub(crate) fn field(message: &OpenMessage) -> Option<Overlay> {
         let (title, lines) = field_details::describe(message)?;
-        let lines = lines
-            .into_iter()
-            .map(|line| (String::new(), line))
-            .collect();
+        let lines = lines.into_iter().map(|line| (String::new(), line)).collect();
         Some(Overlay::new(Content::Field { title, lines }))
     }
 
@@ -172,18 +152,10 @@ impl Overlay {
                 self.scroll = 0;
                 return Some(OverlayEvent::StayOpen);
             }
-            let chosen = || {
-                help.action(ui)
-                    .map_or(OverlayEvent::StayOpen, OverlayEvent::Perform)
-            };
+            let chosen = || help.action(ui).map_or(OverlayEvent::StayOpen, OverlayEvent::Perform);
             return (event.code == KeyCode::Enter).then(chosen);
         }
-        let Content::Menu(Menu {
-            rows,
-            selected: row,
-            ..
-        }) = &mut self.content
-        else {
+        let Content::Menu(Menu { rows, selected: row, .. }) = &mut self.content else {
             return None;
         };
         let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
@@ -230,10 +202,9 @@ impl Overlay {
     /// A click on a menu row chooses it; any other click closes the overlay.
     pub(crate) fn click(&self, ui: DrawContext<'_>, at: Position) -> OverlayEvent {
         match (&self.content, self.line_at(ui, at)) {
-            (Content::Menu(menu), Some(row)) => menu
-                .rows
-                .get(row)
-                .map_or(OverlayEvent::Close, |row| row.2.clone()),
+            (Content::Menu(menu), Some(row)) => {
+                menu.rows.get(row).map_or(OverlayEvent::Close, |row| row.2.clone())
+            }
             _ => OverlayEvent::Close,
         }
     }
@@ -242,10 +213,7 @@ impl Overlay {
         let lines = self.lines(ui);
         let area = self.area(ui, &lines);
         Clear.render(area, buffer);
-        let title = Rect {
-            height: area.height.min(1),
-            ..area
-        };
+        let title = Rect { height: area.height.min(1), ..area };
         buffer.set_style(title, ui.theme.title(true));
         let text = match &self.content {
             Content::Help(help) => &help.title(),
@@ -262,9 +230,7 @@ impl Overlay {
             }
             false => String::new(),
         };
-        let start = area
-            .width
-            .saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
+        let start = area.width.saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
         text_at(buffer, area, start, 0, &mark, ui.theme.title(true));
         let text = cut_to_width(text, usize::from(start.saturating_sub(1)));
         text_at(buffer, area, 1, 0, &text, ui.theme.title(true));
@@ -333,13 +299,10 @@ impl Overlay {
                 let lines = lines.iter().flat_map(|(label, line)| {
                     let margin = label.width();
                     let parts = wrap_anywhere(line, width.saturating_sub(margin).max(1));
-                    parts
-                        .into_iter()
-                        .enumerate()
-                        .map(move |(nth, part)| match nth {
-                            0 => format!("{label}{part}"),
-                            _ => format!("{:margin$}{part}", ""),
-                        })
+                    parts.into_iter().enumerate().map(move |(nth, part)| match nth {
+                        0 => format!("{label}{part}"),
+                        _ => format!("{:margin$}{part}", ""),
+                    })
                 });
                 lines.map(|line| (line, Style::new())).collect()
             }
@@ -384,9 +347,6 @@ mod tests {
             ["they leave ", "10 bytes ", "over"]
         );
         assert_eq!(wrap_anywhere("0x0011223344", 6), ["0x0011", "223344"]);
-        assert_eq!(
-            wrap_anywhere("is 0x0011223344", 6),
-            ["is ", "0x0011", "223344"]
-        );
+        assert_eq!(wrap_anywhere("is 0x0011223344", 6), ["is ", "0x0011", "223344"]);
     }
 }

@@ -32,10 +32,7 @@ pub(crate) fn draw_pager(
 ) {
     let area = area.intersection(buffer.area);
     ratatui::widgets::Widget::render(ratatui::widgets::Clear, area, buffer);
-    let title_bar = Rect {
-        height: area.height.min(1),
-        ..area
-    };
+    let title_bar = Rect { height: area.height.min(1), ..area };
     buffer.set_style(title_bar, ui.theme.title(true));
     let title = match &pager.text {
         Some(text) => text.title.clone(),
@@ -44,11 +41,8 @@ pub(crate) fn draw_pager(
         }
         None => "loading ...".to_owned(),
     };
-    let body = Rect {
-        y: area.y + title_bar.height,
-        height: area.height - title_bar.height,
-        ..area
-    };
+    let body =
+        Rect { y: area.y + title_bar.height, height: area.height - title_bar.height, ..area };
     let mut is_truncated = false;
     let shown = pager.lines().iter().enumerate().skip(pager.scroll);
     for (row, (idx, line)) in (0..body.height).zip(shown) {
@@ -61,11 +55,7 @@ pub(crate) fn draw_pager(
         };
         is_truncated |= ansi::draw(buffer, inner, row, &line.text, pager.hscroll, ui.theme);
         if idx == pager.cursor {
-            let line = Rect {
-                y: body.y + row,
-                height: 1,
-                ..body
-            };
+            let line = Rect { y: body.y + row, height: 1, ..body };
             buffer.set_style(line, ui.theme.selection(true));
         }
     }
@@ -75,23 +65,12 @@ pub(crate) fn draw_pager(
         _ => "Esc back, Enter follows a link",
     };
     let available = usize::from(area.width.saturating_sub(1));
-    text_at(
-        buffer,
-        area,
-        1,
-        0,
-        &cut_to_width(&title, available),
-        ui.theme.title(true),
-    );
+    text_at(buffer, area, 1, 0, &cut_to_width(&title, available), ui.theme.title(true));
     let start = usize::from(area.width).saturating_sub(hint.chars().count() + 1);
     if start > title.chars().count() + 3 {
         text_at(buffer, area, start as u16, 0, hint, ui.theme.title(true));
     }
-    if pager
-        .text
-        .as_ref()
-        .is_some_and(|text| text.lines.is_empty())
-    {
+    if pager.text.as_ref().is_some_and(|text| text.lines.is_empty()) {
         text_at(buffer, body, 2, 0, "nothing to show", Style::new());
     }
 }

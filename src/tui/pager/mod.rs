@@ -187,11 +187,7 @@ impl Pager {
     pub(super) fn find_line(&mut self, wanted: &str, direction: isize) -> bool {
         let (cursor, len) = (self.cursor.cast_signed(), self.lines().len().cast_signed());
         let found = (1..=len)
-            .map(|distance| {
-                (cursor + direction * distance)
-                    .rem_euclid(len)
-                    .cast_unsigned()
-            })
+            .map(|distance| (cursor + direction * distance).rem_euclid(len).cast_unsigned())
             .find(|&idx| {
                 let line = self.lines().get(idx);
                 line.is_some_and(|line| line.text.to_lowercase().contains(wanted))

@@ -76,22 +76,14 @@ impl PasteListWidget<'_> {
             let problems = listed.get(nth).map_or(&[][..], |it| it.tree.problems());
             let style = match self.pastes.state(nth) {
                 (_, None) => ui.theme.notice(),
-                (false, _)
-                    if problems
-                        .iter()
-                        .all(|it| it.problem.severity < Severity::Error) =>
-                {
+                (false, _) if problems.iter().all(|it| it.problem.severity < Severity::Error) => {
                     ui.theme.warning()
                 }
                 _ => ui.theme.error(),
             };
             text_at(buffer, area, x, row, &problem, style);
             if nth == self.pastes.selected() {
-                let line = Rect {
-                    y: area.y + row,
-                    height: 1,
-                    ..area
-                };
+                let line = Rect { y: area.y + row, height: 1, ..area };
                 let line = line.intersection(buffer.area);
                 buffer.set_style(line, ui.theme.selection(ui.focus == Pane::Exchanges));
             }
@@ -110,24 +102,17 @@ impl PasteListWidget<'_> {
         if len <= height {
             return area;
         }
-        let rows = Rect {
-            y: area.y.saturating_add(1),
-            height: area.height.saturating_sub(1),
-            ..area
-        };
-        let with_problems: Vec<usize> = (0..len)
-            .filter(|&nth| self.pastes.state(nth).1.is_some())
-            .collect();
+        let rows =
+            Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area };
+        let with_problems: Vec<usize> =
+            (0..len).filter(|&nth| self.pastes.state(nth).1.is_some()).collect();
         let scrolled = scrollbar::Scrolled {
             len,
             first: self.pastes.scroll,
             marks: &[(Mark::Problem, &with_problems)],
         };
         scrollbar::draw(ui.theme, &scrolled, rows, buffer);
-        Rect {
-            width: area.width.saturating_sub(scrollbar::WIDTH),
-            ..area
-        }
+        Rect { width: area.width.saturating_sub(scrollbar::WIDTH), ..area }
     }
 
     /// The text in the `problem` column.

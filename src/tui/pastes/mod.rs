@@ -97,16 +97,13 @@ impl Pastes {
         &'a self,
         open: Option<&'a OpenMessage>,
     ) -> impl Iterator<Item = DecodedItem<'a>> {
-        self.listed()
-            .iter()
-            .enumerate()
-            .map(move |(nth, original)| {
-                match (open, self.edits.get(&nth).map(|edit| &edit.decoding)) {
-                    (Some(open), _) if nth == self.selected => (&*open.tree, open.decoded.as_ref()),
-                    (_, Some(Decoding::Done(tree, decoded))) => (&**tree, decoded.as_ref()),
-                    _ => (&original.tree, original.decoded.as_ref()),
-                }
-            })
+        self.listed().iter().enumerate().map(move |(nth, original)| {
+            match (open, self.edits.get(&nth).map(|edit| &edit.decoding)) {
+                (Some(open), _) if nth == self.selected => (&*open.tree, open.decoded.as_ref()),
+                (_, Some(Decoding::Done(tree, decoded))) => (&**tree, decoded.as_ref()),
+                _ => (&original.tree, original.decoded.as_ref()),
+            }
+        })
     }
 
     /// Counts the messages, those with a problem, and the pastes that were not recognised.
@@ -114,10 +111,7 @@ impl Pastes {
         let trees = (0..self.len()).map(|nth| self.current(nth).1);
         let (unknown, messages): (Vec<_>, Vec<_>) =
             trees.partition(|tree| tree.is_some_and(is_unrecognised));
-        let n_problems = messages
-            .iter()
-            .flatten()
-            .filter_map(|it| worst_problem_text(it));
+        let n_problems = messages.iter().flatten().filter_map(|it| worst_problem_text(it));
         let known = match (messages.len(), n_problems.count()) {
             (1, 0) => "1 message, no problems".to_owned(),
             (1, _) => "1 message, with a problem".to_owned(),
@@ -230,11 +224,7 @@ impl Pastes {
             false => Decoding::Pending(message.redecode_interpretation(true)),
         };
         if let Some((buffer, interpretation)) = message.take_edits() {
-            let edit = StoredEdit {
-                buffer,
-                interpretation,
-                decoding,
-            };
+            let edit = StoredEdit { buffer, interpretation, decoding };
             self.edits.insert(self.selected, edit);
         }
     }
@@ -267,10 +257,7 @@ impl Pastes {
     fn state(&self, nth: usize) -> (bool, Option<String>) {
         let (is_edited, tree) = self.current(nth);
         let unknown = || (tree.filter(|it| is_unrecognised(it))).map(|_| "not recognised".into());
-        (
-            is_edited,
-            tree.and_then(worst_problem_text).or_else(unknown),
-        )
+        (is_edited, tree.and_then(worst_problem_text).or_else(unknown))
     }
 }
 

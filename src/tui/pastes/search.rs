@@ -64,12 +64,7 @@ impl PastedSearch {
             Step::Forward => (!matches.is_empty()).then_some(0),
             Step::Back => matches.len().checked_sub(1),
         };
-        let hit = |nth, at, matches| PastedHit {
-            pattern: self.pattern.clone(),
-            nth,
-            at,
-            matches,
-        };
+        let hit = |nth, at, matches| PastedHit { pattern: self.pattern.clone(), nth, at, matches };
         let here = self.matches(exchanges, start);
         let next = match self.step {
             Step::Forward => here.iter().position(|span| position(span) > cursor),

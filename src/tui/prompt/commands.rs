@@ -54,10 +54,7 @@ impl Command {
     /// Whether the command applies to any open message, wherever that is from.
     pub(crate) fn acts_on_message(&self) -> bool {
         use Command::{ByteOffset, Offset, Path, Save, Search, Theme};
-        matches!(
-            self,
-            ByteOffset(_) | Offset(_) | Path(_) | Save(_) | Search(_) | Theme(_)
-        )
+        matches!(self, ByteOffset(_) | Offset(_) | Path(_) | Save(_) | Search(_) | Theme(_))
     }
 
     /// Whether the result appears in the panes, so that any open view must close first.
@@ -89,31 +86,19 @@ const fn entry(
     help: &'static str,
     parse: fn(&str) -> Result<Command, String>,
 ) -> CommandSpec {
-    CommandSpec {
-        name,
-        arguments,
-        help,
-        parse,
-    }
+    CommandSpec { name, arguments, help, parse }
 }
 
 /// All commands, sorted by name.
 const COMMANDS: &[CommandSpec] = &[
-    entry("apis", "", "list all APIs and their versions", |_| {
-        Ok(Command::Show(View::Apis))
+    entry("apis", "", "list all APIs and their versions", |_| Ok(Command::Show(View::Apis))),
+    entry("as", "API VERSION", "decode as something else, or as captured", |text| {
+        Ok(Command::As(text.to_owned()))
     }),
-    entry(
-        "as",
-        "API VERSION",
-        "decode as something else, or as captured",
-        |text| Ok(Command::As(text.to_owned())),
-    ),
     entry("bookmark", "NOTE", "bookmark the exchange", |note| {
         Ok(Command::Bookmark(note.to_owned()))
     }),
-    entry("bookmarks", "", "show only bookmarked exchanges", |_| {
-        Ok(Command::Bookmarks)
-    }),
+    entry("bookmarks", "", "show only bookmarked exchanges", |_| Ok(Command::Bookmarks)),
     entry(
         "columns",
         "NAME,NAME:WIDTH",
@@ -123,24 +108,12 @@ const COMMANDS: &[CommandSpec] = &[
             Ok(Command::Columns(names.map(str::to_owned).collect()))
         },
     ),
-    entry("connections", "", "list all connections", |_| {
-        Ok(Command::Show(View::Connections))
+    entry("connections", "", "list all connections", |_| Ok(Command::Show(View::Connections))),
+    entry("decode", "TEXT", "decode hex or any other notation", |text| match text.is_empty() {
+        true => Err("expected bytes in any notation, such as 0000000c ...".to_owned()),
+        false => Ok(Command::Decode(text.to_owned())),
     }),
-    entry(
-        "decode",
-        "TEXT",
-        "decode hex or any other notation",
-        |text| match text.is_empty() {
-            true => Err("expected bytes in any notation, such as 0000000c ...".to_owned()),
-            false => Ok(Command::Decode(text.to_owned())),
-        },
-    ),
-    entry(
-        "diff",
-        "API FROM TO",
-        "compare two versions, or with N M two messages",
-        diff,
-    ),
+    entry("diff", "API FROM TO", "compare two versions, or with N M two messages", diff),
     entry("error", "CODE-or-NAME", "explain an error code", |text| {
         if text.is_empty() {
             return Ok(Command::Show(View::Errors));
@@ -150,132 +123,67 @@ const COMMANDS: &[CommandSpec] = &[
             None => Err(ErrorCode::not_found_message(text)),
         }
     }),
-    entry("errors", "", "list all error codes", |_| {
-        Ok(Command::Show(View::Errors))
+    entry("errors", "", "list all error codes", |_| Ok(Command::Show(View::Errors))),
+    entry("field", "PATH", "add or remove a column for a field", |text| {
+        Ok(Command::Field(text.to_owned()))
     }),
-    entry(
-        "field",
-        "PATH",
-        "add or remove a column for a field",
-        |text| Ok(Command::Field(text.to_owned())),
-    ),
-    entry("filter", "EXPR", "filter the exchanges", |text| {
-        Ok(Command::Filter(text.to_owned()))
-    }),
-    entry("follow", "", "toggle following the newest exchange", |_| {
-        Ok(Command::Follow)
-    }),
-    entry("groups", "", "groups table", |_| {
-        Ok(Command::Show(View::Groups))
-    }),
+    entry("filter", "EXPR", "filter the exchanges", |text| Ok(Command::Filter(text.to_owned()))),
+    entry("follow", "", "toggle following the newest exchange", |_| Ok(Command::Follow)),
+    entry("groups", "", "groups table", |_| Ok(Command::Show(View::Groups))),
     entry("help", "", "show keys and commands", |_| Ok(Command::Help)),
-    entry(
-        "layout",
-        "API[:VERSION]",
-        "show the documented layout of a version",
-        layout,
-    ),
-    entry("notes", "", "show notes about the capture", |_| {
-        Ok(Command::Show(View::Notes))
-    }),
-    entry(
-        "offset",
-        "N",
-        "go to a byte offset, such as 18 or 0x12",
-        |text| match text.starts_with("0x") {
+    entry("layout", "API[:VERSION]", "show the documented layout of a version", layout),
+    entry("notes", "", "show notes about the capture", |_| Ok(Command::Show(View::Notes))),
+    entry("offset", "N", "go to a byte offset, such as 18 or 0x12", |text| {
+        match text.starts_with("0x") {
             true => parse_offset(text).map(Command::ByteOffset),
             false => parse_offset(text).map(Command::Offset),
-        },
-    ),
-    entry(
-        "packet",
-        "N",
-        "go to the message in packet N of the capture",
-        |text| match text.parse() {
+        }
+    }),
+    entry("packet", "N", "go to the message in packet N of the capture", |text| {
+        match text.parse() {
             Ok(packet) if packet > 0 => Ok(Command::Packet(packet)),
             _ => Err(format!("{text}: invalid packet number; packets start at 1")),
-        },
-    ),
-    entry("pasted", "", "return to the pasted messages", |_| {
-        Ok(Command::Pasted)
+        }
     }),
-    entry(
-        "path",
-        "FIELD",
-        "go to a field, such as Topics[0].Name",
-        |text| match text.is_empty() {
-            true => Err("expected a field path, such as Topics[0].Name".to_owned()),
-            false => Ok(Command::Path(text.to_owned())),
-        },
-    ),
+    entry("pasted", "", "return to the pasted messages", |_| Ok(Command::Pasted)),
+    entry("path", "FIELD", "go to a field, such as Topics[0].Name", |text| match text.is_empty() {
+        true => Err("expected a field path, such as Topics[0].Name".to_owned()),
+        false => Ok(Command::Path(text.to_owned())),
+    }),
     entry("problems", "", "list the problems that check finds", |_| {
         Ok(Command::Show(View::Problems))
     }),
     entry("quit", "", "quit", |_| Ok(Command::Quit)),
-    entry("quit!", "", "quit and discard edits", |_| {
-        Ok(Command::ForceQuit)
+    entry("quit!", "", "quit and discard edits", |_| Ok(Command::ForceQuit)),
+    entry("records", "[EXPR]", "list all records, or those that match a filter", |text| {
+        Ok(Command::Records((!text.is_empty()).then(|| text.to_owned())))
     }),
-    entry(
-        "records",
-        "[EXPR]",
-        "list all records, or those that match a filter",
-        |text| {
-            Ok(Command::Records(
-                (!text.is_empty()).then(|| text.to_owned()),
-            ))
-        },
-    ),
-    entry(
-        "save",
-        "FILE",
-        "save the message (.bin, .txt, .html) or packets (.pcap)",
-        |text| Ok(Command::Save(text.to_owned())),
-    ),
-    entry(
-        "search",
-        "PATTERN",
-        "search for text, bytes or a field",
-        |text| Ok(Command::Search(text.to_owned())),
-    ),
-    entry(
-        "sort",
-        "COLUMN",
-        "sort by a column; -COLUMN for descending",
-        |text| Ok(Command::Sort(text.to_owned())),
-    ),
-    entry(
-        "stats",
-        "",
-        "counts, sizes, latencies, errors over time",
-        |_| Ok(Command::Show(View::Stats)),
-    ),
-    entry(
-        "theme",
-        "NAME",
-        "set the theme: dark, light, 16 or none",
-        |text| Theme::parse(text).map(Command::Theme),
-    ),
+    entry("save", "FILE", "save the message (.bin, .txt, .html) or packets (.pcap)", |text| {
+        Ok(Command::Save(text.to_owned()))
+    }),
+    entry("search", "PATTERN", "search for text, bytes or a field", |text| {
+        Ok(Command::Search(text.to_owned()))
+    }),
+    entry("sort", "COLUMN", "sort by a column; -COLUMN for descending", |text| {
+        Ok(Command::Sort(text.to_owned()))
+    }),
+    entry("stats", "", "counts, sizes, latencies, errors over time", |_| {
+        Ok(Command::Show(View::Stats))
+    }),
+    entry("theme", "NAME", "set the theme: dark, light, 16 or none", |text| {
+        Theme::parse(text).map(Command::Theme)
+    }),
     entry("time", "HH:MM:SS", "go to a time of day in UTC", |text| {
         time_of_day(text).map(Command::Time)
     }),
-    entry(
-        "transactions",
-        "",
-        "transaction and producer timeline",
-        |_| Ok(Command::Show(View::Transactions)),
-    ),
+    entry("transactions", "", "transaction and producer timeline", |_| {
+        Ok(Command::Show(View::Transactions))
+    }),
 ];
 
 /// Released commands that repeat the key of a tab. They work, but nothing advertises them.
-const DUPLICATES: [&str; 7] = [
-    "apis",
-    "connections",
-    "groups",
-    "problems",
-    "records",
-    "stats",
-    "transactions",
-];
+const DUPLICATES: [&str; 7] =
+    ["apis", "connections", "groups", "problems", "records", "stats", "transactions"];
 
 /// The commands that the help, completion and suggestions offer.
 pub(crate) fn listed_commands() -> impl Iterator<Item = &'static CommandSpec> + Clone {
@@ -311,12 +219,10 @@ pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
     let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match find_command(name) {
         Some(entry) => (entry.parse)(rest.trim()),
-        None => Err(
-            match nearest(name, listed_commands().map(|entry| entry.name)) {
-                Some(suggestion) => format!("{name}: no such command; did you mean {suggestion}?"),
-                None => format!("{name}: no such command; :help lists them"),
-            },
-        ),
+        None => Err(match nearest(name, listed_commands().map(|entry| entry.name)) {
+            Some(suggestion) => format!("{name}: no such command; did you mean {suggestion}?"),
+            None => format!("{name}: no such command; :help lists them"),
+        }),
     }
 }
 
@@ -370,11 +276,7 @@ fn diff(text: &str) -> Result<Command, String> {
         );
     };
     let api = api(name)?;
-    Ok(Command::Show(View::Diff(
-        api,
-        version(api, Some(from))?,
-        version(api, Some(to))?,
-    )))
+    Ok(Command::Show(View::Diff(api, version(api, Some(from))?, version(api, Some(to))?)))
 }
 
 fn time_of_day(text: &str) -> Result<i64, String> {
@@ -421,10 +323,7 @@ mod tests {
         assert_eq!(parse_command("q"), Ok(Command::Quit));
         assert_eq!(parse_command("q!"), Ok(Command::ForceQuit));
         assert_eq!(parse_command("offset 0x1f"), Ok(Command::ByteOffset(31)));
-        assert_eq!(
-            parse_command("time 00:01:02.5"),
-            Ok(Command::Time(62_500_000_000))
-        );
+        assert_eq!(parse_command("time 00:01:02.5"), Ok(Command::Time(62_500_000_000)));
     }
 
     #[test]

@@ -36,10 +36,8 @@ const MAX_PATHS: usize = 10_000;
 impl Completer {
     /// Prepares for a newly opened prompt.
     pub(crate) fn start(&mut self, kind: PromptKind) {
-        self.needs_values = matches!(
-            kind,
-            PromptKind::Filter | PromptKind::RecordFilter | PromptKind::Command
-        );
+        self.needs_values =
+            matches!(kind, PromptKind::Filter | PromptKind::RecordFilter | PromptKind::Command);
         // The directory may have changed since it was listed.
         self.requested_directory = None;
     }
@@ -124,9 +122,7 @@ fn filter(before: &str, occurring: &ObservedValues) -> (usize, Vec<String>) {
         // A string with no comparison before it is probably the left operand of `in`.
         None if is_text => {
             let lists = ["topics", "errors"].into_iter();
-            lists
-                .flat_map(|name| values(name, word, occurring))
-                .collect()
+            lists.flat_map(|name| values(name, word, occurring)).collect()
         }
         None => Vec::new(),
     };
@@ -165,13 +161,8 @@ fn values(name: &str, word: &str, occurring: &ObservedValues) -> Vec<String> {
         let value = value.to_ascii_lowercase();
         value.starts_with(&lower) || value.trim_start_matches('"').starts_with(&lower)
     };
-    let found: Vec<String> = occurring
-        .of(name)
-        .unwrap_or_default()
-        .iter()
-        .filter(starts)
-        .cloned()
-        .collect();
+    let found: Vec<String> =
+        occurring.of(name).unwrap_or_default().iter().filter(starts).cloned().collect();
     if !found.is_empty() || word.trim_matches('"').is_empty() {
         return found;
     }
@@ -194,9 +185,8 @@ fn compared_variable(context: &str) -> Option<&str> {
     let operand = match ends.find_map(|end| context.strip_suffix(end)) {
         Some(operand) => operand,
         None => {
-            let (list, _) = context
-                .rsplit_once('[')
-                .filter(|(_, elements)| !elements.contains(']'))?;
+            let (list, _) =
+                context.rsplit_once('[').filter(|(_, elements)| !elements.contains(']'))?;
             list.trim_end().strip_suffix(" in")?
         }
     };
@@ -277,10 +267,7 @@ fn path(word: &str, tree: &Tree) -> (usize, Vec<String>) {
 /// Whether a node is omitted from its children's paths, as tagged-field wrappers are.
 fn is_transparent(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).is_some_and(|node| {
-        matches!(
-            node.shape,
-            Shape::TaggedFields { .. } | Shape::TaggedField { .. }
-        )
+        matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. })
     })
 }
 
@@ -331,9 +318,7 @@ fn decode_as(before: &str) -> (usize, Vec<String>) {
         [word] => {
             // An API stands for its request and response until its name is complete.
             let is_covered = |name: &&str| {
-                let api = name
-                    .strip_suffix("Request")
-                    .or(name.strip_suffix("Response"));
+                let api = name.strip_suffix("Request").or(name.strip_suffix("Response"));
                 api.is_some_and(|api| api.len() >= word.len() && ApiKey::parse(api).is_some())
             };
             let structures = DecodeFlags::structure_names().filter(|name| !is_covered(name));
@@ -425,10 +410,7 @@ mod tests {
     fn completes_according_to_context() {
         let (len, candidates) = complete(PromptKind::Filter, "records > 3 && lat");
         assert_eq!(len, 3);
-        assert!(
-            candidates.contains(&"latency_ms".to_owned()),
-            "{candidates:?}"
-        );
+        assert!(candidates.contains(&"latency_ms".to_owned()), "{candidates:?}");
         let (_, candidates) = complete(PromptKind::Filter, "api == \"deletet");
         assert_eq!(candidates, ["\"DeleteTopics\""]);
         let after_quotes = r#"client_id == "a\"b" && !('"' in topics) && api == "deletet"#;
@@ -454,15 +436,10 @@ mod tests {
                 ),
                 ..Completer::default()
             };
-            completer
-                .complete(PromptKind::Command, before, Some(&message.tree))
-                .1
+            completer.complete(PromptKind::Command, before, Some(&message.tree)).1
         };
-        let [topics, elements, fields] = [
-            candidates("path top"),
-            candidates("path Topics"),
-            candidates("path topics[1]."),
-        ];
+        let [topics, elements, fields] =
+            [candidates("path top"), candidates("path Topics"), candidates("path topics[1].")];
         assert_eq!(topics, ["Topics"]);
         assert!(elements.contains(&"Topics[0]".to_owned()), "{elements:?}");
         assert!(fields.contains(&"Topics[1].Name".to_owned()), "{fields:?}");

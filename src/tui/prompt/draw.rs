@@ -19,14 +19,8 @@ const MAX_COMPLETIONS: usize = 12;
 pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buffer) {
     let screen = ui.screen.intersection(buffer.area);
     let lines_above = lines_above(prompt, usize::from(screen.width));
-    let height = u16::try_from(lines_above.len() + 1)
-        .unwrap_or(u16::MAX)
-        .min(screen.height);
-    let area = Rect {
-        y: screen.bottom() - height,
-        height,
-        ..screen
-    };
+    let height = u16::try_from(lines_above.len() + 1).unwrap_or(u16::MAX).min(screen.height);
+    let area = Rect { y: screen.bottom() - height, height, ..screen };
     Clear.render(area, buffer);
     let style = match prompt.error.is_empty() {
         true => ui.theme.dim(),
@@ -74,10 +68,7 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
             };
             let above = fitted(message).into_iter();
             let above = above.chain([input.clone(), carets.clone()]);
-            let hint = prompt
-                .suggestion
-                .as_ref()
-                .map(|_| "  Tab accepts it".to_owned());
+            let hint = prompt.suggestion.as_ref().map(|_| "  Tab accepts it".to_owned());
             let below = correction.iter().flat_map(fitted).chain(hint);
             return above.chain(below).collect();
         }

@@ -226,18 +226,9 @@ impl Prompt {
     /// The start of the word before the cursor.
     fn word_start(&self) -> usize {
         let before = self.text.get(..self.cursor).unwrap_or_default();
-        let blanks = before
-            .iter()
-            .rev()
-            .take_while(|c| c.is_whitespace())
-            .count();
+        let blanks = before.iter().rev().take_while(|c| c.is_whitespace()).count();
         let rest = before.len() - blanks;
-        let word = before
-            .iter()
-            .take(rest)
-            .rev()
-            .take_while(|c| !c.is_whitespace())
-            .count();
+        let word = before.iter().take(rest).rev().take_while(|c| !c.is_whitespace()).count();
         rest - word
     }
 
@@ -291,9 +282,7 @@ impl Prompt {
         by: isize,
         complete: Complete<'_>,
     ) -> (Vec<String>, usize, usize) {
-        let shown = completions
-            .get(at)
-            .map_or(0, |completion| completion.chars().count());
+        let shown = completions.get(at).map_or(0, |completion| completion.chars().count());
         let start = self.cursor.saturating_sub(shown);
         if completions.len() == 1 {
             let (word, inner) = complete(self.kind, &self.split_at_cursor().0);
@@ -323,15 +312,9 @@ mod tests {
     #[test]
     fn edits_in_the_middle_of_the_line() {
         let mut prompt = Prompt::new(PromptKind::Filter, "ad", Vec::new());
-        type_in(
-            &mut prompt,
-            &[KeyCode::Left, KeyCode::Char('b'), KeyCode::Char('c')],
-        );
+        type_in(&mut prompt, &[KeyCode::Left, KeyCode::Char('b'), KeyCode::Char('c')]);
         assert_eq!(prompt.split_at_cursor(), ("abc".to_owned(), "d".to_owned()));
-        type_in(
-            &mut prompt,
-            &[KeyCode::Home, KeyCode::Delete, KeyCode::Backspace],
-        );
+        type_in(&mut prompt, &[KeyCode::Home, KeyCode::Delete, KeyCode::Backspace]);
         assert_eq!(prompt.text(), "bcd");
         prompt.insert("x\ny");
         assert_eq!(prompt.text(), "x ybcd");
@@ -374,10 +357,7 @@ mod tests {
             assert_eq!(prompt.key(tab, &complete), PromptEvent::Edited);
             (prompt.text(), text.to_owned())
         });
-        assert!(
-            texts.iter().all(|(actual, expected)| actual == expected),
-            "{texts:?}"
-        );
+        assert!(texts.iter().all(|(actual, expected)| actual == expected), "{texts:?}");
         let mut prompt = Prompt::new(PromptKind::SaveAs, "b", Vec::new());
         assert_eq!(prompt.key(tab, &complete), PromptEvent::NoCompletion);
         assert_eq!(prompt.text(), "b");

@@ -36,12 +36,7 @@ fn column(
     sizing: Sizing,
     hide_rank: u8,
 ) -> TableColumn {
-    TableColumn {
-        title,
-        short_title,
-        sizing,
-        hide_rank,
-    }
+    TableColumn { title, short_title, sizing, hide_rank }
 }
 
 /// How the rows of a list are presented.

@@ -170,10 +170,7 @@ impl RecordList {
     pub(super) fn constants(&self) -> Vec<String> {
         let mut rows = self.rows.values().map(|(row, _)| row);
         let row = rows.find(|row| row.location.is_some());
-        Vec::from_iter(
-            row.into_iter()
-                .flat_map(|row| self.presentation.constants(row)),
-        )
+        Vec::from_iter(row.into_iter().flat_map(|row| self.presentation.constants(row)))
     }
 
     /// Number of exchanges scanned, until the scan has reached the last one.
@@ -289,10 +286,7 @@ impl RecordList {
             self.index.len() > 1 && !(is_trace && column == RecordColumn::Direction)
         });
         for (&id, (row, _)) in &self.rows {
-            let cells = wanted
-                .cells(id, row)
-                .into_iter()
-                .map(|cell| cell.text.width());
+            let cells = wanted.cells(id, row).into_iter().map(|cell| cell.text.width());
             let width = cells.filter(|&width| width > 0).map(|width| width + GAP);
             self.widest_row = self.widest_row.max(width.sum());
         }

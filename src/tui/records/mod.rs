@@ -166,10 +166,7 @@ impl RecordsView {
         let selection = RecordSelection::SameAs(id);
         self.trace = Some(RecordList::new(
             selection,
-            Some(RecordSort {
-                column: RecordColumn::Time,
-                is_descending: false,
-            }),
+            Some(RecordSort { column: RecordColumn::Time, is_descending: false }),
             Anchor::AfterOrigin,
             self.unit,
         ));
@@ -382,13 +379,7 @@ impl RecordsView {
             (TaskLane::Search, self.search.request(ticket, list)?)
         };
         self.last_ticket = ticket;
-        Some(Task {
-            lane,
-            ticket,
-            request,
-            history: self.history.clone(),
-            secrecy,
-        })
+        Some(Task { lane, ticket, request, history: self.history.clone(), secrecy })
     }
 
     /// Applies the output of a task, and returns any notice.

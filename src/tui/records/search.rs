@@ -76,19 +76,12 @@ impl RecordSearch {
             return None;
         };
         let request = TaskRequest::Search(Arc::clone(&list.index), self.pattern.clone()?);
-        self.state = State::Running {
-            ticket,
-            step,
-            n_searched: 0,
-            index: Arc::clone(&list.index),
-        };
+        self.state = State::Running { ticket, step, n_searched: 0, index: Arc::clone(&list.index) };
         Some(request)
     }
 
     pub(super) fn set_progress(&mut self, from_ticket: u64, n: usize) {
-        if let State::Running {
-            ticket, n_searched, ..
-        } = &mut self.state
+        if let State::Running { ticket, n_searched, .. } = &mut self.state
             && *ticket == from_ticket
         {
             *n_searched = n;
@@ -103,12 +96,7 @@ impl RecordSearch {
         list: &mut RecordList,
     ) -> Option<String> {
         match &self.state {
-            &State::Running {
-                ticket,
-                step,
-                ref index,
-                ..
-            } if ticket == from_ticket => {
+            &State::Running { ticket, step, ref index, .. } if ticket == from_ticket => {
                 self.found = Some((hits, Arc::clone(index)));
                 self.state = State::Idle;
                 self.select(step, list)
@@ -150,10 +138,7 @@ impl RecordSearch {
         Some(match (len, n_exact) {
             (1, _) => "this is the only match".to_owned(),
             (_, 0) => format!("match {} of {len}{wrap}", at + 1),
-            _ => format!(
-                "match {} of {len} ({n_exact} with exactly this key){wrap}",
-                at + 1
-            ),
+            _ => format!("match {} of {len} ({n_exact} with exactly this key){wrap}", at + 1),
         })
     }
 }

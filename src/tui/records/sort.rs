@@ -25,10 +25,7 @@ pub(super) fn by_column(current: Option<RecordSort>, column: usize) -> Option<Re
         Some(sort) if sort.column == column => !sort.is_descending,
         _ => matches!(column, Exchange | Time | Partition | Offset),
     };
-    Some(RecordSort {
-        column,
-        is_descending,
-    })
+    Some(RecordSort { column, is_descending })
 }
 
 /// The order by a column title, descending if it starts with `-`; capture order if it is empty.
@@ -40,10 +37,7 @@ pub(super) fn by_name(name: &str, unit: Unit) -> Result<Option<RecordSort>, Stri
     let all = columns(unit);
     let mut named = all.iter().zip(RecordColumn::ALL);
     match named.find(|(it, _)| [it.title, it.short_title].contains(&title)) {
-        Some((_, column)) => Ok(Some(RecordSort {
-            column,
-            is_descending: name.starts_with('-'),
-        })),
+        Some((_, column)) => Ok(Some(RecordSort { column, is_descending: name.starts_with('-') })),
         None => Err(unknown_name("column", title, all.iter().map(|it| it.title))),
     }
 }

@@ -25,10 +25,7 @@ pub(super) fn title(list: &RecordList, n_exchanges: usize) -> String {
     }
     match list.n_damaged {
         0 => {}
-        n => title.push_str(&format!(
-            ", {} with unreadable records",
-            counted(n, "message")
-        )),
+        n => title.push_str(&format!(", {} with unreadable records", counted(n, "message"))),
     }
     if list.overview.has_hidden_routine {
         title.push_str(", routine hidden");

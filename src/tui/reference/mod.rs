@@ -45,12 +45,7 @@ pub(super) struct EditedLayouts(HashMap<LayoutId, OpenMessage>);
 
 impl LayoutId {
     pub(super) fn new(api: ApiKey, version: i16, side: Side) -> LayoutId {
-        LayoutId {
-            api,
-            version,
-            side,
-            is_example: false,
-        }
+        LayoutId { api, version, side, is_example: false }
     }
 
     /// The layout of the same API and direction as `message`, if the reference has one.
@@ -100,12 +95,7 @@ impl LayoutId {
             }
         };
         ViewText {
-            title: format!(
-                "{} v{} {}: {name}",
-                self.api,
-                self.version,
-                self.side.name()
-            ),
+            title: format!("{} v{} {}: {name}", self.api, self.version, self.side.name()),
             lines: text.lines().map(TextLine::plain).collect(),
         }
     }
@@ -125,10 +115,9 @@ impl LayoutId {
     fn decode(self) -> Option<DecodedMessage> {
         let (catalogue, direction) = (Catalogue::current(), self.direction());
         let frame = match self.is_example {
-            true => example_frame(
-                catalogue,
-                catalogue.api_plan(self.api, direction, self.version)?,
-            ),
+            true => {
+                example_frame(catalogue, catalogue.api_plan(self.api, direction, self.version)?)
+            }
             false => smallest_frame(catalogue, self.api, direction, self.version),
         };
         let (tree, decoded) = framed_tree(catalogue, self.api, direction, self.version, frame?);

@@ -68,9 +68,7 @@ fn query_terminal() -> io::Result<Vec<u8>> {
 /// Whether the DA1 reply, `ESC [ ? ... c`, has arrived.
 fn is_complete(reply: &[u8]) -> bool {
     let start = reply.windows(3).position(|three| three == b"\x1b[?");
-    start
-        .and_then(|start| reply.get(start..))
-        .is_some_and(|rest| rest.contains(&b'c'))
+    start.and_then(|start| reply.get(start..)).is_some_and(|rest| rest.contains(&b'c'))
 }
 
 /// Whether a reply such as `ESC ] 11 ; rgb:ffff/ffff/ffff` reports a light colour.
@@ -79,9 +77,7 @@ fn is_light(reply: &[u8]) -> Option<bool> {
     let (_, colour) = text.split_once("]11;rgb:")?;
     let end = colour.find(['\x07', '\x1b']).unwrap_or(colour.len());
     let mut parts = colour.get(..end)?.split('/').map(|digits| {
-        let max = 16_u32
-            .checked_pow(u32::try_from(digits.len()).ok()?)?
-            .checked_sub(1)?;
+        let max = 16_u32.checked_pow(u32::try_from(digits.len()).ok()?)?.checked_sub(1)?;
         let value = u32::from_str_radix(digits, 16).ok()?;
         (max > 0).then(|| f64::from(value) / f64::from(max))
     });

@@ -69,11 +69,8 @@ impl<'s> BookmarkStore<'s> {
         let Some(file) = file else {
             return BookmarkStore::default();
         };
-        let mut store = BookmarkStore {
-            file: Some(file.to_owned()),
-            session,
-            ..BookmarkStore::default()
-        };
+        let mut store =
+            BookmarkStore { file: Some(file.to_owned()), session, ..BookmarkStore::default() };
         let mut bookmarks = Bookmarks::read(file).unwrap_or_else(|error| {
             app.notify(format!("cannot read the bookmarks: {error}"));
             Bookmarks::default()
@@ -158,10 +155,9 @@ impl Phase {
         let mut searched = match self {
             Phase::Numbering | Phase::Done => return self,
             // Responses may have been added to the exchanges that were searched.
-            Phase::Following(searched) if progress.finished => Searched {
-                containing: 0,
-                ..searched
-            },
+            Phase::Following(searched) if progress.finished => {
+                Searched { containing: 0, ..searched }
+            }
             Phase::Following(searched) | Phase::Finishing(searched) => searched,
         };
         let index = session.index();

@@ -114,14 +114,7 @@ pub(crate) fn run_with(
                 Colours::Unwanted => Theme::Plain,
             };
             let mut app = initial_app(exchanges, &worker, setup, launch, size, theme);
-            event_loop(
-                &mut app,
-                exchanges,
-                &worker,
-                (setup, launch),
-                &mut screen,
-                &signal,
-            )
+            event_loop(&mut app, exchanges, &worker, (setup, launch), &mut screen, &signal)
         });
         if let Ok(Ended::Quit) = ended {
             drop(screen);
@@ -298,11 +291,8 @@ fn browse_stacked(
     screen: &mut TerminalGuard,
     signal: &AtomicUsize,
 ) -> io::Result<ControlFlow<Ended, Effect>> {
-    let setup = Setup {
-        config: setup.config.clone(),
-        memory: setup.memory.clone(),
-        ..Setup::default()
-    };
+    let setup =
+        Setup { config: setup.config.clone(), memory: setup.memory.clone(), ..Setup::default() };
     let launch = Launch {
         title: Some(format!("{} (Esc goes back)", input.title)),
         notes: input.notes.clone(),
@@ -316,20 +306,11 @@ fn browse_stacked(
         let mut app = initial_app(&*source, &worker, &setup, &launch, size, Theme::Plain);
         submit(&worker, &app.update(Msg::Status(source.status())));
         submit(&worker, &app.stack_on(below, tab));
-        let ended = event_loop(
-            &mut app,
-            &*source,
-            &worker,
-            (&setup, &launch),
-            screen,
-            signal,
-        )?;
-        Ok(
-            match (ended == Ended::Quit).then(|| below.resume_after(&app)) {
-                None | Some(Effect::Quit) => ControlFlow::Break(ended),
-                Some(effect) => ControlFlow::Continue(effect),
-            },
-        )
+        let ended = event_loop(&mut app, &*source, &worker, (&setup, &launch), screen, signal)?;
+        Ok(match (ended == Ended::Quit).then(|| below.resume_after(&app)) {
+            None | Some(Effect::Quit) => ControlFlow::Break(ended),
+            Some(effect) => ControlFlow::Continue(effect),
+        })
     })
 }
 
@@ -376,12 +357,7 @@ fn initial_app(
         if let Some(file) = &setup.file {
             app.set_paste_file(file.clone(), setup.pasted.len());
         }
-        dispatch(
-            &mut app,
-            worker,
-            setup,
-            Msg::Pasted(Ok(setup.pasted.clone())),
-        );
+        dispatch(&mut app, worker, setup, Msg::Pasted(Ok(setup.pasted.clone())));
     }
     app.describe_input(launch);
     submit(worker, &app.launch(launch));

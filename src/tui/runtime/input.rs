@@ -173,9 +173,7 @@ fn opens_prompt(line: &str) -> bool {
     let is_command = |rest: &str| rest.starts_with(|c: char| c.is_ascii_lowercase());
     let moved = keys.trim_start_matches(|c| matches!(c, '1'..='8' | '\t' | 'j' | 'k'));
     let is_hex = || line.chars().all(|c| c.is_ascii_hexdigit() || c == ' ');
-    let is_source = ["//", "/*", " = ", " := "]
-        .iter()
-        .any(|it| line.contains(it));
+    let is_source = ["//", "/*", " = ", " := "].iter().any(|it| line.contains(it));
     line.starts_with(':')
         || keys.split(':').skip(1).any(is_command) && !is_source
         || moved.starts_with(['/', 'f']) && !is_source && !is_hex()
@@ -195,10 +193,7 @@ mod tests {
         };
         let [_, alt_code] = key(KeyCode::Char('│'), KeyModifiers::NONE);
         let events = [
-            &key(
-                KeyCode::Char('['),
-                KeyModifiers::CONTROL | KeyModifiers::ALT,
-            )[..],
+            &key(KeyCode::Char('['), KeyModifiers::CONTROL | KeyModifiers::ALT)[..],
             &key(KeyCode::Char('A'), KeyModifiers::SHIFT),
             &[alt_code, alt_code],
             &key(KeyCode::Char('·'), KeyModifiers::NONE),

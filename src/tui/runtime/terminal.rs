@@ -43,10 +43,7 @@ impl TerminalGuard {
         }));
         let taken = enter().and_then(|()| Terminal::new(CrosstermBackend::new(io::stdout())));
         match taken {
-            Ok(terminal) => Ok(TerminalGuard {
-                terminal,
-                input: Input::default(),
-            }),
+            Ok(terminal) => Ok(TerminalGuard { terminal, input: Input::default() }),
             Err(error) => {
                 restore();
                 Err(error)
@@ -95,12 +92,7 @@ fn enter() -> io::Result<()> {
     if !platform::enable_escape_sequences() {
         return platform::legacy_console::enter();
     }
-    execute!(
-        io::stdout(),
-        EnterAlternateScreen,
-        EnableMouseCapture,
-        EnableBracketedPaste
-    )
+    execute!(io::stdout(), EnterAlternateScreen, EnableMouseCapture, EnableBracketedPaste)
 }
 
 impl Drop for TerminalGuard {

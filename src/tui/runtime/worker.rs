@@ -224,9 +224,7 @@ impl Lane {
 /// Reads pasted text as `kafscope list` does if it can, and otherwise as `kafscope decode`.
 fn read_paste(exchanges: &dyn Exchanges, text: &str) -> Reply {
     // Leading flags name the type of the bytes.
-    let conversation = stated_mode(text)
-        .is_none()
-        .then(|| PastedInput::conversation(text));
+    let conversation = stated_mode(text).is_none().then(|| PastedInput::conversation(text));
     if let Some(input) = conversation.flatten() {
         return Reply::Conversation(input);
     }
@@ -245,11 +243,7 @@ pub fn perform(
     stop: &dyn Fn() -> bool,
     send: &mut dyn FnMut(Msg),
 ) {
-    let job = Job {
-        exchanges,
-        stop,
-        send,
-    };
+    let job = Job { exchanges, stop, send };
     job.perform(effect);
 }
 
@@ -274,27 +268,12 @@ impl Job<'_> {
             Effect::Save(request) => self.save(request),
             Effect::Mark { idx, side, pattern } => {
                 let places = exchanges.places(idx, side, &pattern);
-                self.send_unless_cancelled(Msg::Marked {
-                    idx,
-                    side,
-                    pattern,
-                    places,
-                });
+                self.send_unless_cancelled(Msg::Marked { idx, side, pattern, places });
             }
             Effect::Count { pattern, from } => self.count(&pattern, from),
-            Effect::Reread {
-                idx,
-                side,
-                bytes,
-                reading,
-            } => {
+            Effect::Reread { idx, side, bytes, reading } => {
                 let page = exchanges.reread(idx, side, &bytes, &reading).map(Box::new);
-                (self.send)(Msg::Reread {
-                    idx,
-                    side,
-                    bytes,
-                    page,
-                });
+                (self.send)(Msg::Reread { idx, side, bytes, page });
             }
             Effect::Open { idx, side } => {
                 let page = exchanges.message(idx, side).map(Box::new);
@@ -306,11 +285,7 @@ impl Job<'_> {
                 let found = found.ok_or_else(|| exchanges.absence(target, self.stop));
                 self.send_unless_cancelled(Msg::Sought(target, found));
             }
-            Effect::Search {
-                from,
-                pattern,
-                step,
-            } => {
+            Effect::Search { from, pattern, step } => {
                 let mut progress = |n| (self.send)(Msg::Searching(n));
                 let found = exchanges.search(&from, &pattern, step, self.stop, &mut progress);
                 self.send_unless_cancelled(Msg::Searched(found));
@@ -330,15 +305,8 @@ impl Job<'_> {
                 let names = list_directory(&directory, self.stop);
                 self.send_unless_cancelled(Msg::Listed(directory, names));
             }
-            Effect::Fill {
-                names,
-                exchanges: wanted,
-            } => self.fill(&names, &wanted),
-            Effect::Show {
-                view,
-                members,
-                width,
-            } => self.show(&view, members.as_deref(), width),
+            Effect::Fill { names, exchanges: wanted } => self.fill(&names, &wanted),
+            Effect::Show { view, members, width } => self.show(&view, members.as_deref(), width),
         }
     }
 
@@ -352,19 +320,13 @@ impl Job<'_> {
     fn save(self, request: SaveRequest) {
         let mut progress = |n_bytes| (self.send)(Msg::Saving(n_bytes));
         let result = request.write(self.exchanges, self.stop, &mut progress);
-        (self.send)(Msg::Saved {
-            name: request.name,
-            result,
-        });
+        (self.send)(Msg::Saved { name: request.name, result });
     }
 
     /// Runs a query and sends partial results.
     fn choose(self, query: &Query, so_far: QueryResult) {
         let mut found = |chosen| {
-            (self.send)(Msg::Chosen {
-                query: query.clone(),
-                chosen,
-            });
+            (self.send)(Msg::Chosen { query: query.clone(), chosen });
         };
         let chosen = self.exchanges.choose(query, so_far, self.stop, &mut found);
         if let Err(error) = chosen {
@@ -400,9 +362,7 @@ impl Job<'_> {
                 last_report = Instant::now();
             }
         };
-        let text = self
-            .exchanges
-            .view(view, members, width, self.stop, &mut progress);
+        let text = self.exchanges.view(view, members, width, self.stop, &mut progress);
         self.send_unless_cancelled(Msg::Shown(view.clone(), text));
     }
 

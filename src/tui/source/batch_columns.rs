@@ -14,11 +14,7 @@ pub(crate) struct BatchColumn {
 }
 
 const fn column(name: &'static str, is_number: bool, hide_priority: u8) -> BatchColumn {
-    BatchColumn {
-        name,
-        is_number,
-        hide_priority,
-    }
+    BatchColumn { name, is_number, hide_priority }
 }
 
 /// The columns, in the order of [`cells`].
@@ -38,23 +34,12 @@ pub(crate) const BATCH_COLUMNS: [BatchColumn; 11] = [
 
 /// The cell of each column.
 pub(super) fn cells(stored: &StoredBatch<'_>) -> [String; BATCH_COLUMNS.len()] {
-    let [
-        n,
-        position,
-        bytes,
-        offsets,
-        time,
-        records,
-        codec,
-        producer,
-        notes,
-    ] = batch_cells(&stored.batch);
+    let [n, position, bytes, offsets, time, records, codec, producer, notes] =
+        batch_cells(&stored.batch);
     let partition = escape_str(&stored.partition.label());
     let file = stored.file.path.file_name().unwrap_or_default();
     let file = escape_user_input(&file.to_string_lossy());
-    [
-        n, partition, offsets, time, records, bytes, codec, producer, notes, position, file,
-    ]
+    [n, partition, offsets, time, records, bytes, codec, producer, notes, position, file]
 }
 
 /// The value by which the named column is sorted. Partitions and files keep their reading order.

@@ -43,10 +43,7 @@ pub(crate) fn capture_view(
     let View::Occurrences(kind, subject, detail) = view else {
         return notes(session);
     };
-    let options = Options {
-        extent: Extent::All,
-        slow: None,
-    };
+    let options = Options { extent: Extent::All, slow: None };
     let mut found = build::with_input(session, members, stop, progress, |input| {
         check(session, input.index, input.keep, options)
     });
@@ -80,8 +77,5 @@ fn notes(session: &Session) -> ViewText {
     if lines.is_empty() {
         lines.push(TextLine::plain("no notes; tab 3 has the findings"));
     }
-    ViewText {
-        title: "capture notes".to_owned(),
-        lines,
-    }
+    ViewText { title: "capture notes".to_owned(), lines }
 }

@@ -15,10 +15,7 @@ pub struct EmptySource;
 
 impl Exchanges for EmptySource {
     fn status(&self) -> Status {
-        Status {
-            progress: 1.0,
-            ..Status::default()
-        }
+        Status { progress: 1.0, ..Status::default() }
     }
 
     fn row(&self, _: usize) -> Option<Row> {

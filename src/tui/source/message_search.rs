@@ -67,10 +67,5 @@ fn find_in_message(
         (Step::Back, None) => spans.len().checked_sub(1),
         (Step::Back, Some(bound)) => spans.iter().rposition(|span| position(span) < bound),
     }?;
-    Some(Hit {
-        idx,
-        side,
-        span: *spans.get(nth)?,
-        nth: (nth + 1, spans.len()),
-    })
+    Some(Hit { idx, side, span: *spans.get(nth)?, nth: (nth + 1, spans.len()) })
 }

@@ -23,11 +23,7 @@ pub(crate) const SIZED_TOKEN_FLAGS: &str = "--as SaslToken (sized)";
 /// [`Interpretation`] is released and cannot get another variant, so the flags take the place of a
 /// structure's name, which never starts with a hyphen.
 pub(crate) fn with_flags(flags: impl Into<String>) -> Interpretation {
-    Interpretation::Structure {
-        name: flags.into(),
-        version: 0,
-        at: 0,
-    }
+    Interpretation::Structure { name: flags.into(), version: 0, at: 0 }
 }
 
 /// The inverse of [`with_flags`].
@@ -70,11 +66,7 @@ pub(crate) fn stated_mode(text: &str) -> Option<(DecodeMode, &str)> {
 
 /// The explanations that `kafscope decode` prints, if `text` has only numbers in log lines.
 pub(crate) fn explain_log_numbers(text: &str) -> Option<Vec<String>> {
-    match Paste::parse(
-        Catalogue::current(),
-        text.as_bytes(),
-        PasteOptions::default(),
-    ) {
+    match Paste::parse(Catalogue::current(), text.as_bytes(), PasteOptions::default()) {
         Err(PasteError::LogNumbers(numbers)) => Some(numbers.iter().map(number_line).collect()),
         _ => None,
     }
@@ -95,14 +87,7 @@ pub(super) fn redecode_paste(
         }
         (Some(flags), _) => mode_of(flags)?,
         (None, Interpretation::Captured) => DecodeMode::Auto,
-        (
-            None,
-            &Interpretation::Message {
-                direction,
-                api,
-                version,
-            },
-        ) => match direction {
+        (None, &Interpretation::Message { direction, api, version }) => match direction {
             Direction::Request => DecodeMode::Request { api, version },
             Direction::Response => DecodeMode::Messages(DecodeAs::Responses { api, version }),
         },
@@ -139,17 +124,11 @@ fn mode_of(flags: &str) -> Option<DecodeMode> {
 }
 
 fn options(mode: DecodeMode) -> PasteOptions {
-    PasteOptions {
-        mode,
-        ..PasteOptions::default()
-    }
+    PasteOptions { mode, ..PasteOptions::default() }
 }
 
 fn without_header(tree: Tree) -> DecodedMessage {
-    DecodedMessage::from_annotated(Annotated {
-        tree,
-        decoded: None,
-    })
+    DecodedMessage::from_annotated(Annotated { tree, decoded: None })
 }
 
 /// Decodes the best interpretation and attaches each note to the tree of its item.
@@ -253,10 +232,7 @@ mod tests {
         assert!(matches!(message.head(), Some(DecodedAs::Records)));
         message.byte = 7;
         message.overwrite(&[1]);
-        assert!(matches!(
-            redecoded(&message).head(),
-            Some(DecodedAs::Records)
-        ));
+        assert!(matches!(redecoded(&message).head(), Some(DecodedAs::Records)));
     }
 
     #[test]

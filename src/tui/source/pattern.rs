@@ -184,14 +184,8 @@ mod tests {
             Pattern::parse("0x00 14 ??"),
             Ok(Pattern::Bytes(vec![Some(0), Some(0x14), None]))
         );
-        assert_eq!(
-            Pattern::parse(".ErrorCode"),
-            Ok(Pattern::Path("errorcode".to_owned()))
-        );
-        assert_eq!(
-            Pattern::parse("orders"),
-            Ok(Pattern::Text("orders".to_owned()))
-        );
+        assert_eq!(Pattern::parse(".ErrorCode"), Ok(Pattern::Path("errorcode".to_owned())));
+        assert_eq!(Pattern::parse("orders"), Ok(Pattern::Text("orders".to_owned())));
         for invalid in ["", ".", "0x", "0x1", "0xzz"] {
             assert!(Pattern::parse(invalid).is_err(), "{invalid}");
         }

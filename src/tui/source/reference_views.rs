@@ -56,10 +56,7 @@ fn adjacent_versions(api: ApiKey, version: i16) -> Vec<TextLine> {
         if !is_adjacent {
             continue;
         }
-        lines.push(TextLine::to(
-            format!("version {other}"),
-            Link::View(View::Layout(api, other)),
-        ));
+        lines.push(TextLine::to(format!("version {other}"), Link::View(View::Layout(api, other))));
         let (from, to) = (version.min(other), version.max(other));
         lines.push(TextLine::to(
             format!("changes from version {from} to {to}"),
@@ -96,8 +93,7 @@ fn error(code: ErrorCode, width: usize) -> ViewText {
     let mut text = ViewText::plain(format!("error {}: {code}", code.0), &text);
     let apis: Vec<ApiKey> = code.apis().collect();
     if !apis.is_empty() {
-        text.lines
-            .push(TextLine::plain("\x1b[1mReturned by\x1b[0m"));
+        text.lines.push(TextLine::plain("\x1b[1mReturned by\x1b[0m"));
     }
     for api in apis {
         let newest = Catalogue::current()

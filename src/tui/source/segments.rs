@@ -95,10 +95,7 @@ fn header(stored: &StoredBatch<'_>) -> Option<Overview> {
 }
 
 fn message(tree: Tree) -> DecodedMessage {
-    DecodedMessage::from_annotated(Annotated {
-        tree,
-        decoded: None,
-    })
+    DecodedMessage::from_annotated(Annotated { tree, decoded: None })
 }
 
 impl RecordInput for SegmentSource<'_> {
@@ -119,11 +116,7 @@ impl RecordInput for SegmentSource<'_> {
 
 fn provenance(stored: &StoredBatch<'_>) -> Arc<Provenance> {
     let (path, partition) = (stored.file.path.to_string_lossy(), stored.partition);
-    Arc::new(Provenance::stored(
-        &path,
-        partition.topic.as_deref(),
-        partition.number,
-    ))
+    Arc::new(Provenance::stored(&path, partition.topic.as_deref(), partition.number))
 }
 
 impl Exchanges for SegmentSource<'_> {
@@ -293,11 +286,8 @@ impl Exchanges for SegmentSource<'_> {
             }
             None if logs.notes.is_empty() => ViewText::plain("notes", "no notes"),
             None => {
-                let notes: Vec<String> = logs
-                    .notes
-                    .iter()
-                    .map(|note| escape_user_input(note))
-                    .collect();
+                let notes: Vec<String> =
+                    logs.notes.iter().map(|note| escape_user_input(note)).collect();
                 ViewText::plain("notes", &notes.join("\n"))
             }
         })

@@ -68,11 +68,7 @@ fn n_settled(index: &Index, examined: usize) -> usize {
 impl<'s> SessionSource<'s> {
     /// Creates a source that reads from `session`.
     pub fn new(session: &'s Session, catalogue: &'static Catalogue) -> SessionSource<'s> {
-        SessionSource {
-            session,
-            catalogue,
-            failed: AtomicBool::new(false),
-        }
+        SessionSource { session, catalogue, failed: AtomicBool::new(false) }
     }
 
     /// Records that the indexing thread panicked.
@@ -136,15 +132,9 @@ impl<'s> SessionSource<'s> {
         }
         if exchange.problems > 0 {
             // The index does not record which side has the problem, so decode the request.
-            let request = self
-                .session
-                .decode_message(self.catalogue, exchange, Direction::Request);
+            let request = self.session.decode_message(self.catalogue, exchange, Direction::Request);
             let is_request = request.is_some_and(|opened| !opened.tree.problems().is_empty());
-            return Some(if is_request {
-                Side::Request
-            } else {
-                Side::Response
-            });
+            return Some(if is_request { Side::Request } else { Side::Response });
         }
         (!index.errors(exchange).is_empty()).then_some(Side::Response)
     }
@@ -209,14 +199,14 @@ impl Exchanges for SessionSource<'_> {
 
     fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
         let exchange = self.session.index().exchange(idx + 1)?;
-        self.session
-            .open_message(self.catalogue, &exchange, direction(side))
-            .map(|opened| DecodedMessage {
+        self.session.open_message(self.catalogue, &exchange, direction(side)).map(|opened| {
+            DecodedMessage {
                 tree: opened.tree.with_payloads(),
                 decoded: opened.decoded,
                 origins: opened.gathered.origins,
                 files: self.session.capture().names().map(str::to_owned).collect(),
-            })
+            }
+        })
     }
 
     fn reread(
@@ -231,13 +221,7 @@ impl Exchanges for SessionSource<'_> {
         };
         let exchange = self.session.index().exchange(idx + 1)?;
         self.session
-            .reread(
-                self.catalogue,
-                &exchange,
-                direction(side),
-                bytes,
-                interpretation,
-            )
+            .reread(self.catalogue, &exchange, direction(side), bytes, interpretation)
             .map(DecodedMessage::from_annotated)
     }
 
@@ -257,11 +241,9 @@ impl Exchanges for SessionSource<'_> {
             };
             return Some((exchange.n as usize - 1, side));
         }
-        let origin = index.exchange(from.idx + 1).or_else(|| {
-            index
-                .exchange(index.n_discarded() + 1)
-                .filter(|_| target.is_problem())
-        })?;
+        let origin = index
+            .exchange(from.idx + 1)
+            .or_else(|| index.exchange(index.n_discarded() + 1).filter(|_| target.is_problem()))?;
         let others = match target {
             // A jump to a time always starts from the first exchange.
             Target::TimeOfDay(_) => (index.n_discarded()..index.len()).collect(),
@@ -313,8 +295,7 @@ impl Exchanges for SessionSource<'_> {
     fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
         let exchange = self.session.index().exchange(idx + 1);
         let opened = exchange.and_then(|exchange| {
-            self.session
-                .decode_message(self.catalogue, &exchange, direction(side))
+            self.session.decode_message(self.catalogue, &exchange, direction(side))
         });
         let places = opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree));
         // The list shows the names of TCP trouble, so a search finds them, at the size prefix.
@@ -342,10 +323,7 @@ impl Exchanges for SessionSource<'_> {
         let filter = text(&query.filter).map(|text| Filter::parse(&text));
         let sort = text(&query.sort).map(|text| Sort::parse(&text));
         let sort = sort.transpose()?;
-        let selection = Selection {
-            filter: filter.transpose()?,
-            ..Selection::default()
-        };
+        let selection = Selection { filter: filter.transpose()?, ..Selection::default() };
         let batch = match &sort {
             Some(sort) if sort.is_decoded() => DECODING_QUERY_BATCH,
             _ => QUERY_BATCH,
@@ -380,11 +358,7 @@ impl Exchanges for SessionSource<'_> {
             }
             let found_now = numbers.into_iter();
             members.extend(found_now.filter_map(|n| u32::try_from(n - 1).ok()));
-            found(QueryResult {
-                members: Arc::new(members.clone()),
-                examined,
-                done,
-            });
+            found(QueryResult { members: Arc::new(members.clone()), examined, done });
             if done {
                 return Ok(());
             }
@@ -455,12 +429,7 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn title(&self) -> String {
-        let names: Vec<String> = self
-            .session
-            .capture()
-            .names()
-            .map(escape_user_input)
-            .collect();
+        let names: Vec<String> = self.session.capture().names().map(escape_user_input).collect();
         names.join(", ")
     }
 }

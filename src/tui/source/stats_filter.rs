@@ -15,10 +15,7 @@ pub(crate) fn row_filter(table: &Table, row: &Row) -> Option<String> {
     Some(match &row.key {
         Key::Api { key, version } => format!("{} && version == {version}", api_filter(*key)),
         Key::SaslToken => format!("kind == {}", text_literal(Kind::SaslToken.name())),
-        Key::Orphan => format!(
-            "kind == {} && api_key == null",
-            text_literal(Kind::Api.name())
-        ),
+        Key::Orphan => format!("kind == {} && api_key == null", text_literal(Kind::Api.name())),
         Key::Client { client_id, .. } => match client_id {
             Some(client_id) => format!("client_id == {}", text_literal(client_id)),
             // Orphan responses have no client id either, but are not counted for any client.

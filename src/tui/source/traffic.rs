@@ -83,11 +83,7 @@ impl Traffic {
             let offset = (period as u64 * n_keys).div_ceil(count.max(1) as u64);
             ((first >> self.shift).saturating_add_unsigned(offset) << self.shift).clamp(first, last)
         };
-        let end = if period + 1 < count {
-            start(period + 1).saturating_sub(1)
-        } else {
-            last
-        };
+        let end = if period + 1 < count { start(period + 1).saturating_sub(1) } else { last };
         Some(start(period)..=end.max(start(period)))
     }
 
@@ -135,10 +131,7 @@ impl TrafficScan {
         }
         drop(index);
         let pending = std::mem::take(&mut self.pending);
-        let mut numbers = pending
-            .into_iter()
-            .chain(self.examined + 1..=len)
-            .peekable();
+        let mut numbers = pending.into_iter().chain(self.examined + 1..=len).peekable();
         while numbers.peek().is_some() && !stop() {
             let index = session.index();
             for n in numbers.by_ref().take(BATCH) {
@@ -153,11 +146,7 @@ impl TrafficScan {
     fn count(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
         let n = exchange.n as usize;
         let has_error = exchange.is_complete() && !index.errors(exchange).is_empty();
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let is_malformed = exchange.is_complete() && fields.is_malformed();
         let interval = Interval {
             n_exchanges: u64::from(n > self.examined),

@@ -29,11 +29,7 @@ impl Listing {
     }
 
     pub(super) fn task(&mut self) -> Option<Task> {
-        Some(Task::new(
-            TaskLane::Timeline,
-            self.ticket,
-            self.request.take()?,
-        ))
+        Some(Task::new(TaskLane::Timeline, self.ticket, self.request.take()?))
     }
 
     /// Selects the exchange that shows the value. It is listed alone if no other was under way.

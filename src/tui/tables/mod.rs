@@ -116,10 +116,7 @@ impl Tables {
     }
 
     pub(super) fn close(&mut self) {
-        let views = self
-            .kept
-            .iter_mut()
-            .filter_map(|table| table.timeline.as_mut());
+        let views = self.kept.iter_mut().filter_map(|table| table.timeline.as_mut());
         views.for_each(TimelineView::blur);
         self.stack.clear();
         self.excursion = None;
@@ -353,11 +350,7 @@ impl Tables {
         let table = self.kept.get_mut(idx)?;
         table.refresh.start(self.last_ticket, version, now);
         let (id, filter) = (table.id.clone(), table.filter.clone());
-        Some(Task::new(
-            lane,
-            self.last_ticket,
-            TaskRequest::Table(id, filter),
-        ))
+        Some(Task::new(lane, self.last_ticket, TaskRequest::Table(id, filter)))
     }
 
     /// Applies the output of a build, unless it has been superseded.
@@ -424,9 +417,7 @@ impl Tables {
     pub(super) fn wheel_on_timeline(&mut self, at: Position, is_up: bool, area: Rect) -> bool {
         let area = self.screen().map(|screen| screen.areas(area).timeline);
         let under = self.view_mut().zip(area.filter(|area| area.contains(at)));
-        under
-            .map(|(view, area)| view.wheel(at, is_up, area))
-            .is_some()
+        under.map(|(view, area)| view.wheel(at, is_up, area)).is_some()
     }
 
     /// Starts to find the exchanges under the cursor, which [`Self::take_listing`] then returns.
@@ -489,10 +480,6 @@ impl Tables {
     }
 
     fn screen(&self) -> Option<Screen<'_>> {
-        Some(Screen {
-            table: self.top()?,
-            unit: self.unit,
-            zoom: self.zoom,
-        })
+        Some(Screen { table: self.top()?, unit: self.unit, zoom: self.zoom })
     }
 }

@@ -113,9 +113,7 @@ impl OpenTable {
         let mut positions =
             (1..=len).map(|n| (from + direction * n).rem_euclid(len).cast_unsigned());
         let found = positions.find(|&position| self.row(position).is_some_and(&wanted));
-        found
-            .inspect(|&position| self.grid.select(position))
-            .is_some()
+        found.inspect(|&position| self.grid.select(position)).is_some()
     }
 
     /// The placeholder, if the table was built without rows.
@@ -180,10 +178,9 @@ impl OpenTable {
     /// Sorts by `column`, or reverses the order if that is the current one.
     pub(super) fn sort_by(&mut self, column: usize) {
         self.set_sort(Some(match self.sort() {
-            Some(sort) if sort.column == column => SortOrder {
-                is_descending: !sort.is_descending,
-                ..sort
-            },
+            Some(sort) if sort.column == column => {
+                SortOrder { is_descending: !sort.is_descending, ..sort }
+            }
             _ => self.initial_order(column),
         }));
     }
@@ -198,10 +195,9 @@ impl OpenTable {
         if column.is_none() && !name.is_empty() {
             return Err(unknown_name("column", title, titles));
         }
-        self.set_sort(column.map(|column| SortOrder {
-            column,
-            is_descending: name.starts_with('-'),
-        }));
+        self.set_sort(
+            column.map(|column| SortOrder { column, is_descending: name.starts_with('-') }),
+        );
         Ok(())
     }
 

@@ -51,15 +51,9 @@ mod tests {
             "" => TableCell::missing(),
             text => TableCell::text(text),
         });
-        let rows = cells.map(|cell| TableRow {
-            cells: vec![cell],
-            ..TableRow::default()
-        });
+        let rows = cells.map(|cell| TableRow { cells: vec![cell], ..TableRow::default() });
         let order = |is_descending| {
-            let sort = SortOrder {
-                column: 0,
-                is_descending,
-            };
+            let sort = SortOrder { column: 0, is_descending };
             sorted(&rows, Some(sort))
         };
         assert_eq!(order(false), [3, 2, 0, 1]);

@@ -42,11 +42,7 @@ impl Refresh {
     }
 
     pub(super) fn start(&mut self, ticket: u64, version: InputVersion, started: Instant) {
-        self.running = Some(Build {
-            ticket,
-            version,
-            started,
-        });
+        self.running = Some(Build { ticket, version, started });
     }
 
     pub(super) fn is_running(&self, ticket: u64) -> bool {
@@ -77,10 +73,7 @@ mod tests {
 
     #[test]
     fn pauses_in_proportion_to_the_cost_until_the_input_ends() {
-        let version = |revision, is_growing| InputVersion {
-            revision,
-            is_growing,
-        };
+        let version = |revision, is_growing| InputVersion { revision, is_growing };
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         let mut refresh = Refresh::default();

@@ -62,12 +62,7 @@ impl<'a> Screen<'a> {
         let (timeline, body) = split(body, height);
         if self.table.id.is_linked() {
             // The status line has the details.
-            return Areas {
-                siblings,
-                timeline,
-                grid: body,
-                details: Rect::default(),
-            };
+            return Areas { siblings, timeline, grid: body, details: Rect::default() };
         }
         let len = u16::try_from(self.table.len().max(2)).unwrap_or(u16::MAX);
         let limit = usize::from(body.height) * 2 / 5;
@@ -83,12 +78,7 @@ impl<'a> Screen<'a> {
             }
         };
         let (grid, details) = split(body, height);
-        Areas {
-            siblings,
-            timeline,
-            grid,
-            details,
-        }
+        Areas { siblings, timeline, grid, details }
     }
 
     pub(super) fn n_detail_lines(self, width: u16) -> usize {
@@ -138,14 +128,7 @@ impl<'a> Screen<'a> {
                 true => ui.theme.notice().add_modifier(Modifier::UNDERLINED),
                 false => ui.theme.dim(),
             };
-            text_at(
-                buffer,
-                areas.siblings,
-                span.start + 1,
-                0,
-                label.trim(),
-                style,
-            );
+            text_at(buffer, areas.siblings, span.start + 1, 0, label.trim(), style);
         }
         let visible = table.grid.visible(areas.grid);
         let rows = visible.clone().filter_map(|position| table.row(position));
@@ -192,10 +175,7 @@ impl<'a> Screen<'a> {
             title.push_str(&format!(", filter {}", escape_user_input(&table.filter)));
         }
         if !table.wanted.is_empty() {
-            title.push_str(&format!(
-                ", containing {}",
-                escape_user_input(&table.wanted)
-            ));
+            title.push_str(&format!(", containing {}", escape_user_input(&table.wanted)));
         }
         if table.refresh.is_partial() {
             title.push_str(", updating");
@@ -210,10 +190,6 @@ impl<'a> Screen<'a> {
 /// The first `height` rows of `area`, and the rest.
 fn split(area: Rect, height: u16) -> (Rect, Rect) {
     let height = height.min(area.height);
-    let rest = Rect {
-        y: area.y + height,
-        height: area.height - height,
-        ..area
-    };
+    let rest = Rect { y: area.y + height, height: area.height - height, ..area };
     (Rect { height, ..area }, rest)
 }

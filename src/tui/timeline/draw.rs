@@ -48,9 +48,7 @@ impl TimelineView {
         }
         let mut paint = |row: usize, cells: Range<usize>, style: Style| {
             let to_u16 = |value: usize| u16::try_from(value).unwrap_or(u16::MAX);
-            let x = body
-                .x
-                .saturating_add(to_u16(chart.columns.label + cells.start));
+            let x = body.x.saturating_add(to_u16(chart.columns.label + cells.start));
             let y = body.y.saturating_add(to_u16(row));
             let cells = Rect::new(x, y, to_u16(cells.len()), 1);
             if cells.intersects(body) {

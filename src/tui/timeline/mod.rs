@@ -172,13 +172,8 @@ impl TimelineView {
         let marked = reading.and_then(|reading| reading.mark.or(reading.ongoing)?.n);
         Cursor {
             label: format!("{whose}, {start} to {end}"),
-            measured_in: reading
-                .and_then(|reading| Some(reading.sample?.n))
-                .or(marked),
-            selection: Selection {
-                lane: lane.cloned(),
-                period,
-            },
+            measured_in: reading.and_then(|reading| Some(reading.sample?.n)).or(marked),
+            selection: Selection { lane: lane.cloned(), period },
         }
     }
 

@@ -28,12 +28,7 @@ pub(crate) struct DrawContext<'a> {
 
 impl<'a> DrawContext<'a> {
     pub(crate) fn new(theme: Theme, keymap: &'a Keymap, layout: &ScreenLayout) -> DrawContext<'a> {
-        DrawContext {
-            theme,
-            keymap,
-            focus: layout.focus,
-            screen: layout.screen(),
-        }
+        DrawContext { theme, keymap, focus: layout.focus, screen: layout.screen() }
     }
 }
 
@@ -41,20 +36,13 @@ impl<'a> DrawContext<'a> {
 /// that no space is left empty after the last of `len` rows.
 pub(crate) fn scroll_to_show(first: usize, row: usize, height: usize, len: usize) -> usize {
     let first = first.min(len.saturating_sub(height));
-    if row < first {
-        row
-    } else {
-        first.max((row + 1).saturating_sub(height.max(1)))
-    }
+    if row < first { row } else { first.max((row + 1).saturating_sub(height.max(1))) }
 }
 
 /// Joins a file name and a suffix, truncating the start of the name to fit the title of `area`.
 pub(crate) fn title_text(name: &str, suffix: &str, area: Rect) -> String {
     let available = usize::from(area.width.saturating_sub(1)).saturating_sub(suffix.width());
-    format!(
-        "{}{suffix}",
-        truncate_start(name, available.max(MIN_NAME_WIDTH))
-    )
+    format!("{}{suffix}", truncate_start(name, available.max(MIN_NAME_WIDTH)))
 }
 
 /// Draws a pane's title bar in the first row of `area` and returns the area below it.
@@ -68,19 +56,9 @@ pub(crate) fn draw_title(
     let marker = if focused { "▌" } else { " " };
     let text = cut_to_width(text, usize::from(area.width.saturating_sub(1)));
     let line = format!("{marker}{text}");
-    buffer.set_style(
-        Rect {
-            height: area.height.min(1),
-            ..area
-        },
-        theme.title(focused),
-    );
+    buffer.set_style(Rect { height: area.height.min(1), ..area }, theme.title(focused));
     text_at(buffer, area, 0, 0, &line, theme.title(focused));
-    Rect {
-        y: area.y.saturating_add(1),
-        height: area.height.saturating_sub(1),
-        ..area
-    }
+    Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
 }
 
 /// Draws `text` at a column and row of `area`, clipped to it. Returns the column after the text.
@@ -186,20 +164,13 @@ mod tests {
         };
         assert_eq!(shown("one two three four"), ["one two   ", "three four"]);
         assert_eq!(shown("one two three fours"), ["one two   ", "three fou…"]);
-        assert_eq!(
-            shown("one two threefours x"),
-            ["one two   ", "threefour…"].map(|s| s)
-        );
+        assert_eq!(shown("one two threefours x"), ["one two   ", "threefour…"].map(|s| s));
     }
 
     #[test]
     fn truncates_either_end() {
         let title = |columns| {
-            title_text(
-                "/a/long/way/to/x.pcap",
-                ": exchange 1 of 9",
-                Rect::new(0, 0, columns, 1),
-            )
+            title_text("/a/long/way/to/x.pcap", ": exchange 1 of 9", Rect::new(0, 0, columns, 1))
         };
         assert_eq!(title(80), "/a/long/way/to/x.pcap: exchange 1 of 9");
         assert_eq!(title(34), "…g/way/to/x.pcap: exchange 1 of 9");

@@ -63,18 +63,8 @@ pub(crate) fn draw(theme: Theme, scrolled: &Scrolled<'_>, area: Rect, buffer: &m
             (None, true) => ("┃", theme.dim()),
             (None, false) => ("│", theme.faint()),
         };
-        let style = Style {
-            bg: theme.title(false).bg.filter(|_| scrolls),
-            ..style
-        };
-        text_at(
-            buffer,
-            area,
-            x,
-            u16::try_from(y).unwrap_or(u16::MAX),
-            symbol,
-            style,
-        );
+        let style = Style { bg: theme.title(false).bg.filter(|_| scrolls), ..style };
+        text_at(buffer, area, x, u16::try_from(y).unwrap_or(u16::MAX), symbol, style);
     }
 }
 
@@ -89,11 +79,7 @@ mod tests {
     fn marked(len: usize, first: usize, marks: &[usize], hits: &[usize]) -> String {
         let area = Rect::new(0, 0, 3, 5);
         let mut buffer = Buffer::empty(area);
-        let scrolled = Scrolled {
-            len,
-            first,
-            marks: &[(Mark::Problem, marks), (Mark::Hit, hits)],
-        };
+        let scrolled = Scrolled { len, first, marks: &[(Mark::Problem, marks), (Mark::Hit, hits)] };
         draw(Theme::Plain, &scrolled, area, &mut buffer);
         (0..5).map(|y| buffer[(2, y)].symbol().to_owned()).collect()
     }

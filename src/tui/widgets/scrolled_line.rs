@@ -18,9 +18,7 @@ const ELLIPSIS: &str = "…";
 /// The total width of a line.
 pub(crate) fn width(segments: &[Segment]) -> usize {
     let ends = segments.iter().filter(|segment| !segment.text.is_empty());
-    ends.map(|segment| segment.x + segment.text.width())
-        .max()
-        .unwrap_or(0)
+    ends.map(|segment| segment.x + segment.text.width()).max().unwrap_or(0)
 }
 
 /// Draws a line in row `row` of `area`, skipping its first `skip` cells.
@@ -43,22 +41,11 @@ pub(crate) fn draw(
         }
     }
     let has_text = |segment: &&Segment| !segment.text.trim().is_empty();
-    if segments
-        .iter()
-        .filter(has_text)
-        .any(|segment| segment.x < skip)
-    {
+    if segments.iter().filter(has_text).any(|segment| segment.x < skip) {
         text_at(buffer, area, 0, row, ELLIPSIS, edge);
     }
     if width(segments) > end {
-        text_at(
-            buffer,
-            area,
-            area.width.saturating_sub(1),
-            row,
-            ELLIPSIS,
-            edge,
-        );
+        text_at(buffer, area, area.width.saturating_sub(1), row, ELLIPSIS, edge);
     }
 }
 
@@ -84,11 +71,7 @@ mod tests {
     fn line(skip: usize) -> String {
         let area = Rect::new(0, 0, 8, 1);
         let mut buffer = Buffer::empty(area);
-        let segment = |x, text: &str| Segment {
-            x,
-            text: text.to_owned(),
-            style: Style::new(),
-        };
+        let segment = |x, text: &str| Segment { x, text: text.to_owned(), style: Style::new() };
         let segments = [segment(0, "name"), segment(6, "日本語"), segment(14, "end")];
         draw(&mut buffer, area, 0, &segments, skip, Style::new());
         let cells = (0..8).map(|x| buffer[(x, 0)].symbol().to_owned());

@@ -45,10 +45,7 @@ impl Tone {
 
 impl Cell {
     pub(crate) fn new(text: impl Into<String>, tone: Tone) -> Cell {
-        Cell {
-            text: text.into(),
-            tone,
-        }
+        Cell { text: text.into(), tone }
     }
 }
 
@@ -201,16 +198,9 @@ impl Table {
             return;
         }
         if self.len > height(area) {
-            let scrolled = scrollbar::Scrolled {
-                len: self.len,
-                first: self.scroll,
-                marks: &[],
-            };
-            let rows = Rect {
-                y: body.y.saturating_add(1),
-                height: body.height.saturating_sub(1),
-                ..body
-            };
+            let scrolled = scrollbar::Scrolled { len: self.len, first: self.scroll, marks: &[] };
+            let rows =
+                Rect { y: body.y.saturating_add(1), height: body.height.saturating_sub(1), ..body };
             scrollbar::draw(ui.theme, &scrolled, rows, buffer);
             body.width = body.width.saturating_sub(scrollbar::WIDTH);
         }
@@ -275,11 +265,7 @@ impl Table {
                 min: min.max(column.short_title.width() + arrow),
                 preferred,
                 full,
-                hide_rank: if arrow > 0 {
-                    0
-                } else {
-                    column.hide_rank.saturating_add(1)
-                },
+                hide_rank: if arrow > 0 { 0 } else { column.hide_rank.saturating_add(1) },
                 is_optional: false,
             }
         });

@@ -97,8 +97,5 @@ fn check_pieces(claim: DecodeAs, bytes: &[u8]) {
 /// Up to two gaps that fit in `len` bytes.
 fn holes(len: usize, seed: u8) -> Vec<Range<usize>> {
     let first = 4 + usize::from(seed) % 32;
-    [first..first + 3, first + 5..first + 9]
-        .into_iter()
-        .filter(|hole| hole.end <= len)
-        .collect()
+    [first..first + 3, first + 5..first + 9].into_iter().filter(|hole| hole.end <= len).collect()
 }

@@ -43,7 +43,5 @@ fn assert_consistent(text: &str, matches: impl Fn(&str) -> Result<Vec<bool>, Que
 fn exchange_matches(text: &str) -> Result<Vec<bool>, QueryError> {
     let (filter, index) = (Filter::parse(text)?, SESSION.index());
     let exchanges = index.exchanges().step_by(EXCHANGE_STEP);
-    Ok(Vec::from_iter(
-        exchanges.map(|it| filter.matches(&SESSION, &index, &it)),
-    ))
+    Ok(Vec::from_iter(exchanges.map(|it| filter.matches(&SESSION, &index, &it))))
 }

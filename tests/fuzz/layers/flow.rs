@@ -20,13 +20,8 @@ pub(super) fn run(data: &[u8]) {
         // Sequence numbers are near the wraparound, or sometimes far from it.
         let far = u32::from(control >> 4) << 27;
         let from = usize::from(at) * 3;
-        let content: Vec<u8> = stream
-            .iter()
-            .cycle()
-            .skip(from % stream.len())
-            .take(len.into())
-            .copied()
-            .collect();
+        let content: Vec<u8> =
+            stream.iter().cycle().skip(from % stream.len()).take(len.into()).copied().collect();
         let segment = Segment {
             from_server,
             port: control >> 1 & 3,

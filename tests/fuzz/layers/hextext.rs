@@ -3,10 +3,7 @@
 use kafscope::hextext::{ParseOutcome, read};
 
 pub(super) fn run(data: &[u8]) {
-    let n_lines = 1 + data
-        .iter()
-        .filter(|&&byte| matches!(byte, b'\n' | b'\r'))
-        .count();
+    let n_lines = 1 + data.iter().filter(|&&byte| matches!(byte, b'\n' | b'\r')).count();
     match read(data) {
         ParseOutcome::Binary(not_text) => assert!(not_text.at <= data.len()),
         ParseOutcome::Bytes(candidates) => {

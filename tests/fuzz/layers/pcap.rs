@@ -40,10 +40,7 @@ pub(super) fn segment(segment: Segment, payload: &[u8]) -> Vec<u8> {
     let mut packet = vec![0x45, 0];
     packet.extend(len.to_be_bytes());
     packet.extend([0, 0, 0x40, 0, 64, 6, 0, 0]);
-    let mut endpoints = [
-        ([10, 0, 0, 1], 40_000 + u16::from(segment.port)),
-        ([10, 0, 0, 2], 9092),
-    ];
+    let mut endpoints = [([10, 0, 0, 1], 40_000 + u16::from(segment.port)), ([10, 0, 0, 2], 9092)];
     if segment.from_server {
         endpoints.reverse();
     }

@@ -51,12 +51,7 @@ pub(super) fn run(data: &[u8]) {
     let is_edited = edits.len() > 0;
     edits.for_each(|edit| apply(edit, &mut frames));
     let segment_len = MIN_SEGMENT_LEN + 4 * usize::from(segment_len);
-    let original = index(capture(
-        &frames,
-        segment_len,
-        flags,
-        u16::from_be_bytes(lost),
-    ));
+    let original = index(capture(&frames, segment_len, flags, u16::from_be_bytes(lost)));
 
     let redacted = redacted_capture(&original).unwrap();
     let has_marker = |tree: &Tree| tree.buffers().iter().any(|it| has_needle(&it.bytes));
@@ -105,11 +100,7 @@ fn capture(frames: &Frames, segment_len: usize, flags: u8, mut lost: u16) -> Vec
         send(0, [0, 0], 0x02, &[]);
         send(1, [1, 0], 0x12, &[]);
     }
-    for (nth, frames) in [&HELLOS[0], frames, &HELLOS[1]]
-        .iter()
-        .enumerate()
-        .skip(skipped)
-    {
+    for (nth, frames) in [&HELLOS[0], frames, &HELLOS[1]].iter().enumerate().skip(skipped) {
         let n_sides = if flags & LACKS_RESPONSES == 0 { 2 } else { 1 };
         for (side, frame) in frames.iter().enumerate().take(n_sides) {
             for payload in frame.chunks(segment_len) {
@@ -181,12 +172,7 @@ fn exchanges() -> Vec<Frames> {
     let mut exchanges = Vec::new();
     let mut add = |api, versions: [i16; 2], request: Json, response: Json| {
         for version in versions {
-            exchanges.push(exchange(
-                api,
-                version,
-                2,
-                [request.clone(), response.clone()],
-            ));
+            exchanges.push(exchange(api, version, 2, [request.clone(), response.clone()]));
         }
     };
     let topic = json!({"Topics": [{"Name": MARKER}]});
@@ -231,10 +217,8 @@ fn exchange(api: &str, version: i16, id: i32, [request, response]: [Json; 2]) ->
     let body = |direction, values| {
         encode::body(catalogue.api_plan(api, direction, version).unwrap(), values).unwrap()
     };
-    let (request, response) = (
-        body(Direction::Request, &request),
-        body(Direction::Response, &response),
-    );
+    let (request, response) =
+        (body(Direction::Request, &request), body(Direction::Response, &response));
     [
         request_frame(catalogue, api, version, id, Some("app"), &request),
         response_frame(catalogue, api, version, id, &response),

@@ -47,9 +47,7 @@ pub(super) fn run(data: &[u8]) {
     if kind & 4 != 0 {
         tree.set_secrecy(Secrecy::Show);
     }
-    let head = decoded
-        .as_ref()
-        .map_or(DecodedAs::Records, DecodedAs::Message);
+    let head = decoded.as_ref().map_or(DecodedAs::Records, DecodedAs::Message);
     check_json(&tree, &head);
     text(&tree);
     check_documents(&tree, &head);
@@ -61,10 +59,7 @@ pub(super) fn run(data: &[u8]) {
 
 /// Checks that the output is one line of valid JSON without control characters.
 fn check_json(tree: &Tree, head: &DecodedAs<'_>) {
-    let line = JsonLine {
-        shows_tree: true,
-        ..JsonLine::new(tree, head)
-    };
+    let line = JsonLine { shows_tree: true, ..JsonLine::new(tree, head) };
     let mut text = Vec::new();
     write_json(&mut text, &line).unwrap();
     assert!(is_safe(std::str::from_utf8(&text).unwrap()));
@@ -92,10 +87,7 @@ fn check_documents(tree: &Tree, head: &DecodedAs<'_>) {
         svg.message(&sheet);
         svg.close(&mut picture).unwrap();
         markdown::message(&mut markdown, &sheet, 2).unwrap();
-        for line in [&page, &picture, &markdown]
-            .into_iter()
-            .flat_map(|text| text.lines())
-        {
+        for line in [&page, &picture, &markdown].into_iter().flat_map(|text| text.lines()) {
             assert!(is_safe(line), "{line:?}");
         }
         assert_eq!(page.matches("class=\"message\"").count(), 1);
@@ -129,11 +121,7 @@ fn nodes(tree: &Tree) {
 
 fn drive_tui(tree: Tree) {
     let mut app = App::new("fuzzed".to_owned(), 80, 24, false);
-    app.update(Msg::Status(Status {
-        len: 1,
-        progress: 1.0,
-        ..Status::default()
-    }));
+    app.update(Msg::Status(Status { len: 1, progress: 1.0, ..Status::default() }));
     app.update(Msg::Opened {
         idx: 0,
         side: Side::Request,

@@ -34,10 +34,7 @@ pub(super) fn index_and_render(file: Vec<u8>) {
             let Some(message) = session.open_message(catalogue, &exchange, direction) else {
                 continue;
             };
-            let head = message
-                .decoded
-                .as_ref()
-                .map_or(DecodedAs::SaslToken, DecodedAs::Message);
+            let head = message.decoded.as_ref().map_or(DecodedAs::SaslToken, DecodedAs::Message);
             assert!(json_message(&message.tree, &head).contains_key("value"));
             let mut text = String::new();
             provenance::text(&mut text, &session, &message.gathered).unwrap();

@@ -38,12 +38,7 @@ pub(super) fn run(data: &[u8]) {
         }
         assert!(tls.position(from) <= ends[from as usize]);
         for event in &output.events {
-            if let Event::Data {
-                from,
-                record,
-                plain,
-            } = event
-            {
+            if let Event::Data { from, record, plain } = event {
                 let from = *from as usize;
                 assert!(emitted[from] <= record.start && record.end <= ends[from]);
                 assert!(!plain.is_empty() && plain.end <= output.plain.len());

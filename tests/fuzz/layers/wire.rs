@@ -60,10 +60,5 @@ pub(super) fn run(data: &[u8]) {
 /// A simple reference implementation of varint decoding.
 fn reference_varint(bytes: &[u8], limit: usize) -> Option<u128> {
     let len = 1 + bytes.iter().take(limit).position(|byte| byte & 0x80 == 0)?;
-    Some(
-        bytes[..len]
-            .iter()
-            .rev()
-            .fold(0, |value, byte| value << 7 | u128::from(byte & 0x7f)),
-    )
+    Some(bytes[..len].iter().rev().fold(0, |value, byte| value << 7 | u128::from(byte & 0x7f)))
 }

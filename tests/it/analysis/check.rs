@@ -46,13 +46,7 @@ fn healthy_traffic() -> Traffic {
 
 fn heartbeat(traffic: &mut Traffic, error: i16) {
     let response = json!({"ErrorCode": error});
-    traffic.exchange(
-        1,
-        "app",
-        ("Heartbeat", 4),
-        &json!({"GroupId": "g"}),
-        &response,
-    );
+    traffic.exchange(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}), &response);
 }
 
 #[test]
@@ -71,10 +65,7 @@ fn error_responses_are_notes_that_fail_only_when_asked() {
         heartbeat(&mut traffic, 25);
     }
     let found = traffic.json(&["check"]);
-    assert_eq!(
-        brief(&found),
-        ["note error-response Heartbeat: UNKNOWN_MEMBER_ID 8"]
-    );
+    assert_eq!(brief(&found), ["note error-response Heartbeat: UNKNOWN_MEMBER_ID 8"]);
     assert_eq!(found[0]["exchanges"], json!([3, 4, 5, 6, 7]));
     let all = traffic.json(&["check", "--all"]);
     assert_eq!(all.len(), 8);
@@ -85,10 +76,7 @@ fn error_responses_are_notes_that_fail_only_when_asked() {
     assert_eq!(statuses, [1, 0, 0, 0]);
     assert_eq!(traffic.run(&["check", "--fail-on", "nonsense"]).status, 2);
     let text = traffic.run(&["check"]).stdout;
-    assert!(
-        text.contains("(8 times: first in exchanges 3, 4, 5, 6, 7)"),
-        "{text}"
-    );
+    assert!(text.contains("(8 times: first in exchanges 3, 4, 5, 6, 7)"), "{text}");
 }
 
 #[test]
@@ -103,18 +91,12 @@ fn a_malformed_message_is_found_with_its_diagnosis() {
         traffic.send(1, Direction::Request, &frame);
     }
     let found = traffic.json(&["check"]);
-    let malformed: Vec<&Json> = found
-        .iter()
-        .filter(|line| line["kind"] == "malformed")
-        .collect();
+    let malformed: Vec<&Json> = found.iter().filter(|line| line["kind"] == "malformed").collect();
     assert_eq!(malformed.len(), 1, "{found:?}");
     assert_eq!(malformed[0]["subject"], "DeleteTopics 6 request");
     assert_eq!(malformed[0]["count"], 2);
     let message = malformed[0]["message"].as_str().unwrap();
-    assert!(
-        message.starts_with("[trailing-bytes] 1 trailing byte"),
-        "{message}"
-    );
+    assert!(message.starts_with("[trailing-bytes] 1 trailing byte"), "{message}");
     assert!(message.contains("; "), "no diagnosis: {message}");
     assert_eq!(traffic.run(&["check", "--fail-on", "error"]).status, 1);
 }
@@ -142,11 +124,7 @@ fn unanswered_unexpected_and_slow_responses_are_found() {
     traffic.ask(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}));
     heartbeat(&mut traffic, 0);
     // An unsolicited response with correlation id 77.
-    traffic.send(
-        1,
-        Direction::Response,
-        &[0, 0, 0, 11, 0, 0, 0, 77, 0, 0, 0, 0, 0, 0, 0],
-    );
+    traffic.send(1, Direction::Response, &[0, 0, 0, 11, 0, 0, 0, 77, 0, 0, 0, 0, 0, 0, 0]);
     let request = traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
     traffic.wait(800_000);
     traffic.answer(&request, &json!({}));
@@ -176,10 +154,7 @@ fn unanswered_request_is_a_note_if_the_client_disconnects() {
         traffic.wait(5_000_000);
         heartbeat(&mut traffic, 0);
         let found = brief(&traffic.json(&["check"]));
-        assert!(
-            found.contains(&"note unanswered Metadata 1".to_owned()),
-            "{found:?}"
-        );
+        assert!(found.contains(&"note unanswered Metadata 1".to_owned()), "{found:?}");
     }
     // A response to a later request shows that the broker skipped this one.
     let mut traffic = healthy_traffic();
@@ -187,10 +162,7 @@ fn unanswered_request_is_a_note_if_the_client_disconnects() {
     traffic.exchange(1, "app", ("Heartbeat", 4), &group, &json!({}));
     traffic.close(1, Direction::Request, SegmentKind::Fin);
     let found = brief(&traffic.json(&["check"]));
-    assert!(
-        found.contains(&"warning unanswered Metadata 1".to_owned()),
-        "{found:?}"
-    );
+    assert!(found.contains(&"warning unanswered Metadata 1".to_owned()), "{found:?}");
 }
 
 #[test]
@@ -205,14 +177,8 @@ fn lost_bytes_are_found_and_not_blamed_on_the_broker() {
     traffic.wait(2_000_000);
     heartbeat(&mut traffic, 0);
     let found = brief(&traffic.json(&["check"]));
-    assert!(
-        found.contains(&"warning gap 10.0.1.1 1".to_owned()),
-        "{found:?}"
-    );
-    let unanswered = found
-        .iter()
-        .find(|text| text.contains("unanswered"))
-        .unwrap();
+    assert!(found.contains(&"warning gap 10.0.1.1 1".to_owned()), "{found:?}");
+    let unanswered = found.iter().find(|text| text.contains("unanswered")).unwrap();
     assert!(unanswered.starts_with("note "), "{unanswered}");
 }
 
@@ -221,26 +187,12 @@ fn removed_versions_are_found_with_the_clients_that_use_them() {
     let mut traffic = healthy_traffic();
     let request = json!({"Topics": [{"Name": "orders"}]});
     for (connection, client) in [(1, "app"), (1, "app"), (3, "other")] {
-        traffic.exchange(
-            connection,
-            client,
-            ("CreateTopics", 1),
-            &request,
-            &json!({"Topics": []}),
-        );
+        traffic.exchange(connection, client, ("CreateTopics", 1), &request, &json!({"Topics": []}));
     }
-    traffic.exchange(
-        2,
-        "old\u{202e}",
-        ("DeleteTopics", 0),
-        &json!({"TopicNames": []}),
-        &json!({}),
-    );
+    traffic.exchange(2, "old\u{202e}", ("DeleteTopics", 0), &json!({"TopicNames": []}), &json!({}));
     let found = traffic.json(&["check"]);
-    let expected = [
-        "warning removed-version CreateTopics 1 3",
-        "warning removed-version DeleteTopics 0 1",
-    ];
+    let expected =
+        ["warning removed-version CreateTopics 1 3", "warning removed-version DeleteTopics 0 1"];
     assert_eq!(brief(&found), expected);
     let message = found[0]["message"].as_str().unwrap();
     let named = "used by client app (lib 0.9) from 10.0.0.1, client other from 10.0.0.3";
@@ -258,20 +210,13 @@ fn removed_versions_are_found_with_the_clients_that_use_them() {
     let one = "CreateTopics 1: client other from 10.0.0.3 uses CreateTopics 1";
     assert!(all.contains(one), "{all}");
     let text = traffic.run(&["check"]).stdout;
-    assert!(
-        text.contains("old\\u{202e}") && !text.contains('\u{202e}'),
-        "{text}"
-    );
+    assert!(text.contains("old\\u{202e}") && !text.contains('\u{202e}'), "{text}");
 }
 
 #[test]
 fn another_protocol_on_the_port_is_found_with_the_size_that_a_broker_sees() {
     let mut traffic = healthy_traffic();
-    traffic.send(
-        4,
-        Direction::Request,
-        b"GET /metrics HTTP/1.1\r\nHost: broker\r\n\r\n",
-    );
+    traffic.send(4, Direction::Request, b"GET /metrics HTTP/1.1\r\nHost: broker\r\n\r\n");
     let found = traffic.json(&["check"]);
     let expected = "warning not-kafka HTTP from 10.0.0.4 to 10.0.1.1:9092 1";
     assert_eq!(brief(&found), [expected]);
@@ -287,10 +232,7 @@ fn no_size_is_reported_if_the_server_speaks_first() {
     traffic.send(4, Direction::Response, greeting);
     let found = traffic.json(&["check"]);
     let message = found[0]["message"].as_str().unwrap();
-    assert!(
-        message.starts_with("other connections to this port use Kafka"),
-        "{message}"
-    );
+    assert!(message.starts_with("other connections to this port use Kafka"), "{message}");
     assert!(!message.contains("size"), "{message}");
 }
 
@@ -321,10 +263,7 @@ fn lone_proxy_header_is_reported_with_its_size() {
                 traffic.send(4, Direction::Request, piece);
             }
             let text = traffic.run(&["check"]).stdout;
-            assert!(
-                text.contains("PROXY protocol header") && text.contains(size),
-                "{text}"
-            );
+            assert!(text.contains("PROXY protocol header") && text.contains(size), "{text}");
         }
     }
 }
@@ -358,12 +297,7 @@ fn each_distinct_invalid_size_is_reported() {
 
 /// Sends the first 20 bytes of a 45-byte Metadata request.
 fn send_truncated(traffic: &mut Traffic) {
-    let frame = [
-        &[0, 0, 0, 41, 0, 3, 0, 1, 0, 0, 0, 99, 0, 3][..],
-        b"app",
-        &[0, 0, 0],
-    ]
-    .concat();
+    let frame = [&[0, 0, 0, 41, 0, 3, 0, 1, 0, 0, 0, 99, 0, 3][..], b"app", &[0, 0, 0]].concat();
     traffic.send(1, Direction::Request, &frame);
 }
 
@@ -384,33 +318,18 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
         format!("{}{}{listed}{checked}", shown.stdout, shown.stderr)
     };
     for (ends, cause) in [
+        (&[(Direction::Request, SegmentKind::Fin)][..], "the client closed it"),
+        (&[(Direction::Request, SegmentKind::Reset)], "the client aborted it"),
+        (&[(Direction::Response, SegmentKind::Reset)], "the broker aborted it"),
         (
-            &[(Direction::Request, SegmentKind::Fin)][..],
-            "the client closed it",
-        ),
-        (
-            &[(Direction::Request, SegmentKind::Reset)],
-            "the client aborted it",
-        ),
-        (
-            &[(Direction::Response, SegmentKind::Reset)],
-            "the broker aborted it",
-        ),
-        (
-            &[
-                (Direction::Response, SegmentKind::Fin),
-                (Direction::Response, SegmentKind::Reset),
-            ],
+            &[(Direction::Response, SegmentKind::Fin), (Direction::Response, SegmentKind::Reset)],
             "the broker aborted it",
         ),
     ] {
         let text = output(ends, 0);
         let expected = format!("the connection ended after 20 of 45 bytes: {cause}");
         assert!(text.contains(&expected), "{text}");
-        assert!(
-            text.contains("the connection ended in the middle of the message"),
-            "{text}"
-        );
+        assert!(text.contains("the connection ended in the middle of the message"), "{text}");
         assert!(text.contains("  connection ended"), "{text}");
     }
     for (ends, lost) in [
@@ -420,14 +339,8 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
         (&[(Direction::Request, SegmentKind::Reset)], 25),
     ] {
         let text = output(ends, lost);
-        assert!(
-            text.contains("the last 25 bytes were not captured"),
-            "{text}"
-        );
-        assert!(
-            text.contains("the message was only partly captured"),
-            "{text}"
-        );
+        assert!(text.contains("the last 25 bytes were not captured"), "{text}");
+        assert!(text.contains("the message was only partly captured"), "{text}");
         assert!(text.contains("  bytes missing"), "{text}");
     }
 }
@@ -451,10 +364,7 @@ fn close_by_the_broker_is_reported() {
         "{text}"
     );
     let text = output(("Metadata", 9), Direction::Response);
-    assert!(
-        text.contains("no response: the broker closed the connection (exchange 3)"),
-        "{text}"
-    );
+    assert!(text.contains("no response: the broker closed the connection (exchange 3)"), "{text}");
     let text = output(("Metadata", 9), Direction::Request);
     assert!(!text.contains("the broker closed"), "{text}");
 }
@@ -462,10 +372,7 @@ fn close_by_the_broker_is_reported() {
 #[test]
 fn real_captures_have_their_expected_findings() {
     let kinds = |name: &str| -> Vec<String> {
-        let path = format!(
-            "{}/tests/data/captures/{name}.zst",
-            env!("CARGO_MANIFEST_DIR")
-        );
+        let path = format!("{}/tests/data/captures/{name}.zst", env!("CARGO_MANIFEST_DIR"));
         let found = lines(&kafscope(&["check", "--json", &path], ""));
         let mut kinds: Vec<String> = brief(&found)
             .iter()
@@ -477,23 +384,13 @@ fn real_captures_have_their_expected_findings() {
     let has = |name: &str, expected: &[&str]| {
         let kinds = kinds(name);
         for kind in expected {
-            assert!(
-                kinds.iter().any(|found| found == kind),
-                "{name}: {kind} in {kinds:?}"
-            );
+            assert!(kinds.iter().any(|found| found == kind), "{name}: {kind} in {kinds:?}");
         }
     };
-    has(
-        "snaplen200_tansu.pcap",
-        &["warning snap-cut", "note incomplete"],
-    );
+    has("snaplen200_tansu.pcap", &["warning snap-cut", "note incomplete"]);
     has(
         "rst_abort_tansu.pcap",
-        &[
-            "warning unknown-api",
-            "warning unknown-version",
-            "warning not-kafka",
-        ],
+        &["warning unknown-api", "warning unknown-version", "warning not-kafka"],
     );
     has("midstream_tansu.pcap", &["note unexpected-response"]);
     has("kafka0822_cluster.pcap", &["warning removed-version"]);
@@ -515,16 +412,9 @@ fn real_captures_have_their_expected_findings() {
 fn malformed_response_has_no_throttle_time() {
     let mut traffic = Traffic::new();
     traffic.ask(1, "app", ("Heartbeat", 1), &json!({"GroupId": "group"}));
-    traffic.send(
-        1,
-        Direction::Response,
-        b"\0\0\0\x0c\0\0\0\x01\0\x1b\0\0\0\0\0\0",
-    );
+    traffic.send(1, Direction::Response, b"\0\0\0\x0c\0\0\0\x01\0\x1b\0\0\0\0\0\0");
     let row = &traffic.json(&["list"])[0];
-    assert!(
-        row["status"] == "answered" && row["throttle_ms"].is_null(),
-        "{row}"
-    );
+    assert!(row["status"] == "answered" && row["throttle_ms"].is_null(), "{row}");
 }
 
 /// Two connections with two heartbeats each. The second connection loses bytes between them.
@@ -545,10 +435,7 @@ fn with_a_loss() -> Traffic {
 #[test]
 fn filter_excludes_gaps_on_other_connections() {
     let status = |filter| with_a_loss().run(&["check", "--filter", filter]).status;
-    assert_eq!(
-        (status("connection == 1"), status("connection == 2")),
-        (0, 1)
-    );
+    assert_eq!((status("connection == 1"), status("connection == 2")), (0, 1));
 }
 
 #[test]
@@ -558,27 +445,18 @@ fn tail_of_a_message_is_not_mistaken_for_another_protocol() {
     traffic.lose(3, Direction::Request, 1400);
     traffic.send(3, Direction::Request, &[b'x'; 500]);
     let text = traffic.run(&["check"]).stdout;
-    assert!(
-        text.contains("no Kafka message found") && !text.contains("not-kafka"),
-        "{text}"
-    );
+    assert!(text.contains("no Kafka message found") && !text.contains("not-kafka"), "{text}");
 }
 
 #[test]
 fn each_removed_version_has_its_own_reason() {
     let mut traffic = Traffic::new();
-    for api in [
-        ("JoinGroup", 2),
-        ("JoinGroup", 1),
-        ("ShareGroupHeartbeat", 0),
-    ] {
+    for api in [("JoinGroup", 2), ("JoinGroup", 1), ("ShareGroupHeartbeat", 0)] {
         traffic.exchange(1, "app", api, &json!({"GroupId": "g"}), &json!({}));
     }
     let found = traffic.json(&["check"]);
-    let expected = [
-        "warning removed-version ShareGroupHeartbeat 0 1",
-        "note removed-version JoinGroup 1 1",
-    ];
+    let expected =
+        ["warning removed-version ShareGroupHeartbeat 0 1", "note removed-version JoinGroup 1 1"];
     assert_eq!(brief(&found), expected);
     assert!(found[0]["message"].as_str().unwrap().contains("KIP-932"));
     assert!(found[1]["message"].as_str().unwrap().contains("4.0.0"));

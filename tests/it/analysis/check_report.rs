@@ -68,13 +68,7 @@ fn silent_member(seconds: u64, code: i16) -> Traffic {
     let heartbeat = json!({"GroupId": "g", "MemberId": "m", "GenerationId": 1});
     traffic.exchange(1, "app", ("Heartbeat", 3), &heartbeat, &json!({}));
     traffic.wait(seconds * SECOND);
-    traffic.exchange(
-        1,
-        "app",
-        ("Heartbeat", 3),
-        &heartbeat,
-        &json!({"ErrorCode": code}),
-    );
+    traffic.exchange(1, "app", ("Heartbeat", 3), &heartbeat, &json!({"ErrorCode": code}));
     traffic
 }
 
@@ -108,30 +102,15 @@ fn producer_ids_leak_only_if_they_are_new_and_keep_coming() {
 #[test]
 fn routine_notes_are_one_line_unless_all_are_asked_for() {
     let mut traffic = answered_with(("JoinGroup", 5), [79, 0]);
-    traffic.exchange(
-        1,
-        "app",
-        ("Heartbeat", 3),
-        &json!({}),
-        &json!({"ErrorCode": 22}),
-    );
+    traffic.exchange(1, "app", ("Heartbeat", 3), &json!({}), &json!({"ErrorCode": 22}));
     traffic.ask(1, "app", ("Heartbeat", 3), &json!({}));
     let text = traffic.run(&["check"]).stdout;
     let folded = "note [routine] 1 exchange cut by the capture's start or end, 1 start-up error";
-    assert!(
-        text.contains(folded) && text.contains("ILLEGAL_GENERATION"),
-        "{text}"
-    );
+    assert!(text.contains(folded) && text.contains("ILLEGAL_GENERATION"), "{text}");
     assert!(!text.contains("MEMBER_ID_REQUIRED"), "{text}");
     let all = traffic.run(&["check", "--all"]).stdout;
-    assert!(
-        all.contains("MEMBER_ID_REQUIRED") && !all.contains("[routine]"),
-        "{all}"
-    );
-    assert_eq!(
-        values(&traffic.json(&["check"]), "finding", "kind").len(),
-        3
-    );
+    assert!(all.contains("MEMBER_ID_REQUIRED") && !all.contains("[routine]"), "{all}");
+    assert_eq!(values(&traffic.json(&["check"]), "finding", "kind").len(), 3);
 }
 
 #[test]
@@ -139,25 +118,16 @@ fn the_report_ends_with_what_was_examined() {
     let check =
         |args: &[&str]| kafscope(&[&["check", "samples/cluster.pcap.zst"], args].concat(), "");
     let whole = check(&[]).stdout;
-    assert!(
-        whole.contains("2 of 2 brokers in Metadata; none of the bytes encrypted"),
-        "{whole}"
-    );
+    assert!(whole.contains("2 of 2 brokers in Metadata; none of the bytes encrypted"), "{whole}");
     let one = check(&["--port", "21092"]).stdout;
     let last = one.lines().last().unwrap();
     assert!(one.contains("1 of 2 brokers in Metadata"), "{one}");
-    assert!(
-        last.starts_with("not judged: the partitions and groups of 1 broker (2)"),
-        "{one}"
-    );
+    assert!(last.starts_with("not judged: the partitions and groups of 1 broker (2)"), "{one}");
 
     assert!(!check(&["--json"]).stdout.contains("coverage"));
     let lines = check(&["--json", "--coverage", "--port", "21092"]).stdout;
     let coverage: Json = serde_json::from_str(lines.lines().last().unwrap()).unwrap();
-    assert_eq!(
-        [&coverage["brokers_seen"], &coverage["brokers_listed"]],
-        [1, 2]
-    );
+    assert_eq!([&coverage["brokers_seen"], &coverage["brokers_listed"]], [1, 2]);
 }
 
 #[test]
@@ -167,10 +137,5 @@ fn missing_bytes_are_part_of_the_coverage() {
     traffic.exchange(1, "app", ("ListGroups", 2), &json!({}), &json!({}));
     let lines = traffic.json(&["check", "--coverage"]);
     assert_eq!(values(&lines, "coverage", "missing_bytes"), [1000]);
-    assert!(
-        traffic
-            .run(&["check"])
-            .stdout
-            .contains("the messages in the missing bytes")
-    );
+    assert!(traffic.run(&["check"]).stdout.contains("the messages in the missing bytes"));
 }

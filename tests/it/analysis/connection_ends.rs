@@ -115,11 +115,7 @@ fn a_request_that_is_reset_before_its_end_is_too_large() {
         traffic.send(1, Request, &[&size.to_be_bytes()[..], header].concat());
         traffic.close(1, Response, SegmentKind::Reset);
         let findings = warnings(traffic.json(&["check"]));
-        assert_eq!(
-            values(&findings, "finding", "kind"),
-            ["request-too-large"],
-            "{size}"
-        );
+        assert_eq!(values(&findings, "finding", "kind"), ["request-too-large"], "{size}");
         assert_eq!(findings[0]["figures"]["rejected_bytes"], size);
     }
 }
@@ -129,13 +125,7 @@ fn only_a_handover_makes_a_shutdown_controlled() {
     for (error, expected) in [(16, json!("shutdown")), (0, Json::Null)] {
         let mut traffic = Traffic::new();
         serve(&mut traffic, 1);
-        traffic.exchange(
-            1,
-            "app",
-            HEARTBEAT,
-            &json!({}),
-            &json!({"ErrorCode": error}),
-        );
+        traffic.exchange(1, "app", HEARTBEAT, &json!({}), &json!({"ErrorCode": error}));
         traffic.wait(2 * SECOND);
         traffic.ask(1, "app", METADATA, &json!({}));
         traffic.close(1, Response, SegmentKind::Fin);
@@ -160,11 +150,7 @@ fn dropped_requests_are_one_finding() {
 fn failed_handshakes_name_their_cause() {
     let findings = recorded_warnings("checks/tls-handshakes");
     let expected = [
-        (
-            "127.0.0.1 and the client at 127.0.0.3",
-            "inferred",
-            "rejects the broker's certificate",
-        ),
+        ("127.0.0.1 and the client at 127.0.0.3", "inferred", "rejects the broker's certificate"),
         ("127.0.0.4", "inferred", "requires a client certificate"),
         ("127.0.0.5", "inferred", "rejects the client's certificate"),
         ("127.0.0.6", "protocol_version", "no TLS version in common"),
@@ -173,10 +159,7 @@ fn failed_handshakes_name_their_cause() {
     for (finding, (client, basis, cause)) in findings.iter().zip(expected) {
         assert_eq!(finding["subject"], format!("the client at {client}"));
         let message = finding["message"].as_str().unwrap();
-        assert!(
-            message.contains(basis) && message.contains(cause),
-            "{message}"
-        );
+        assert!(message.contains(basis) && message.contains(cause), "{message}");
     }
 }
 
@@ -192,12 +175,7 @@ fn an_alert_is_reported_once() {
 fn a_named_port_is_taken_for_kafka() {
     let hello = |kind: u8| {
         // A hello without extensions that selects TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
-        [
-            &[22, 3, 3, 0, 42, kind, 0, 0, 38, 3, 3][..],
-            &[7; 32],
-            &[0, 0xc0, 0x2f, 0],
-        ]
-        .concat()
+        [&[22, 3, 3, 0, 42, kind, 0, 0, 38, 3, 3][..], &[7; 32], &[0, 0xc0, 0x2f, 0]].concat()
     };
     let mut file = Traffic::new().file();
     for attempt in 0..3_u8 {
@@ -222,14 +200,8 @@ fn a_named_port_is_taken_for_kafka() {
         file.extend(packets);
     }
     let check = |args: &[&str]| {
-        warnings(lines(&kafscope(
-            &[&["check", "--json", "-"], args].concat(),
-            &file,
-        )))
+        warnings(lines(&kafscope(&[&["check", "--json", "-"], args].concat(), &file)))
     };
     assert!(check(&[]).is_empty());
-    assert_eq!(
-        values(&check(&["--port", "7092"]), "finding", "kind"),
-        ["tls"]
-    );
+    assert_eq!(values(&check(&["--port", "7092"]), "finding", "kind"), ["tls"]);
 }

@@ -18,24 +18,12 @@ fn traffic() -> Traffic {
     for (api, request) in [
         (("Heartbeat", 4), json!({"GroupId": "a"})),
         (("DescribeGroups", 5), json!({"Groups": ["b", "a", "b"]})),
-        (
-            ("OffsetFetch", 8),
-            json!({"Groups": [{"GroupId": "a"}, {"GroupId": "c"}]}),
-        ),
+        (("OffsetFetch", 8), json!({"Groups": [{"GroupId": "a"}, {"GroupId": "c"}]})),
         (("FindCoordinator", 0), json!({"Key": "a"})),
         (("FindCoordinator", 3), json!({"Key": "a", "KeyType": 1})),
-        (
-            ("FindCoordinator", 4),
-            json!({"CoordinatorKeys": ["b", "c"], "KeyType": 0}),
-        ),
-        (
-            ("FindCoordinator", 6),
-            json!({"CoordinatorKeys": ["s:1:AAAA:0"], "KeyType": 2}),
-        ),
-        (
-            ("AddOffsetsToTxn", 3),
-            json!({"GroupId": "b", "TransactionalId": "t"}),
-        ),
+        (("FindCoordinator", 4), json!({"CoordinatorKeys": ["b", "c"], "KeyType": 0})),
+        (("FindCoordinator", 6), json!({"CoordinatorKeys": ["s:1:AAAA:0"], "KeyType": 2})),
+        (("AddOffsetsToTxn", 3), json!({"GroupId": "b", "TransactionalId": "t"})),
         (("Produce", 9), json!({"TransactionalId": "t", "Acks": -1})),
         (("Produce", 9), json!({"TransactionalId": null, "Acks": -1})),
         (("DescribeConfigs", 4), json!({"Resources": resources})),
@@ -77,10 +65,7 @@ fn filters_match_any_id_of_an_exchange() {
 #[test]
 fn columns_list_the_distinct_ids() {
     let rows = traffic().json(&["list", "--columns", "group,transactional_id"]);
-    assert_eq!(
-        rows[1],
-        json!({"group": ["b", "a"], "transactional_id": []})
-    );
+    assert_eq!(rows[1], json!({"group": ["b", "a"], "transactional_id": []}));
     assert_eq!(rows[7], json!({"group": ["b"], "transactional_id": ["t"]}));
 }
 
@@ -97,49 +82,29 @@ fn tables_count_an_exchange_for_each_id() {
         rows.sort();
         rows
     };
-    assert_eq!(
-        rows(&["--by", "group"]),
-        ["a 4 2", "b 4 2", "c 3 2", "s:1 2 0"]
-    );
+    assert_eq!(rows(&["--by", "group"]), ["a 4 2", "b 4 2", "c 3 2", "s:1 2 0"]);
     for spelling in ["transactional_id", "transactional-id"] {
         assert_eq!(rows(&["--by", spelling]), ["a 1 0", "t 2 0"]);
     }
-    assert_eq!(
-        rows(&["--by", "group", "--filter", "group == 'c'"]),
-        ["c 3 2"]
-    );
+    assert_eq!(rows(&["--by", "group", "--filter", "group == 'c'"]), ["c 3 2"]);
     let text = traffic.run(&["stats", "--by", "group,api"]).stdout;
     assert!(text.find("\ngroups\n").unwrap() < text.find("\nAPIs\n").unwrap());
-    assert!(
-        text.contains("shared: exchanges with several groups"),
-        "{text}"
-    );
+    assert!(text.contains("shared: exchanges with several groups"), "{text}");
 }
 
 #[test]
 fn the_group_timeline_shows_only_selected_groups() {
     let lines = traffic().json(&["stats", "--groups", "--filter", "group == 'a'"]);
-    let mut groups: Vec<&str> = lines
-        .iter()
-        .filter_map(|line| line["group"].as_str())
-        .collect();
+    let mut groups: Vec<&str> = lines.iter().filter_map(|line| line["group"].as_str()).collect();
     groups.dedup();
     assert_eq!(groups, ["a"]);
 }
 
 #[test]
 fn a_selected_transaction_timeline_keeps_its_markers() {
-    for capture in [
-        "samples/cluster.pcap.zst",
-        "tests/data/checks/txn-marker.pcap",
-    ] {
+    for capture in ["samples/cluster.pcap.zst", "tests/data/checks/txn-marker.pcap"] {
         let capture = path(capture);
-        let args = [
-            "stats",
-            "--transactions",
-            "--json",
-            capture.to_str().unwrap(),
-        ];
+        let args = ["stats", "--transactions", "--json", capture.to_str().unwrap()];
         let all = lines(&args);
         let id = &all[0]["transactional_id"];
         assert!(id.is_string(), "{}", all[0]);
@@ -155,9 +120,7 @@ fn names_and_values_are_offered_for_completion() {
     let session = session(&path("samples/cluster.pcap.zst"));
     let index = session.index();
     let mut counter = ValueCounter::default();
-    index
-        .exchanges()
-        .for_each(|exchange| counter.add(&index, &exchange));
+    index.exchanges().for_each(|exchange| counter.add(&index, &exchange));
     let values = counter.finish(&session, &index);
     for name in ["group", "transactional_id"] {
         assert!(filter_names().any(|known| known == name));
@@ -173,23 +136,10 @@ fn records_have_the_ids_of_their_request() {
     for (name, api) in [("transactional_id", "Produce"), ("group", "ShareFetch")] {
         let filter = format!("{name} != null");
         let columns = format!("exchange,api,{name}");
-        let records = lines(&[
-            "records",
-            "--json",
-            capture,
-            "--filter",
-            &filter,
-            "--columns",
-            &columns,
-        ]);
+        let records =
+            lines(&["records", "--json", capture, "--filter", &filter, "--columns", &columns]);
         assert_eq!(records[0]["api"], api);
-        let filter = format!(
-            "n == {} && {name} == {}",
-            records[0]["exchange"], records[0][name]
-        );
-        assert_eq!(
-            lines(&["list", "--json", capture, "--filter", &filter]).len(),
-            1
-        );
+        let filter = format!("n == {} && {name} == {}", records[0]["exchange"], records[0][name]);
+        assert_eq!(lines(&["list", "--json", capture, "--filter", &filter]).len(), 1);
     }
 }

@@ -139,16 +139,10 @@ fn every_piece_of_evidence_has_a_place_and_words() {
                     assert!(piece["packet"].as_u64() > Some(0), "{path}: {piece}");
                     continue;
                 };
-                assert!(
-                    message(&trace, piece).field(field).is_some(),
-                    "{path}: {piece}"
-                );
+                assert!(message(&trace, piece).field(field).is_some(), "{path}: {piece}");
                 // That is where a pointer leads if the message lacks its field.
                 let is_incident = finding["figures"].is_object();
-                assert!(
-                    !(is_incident && field.contains("Header.")),
-                    "{path}: {piece}"
-                );
+                assert!(!(is_incident && field.contains("Header.")), "{path}: {piece}");
             }
             n_pieces += evidence.len();
         }
@@ -187,16 +181,10 @@ fn defects_point_at_their_fields() {
     let lines = json_lines(&["check", "samples/malformed.pcap"]);
     let place = |line: &Json| json!([line["evidence"][0]["side"], line["evidence"][0]["path"]]);
     let places = HashMap::<_, _>::from_iter(
-        lines
-            .iter()
-            .rev()
-            .map(|line| (line["kind"].as_str().unwrap(), place(line))),
+        lines.iter().rev().map(|line| (line["kind"].as_str().unwrap(), place(line))),
     );
     assert_eq!(places["malformed"], json!(["response", "Topics.length"]));
-    assert_eq!(
-        places["error-response"],
-        json!(["response", "Topics[0].ErrorCode"])
-    );
+    assert_eq!(places["error-response"], json!(["response", "Topics[0].ErrorCode"]));
 }
 
 #[test]
@@ -210,10 +198,7 @@ fn a_damaged_segment_points_at_the_field_of_its_batch() {
     fs::write(&path, bytes).unwrap();
     let first = json_lines(&["check", path.to_str().unwrap()]).remove(0);
     let piece = &first["evidence"][0];
-    assert_eq!(
-        (&first["kind"], &piece["batch"]),
-        (&json!("checksum"), &json!(1))
-    );
+    assert_eq!((&first["kind"], &piece["batch"]), (&json!("checksum"), &json!(1)));
     assert!(piece["path"].as_str().unwrap().ends_with("crc"), "{piece}");
 }
 
@@ -229,10 +214,7 @@ fn masked_keys_are_never_evidence() {
         let (redacted, _) = export(&original, "pcap", &["--redact"]);
         let report = kafscope(&["check", "-", "--json", "--all"], redacted).stdout;
         assert!(!report.contains("partitioner-mismatch"), "{name}: {report}");
-        assert!(
-            !report.contains(".key\"") && !report.contains("**"),
-            "{name}: {report}"
-        );
+        assert!(!report.contains(".key\"") && !report.contains("**"), "{name}: {report}");
     }
 }
 
@@ -259,7 +241,5 @@ fn message(trace: &Trace, piece: &Json) -> Message {
 fn segment(path: &str, piece: &Json) -> Json {
     let connection = piece["connection"].to_string();
     let mut segments = json_lines(&["show", path, "--connection", &connection]).into_iter();
-    segments
-        .find(|segment| segment["packet"] == piece["packet"])
-        .unwrap()
+    segments.find(|segment| segment["packet"] == piece["packet"]).unwrap()
 }

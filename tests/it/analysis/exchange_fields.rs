@@ -105,10 +105,7 @@ fn every_field_is_a_column_a_sort_key_and_documented() {
             document.contains(&format!("`{same}`"))
                 || document.contains(&format!("`.{}`", field.part()))
         };
-        assert!(
-            is_known(&json) || json.contains(&format!("\"{name}\"")),
-            "{name}"
-        );
+        assert!(is_known(&json) || json.contains(&format!("\"{name}\"")), "{name}");
         if field != Field::Type {
             assert!(is_known(&filter), "{name}");
             assert!(Filter::parse(&format!("{name} == null")).is_ok(), "{name}");
@@ -154,11 +151,7 @@ fn computed_field_is_the_same_in_json_csv_parquet_filters_and_sorting() {
     let rows = lines(&["list", CLUSTER, "--json", "--columns", &columns]);
     assert_eq!(table(&[CLUSTER, "--columns", &columns], "").1.rows, rows);
 
-    let csv = kafscope(
-        &["export", CLUSTER, "--format=csv", "--columns", &columns],
-        "",
-    )
-    .stdout;
+    let csv = kafscope(&["export", CLUSTER, "--format=csv", "--columns", &columns], "").stdout;
     let cell = |value: &Json| match value {
         Json::Null => String::new(),
         Json::String(text) => text.clone(),
@@ -176,10 +169,7 @@ fn computed_field_is_the_same_in_json_csv_parquet_filters_and_sorting() {
         let mut sorted = Vec::from_iter(1..=rows.len());
         let key = |n| (value(n).is_null(), value(n).as_f64(), value(n).as_str());
         sorted.sort_by(|&left, &right| key(left).partial_cmp(&key(right)).unwrap());
-        let largest = sorted
-            .iter()
-            .map(|&n| value(n))
-            .rfind(|value| !value.is_null());
+        let largest = sorted.iter().map(|&n| value(n)).rfind(|value| !value.is_null());
         let largest = largest.unwrap_or_else(|| panic!("the sample has no {name}"));
         let has_largest = |n: &usize| match &rows[n - 1][name] {
             Json::Array(list) => list.contains(largest),
@@ -188,11 +178,7 @@ fn computed_field_is_the_same_in_json_csv_parquet_filters_and_sorting() {
         let matching = Vec::from_iter((1..=rows.len()).filter(has_largest));
         for spelling in [short, name] {
             let numbers = |filter, sort| {
-                let selection = Selection {
-                    filter,
-                    sort,
-                    limit: None,
-                };
+                let selection = Selection { filter, sort, limit: None };
                 selection.numbers(&session, &session.index())
             };
             let sort = Sort::parse(spelling).unwrap();
@@ -212,10 +198,7 @@ fn computed_field_is_documented_completed_and_shown_in_the_tui() {
     let help = kafscope(&["list", "--help"], "").stdout;
     let words = Vec::from_iter(help.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_')));
     for (short, name) in computed_fields().iter().zip(computed_members()) {
-        assert!(
-            words.contains(&short.as_str()),
-            "{short} is not in the help"
-        );
+        assert!(words.contains(&short.as_str()), "{short} is not in the help");
         assert!(manual.contains(&format!("`{name}`")), "{name}");
 
         let (columns, sort) = (format!("n,{short}"), format!("-{short}"));
@@ -230,11 +213,7 @@ fn computed_field_is_documented_completed_and_shown_in_the_tui() {
         assert!(top.len() > 1, "{list}");
         assert_eq!(Vec::from_iter(shown.take(top.len())), top, "{screen}");
 
-        for (command, word) in [
-            ("columns", short.as_str()),
-            ("sort", short),
-            ("filter", name),
-        ] {
+        for (command, word) in [("columns", short.as_str()), ("sort", short), ("filter", name)] {
             let typed = format!(":{command} {}", &word[..word.len() - 1]);
             for key in typed.chars() {
                 tui.press(&key.to_string().replace(' ', "<space>"));
@@ -242,10 +221,7 @@ fn computed_field_is_documented_completed_and_shown_in_the_tui() {
             tui.press("<tab>");
             let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
             let prompt = screen.lines().last().unwrap();
-            assert!(
-                prompt.starts_with(&format!(":{command} {word}")),
-                "{screen}"
-            );
+            assert!(prompt.starts_with(&format!(":{command} {word}")), "{screen}");
             tui.press("<esc>");
         }
     }
@@ -274,10 +250,7 @@ fn impossible_error_values_are_explained() {
     let capture = path("samples/topics.pcap");
     let capture = capture.to_str().unwrap();
     for (filter, expected) in [
-        (
-            "error in [\"nope\"]",
-            "the error column never contains nope",
-        ),
+        ("error in [\"nope\"]", "the error column never contains nope"),
         ("\"nope\" in errors", "unknown error name nope"),
         ("error == \"NONE\"", "errors.size() == 0"),
         ("\"NONE\" in errors", "errors.size() == 0"),
@@ -317,11 +290,8 @@ fn broker_is_the_only_node_that_any_cluster_lists_at_the_address() {
             list_brokers(&mut net, (100, 9092), &brokers);
             (0..2).for_each(|id| listed[hosts[id]].push(id));
         }
-        let only = |ids: &Vec<usize>| {
-            ids.first()
-                .copied()
-                .filter(|id| ids.iter().all(|it| it == id))
-        };
+        let only =
+            |ids: &Vec<usize>| ids.first().copied().filter(|id| ids.iter().all(|it| it == id));
         let expected = listed.iter().map(only).chain([None; 3]);
         let expected = Vec::from_iter(expected.map(|id| json!(id)));
         assert_eq!(column(&net, "broker"), expected, "{seed}");
@@ -331,12 +301,7 @@ fn broker_is_the_only_node_that_any_cluster_lists_at_the_address() {
 #[test]
 fn host_name_identifies_a_broker_only_by_a_port_that_nothing_shares() {
     let mut net = Network::new();
-    let brokers = [
-        (1, "a", 9091),
-        (2, "b", 9092),
-        (3, "c", 9093),
-        (4, "d", 9093),
-    ];
+    let brokers = [(1, "a", 9091), (2, "b", 9092), (3, "c", 9093), (4, "d", 9093)];
     for server in [(1, 9091), (2, 9092), (100, 9092), (3, 9093)] {
         list_brokers(&mut net, server, &brokers);
     }
@@ -361,12 +326,7 @@ fn retransmission_marks_the_exchange_whose_bytes_it_repeats() {
         for _ in 0..3 {
             let idx = random.below(sent.len());
             let (mut then, from, frame) = sent[idx].clone();
-            net.packet(
-                &mut then,
-                from,
-                ".",
-                &frame[..2 + random.below(frame.len() - 1)],
-            );
+            net.packet(&mut then, from, ".", &frame[..2 + random.below(frame.len() - 1)]);
             expected[idx / 2] = json!(["retransmission"]);
         }
         assert_eq!(column(&net, "tcp_analysis"), expected, "{seed}");
@@ -385,9 +345,6 @@ fn zero_window_marks_only_some_exchanges_of_its_connection() {
 fn abbreviated_tcp_trouble_gets_a_filter() {
     for word in ["retrans", "retransmits", "Retransmissions"] {
         let error = kafscope(&["list", CLUSTER, "--filter", word], "").stderr;
-        assert!(
-            error.contains("\"retransmission\" in tcp_analysis"),
-            "{error}"
-        );
+        assert!(error.contains("\"retransmission\" in tcp_analysis"), "{error}");
     }
 }

@@ -47,9 +47,7 @@ fn every_json_member_is_a_variable() {
                         // JSON timestamps have microsecond precision.
                         let time = &message["time"];
                         all.push(format!("{name}.time >= timestamp({time})"));
-                        all.push(format!(
-                            "{name}.time < timestamp({time}) + duration(\"1us\")"
-                        ));
+                        all.push(format!("{name}.time < timestamp({time}) + duration(\"1us\")"));
                     }
                     (name, value) => all.push(format!("{name} == {}", literal(value))),
                 }
@@ -125,9 +123,7 @@ fn matches_agree_with_the_json() {
     let latency = |line: &Json| line["latency_ms"].as_f64();
     type Wanted<'w> = &'w dyn Fn(&Json) -> bool;
     let cases: [(&str, Wanted<'_>); 20] = [
-        (r#"topics.exists(t, t == "ck-topic")"#, &|l| {
-            has(l, "topics", "ck-topic")
-        }),
+        (r#"topics.exists(t, t == "ck-topic")"#, &|l| has(l, "topics", "ck-topic")),
         (r#""ck-topic" in topics"#, &|l| has(l, "topics", "ck-topic")),
         (r#"topics.all(t, t.startsWith("ck"))"#, &|l| {
             let topics = l["topics"].as_array().unwrap();
@@ -136,27 +132,15 @@ fn matches_agree_with_the_json() {
         (r#"api == "Produce" && latency_ms > 1"#, &|l| {
             is(l, "api", "Produce") && latency(l).is_some_and(|ms| ms > 1.0)
         }),
-        ("latency_ms <= 0.5", &|l| {
-            latency(l).is_some_and(|ms| ms <= 0.5)
-        }),
-        ("!(latency_ms <= 0.5)", &|l| {
-            latency(l).is_some_and(|ms| ms > 0.5)
-        }),
-        ("errors.size() > 0", &|l| {
-            !l["errors"].as_array().unwrap().is_empty()
-        }),
-        ("size(errors) == 0", &|l| {
-            l["errors"].as_array().unwrap().is_empty()
-        }),
+        ("latency_ms <= 0.5", &|l| latency(l).is_some_and(|ms| ms <= 0.5)),
+        ("!(latency_ms <= 0.5)", &|l| latency(l).is_some_and(|ms| ms > 0.5)),
+        ("errors.size() > 0", &|l| !l["errors"].as_array().unwrap().is_empty()),
+        ("size(errors) == 0", &|l| l["errors"].as_array().unwrap().is_empty()),
         (r#"client.startsWith("127.")"#, &|_| true),
-        (r#"server.endsWith(":19092")"#, &|l| {
-            l["server"].as_str().unwrap().ends_with(":19092")
-        }),
+        (r#"server.endsWith(":19092")"#, &|l| l["server"].as_str().unwrap().ends_with(":19092")),
         ("response == null", &|l| l["response"].is_null()),
         ("response != null && response.size > 100", &|l| {
-            l["response"]["size"]
-                .as_u64()
-                .is_some_and(|size| size > 100)
+            l["response"]["size"].as_u64().is_some_and(|size| size > 100)
         }),
         (r#"client_id.contains("gzip") || api_key == 3"#, &|l| {
             let id = l["client_id"].as_str();
@@ -167,20 +151,14 @@ fn matches_agree_with_the_json() {
         }),
         (r#"matches(api, "(?i)^fetch$")"#, &|l| is(l, "api", "Fetch")),
         ("n % 2 == 0", &|l| l["n"].as_u64().unwrap() % 2 == 0),
-        ("n in [3, 5, 7]", &|l| {
-            [3, 5, 7].contains(&l["n"].as_u64().unwrap())
-        }),
-        ("latency_last_ms - latency_ms >= 0.0 ? true : false", &|l| {
-            latency(l).is_some()
-        }),
+        ("n in [3, 5, 7]", &|l| [3, 5, 7].contains(&l["n"].as_u64().unwrap())),
+        ("latency_last_ms - latency_ms >= 0.0 ? true : false", &|l| latency(l).is_some()),
         ("response.time - request.time > duration(\"1ms\")", &|l| {
             let micros = |side: &str| {
                 let time = l[side]["time"].as_str()?;
                 Some(time.parse::<jiff::Timestamp>().unwrap().as_microsecond())
             };
-            micros("response")
-                .zip(micros("request"))
-                .is_some_and(|(b, a)| b - a > 1000)
+            micros("response").zip(micros("request")).is_some_and(|(b, a)| b - a > 1000)
         }),
         (r#"has(body.Acks)"#, &|l| is(l, "api", "Produce")),
     ];
@@ -211,23 +189,14 @@ fn body_matches_either_request_or_response() {
     for (filter, wanted) in [
         (r#"body.Topics.exists(t, t.Name == "orders")"#, vec![1]),
         (r#"body.Topics.exists(t, t.Name == "payments")"#, vec![1]),
-        (
-            r#"request.body.Topics.exists(t, t.Name == "payments")"#,
-            vec![],
-        ),
-        (
-            r#"response.body.Topics.exists(t, t.Name == "payments")"#,
-            vec![1],
-        ),
+        (r#"request.body.Topics.exists(t, t.Name == "payments")"#, vec![]),
+        (r#"response.body.Topics.exists(t, t.Name == "payments")"#, vec![1]),
         ("body.TimeoutMs == 1000", vec![2]),
         ("body.TimeoutMs > 1000", vec![]),
         ("!(body.TimeoutMs > 1000)", vec![2]),
         ("body.ThrottleTimeMs == 7 || n == 2", vec![1, 2]),
         // Neither body satisfies both conditions, but each satisfies one.
-        (
-            r#"body.Topics[0].Name == "orders" && body.ThrottleTimeMs == 7"#,
-            vec![],
-        ),
+        (r#"body.Topics[0].Name == "orders" && body.ThrottleTimeMs == 7"#, vec![]),
         (
             r#"request.body.Topics[0].Name == "orders" && response.body.ThrottleTimeMs == 7"#,
             vec![1],
@@ -254,12 +223,7 @@ fn throttle_time_is_subtracted_only_if_the_broker_delayed_the_response() {
     traffic.exchange(3, 2, &request, &json!({}), 30);
     let file = traffic.file();
     let lines = lines(&["list", "--json", file.path().to_str().unwrap()]);
-    let member = |name: &str| {
-        lines
-            .iter()
-            .map(|line| line[name].clone())
-            .collect::<Vec<_>>()
-    };
+    let member = |name: &str| lines.iter().map(|line| line[name].clone()).collect::<Vec<_>>();
     assert_eq!(member("latency_ms"), [30.0, 10.0, 30.0, 30.0, 30.0]);
     assert_eq!(member("latency_last_ms"), [31.0, 11.0, 31.0, 31.0, 31.0]);
     let throttles = [json!(20), json!(20), json!(20), json!(0), Json::Null];
@@ -267,18 +231,14 @@ fn throttle_time_is_subtracted_only_if_the_broker_delayed_the_response() {
     assert_eq!(member("latency_net_ms"), [10.0, 10.0, 30.0, 30.0, 30.0]);
     let session = session(file.path());
     assert_eq!(matching_numbers(&session, "throttle_ms > 0"), [1, 2, 3]);
-    assert_eq!(
-        matching_numbers(&session, "latency_net_ms < latency_ms"),
-        [1]
-    );
+    assert_eq!(matching_numbers(&session, "latency_net_ms < latency_ms"), [1]);
 }
 
 #[test]
 fn macro_variable_shadows_an_exchange_field() {
-    for filter in [
-        r#"topics.exists(kind, kind == "orders")"#,
-        r#"topics.exists(api, "orders" == api)"#,
-    ] {
+    for filter in
+        [r#"topics.exists(kind, kind == "orders")"#, r#"topics.exists(api, "orders" == api)"#]
+    {
         assert!(Filter::parse(filter).is_ok(), "{filter}");
     }
 }
@@ -294,24 +254,12 @@ fn invalid_filters_are_errors_with_a_location() {
         ("n == 1 n", "       ^", "expected an operator"),
         ("n == 1 & n == 2", "       ^", "expected &&"),
         ("api == \"Fetch", "       ^", "missing closing \""),
-        (
-            "api == \"Fetch\" AND n > 1",
-            "               ^^^",
-            "expected &&",
-        ),
+        ("api == \"Fetch\" AND n > 1", "               ^^^", "expected &&"),
         ("not (n == 1)", "^^^", "expected !"),
         ("conn", "^^^^", "expected a boolean"),
         ("request_size", "^^^^^^^^^^^^", "expected a boolean"),
-        (
-            "status == \"lost\"",
-            "          ^^^^^^",
-            "available: answered, ",
-        ),
-        (
-            "kind in [\"sasl\"]",
-            "         ^^^^^^",
-            "did you mean sasl-token?",
-        ),
+        ("status == \"lost\"", "          ^^^^^^", "available: answered, "),
+        ("kind in [\"sasl\"]", "         ^^^^^^", "did you mean sasl-token?"),
         ("api == 3", "    ^^", "never equal"),
         ("body.topics == null", "     ^^^^^^", "did you mean Topics?"),
         (
@@ -319,36 +267,16 @@ fn invalid_filters_are_errors_with_a_location() {
             "                         ^^^^^^^^^",
             "no Produce message has a field topicdata here; did you mean TopicData?",
         ),
-        (
-            "\"x\" in topics && 3 in topics",
-            "                   ^^",
-            "never equal",
-        ),
+        ("\"x\" in topics && 3 in topics", "                   ^^", "never equal"),
         ("body.Tpoics.size() > 0", "     ^^^^^^", "Topics"),
-        (
-            "body.Topics.exists(t, t.Nmae == \"x\")",
-            "                        ^^^^",
-            "Name",
-        ),
-        (
-            "body.Topics.Name == \"x\"",
-            "            ^^^^",
-            "a list has no field Name",
-        ),
+        ("body.Topics.exists(t, t.Nmae == \"x\")", "                        ^^^^", "Name"),
+        ("body.Topics.Name == \"x\"", "            ^^^^", "a list has no field Name"),
         ("request.boddy == null", "        ^^^^^", "body"),
         ("api.startWith(\"F\")", "    ^^^^^^^^^", "startsWith"),
         ("api.startsWith(1)", "               ^", "expects a string"),
         ("n.startsWith(\"1\")", "^", "expects a string"),
-        (
-            "api.matches(\"(\")",
-            "            ^^^",
-            "invalid regular expression",
-        ),
-        (
-            "time > timestamp(\"today\")",
-            "                 ^^^^^^^",
-            "2026-11-01",
-        ),
+        ("api.matches(\"(\")", "            ^^^", "invalid regular expression"),
+        ("time > timestamp(\"today\")", "                 ^^^^^^^", "2026-11-01"),
         ("latency_ms", "^^^^^^^^^^", "expected a boolean"),
         ("latency_ms * 2 > 1.0", "           ^", "cannot mix"),
         ("latency_ms > null", "           ^", "cannot be ordered"),
@@ -389,11 +317,7 @@ fn impossible_conditions_are_warnings_with_a_location() {
             "^^^^^^^^^^^^^^^",
             "unknown error name UNKNOWN_TOPIC; did you mean",
         ),
-        (
-            "\"malformed\" in errors",
-            "^^^^^^^^^^^",
-            "unknown error name malformed",
-        ),
+        ("\"malformed\" in errors", "^^^^^^^^^^^", "unknown error name malformed"),
         (
             "errors.exists(e, e == \"UNKNOWN_TOPIC\")",
             "                      ^^^^^^^^^^^^^^^",
@@ -426,10 +350,7 @@ fn impossible_conditions_are_warnings_with_a_location() {
             panic!("{:?}", filter.warnings());
         };
         assert!(warning.to_string().starts_with(expected), "{warning}");
-        assert_eq!(
-            warning.pointer().lines().nth(1),
-            Some(&*format!("  {underline}"))
-        );
+        assert_eq!(warning.pointer().lines().nth(1), Some(&*format!("  {underline}")));
     }
     for filter in [
         "error == \"UNKNOWN_TOPIC_OR_PARTITION, malformed\" || error != \"\"",
@@ -440,22 +361,13 @@ fn impossible_conditions_are_warnings_with_a_location() {
         "api == \"Produce\" && body.TopicData.exists(t, t.Name == \"a\")",
         "api == \"Produce\" || body.Topics.exists(t, t.Name == \"a\")",
     ] {
-        assert!(
-            Filter::parse(filter).unwrap().warnings().is_empty(),
-            "{filter}"
-        );
+        assert!(Filter::parse(filter).unwrap().warnings().is_empty(), "{filter}");
     }
-    let args = [
-        "list",
-        "samples/topics.pcap",
-        "--filter",
-        "error == \"late \"",
-    ];
+    let args = ["list", "samples/topics.pcap", "--filter", "error == \"late \""];
     let run = kafscope(&args, "");
     assert_eq!(run.status, 1);
     assert!(
-        run.stderr
-            .contains("--filter: the error column never contains late ; did you mean late?")
+        run.stderr.contains("--filter: the error column never contains late ; did you mean late?")
     );
 }
 
@@ -482,9 +394,7 @@ fn arbitrary_text_never_panics() {
     for _ in 0..3000 {
         let mut text = String::new();
         for _ in 0..(state >> 33) % 9 + 1 {
-            state = state
-                .wrapping_mul(6364136223846793005)
-                .wrapping_add(1442695040888963407);
+            state = state.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
             text.push_str(parts[(state >> 33) as usize % parts.len()]);
         }
         if let Err(error) = Filter::parse(&text) {
@@ -494,10 +404,7 @@ fn arbitrary_text_never_panics() {
     let deep = format!("{}true{}", "(".repeat(5000), ")".repeat(5000));
     assert!(Filter::parse(&deep).is_err());
     let error = Filter::parse(&"[".repeat(5000)).err().unwrap();
-    assert_eq!(
-        error.to_string(),
-        "the expression is nested more than 96 levels deep"
-    );
+    assert_eq!(error.to_string(), "the expression is nested more than 96 levels deep");
     let deep = format!("{}true", "!".repeat(5000));
     let _ = Filter::parse(&deep);
     let long = vec!["n == 1"; 2000].join(" || ");

@@ -17,11 +17,7 @@ fn assignment(topic: &str, partitions: &[i32]) -> String {
 }
 
 fn subscription(topic: &str) -> String {
-    let body = encoded(
-        "ConsumerProtocolSubscription",
-        0,
-        &json!({"Topics": [topic]}),
-    );
+    let body = encoded("ConsumerProtocolSubscription", 0, &json!({"Topics": [topic]}));
     hex(&[&[0, 0], &body[..]].concat())
 }
 
@@ -105,28 +101,16 @@ fn classic() -> Traffic {
 fn classic_group_timeline_is_complete() {
     let lines = classic().json(&["stats", "--groups"]);
     let group = &lines[0];
-    assert_eq!(
-        (&group["group"], &group["kind"]),
-        (&json!("g"), &json!("classic"))
-    );
+    assert_eq!((&group["group"], &group["kind"]), (&json!("g"), &json!("classic")));
     assert_eq!(group["protocol_type"], "consumer");
     let coordinator = json!([{"address": "10.0.1.1:9092", "node": 3}]);
     assert_eq!(group["coordinators"], coordinator);
-    assert_eq!(
-        (&group["heartbeats"], &group["commits"]),
-        (&json!(5), &json!(1))
-    );
+    assert_eq!((&group["heartbeats"], &group["commits"]), (&json!(5), &json!(1)));
     let member = &group["members"][1];
     assert_eq!(member["member_id"], "b");
-    assert_eq!(
-        (&member["address"], &member["topics"]),
-        (&json!("10.0.0.2"), &json!(["orders"]))
-    );
+    assert_eq!((&member["address"], &member["topics"]), (&json!("10.0.0.2"), &json!(["orders"])));
     let epoch = &group["epochs"][0];
-    assert_eq!(
-        (&epoch["epoch"], &epoch["leader"]),
-        (&json!(1), &json!("a"))
-    );
+    assert_eq!((&epoch["epoch"], &epoch["leader"]), (&json!(1), &json!("a")));
     assert_eq!(epoch["members"], json!(["a", "b"]));
     // From the first JoinGroup request, three seconds before the responses, to the second
     // assignment.
@@ -244,13 +228,7 @@ fn heartbeat_groups_advance_through_epochs() {
     let id = "0f0e0d0c-0b0a-0908-0706-050403020100";
     let mut traffic = Traffic::new();
     let response = json!({"Topics": [{"Name": "orders", "TopicId": id}]});
-    traffic.exchange(
-        1,
-        "app",
-        ("Metadata", 12),
-        &json!({"Topics": []}),
-        &response,
-    );
+    traffic.exchange(1, "app", ("Metadata", 12), &json!({"Topics": []}), &response);
     let beat =
         |traffic: &mut Traffic, connection, member: &str, epoch: i32, to: i32, parts: Json| {
             let request = json!({"GroupId": "k", "MemberId": member, "MemberEpoch": epoch,
@@ -286,11 +264,7 @@ fn heartbeat_groups_advance_through_epochs() {
         let events = events.filter(|line| line["group"] == *group);
         let events = events.map(|line| {
             let member = line["member_id"].as_str().unwrap_or("-");
-            format!(
-                "{member} {} {}",
-                line["event"].as_str().unwrap(),
-                line["epoch"]
-            )
+            format!("{member} {} {}", line["event"].as_str().unwrap(), line["epoch"])
         });
         events.collect()
     };
@@ -350,13 +324,7 @@ fn produce(
 fn end_txn(traffic: &mut Traffic, epoch: i16, commits: bool, error: i16) {
     let request = json!({"TransactionalId": "t", "ProducerId": 9, "ProducerEpoch": epoch,
         "Committed": commits});
-    traffic.exchange(
-        1,
-        "p",
-        ("EndTxn", 3),
-        &request,
-        &json!({"ErrorCode": error}),
-    );
+    traffic.exchange(1, "p", ("EndTxn", 3), &request, &json!({"ErrorCode": error}));
 }
 
 fn init_producer_id(traffic: &mut Traffic, epoch: i16) {
@@ -381,10 +349,7 @@ fn request_delayed_by_a_gap_counts_towards_its_own_transaction() {
     let [only] = &lines[0]["transactions"].as_array().unwrap()[..] else {
         panic!("{lines:?}");
     };
-    assert_eq!(
-        (&only["outcome"], &only["records"]),
-        (&json!("committed"), &json!(2))
-    );
+    assert_eq!((&only["outcome"], &only["records"]), (&json!("committed"), &json!(2)));
 }
 
 #[test]
@@ -401,13 +366,7 @@ fn transactions_have_a_beginning_and_an_outcome() {
     end_txn(&mut traffic, 0, true, 0);
     let markers = json!({"Markers": [{"ProducerId": 9, "ProducerEpoch": 0, "TransactionResult": true,
         "Topics": [{"Name": "orders", "PartitionIndexes": [1, 0]}]}]});
-    traffic.exchange(
-        3,
-        "broker",
-        ("WriteTxnMarkers", 1),
-        &markers,
-        &json!({"Markers": []}),
-    );
+    traffic.exchange(3, "broker", ("WriteTxnMarkers", 1), &markers, &json!({"Markers": []}));
     let offsets =
         json!({"TransactionalId": "t", "GroupId": "g", "ProducerId": 9, "ProducerEpoch": 0});
     traffic.exchange(1, "p", ("AddOffsetsToTxn", 3), &offsets, &json!({}));
@@ -429,25 +388,16 @@ fn transactions_have_a_beginning_and_an_outcome() {
 
     let lines = traffic.json(&["stats", "--transactions"]);
     let own = &lines[0];
-    assert_eq!(
-        (&own["transactional_id"], &own["timeout_ms"]),
-        (&json!("t"), &json!(5000))
-    );
+    assert_eq!((&own["transactional_id"], &own["timeout_ms"]), (&json!("t"), &json!(5000)));
     let outcomes: Vec<&Json> = own["transactions"]
         .as_array()
         .unwrap()
         .iter()
         .map(|transaction| &transaction["outcome"])
         .collect();
-    assert_eq!(
-        outcomes,
-        ["committed", "aborted", "replaced", "fenced", "open"]
-    );
+    assert_eq!(outcomes, ["committed", "aborted", "replaced", "fenced", "open"]);
     let first = &own["transactions"][0];
-    assert_eq!(
-        (&first["records"], &first["batches"]),
-        (&json!(5), &json!(2))
-    );
+    assert_eq!((&first["records"], &first["batches"]), (&json!(5), &json!(2)));
     assert_eq!(
         first["partitions"],
         json!([
@@ -484,14 +434,8 @@ fn transactions_have_a_beginning_and_an_outcome() {
         .collect();
     let (concurrent, fenced) = (json!("CONCURRENT_TRANSACTIONS"), json!("PRODUCER_FENCED"));
     assert_eq!(errors, [(&concurrent, &json!(2)), (&fenced, &json!(1))]);
-    let marker = lines
-        .iter()
-        .find(|line| line["event"] == "marker-fetched")
-        .unwrap();
-    assert_eq!(
-        (&marker["commit"], &marker["offset"]),
-        (&json!(true), &json!(5))
-    );
+    let marker = lines.iter().find(|line| line["event"] == "marker-fetched").unwrap();
+    assert_eq!((&marker["commit"], &marker["offset"]), (&json!(true), &json!(5)));
     assert_eq!(values(&lines, "producer", "markers_fetched"), [&json!(1)]);
 }
 
@@ -520,16 +464,10 @@ fn idempotent_producer_sequences_are_tracked() {
     assert_eq!(faults, ["3 again", "4 refused", "6 gap"]);
     assert_eq!(producer["faults"][2]["expected"], 4);
     let sequence = &producer["sequences"][0];
-    assert_eq!(
-        (&sequence["last_sequence"], &sequence["records"]),
-        (&json!(9), &json!(7))
-    );
+    assert_eq!((&sequence["last_sequence"], &sequence["records"]), (&json!(9), &json!(7)));
     assert_eq!(producer["sequences"][1]["producer_epoch"], 1);
     let text = traffic.run(&["stats", "--transactions"]).stdout;
-    assert!(
-        text.contains("sequence continues at 9, expected 4"),
-        "{text}"
-    );
+    assert!(text.contains("sequence continues at 9, expected 4"), "{text}");
     // Without any group, the exit status means "nothing found".
     let run = Traffic::new();
     assert_eq!(run.run(&["stats", "--groups"]).status, 1);
@@ -567,9 +505,7 @@ fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
         end_txn(&mut traffic, epoch, false, 0);
         let lines = traffic.json(&["stats", "--transactions"]);
         let all = lines[0]["transactions"].as_array().unwrap().iter();
-        let outcomes: Json = all
-            .map(|one| json!([one["outcome"], one["records"]]))
-            .collect();
+        let outcomes: Json = all.map(|one| json!([one["outcome"], one["records"]])).collect();
         assert_eq!(outcomes, json!([["unknown", 2], ["aborted", 3]]), "{nth}");
     }
 }
@@ -585,11 +521,7 @@ fn truncated_requests_create_no_groups_or_generations() {
         sync_group(&mut traffic, 1, 2, "a-member", &[0]);
         let truncated = traffic.run(&["stats", "--groups"]);
         assert_eq!(truncated.stdout, intact.stdout);
-        assert!(
-            truncated.stderr.contains("missing in 2 of"),
-            "{}",
-            truncated.stderr
-        );
+        assert!(truncated.stderr.contains("missing in 2 of"), "{}", truncated.stderr);
     }
 }
 
@@ -603,17 +535,10 @@ fn timelines_read_the_versions_of_kafka_4_4() {
         "Topics": [{"TopicId": id, "Partitions": [{"PartitionIndex": 2}]}]});
     traffic.exchange(1, "p", ("TxnOffsetCommit", 6), &commit, &json!({}));
     let join = json!({"GroupId": "g", "MemberId": "m"});
-    traffic.exchange(
-        1,
-        "p",
-        ("StreamsGroupHeartbeat", 1),
-        &join,
-        &json!({"MemberEpoch": 1}),
-    );
-    for (flag, expected) in [
-        ("--transactions", "offsets of group g for orders 2"),
-        ("--groups", "p joins epoch 1"),
-    ] {
+    traffic.exchange(1, "p", ("StreamsGroupHeartbeat", 1), &join, &json!({"MemberEpoch": 1}));
+    for (flag, expected) in
+        [("--transactions", "offsets of group g for orders 2"), ("--groups", "p joins epoch 1")]
+    {
         let text = traffic.run(&["stats", flag]).stdout;
         assert!(text.contains(expected), "{text}");
     }

@@ -79,10 +79,7 @@ fn healthy_controls_raise_nothing() {
 #[test]
 fn every_recording_names_a_kind() {
     for name in recordings() {
-        let is_known = KINDS
-            .iter()
-            .chain([&HEALTHY])
-            .any(|kind| stages(&name, kind));
+        let is_known = KINDS.iter().chain([&HEALTHY]).any(|kind| stages(&name, kind));
         assert!(is_known, "{name} names no kind, so no test reads it");
     }
 }
@@ -90,10 +87,7 @@ fn every_recording_names_a_kind() {
 #[test]
 fn redaction_keeps_the_findings_of_every_recording() {
     // Redaction masks the keys that this kind compares.
-    for name in recordings()
-        .iter()
-        .filter(|name| !stages(name, "partitioner-mismatch"))
-    {
+    for name in recordings().iter().filter(|name| !stages(name, "partitioner-mismatch")) {
         let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
         let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
         assert_eq!(raised(&redacted), raised(&original), "{name}");
@@ -112,9 +106,7 @@ fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
         let [_, kind, subject] = raised(&original).remove(0);
         let filter = "api == 'Produce' || api == 'OffsetCommit'";
         let (excerpt, stderr) = export(&original, "pcap", &["--redact", "--filter", filter]);
-        let is_shown = raised(&excerpt)
-            .iter()
-            .any(|it| it[1] == kind && it[2] == subject);
+        let is_shown = raised(&excerpt).iter().any(|it| it[1] == kind && it[2] == subject);
         let warning = format!("does not show this finding: [{kind}] {subject}");
         assert_eq!(stderr.contains(&warning), !is_shown, "{name}: {stderr}");
         outcomes.insert(is_shown);

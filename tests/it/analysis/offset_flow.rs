@@ -50,9 +50,7 @@ fn record(key: &str, value: &str) -> Json {
 
 /// A batch of JSON records at these offsets.
 fn batch(offsets: std::ops::Range<i64>) -> Json {
-    let records = offsets
-        .clone()
-        .map(|at| record(&format!("k{at}"), &format!("{{\"n\":{at}}}")));
+    let records = offsets.clone().map(|at| record(&format!("k{at}"), &format!("{{\"n\":{at}}}")));
     json!({"base_offset": offsets.start, "producer_id": -1, "records": Vec::from_iter(records)})
 }
 
@@ -73,11 +71,7 @@ fn fetch(traffic: &mut Traffic, member: u8, offsets: std::ops::Range<i64>) {
 /// Fetches ten records a second.
 fn read(traffic: &mut Traffic, member: u8, from: i64, seconds: i64) {
     for second in 0..seconds {
-        fetch(
-            traffic,
-            member,
-            from + 10 * second..from + 10 * (second + 1),
-        );
+        fetch(traffic, member, from + 10 * second..from + 10 * (second + 1));
         traffic.wait(SECOND / 2);
         heartbeat(traffic, member, 0);
         traffic.wait(SECOND / 2);
@@ -86,25 +80,13 @@ fn read(traffic: &mut Traffic, member: u8, from: i64, seconds: i64) {
 
 fn heartbeat(traffic: &mut Traffic, member: u8, error: i16) {
     let request = json!({"GroupId": "billing", "MemberId": format!("m{member}")});
-    traffic.exchange(
-        member,
-        "app",
-        ("Heartbeat", 4),
-        &request,
-        &json!({"ErrorCode": error}),
-    );
+    traffic.exchange(member, "app", ("Heartbeat", 4), &request, &json!({"ErrorCode": error}));
 }
 
 fn resume(traffic: &mut Traffic, member: u8, offset: i64) {
     let response =
         json!({"Topics": [{"Name": "orders", "Partitions": [{"CommittedOffset": offset}]}]});
-    traffic.exchange(
-        member,
-        "app",
-        ("OffsetFetch", 7),
-        &json!({"GroupId": "billing"}),
-        &response,
-    );
+    traffic.exchange(member, "app", ("OffsetFetch", 7), &json!({"GroupId": "billing"}), &response);
 }
 
 fn commit(traffic: &mut Traffic, member: u8, generation: i32, offset: i64) {
@@ -118,12 +100,7 @@ fn restarting(times: u8, batches: &Json, after: impl Fn(&mut Traffic, u8)) -> Tr
     let mut traffic = Traffic::new();
     for member in 1..=times {
         resume(&mut traffic, member, 20);
-        fetch_with(
-            &mut traffic,
-            member,
-            20,
-            json!({"HighWatermark": 30, "Records": batches}),
-        );
+        fetch_with(&mut traffic, member, 20, json!({"HighWatermark": 30, "Records": batches}));
         after(&mut traffic, member);
         traffic.wait(2 * SECOND);
     }
@@ -175,14 +152,8 @@ fn restarts_that_are_few_idle_or_get_past_the_offset_are_not_stuck() {
     let mut resolved = restarting(4, &poisoned(), |_, _| {});
     commit(&mut resolved, 4, 1, 30);
     assert_quiet(&resolved);
-    let evicted = restarting(4, &poisoned(), |traffic, member| {
-        heartbeat(traffic, member, 25)
-    });
-    assert!(
-        warnings(&evicted)
-            .iter()
-            .all(|it| it["kind"] != "stuck-consumer")
-    );
+    let evicted = restarting(4, &poisoned(), |traffic, member| heartbeat(traffic, member, 25));
+    assert!(warnings(&evicted).iter().all(|it| it["kind"] != "stuck-consumer"));
 }
 
 #[test]
@@ -214,11 +185,7 @@ fn a_group_without_commits_is_reported_once_it_loses_its_position() {
     let found = warnings(&restarted_at(12, 150)).remove(0);
     assert_eq!(found["kind"], "no-commits");
     assert_eq!(found["figures"]["skipped_offsets"], 30);
-    only(
-        &restarted_at(4, 70),
-        "skipped-records",
-        "no committed offset",
-    );
+    only(&restarted_at(4, 70), "skipped-records", "no committed offset");
     assert_quiet(&restarted_at(4, 0));
     // It keeps its offsets elsewhere.
     assert_quiet(&restarted_at(12, 120));
@@ -244,26 +211,13 @@ fn a_committed_offset_outside_the_log_needs_no_error_code() {
     let resuming = |committed, start, from| {
         let mut traffic = Traffic::new();
         resume(&mut traffic, 1, committed);
-        fetch_with(
-            &mut traffic,
-            1,
-            from,
-            json!({"LogStartOffset": start, "HighWatermark": 200}),
-        );
+        fetch_with(&mut traffic, 1, from, json!({"LogStartOffset": start, "HighWatermark": 200}));
         traffic
     };
     let kind = "offset-out-of-range";
-    only(
-        &resuming(20, 150, 150),
-        kind,
-        "skipped 130 offsets without an error code",
-    );
+    only(&resuming(20, 150, 150), kind, "skipped 130 offsets without an error code");
     only(&resuming(900, 150, 150), kind, "went back 750 offsets");
-    only(
-        &resuming(20, 0, 150),
-        "skipped-records",
-        "from 20 to 150 on orders-0",
-    );
+    only(&resuming(20, 0, 150), "skipped-records", "from 20 to 150 on orders-0");
     assert_quiet(&resuming(150, 150, 150));
     assert_quiet(&resuming(-1, 150, 200));
 }
@@ -298,23 +252,12 @@ fn compaction_and_markers_skip_nothing() {
     let marker = json!({"base_offset": 45, "attributes": 0x30, "producer_id": 7,
         "records": [{"key": "00000001", "value": "000000000000"}]});
     let batches = json!([batch(30..32), batch(40..45), marker]);
-    fetch_with(
-        &mut traffic,
-        1,
-        0,
-        json!({"HighWatermark": 46, "Records": batches}),
-    );
+    fetch_with(&mut traffic, 1, 0, json!({"HighWatermark": 46, "Records": batches}));
     fetch(&mut traffic, 1, 46..50);
     assert_quiet(&traffic);
     let account = account(&traffic);
-    assert_eq!(
-        [&account["skipped"], &account["fetched"]["last"]["offset"]],
-        [0, 50]
-    );
-    assert_eq!(
-        rows(&traffic, "--topic-clients", "topic-client")[0]["records"],
-        11
-    );
+    assert_eq!([&account["skipped"], &account["fetched"]["last"]["offset"]], [0, 50]);
+    assert_eq!(rows(&traffic, "--topic-clients", "topic-client")[0]["records"], 11);
 }
 
 #[test]
@@ -370,11 +313,7 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
         let mut traffic = Traffic::new();
         produce(&mut traffic, &batch(7..10), stored_at(7));
         produce(&mut traffic, &stamped(1_000, producer_id), first);
-        produce(
-            &mut traffic,
-            &stamped(1_200, producer_id),
-            stored_at(offset),
-        );
+        produce(&mut traffic, &stamped(1_200, producer_id), stored_at(offset));
         traffic
     };
     let traffic = retrying(None, -1, 15);
@@ -386,11 +325,7 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
     let account = account(&traffic);
     let figures = ["produced", "acknowledged", "duplicated", "log_end"].map(|name| &account[name]);
     assert_eq!(figures, [13, 8, 5, 20]);
-    only(
-        &retrying(Some(json!({"ErrorCode": 7})), -1, 15),
-        "duplicate-writes",
-        "REQUEST_TIMED_OUT",
-    );
+    only(&retrying(Some(json!({"ErrorCode": 7})), -1, 15), "duplicate-writes", "REQUEST_TIMED_OUT");
     assert_quiet(&retrying(None, -1, 10));
     assert_quiet(&retrying(None, 7, 15));
     // Another producer may have written all 30.
@@ -423,12 +358,7 @@ fn a_fetched_copy_proves_a_duplicate() {
     produce(&mut traffic, &stamped(1_200, -1), stored_at(40));
     assert_quiet(&traffic);
     first["base_offset"] = json!(12);
-    fetch_with(
-        &mut traffic,
-        1,
-        12,
-        json!({"HighWatermark": 45, "Records": [first]}),
-    );
+    fetch_with(&mut traffic, 1, 12, json!({"HighWatermark": 45, "Records": [first]}));
     only(&traffic, "duplicate-writes", "offsets 12 and 40");
 }
 
@@ -488,38 +418,12 @@ fn the_tables_name_the_clients_and_positions_of_a_topic() {
     traffic.exchange(2, "broker-2", ("Fetch", 12), &follower, &json!({}));
 
     let clients = rows(&traffic, "--topic-clients", "topic-client");
-    let names = [
-        "role",
-        "host",
-        "client_id",
-        "software",
-        "group",
-        "acks",
-        "compression",
-        "records",
-    ];
+    let names =
+        ["role", "host", "client_id", "software", "group", "acks", "compression", "records"];
     let shown = Vec::from_iter(clients.iter().map(|row| names.map(|name| &row[name])));
     let expected = json!([
-        [
-            "producer",
-            "10.0.0.9",
-            "shop",
-            ["lib 0.9"],
-            null,
-            [-1],
-            ["gzip"],
-            30
-        ],
-        [
-            "consumer",
-            "10.0.0.1",
-            "app",
-            [],
-            "billing",
-            [],
-            ["none"],
-            20
-        ],
+        ["producer", "10.0.0.9", "shop", ["lib 0.9"], null, [-1], ["gzip"], 30],
+        ["consumer", "10.0.0.1", "app", [], "billing", [], ["none"], 20],
         ["follower", "10.0.0.2", "broker-2", [], null, [], [], 0],
     ]);
     assert_eq!(json!(shown), expected);
@@ -529,10 +433,7 @@ fn the_tables_name_the_clients_and_positions_of_a_topic() {
     let text = traffic.run(&["stats", "--offsets"]).stdout;
     let row = text.lines().find(|line| line.contains("orders-0")).unwrap();
     let cells = Vec::from_iter(row.split_whitespace()).join(" ");
-    assert_eq!(
-        cells,
-        "orders-0 group billing 30 30 0..30 30 0..20 12..12 18"
-    );
+    assert_eq!(cells, "orders-0 group billing 30 30 0..30 30 0..20 12..12 18");
 }
 
 #[test]
@@ -543,16 +444,9 @@ fn recordings_give_the_figures_of_their_incidents() {
         ("kafkajs-4.4.0-duplicate-writes", "records", 25),
         ("kafkago-4.4.0-no-commits", "rewound_offsets", 185),
         ("sarama-4.4.0-hot-partition", "partition", 1),
-        (
-            "sarama-4.4.0-offset-out-of-range-expired",
-            "skipped_offsets",
-            390,
-        ),
+        ("sarama-4.4.0-offset-out-of-range-expired", "skipped_offsets", 390),
     ] {
-        let path = format!(
-            "{}/tests/data/incidents/{name}.pcap.zst",
-            env!("CARGO_MANIFEST_DIR")
-        );
+        let path = format!("{}/tests/data/incidents/{name}.pcap.zst", env!("CARGO_MANIFEST_DIR"));
         let found = lines(&kafscope(&["check", &path, "--json"], b""));
         assert_eq!(found[0]["figures"][figure], expected, "{name}");
     }

@@ -64,9 +64,7 @@ fn expected_row(exchanges: &[&Json]) -> Json {
 fn sums(row: &Json) -> Json {
     let names = expected_row(&[]);
     let names = names.as_object().unwrap().keys();
-    names
-        .map(|name| (name.clone(), row[name].clone()))
-        .collect()
+    names.map(|name| (name.clone(), row[name].clone())).collect()
 }
 
 #[test]
@@ -95,13 +93,7 @@ fn rows_match_totals_computed_from_list() {
             "api" => format!("{} {}", line["api_key"], line["version"]),
             kind => kind.to_owned(),
         };
-        compare(
-            name,
-            &list,
-            &by(&stats, "api"),
-            |line| vec![key(line)],
-            stats_key,
-        );
+        compare(name, &list, &by(&stats, "api"), |line| vec![key(line)], stats_key);
         compare(
             name,
             &list,
@@ -122,9 +114,7 @@ fn rows_match_totals_computed_from_list() {
             &by(&stats, "error"),
             |line| {
                 let errors = line["errors"].as_array().unwrap().iter();
-                errors
-                    .map(|error| format!("{error} {}", line["api_key"]))
-                    .collect()
+                errors.map(|error| format!("{error} {}", line["api_key"])).collect()
             },
             |line| format!("{} {}", line["error"], line["api_key"]),
         );
@@ -134,25 +124,15 @@ fn rows_match_totals_computed_from_list() {
             .flat_map(|line| line["topics"].as_array().unwrap())
             .map(Json::to_string)
             .collect();
-        let found: BTreeSet<String> = by(&stats, "topic")
-            .iter()
-            .map(|line| line["topic"].to_string())
-            .collect();
+        let found: BTreeSet<String> =
+            by(&stats, "topic").iter().map(|line| line["topic"].to_string()).collect();
         assert_eq!(found, topics, "{name}");
 
         let times = by(&stats, "time");
         assert!(times.len() <= 20, "{name}");
-        let total = |field: &str| {
-            times
-                .iter()
-                .map(|row| row[field].as_u64().unwrap())
-                .sum::<u64>()
-        };
+        let total = |field: &str| times.iter().map(|row| row[field].as_u64().unwrap()).sum::<u64>();
         assert_eq!(total("exchanges"), list.len() as u64, "{name}");
-        assert_eq!(
-            total("errors"),
-            expected_row(&all)["errors"].as_u64().unwrap()
-        );
+        assert_eq!(total("errors"), expected_row(&all)["errors"].as_u64().unwrap());
     }
 }
 
@@ -169,17 +149,12 @@ fn compare(
             expected.entry(key).or_default().push(line);
         }
     }
-    let expected: BTreeMap<String, Json> = expected
-        .into_iter()
-        .map(|(key, lines)| (key, expected_row(&lines)))
-        .collect();
+    let expected: BTreeMap<String, Json> =
+        expected.into_iter().map(|(key, lines)| (key, expected_row(&lines))).collect();
     let found: BTreeMap<String, Json> = rows.iter().map(|row| (key(row), sums(row))).collect();
     assert_eq!(found.len(), rows.len(), "{name}: duplicate row");
     assert_eq!(found, expected, "{name}");
-    let order: Vec<u64> = rows
-        .iter()
-        .map(|row| row["exchanges"].as_u64().unwrap())
-        .collect();
+    let order: Vec<u64> = rows.iter().map(|row| row["exchanges"].as_u64().unwrap()).collect();
     assert!(order.is_sorted_by(|a, b| a >= b), "{name}: {order:?}");
 }
 
@@ -223,12 +198,7 @@ fn records_and_errors_are_attributed_to_their_partitions() {
             .find(|row| row["topic"] == *topic && row["partition"].as_i64() == partition)
             .unwrap_or_else(|| panic!("{topic} {partition:?}"));
         let of = |name: &str| row[name].as_u64().unwrap();
-        [
-            of("exchanges"),
-            of("records_produced"),
-            of("records_fetched"),
-            of("errors"),
-        ]
+        [of("exchanges"), of("records_produced"), of("records_fetched"), of("errors")]
     };
     assert_eq!(row("partition", "orders", Some(0)), [2, 3, 0, 0]);
     assert_eq!(row("partition", "orders", Some(7)), [2, 2, 2, 0]);
@@ -246,14 +216,8 @@ fn client_rows_show_software_and_unanswered_requests() {
     let rows = by(&stats, "client");
     let software = json!({"name": "made-up", "version": "1.2"});
     assert_eq!(rows[0]["client_id"], "reader");
-    assert_eq!(
-        (&rows[0]["software"], &rows[0]["unanswered"]),
-        (&Json::Null, &json!(1))
-    );
-    assert_eq!(
-        (&rows[1]["software"], &rows[1]["unanswered"]),
-        (&software, &json!(0))
-    );
+    assert_eq!((&rows[0]["software"], &rows[0]["unanswered"]), (&Json::Null, &json!(1)));
+    assert_eq!((&rows[1]["software"], &rows[1]["unanswered"]), (&software, &json!(0)));
     assert_eq!(rows[1]["addresses"], json!(["10.0.0.1"]));
     let total = by(&stats, "total")[0];
     assert_eq!(
@@ -290,10 +254,9 @@ fn topic_rows_mark_shared_exchanges_and_accepted_records() {
         {"Index": 0, "ErrorCode": 0}, {"Index": 1, "ErrorCode": 6}]}]});
     let topics = json!({"Topics": [{"Name": "busy"}, {"Name": "idle"}]});
     let mut traffic = Traffic::new();
-    for (api, request, response) in [
-        ("Produce", &request, &response),
-        ("Metadata", &topics, &topics),
-    ] {
+    for (api, request, response) in
+        [("Produce", &request, &response), ("Metadata", &topics, &topics)]
+    {
         let pending = traffic.ask(1, "c", (api, 9), request);
         traffic.answer(&pending, response);
     }
@@ -301,31 +264,16 @@ fn topic_rows_mark_shared_exchanges_and_accepted_records() {
 
     let rows = traffic.json(&["stats", "--by", "topic,partition"]);
     let counts = |row: &Json| {
-        [
-            "exchanges",
-            "shared_exchanges",
-            "records_produced",
-            "records_accepted",
-            "records_failed",
-        ]
-        .map(|name| row[name].as_u64().unwrap())
+        ["exchanges", "shared_exchanges", "records_produced", "records_accepted", "records_failed"]
+            .map(|name| row[name].as_u64().unwrap())
     };
     let found: Vec<_> = rows[1..].iter().map(counts).collect();
     let (busy, idle) = ([3, 1, 10, 2, 3], [1, 1, 0, 0, 0]);
     assert_eq!(found, [busy, idle, [2, 2, 4, 2, 0], [2, 2, 6, 0, 3]]);
     let size = |name: &str| rows[2][name].as_u64().unwrap();
-    assert_eq!(
-        size("shared_bytes"),
-        size("request_bytes") + size("response_bytes")
-    );
+    assert_eq!(size("shared_bytes"), size("request_bytes") + size("response_bytes"));
 
     let text = traffic.run(&["stats", "--by", "topic"]).stdout;
-    assert!(
-        text.contains("exchanges  shared") && text.contains("produced  accepted"),
-        "{text}"
-    );
-    assert!(
-        text.contains("shared: exchanges with several topics"),
-        "{text}"
-    );
+    assert!(text.contains("exchanges  shared") && text.contains("produced  accepted"), "{text}");
+    assert!(text.contains("shared: exchanges with several topics"), "{text}");
 }

@@ -46,14 +46,9 @@ fn intended_waits_appear_only_in_per_api_rows() {
         total["latency_without_waits_ms"],
         json!({"count": 2, "p50": 2.0, "p90": 3.0, "p99": 3.0, "max": 3.0, "exact": true})
     );
-    let mixed = traffic
-        .run(&["stats", "--by", "client,group,server"])
-        .stdout;
+    let mixed = traffic.run(&["stats", "--by", "client,group,server"]).stdout;
     assert!(mixed.contains("max 3.000 ms\n"), "{mixed}");
-    assert!(
-        mixed.contains("per-API rows: 1 Fetch, 1 JoinGroup\n"),
-        "{mixed}"
-    );
+    assert!(mixed.contains("per-API rows: 1 Fetch, 1 JoinGroup\n"), "{mixed}");
     assert!(!mixed.contains("900.0 ms"), "{mixed}");
     let by_api = traffic.run(&["stats", "--by", "api"]).stdout;
     assert!(by_api.contains("900.0 ms"), "{by_api}");

@@ -71,10 +71,7 @@ fn lost_packets_are_a_blind_period_that_shows_without_colour() {
     assert_eq!(lanes[0]["blind"].as_array().unwrap().len(), 1, "{lanes:?}");
     let text = kafscope(&["stats", "--timeline", "--buckets", "30", "-"], &net.file).stdout;
     let lane = text.lines().find(|line| line.contains("broker 1")).unwrap();
-    assert!(
-        (5..=8).contains(&lane.matches(['?', '░']).count()),
-        "{text}"
-    );
+    assert!((5..=8).contains(&lane.matches(['?', '░']).count()), "{text}");
     assert!(text.contains("capture incomplete"), "{text}");
 }
 
@@ -82,10 +79,7 @@ fn lost_packets_are_a_blind_period_that_shows_without_colour() {
 fn a_group_lane_peaks_at_the_lag_that_the_offsets_give() {
     let all = lines(&kafscope(&["stats", "--timeline", "--json", LAG], ""));
     let first = all.iter().find(|line| line["type"] == "lane").unwrap();
-    assert_eq!(
-        (&first["kind"], &first["findings"]),
-        (&json!("group"), &json!([1]))
-    );
+    assert_eq!((&first["kind"], &first["findings"]), (&json!("group"), &json!([1])));
     let values = first["values"].as_array().unwrap().iter();
     let peak = values.filter_map(Json::as_i64).max().unwrap();
     let offsets = lines(&kafscope(&["stats", "--lag", "--json", LAG], ""));
@@ -127,9 +121,6 @@ fn a_wait_that_another_broker_may_have_caused_is_drawn_lower() {
     let text = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
     for (label, bars) in [("broker 1", ['▅', '5']), ("broker 2", ['█', '8'])] {
         let lane = text.lines().find(|line| line.contains(label)).unwrap();
-        assert!(
-            lane.matches(bars).count() > 20 && lane.ends_with("8.00 s"),
-            "{text}"
-        );
+        assert!(lane.matches(bars).count() > 20 && lane.ends_with("8.00 s"), "{text}");
     }
 }

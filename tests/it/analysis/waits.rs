@@ -87,9 +87,7 @@ fn the_parts_add_up_in_every_exchange_of_real_recordings() {
         assert!(rows.len() > 20, "{name}");
         let nanos = |value: &Json| (value.as_f64().unwrap_or(0.0) * 1e6).round() as i64;
         for row in rows {
-            let parts = PARTS
-                .split(' ')
-                .map(|it| nanos(&row[format!("wait_{it}_ms")]));
+            let parts = PARTS.split(' ').map(|it| nanos(&row[format!("wait_{it}_ms")]));
             assert!(parts.clone().all(|part| part >= 0), "{name}: {row}");
             assert_eq!(parts.sum::<i64>(), nanos(&row["wait_ms"]), "{name}: {row}");
         }
@@ -108,10 +106,7 @@ fn a_request_queues_behind_a_long_poll_and_a_throttle() {
     let fetched = ask(&mut net, &mut socket, FETCH, bodies);
     answer(&mut net, &mut socket, 507, &fetched[..4]);
     answer(&mut net, &mut socket, 3, &fetched[4..]);
-    assert_eq!(
-        split(&net),
-        "network 2, intended 500, broker 7, receiving 3"
-    );
+    assert_eq!(split(&net), "network 2, intended 500, broker 7, receiving 3");
 
     let bodies = [json!({"MaxWaitMs": 9_000}), json!({"ThrottleTimeMs": 100})];
     let fetched = ask(&mut net, &mut socket, FETCH, bodies);
@@ -167,10 +162,7 @@ fn a_long_wait_is_attributed_only_as_far_as_the_evidence_goes() {
     assert_eq!(slow["figures"]["longest_ms"], 3_000);
     stalled(-1, 3_000, true).only("slow-replication");
     let unnamed = stalled(-1, 5_000, false).only("long-wait").to_string();
-    assert!(
-        unnamed.contains("Produce took 5 s (broker 5 s)"),
-        "{unnamed}"
-    );
+    assert!(unnamed.contains("Produce took 5 s (broker 5 s)"), "{unnamed}");
     for (acks, ms, is_responsive) in [(1, 2_900, false), (-1, 2_900, true), (-1, 4_900, false)] {
         stalled(acks, ms, is_responsive).assert_healthy();
     }
@@ -224,10 +216,7 @@ fn a_steady_slowdown_needs_a_faster_broker_or_an_earlier_faster_period() {
 
 #[test]
 fn the_table_keeps_replicated_writes_apart() {
-    let run = kafscope(
-        &["stats", "-", "--waits", "--json"],
-        stalled(-1, 3_000, true).file,
-    );
+    let run = kafscope(&["stats", "-", "--waits", "--json"], stalled(-1, 3_000, true).file);
     let mut rows = lines(&run);
     rows.retain(|row| row["type"] == "waits");
     let figures = |row: &Json| json!([row["requests"], row["exchanges"], row["wait_broker_ms"]]);

@@ -11,9 +11,7 @@ const CLUSTER: &str = "samples/cluster.pcap.zst";
 fn json_lines(args: &[&str]) -> Vec<Json> {
     let stdout = kafscope(args, "").stdout;
     let lines = stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 #[test]
@@ -33,13 +31,8 @@ fn exchanges_agree_with_the_list_command() {
         assert_eq!(row["errors"], Json::from(exchange.errors()));
         let time = jiff::Timestamp::try_from(exchange.time()).unwrap();
         assert_eq!(row["request"]["time"], format!("{time:.6}"));
-        let micros = row["latency_ms"]
-            .as_f64()
-            .map(|ms| (ms * 1e3).round() as u128);
-        assert_eq!(
-            micros,
-            exchange.latency().map(|latency| latency.as_micros())
-        );
+        let micros = row["latency_ms"].as_f64().map(|ms| (ms * 1e3).round() as u128);
+        assert_eq!(micros, exchange.latency().map(|latency| latency.as_micros()));
     }
 }
 
@@ -93,10 +86,7 @@ fn errors_identify_their_input() {
     assert!(missing.to_string().contains("no-such.pcap"), "{missing}");
     let keylog = open(CLUSTER, OpenOptions::new().keylog("no-such.log"));
     assert_eq!(keylog.kind(), ErrorKind::KeyLog);
-    assert_eq!(
-        Filter::parse("apy == 1").unwrap_err().kind(),
-        ErrorKind::Filter
-    );
+    assert_eq!(Filter::parse("apy == 1").unwrap_err().kind(), ErrorKind::Filter);
     let unknown = decode_bytes(&[0; 8], &DecodeOptions::new().response("Nope", 0));
     assert_eq!(unknown.unwrap_err().kind(), ErrorKind::Decode);
 }

@@ -29,9 +29,7 @@ impl Crate {
             let is_child = |name: &str| files.contains_key(&child(module, name));
             (module.clone(), Source::parse(file, module, is_child))
         };
-        Crate {
-            modules: files.iter().map(parse).collect(),
-        }
+        Crate { modules: files.iter().map(parse).collect() }
     }
 
     /// The modules that an import passes through, following re-exports. The last one defines it.
@@ -163,13 +161,7 @@ fn absolute(
     match path[0].as_str() {
         "crate" => Some(path[1..].to_vec()),
         "self" => Some([module, &path[1..]].concat()),
-        "super" => Some(
-            [
-                &module[..module.len().checked_sub(supers)?],
-                &path[supers..],
-            ]
-            .concat(),
-        ),
+        "super" => Some([&module[..module.len().checked_sub(supers)?], &path[supers..]].concat()),
         name => is_child(name).then(|| [module, path].concat()),
     }
 }

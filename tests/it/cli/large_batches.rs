@@ -24,9 +24,7 @@ const N_BATCHES: u64 = 24;
 fn value(offset: u64) -> Option<Vec<u8>> {
     let mut state = offset;
     let next = |_| {
-        state = state
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (state >> 56) as u8
     };
     (offset % 7 != 3).then(|| (0..3_000 + offset).map(next).collect())
@@ -43,10 +41,7 @@ fn batches() -> Vec<Batch> {
         });
         batch.compressed(codec)
     };
-    (0..N_BATCHES)
-        .zip(CODECS.into_iter().cycle())
-        .map(batch)
-        .collect()
+    (0..N_BATCHES).zip(CODECS.into_iter().cycle()).map(batch).collect()
 }
 
 fn capture(batches: &[Batch]) -> Traffic {
@@ -88,10 +83,7 @@ fn a_truncated_zstd_frame_is_found_and_does_not_affect_later_batches() {
 fn redaction_keeps_the_order_and_sizes_of_all_records() {
     let original = capture(&batches()).file();
     let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
-    assert!(
-        stderr.contains("206 record values, 412 header values"),
-        "{stderr}"
-    );
+    assert!(stderr.contains("206 record values, 412 header values"), "{stderr}");
     let rows = |capture: &[u8]| {
         let columns = "--columns=exchange,topic,value_size,marks";
         lines(&kafscope(&["records", "-", "--json", columns], capture))
@@ -110,11 +102,7 @@ fn parquet_has_every_record_in_order_across_row_groups() {
     };
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("records.parquet");
-    let args = [
-        "--columns=topic,value,group",
-        "--parquet",
-        path.to_str().unwrap(),
-    ];
+    let args = ["--columns=topic,value,group", "--parquet", path.to_str().unwrap()];
     capture(&Vec::from_iter((0..48).map(batch))).run(&[&["records"], &args[..]].concat());
     let reader = SerializedFileReader::new(fs::File::open(&path).unwrap()).unwrap();
     assert!(reader.num_row_groups() >= 3);
@@ -123,10 +111,7 @@ fn parquet_has_every_record_in_order_across_row_groups() {
         let (row, n) = (row.unwrap(), idx / 2);
         assert_eq!(*row.get_string(0).unwrap(), format!("t{n}"));
         let expected = (idx % 2 == 0).then(|| value(n));
-        assert!(
-            row.get_bytes(1).ok().map(|it| it.data()) == expected.as_deref(),
-            "row {idx}"
-        );
+        assert!(row.get_bytes(1).ok().map(|it| it.data()) == expected.as_deref(), "row {idx}");
         assert_eq!(row.into_columns()[2].1, Field::Null);
     }
 }

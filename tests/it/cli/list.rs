@@ -11,10 +11,7 @@ use crate::support::{
 };
 
 fn capture() -> String {
-    path("samples/workload.pcap.zst")
-        .to_str()
-        .unwrap()
-        .to_owned()
+    path("samples/workload.pcap.zst").to_str().unwrap().to_owned()
 }
 
 #[test]
@@ -29,10 +26,7 @@ fn every_json_member_is_a_column() {
         }
     }
     let list = "n,request.size,response.packet,latency,bytes";
-    for (line, full) in lines(&["list", "--json", &capture(), "--columns", list])
-        .iter()
-        .zip(&all)
-    {
+    for (line, full) in lines(&["list", "--json", &capture(), "--columns", list]).iter().zip(&all) {
         let size = |side: &str| full[side]["size"].as_u64().unwrap_or(0);
         let expected = json!({
             "n": full["n"],
@@ -62,10 +56,7 @@ fn tls_details_and_host_names_are_columns() {
     });
     assert_eq!(first, expected);
     let list = "n,tls,tls.version,date";
-    let table = kafscope(
-        &["list", &tls, "--columns", list, "--sort", "-tls_suite"],
-        "",
-    );
+    let table = kafscope(&["list", &tls, "--columns", list, "--sort", "-tls_suite"], "");
     let row = table.stdout.lines().nth(1).unwrap().to_owned();
     let cells: Vec<&str> = row.split("  ").filter(|cell| !cell.is_empty()).collect();
     let full = format!("{version} {suite}");
@@ -91,11 +82,7 @@ fn multi_day_listing_has_a_date_column() {
     assert_eq!(days, ["2026-10-26", "2026-10-27"]);
     assert_eq!(run.stderr, "");
     let chosen = traffic.run(&["list", "--columns", "n,time"]);
-    assert!(
-        chosen.stderr.contains("--columns +date"),
-        "{}",
-        chosen.stderr
-    );
+    assert!(chosen.stderr.contains("--columns +date"), "{}", chosen.stderr);
     let one = traffic.run(&["list", "--limit", "1"]).stdout;
     assert!(one.starts_with("n  time "), "{one}");
 }
@@ -128,10 +115,7 @@ fn response_without_a_request_has_errors_if_its_api_is_unambiguous() {
 fn narrow_terminal_names_the_omitted_columns() {
     let narrow = Terminal::start(&["list", "samples/topics.pcap"], 80, 60);
     let screen = narrow.wait_for("use --wide to show all columns");
-    assert!(
-        screen.contains("too narrow for conn, client, server"),
-        "{screen}"
-    );
+    assert!(screen.contains("too narrow for conn, client, server"), "{screen}");
     let pipe = kafscope(&["list", "samples/topics.pcap"], "");
     assert!(!pipe.stdout.contains("--wide") && pipe.stderr.is_empty());
 }
@@ -141,15 +125,7 @@ fn message_fields_are_columns() {
     let list =
         "n,request.body.TopicData[].Name,body.Acks,request.body.TopicData[0].PartitionData.Index";
     let filter = "api == \"Produce\"";
-    let rows = lines(&[
-        "list",
-        "--json",
-        &capture(),
-        "--columns",
-        list,
-        "--filter",
-        filter,
-    ]);
+    let rows = lines(&["list", "--json", &capture(), "--columns", list, "--filter", filter]);
     assert!(rows.len() > 3);
     for row in rows {
         let n = row["n"].to_string();
@@ -180,36 +156,20 @@ fn sorting_is_stable_and_the_limit_applies_last() {
     let all = lines(&["list", "--json", &capture()]);
     let numbers = |args: &[&str]| -> Vec<u64> {
         let file = capture();
-        let args: Vec<&str> = ["list", "--json", &file]
-            .iter()
-            .chain(args)
-            .copied()
-            .collect();
-        lines(&args)
-            .iter()
-            .map(|line| line["n"].as_u64().unwrap())
-            .collect()
+        let args: Vec<&str> = ["list", "--json", &file].iter().chain(args).copied().collect();
+        lines(&args).iter().map(|line| line["n"].as_u64().unwrap()).collect()
     };
     let mut sorted: Vec<&Json> = all.iter().collect();
     sorted.sort_by_key(|line| match line["latency_ms"].as_f64() {
         Some(ms) => (false, (-ms * 1e6) as i64),
         None => (true, 0),
     });
-    let expected: Vec<u64> = sorted
-        .iter()
-        .map(|line| line["n"].as_u64().unwrap())
-        .collect();
+    let expected: Vec<u64> = sorted.iter().map(|line| line["n"].as_u64().unwrap()).collect();
     assert_eq!(numbers(&["--sort", "-latency"]), expected);
-    assert_eq!(
-        numbers(&["--sort", "latency_ms:desc", "--limit", "5"]),
-        expected[..5]
-    );
+    assert_eq!(numbers(&["--sort", "latency_ms:desc", "--limit", "5"]), expected[..5]);
     let mut by_api: Vec<&Json> = all.iter().collect();
     by_api.sort_by_key(|line| line["api"].as_str().unwrap_or("~"));
-    let expected: Vec<u64> = by_api
-        .iter()
-        .map(|line| line["n"].as_u64().unwrap())
-        .collect();
+    let expected: Vec<u64> = by_api.iter().map(|line| line["n"].as_u64().unwrap()).collect();
     assert_eq!(numbers(&["--sort=api"]), expected);
     assert_eq!(numbers(&["--limit", "3"]), [1, 2, 3]);
     assert_eq!(numbers(&["--limit", "0"]), [0_u64; 0]);
@@ -256,10 +216,7 @@ fn show_takes_filters_and_ranges() {
     assert_eq!(numbers(&["5-3"]).1, 2);
     let (shown, status, stderr) = numbers(&["--filter", "n == 0"]);
     assert_eq!((shown.len(), status), (0, 1));
-    assert!(
-        stderr.contains("no exchanges match the filter (132 total)"),
-        "{stderr}"
-    );
+    assert!(stderr.contains("no exchanges match the filter (132 total)"), "{stderr}");
 }
 
 #[test]
@@ -304,14 +261,7 @@ fn stopping_early_at_the_limit_gives_the_same_output() {
     let short = short.to_str().unwrap();
     for args in [
         &["list", "--json", "--limit", "3"][..],
-        &[
-            "list",
-            "--json",
-            "--limit",
-            "2",
-            "--filter",
-            "size(errors) > 0",
-        ],
+        &["list", "--json", "--limit", "2", "--filter", "size(errors) > 0"],
         &["list", "--limit", "4"],
         &["show", "2"],
     ] {
@@ -342,10 +292,7 @@ fn corrupt_size_affects_only_its_own_response() {
     traffic.send(1, Direction::Response, &responses);
     let lines = lines(&traffic.run(&["list", "--json"]));
     let sizes = values(&lines, "exchange", "response");
-    let sizes: Vec<u64> = sizes
-        .iter()
-        .map(|side| side["size"].as_u64().unwrap())
-        .collect();
+    let sizes: Vec<u64> = sizes.iter().map(|side| side["size"].as_u64().unwrap()).collect();
     assert_eq!(sizes, [14, 14]);
     assert_eq!(lines[0]["problems"][0]["code"], "frame-size");
     assert_eq!(lines[1]["problems"], serde_json::json!([]));

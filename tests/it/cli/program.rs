@@ -6,12 +6,7 @@ use crate::support::program::kafscope;
 fn lists_a_piped_capture_without_a_subcommand() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
     let run = kafscope(&["-"], std::fs::read(path).unwrap());
-    assert_eq!(
-        (run.status, run.stdout.lines().count()),
-        (0, 25),
-        "{}",
-        run.stderr
-    );
+    assert_eq!((run.status, run.stdout.lines().count()), (0, 25), "{}", run.stderr);
 }
 
 #[test]
@@ -62,16 +57,11 @@ mod live {
             for _ in 0..3 {
                 line.clear();
                 stdout.read_line(&mut line).unwrap();
-                assert!(
-                    line.contains("ApiVersions") || line.contains("Metadata"),
-                    "{line}"
-                );
+                assert!(line.contains("ApiVersions") || line.contains("Metadata"), "{line}");
             }
             let begin = Instant::now();
-            let interrupt = Command::new("kill")
-                .args(["-INT", &child.id().to_string()])
-                .status()
-                .unwrap();
+            let interrupt =
+                Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
             assert!(interrupt.success());
             let mut rest = String::new();
             stdout.read_to_string(&mut rest).unwrap();
@@ -161,10 +151,7 @@ fn detects_the_input_type_without_a_subcommand() {
     let twice = kafscope(&["list", "-", "-"], std::fs::read(capture).unwrap());
     assert_eq!(
         (twice.status, twice.stderr.as_str()),
-        (
-            2,
-            "kafscope: standard input is given more than once but can only be read once\n"
-        )
+        (2, "kafscope: standard input is given more than once but can only be read once\n")
     );
 }
 
@@ -193,10 +180,7 @@ fn the_number_of_warnings_is_limited() {
 fn read_errors_name_the_file() {
     let error = |path| kafscope(&["decode", path], "").stderr;
     assert!(error("no-such-file").starts_with("kafscope: cannot read no-such-file: "));
-    assert_eq!(
-        error("samples"),
-        "kafscope: samples is a directory, expected a file\n"
-    );
+    assert_eq!(error("samples"), "kafscope: samples is a directory, expected a file\n");
 }
 
 #[test]
@@ -204,9 +188,8 @@ fn recognises_a_hex_dump_of_a_capture() {
     let capture = std::fs::read("samples/topics.pcap").unwrap();
     let pairs: Vec<String> = capture.iter().map(|byte| format!("{byte:02x}")).collect();
     let rows = pairs.chunks(16).enumerate();
-    let dump: String = rows
-        .map(|(idx, row)| format!("{:08x}: {}\n", 16 * idx, row.join(" ")))
-        .collect();
+    let dump: String =
+        rows.map(|(idx, row)| format!("{:08x}: {}\n", 16 * idx, row.join(" "))).collect();
     for paste in [dump, pairs.concat()] {
         let run = kafscope(&["decode"], paste);
         assert_eq!(run.status, 2);
@@ -221,9 +204,5 @@ fn recognises_a_hex_dump_of_a_capture() {
 fn rejects_endless_input() {
     let run = kafscope(&["decode", "/dev/zero"], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("is larger than the limit"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("is larger than the limit"), "{}", run.stderr);
 }

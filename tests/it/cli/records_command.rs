@@ -29,9 +29,7 @@ fn run(input: &str, args: &[&str]) -> Run {
 
 fn lines(run: &Run) -> Vec<Json> {
     let lines = run.stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 /// The values of `columns`, as an array for each record.
@@ -48,10 +46,9 @@ fn captured_cells(traffic: &Traffic, columns: &str) -> Json {
 
 /// A batch with one record for each key.
 fn batch(base_offset: i64, keys: &[&str]) -> Batch {
-    keys.iter()
-        .fold(Batch::new(base_offset, TIME), |batch, key| {
-            batch.record(0, Some(key.as_bytes()), Some(b"v"), &[])
-        })
+    keys.iter().fold(Batch::new(base_offset, TIME), |batch, key| {
+        batch.record(0, Some(key.as_bytes()), Some(b"v"), &[])
+    })
 }
 
 /// A partition directory with one segment, and its path.
@@ -110,10 +107,7 @@ fn json_has_text_as_strings_and_other_bytes_as_hex() {
     assert_eq!(lines[1], expected);
     assert_eq!(lines[0]["key"], "order-17");
     assert_eq!(lines[0]["headers"][1]["value"], json!({"hex": "ff"}));
-    assert_eq!(
-        [&lines[2]["key"], &lines[2]["value"]],
-        [&json!(""), &Json::Null]
-    );
+    assert_eq!([&lines[2]["key"], &lines[2]["value"]], [&json!(""), &Json::Null]);
 }
 
 #[test]
@@ -126,34 +120,19 @@ fn filters_select_records() {
         ("value == null", json!([[2]])),
         ("value.amount > 100", json!([[0]])),
         ("value.amount > 150.5", json!([])),
-        (
-            r#"value["customer"].name == "Ada" && 8 in value.items"#,
-            json!([[0]]),
-        ),
+        (r#"value["customer"].name == "Ada" && 8 in value.items"#, json!([[0]])),
         (r#"header.trace == "a1""#, json!([[0]])),
         (r#""none" in header"#, json!([[1]])),
-        (
-            r#"headers.exists(value, value.key == "none")"#,
-            json!([[1]]),
-        ),
+        (r#"headers.exists(value, value.key == "none")"#, json!([[1]])),
         ("timestamp > 1790000000005", json!([[2]])),
-        (
-            r#"timestamp < timestamp("2026-09-21T14:13:20.001Z")"#,
-            json!([[0]]),
-        ),
-        (
-            r#"offset >= 2 && !control && topic.matches("^ord")"#,
-            json!([[2]]),
-        ),
+        (r#"timestamp < timestamp("2026-09-21T14:13:20.001Z")"#, json!([[0]])),
+        (r#"offset >= 2 && !control && topic.matches("^ord")"#, json!([[2]])),
     ] {
         let found = cells(&dir, "offset", &["--filter", filter]);
         assert_eq!(found, offsets, "{filter}");
     }
     let paths = "value.customer.name,value.items[1],header.trace";
-    assert_eq!(
-        cells(&dir, paths, &["--limit=1"]),
-        json!([["Ada", 8, "a1"]])
-    );
+    assert_eq!(cells(&dir, paths, &["--limit=1"]), json!([["Ada", 8, "a1"]]));
     let none = run(&dir, &["--filter", "offset > 9"]);
     let note = "kafscope: no records match the filter (3 total)\n";
     assert_eq!((none.status, &*none.stdout, &*none.stderr), (1, "", note));
@@ -173,14 +152,8 @@ fn schemas_add_the_fields_or_the_reason() {
 fn invalid_arguments_are_explained() {
     for (args, expected) in [
         (["--filter", "ofset > 1"], "did you mean offset?"),
-        (
-            ["--filter", "key == 1"],
-            "a string is never equal to an integer",
-        ),
-        (
-            ["--filter", r#"direction == "sent""#],
-            "unknown direction sent",
-        ),
+        (["--filter", "key == 1"], "a string is never equal to an integer"),
+        (["--filter", r#"direction == "sent""#], "unknown direction sent"),
         (["--filter", r#""retri" in marks"#], "unknown mark retri"),
         (["--columns", "key,valeu"], "did you mean value?"),
         (["--columns", "value..a"], "expected a path"),
@@ -188,11 +161,7 @@ fn invalid_arguments_are_explained() {
         (["--delimiter", ","], "applies only to --raw"),
     ] {
         let run = run(CLUSTER, &args);
-        assert!(
-            run.status == 2 && run.stderr.contains(expected),
-            "{}",
-            run.stderr
-        );
+        assert!(run.status == 2 && run.stderr.contains(expected), "{}", run.stderr);
     }
 }
 
@@ -212,38 +181,22 @@ fn reads_every_codec_and_message_format() {
     assert_eq!(cells(&dir, "offset,timestamp", &[]), json!(expected));
 
     let inner = [0, 1].map(|offset| message(offset, 0, Some(TIME), None, Some(b"v")));
-    let wrapper = message(
-        0,
-        1,
-        Some(TIME),
-        None,
-        Some(&compress(Codec::Gzip, &inner.concat())),
-    );
+    let wrapper = message(0, 1, Some(TIME), None, Some(&compress(Codec::Gzip, &inner.concat())));
     let records = [wrapper, message(0, 0, Some(TIME), None, None)].concat();
     let (request, response) = produce_bodies(&records, json!({"BaseOffset": 40}));
     let mut traffic = Traffic::new();
     traffic.exchange(0, 2, &request, &response, 1);
-    assert_eq!(
-        captured_cells(&traffic, "offset"),
-        json!([[40], [41], [42]])
-    );
+    assert_eq!(captured_cells(&traffic, "offset"), json!([[40], [41], [42]]));
 }
 
 /// One batch here has more nodes than a tree may hold, and more rows than a worker buffers.
 #[test]
 fn order_and_limits_hold_across_chunks() {
     let mut log: Vec<u8> = (0..2_500).flat_map(|n| batch(n, &["k"]).bytes()).collect();
-    log.extend(
-        batch(2_500, &vec!["k"; 70_000])
-            .compressed(Codec::Zstd)
-            .bytes(),
-    );
+    log.extend(batch(2_500, &vec!["k"; 70_000]).compressed(Codec::Zstd).bytes());
     let (_root, dir) = partition("orders-0", &log);
     let offsets = |args: &[&str]| -> Vec<i64> {
-        let run = run(
-            &dir,
-            &[&["--raw", "--columns=offset,file,record_time"], args].concat(),
-        );
+        let run = run(&dir, &[&["--raw", "--columns=offset,file,record_time"], args].concat());
         assert_eq!(run.stderr, "");
         let first = |line: &str| line.split('\t').next().unwrap().parse().unwrap();
         run.stdout.lines().map(first).collect()
@@ -261,43 +214,19 @@ fn reports_what_it_cannot_read() {
     let mut wrong_crc = batch(3, &["d"]).bytes();
     wrong_crc[17] ^= 1;
     let cut = batch(4, &["e"]).bytes();
-    let parts = [
-        &batch(0, &["a"]).bytes(),
-        &undecodable.bytes(),
-        &wrong_crc,
-        &cut[..65],
-    ];
+    let parts = [&batch(0, &["a"]).bytes(), &undecodable.bytes(), &wrong_crc, &cut[..65]];
     let (_root, dir) = partition("orders-0", &parts.concat());
-    assert_eq!(
-        cells(&dir, "key,marks", &[]),
-        json!([["a", []], ["d", ["corrupt"]]])
-    );
+    assert_eq!(cells(&dir, "key,marks", &[]), json!([["a", []], ["d", ["corrupt"]]]));
     let stderr = run(&dir, &[]).stderr;
     let notes: Vec<&str> = stderr.lines().collect();
     assert_eq!(notes.len(), 3, "{stderr}");
-    assert!(
-        notes[0].contains("batch 2 at byte 70: cannot read 2 of the 2 records"),
-        "{stderr}"
-    );
-    assert!(
-        notes[1].contains("may be wrong") && notes[2].contains("partial batch"),
-        "{stderr}"
-    );
+    assert!(notes[0].contains("batch 2 at byte 70: cannot read 2 of the 2 records"), "{stderr}");
+    assert!(notes[1].contains("may be wrong") && notes[2].contains("partial batch"), "{stderr}");
 
     // A broker may cut off the last batch of a response, and nothing is lost.
     let mut traffic = Traffic::new();
-    fetch(
-        &mut traffic,
-        -1,
-        0,
-        &[parts[0], parts[3]].concat(),
-        json!({}),
-    );
-    produce(
-        &mut traffic,
-        b"these bytes are not a record batch",
-        json!({}),
-    );
+    fetch(&mut traffic, -1, 0, &[parts[0], parts[3]].concat(), json!({}));
+    produce(&mut traffic, b"these bytes are not a record batch", json!({}));
     let run = run(traffic.file().path().to_str().unwrap(), &["--raw"]);
     assert_eq!(run.stdout, "v\n");
     let note =
@@ -315,16 +244,9 @@ fn reports_records_that_were_not_captured() {
     let len = u32::from_le_bytes(sent[at..at + 4].try_into().unwrap()) - 8;
     sent[at..at + 4].copy_from_slice(&len.to_le_bytes());
     sent.truncate(sent.len() - 8);
-    let run = kafscope(
-        &["records", "-", "--raw", "--columns=offset,key"],
-        [sent, rest].concat(),
-    );
+    let run = kafscope(&["records", "-", "--raw", "--columns=offset,key"], [sent, rest].concat());
     assert_eq!(run.stdout, "5\ta\n6\tb\n");
-    assert!(
-        run.stderr.contains("cannot read 1 of the 3 records"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("cannot read 1 of the 3 records"), "{}", run.stderr);
 }
 
 #[test]
@@ -332,30 +254,18 @@ fn masks_credentials_of_the_metadata_log() {
     let config = |name: &str| {
         let name = [&[name.len() as u8 + 1], name.as_bytes()].concat();
         let value = [&b"\x01\x04\x00\x04\x021"[..], &name, b"\x08hunter2\x00"].concat();
-        Batch::new(0, TIME)
-            .record(0, None, Some(&value), &[])
-            .bytes()
+        Batch::new(0, TIME).record(0, None, Some(&value), &[]).bytes()
     };
     let log = [config("ssl.key.password"), config("cleanup.policy")].concat();
     let (_root, dir) = partition("__cluster_metadata-0", &log);
     let columns = "value_type,value.Value,masked";
-    let expected = json!([
-        ["ConfigRecord", "***", true],
-        ["ConfigRecord", "hunter2", false]
-    ]);
+    let expected = json!([["ConfigRecord", "***", true], ["ConfigRecord", "hunter2", false]]);
     assert_eq!(cells(&dir, columns, &[]), expected);
-    assert_eq!(
-        cells(&dir, "value.Value", &["--show-secrets"])[0][0],
-        "hunter2"
-    );
+    assert_eq!(cells(&dir, "value.Value", &["--show-secrets"])[0][0], "hunter2");
     for topic in ["--topic=__cluster_metadata", "--topic=unknown"] {
         for format in ["--wide", "--json", "--csv", "--raw"] {
             let run = run(&dir, &[topic, format, "--limit=1"]);
-            assert!(
-                run.status == 0 && !run.stdout.contains("hunter2"),
-                "{}",
-                run.stdout
-            );
+            assert!(run.status == 0 && !run.stdout.contains("hunter2"), "{}", run.stdout);
         }
     }
 }
@@ -390,10 +300,7 @@ fn every_column_is_documented() {
     assert!(names.len() > 40);
     let help = kafscope(&["records", "--help"], "").stdout;
     for name in names {
-        assert!(
-            include_str!("../../../docs/RECORDS.md").contains(&format!("`{name}`")),
-            "{name}"
-        );
+        assert!(include_str!("../../../docs/RECORDS.md").contains(&format!("`{name}`")), "{name}");
         assert!(help.contains(name), "{name}");
     }
 }

@@ -3,10 +3,7 @@
 use std::{fs, path::Path};
 
 fn run(transcripts: &Path) {
-    trycmd::TestCases::new()
-        .env("NO_COLOR", "1")
-        .env("LC_ALL", "C.UTF-8")
-        .case(transcripts);
+    trycmd::TestCases::new().env("NO_COLOR", "1").env("LC_ALL", "C.UTF-8").case(transcripts);
 }
 
 #[test]

@@ -16,9 +16,7 @@ fn examples(help: &str) -> Vec<String> {
     let page = run(help).stdout;
     let (start, rest) = page.split_once("\nExamples:\n").expect(help);
     assert!(!start.contains("Options:"), "{page}");
-    let examples = rest
-        .lines()
-        .take_while(|line| line.is_empty() || line.starts_with(' '));
+    let examples = rest.lines().take_while(|line| line.is_empty() || line.starts_with(' '));
     assert!(examples.clone().all(|line| line.len() <= 80), "{page}");
     let lines = examples.map(str::trim);
     let lines = lines.filter(|line| !line.starts_with('#') && line.contains("kafscope "));
@@ -28,14 +26,9 @@ fn examples(help: &str) -> Vec<String> {
 /// Every command, according to the completion script.
 fn commands() -> Vec<String> {
     let script = run("completions fish").stdout;
-    let lines = script
-        .lines()
-        .filter(|line| line.contains("__fish_kafscope_needs_command\" -a"));
+    let lines = script.lines().filter(|line| line.contains("__fish_kafscope_needs_command\" -a"));
     let names = lines.filter_map(|line| line.split(" -a \"").nth(1)?.split('"').next());
-    let names: Vec<String> = names
-        .filter(|name| *name != "help")
-        .map(String::from)
-        .collect();
+    let names: Vec<String> = names.filter(|name| *name != "help").map(String::from).collect();
     assert!(names.len() >= 17, "{names:?}");
     names
 }
@@ -61,10 +54,9 @@ fn runnable(example: &str) -> String {
 fn every_command_has_examples_that_work() {
     let dir = tempfile::tempdir().unwrap();
     let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("samples");
-    for (sample, name) in [
-        ("topics.pcap", "kafka.pcap"),
-        ("delete-topics-request.hex", "request.hex"),
-    ] {
+    for (sample, name) in
+        [("topics.pcap", "kafka.pcap"), ("delete-topics-request.hex", "request.hex")]
+    {
         fs::copy(samples.join(sample), dir.path().join(name)).unwrap();
     }
     let programs = Path::new(env!("CARGO_BIN_EXE_kafscope")).parent().unwrap();
@@ -120,20 +112,14 @@ fn typos_get_a_suggestion_and_the_right_help_page() {
 fn commands_share_their_spellings() {
     let response = "decode --response 0000000600000001001b --api";
     for (one, other) in [
-        (
-            "stats FILE --sort -latency --limit 3",
-            "stats FILE --sort latency --top 3",
-        ),
+        ("stats FILE --sort -latency --limit 3", "stats FILE --sort latency --top 3"),
         ("stats FILE --sort bytes:desc", "stats FILE --sort bytes"),
         ("schema Produce --version 9", "schema Produce:9"),
         ("schema Produce 9", "schema Produce:9"),
         ("layout DeleteTopics 5", "layout DeleteTopics --version 5"),
         ("example Heartbeat v1", "example Heartbeat:1"),
         ("layout Heartbeat --version v1", "layout Heartbeat:1"),
-        (
-            &format!("{response} Heartbeat:0"),
-            &format!("{response} Heartbeat --version 0"),
-        ),
+        (&format!("{response} Heartbeat:0"), &format!("{response} Heartbeat --version 0")),
     ] {
         let (first, second) = (run(one), run(other));
         assert_eq!(first.status, 0, "{one}: {}", first.stderr);
@@ -160,14 +146,7 @@ fn brief_help_fits_a_screen_and_the_full_help_has_the_rest() {
         }
     }
     let full = page(&["check", "--help"], "100");
-    let order = [
-        "Examples:",
-        "--fail-on <",
-        "Input:",
-        "--keylog",
-        "Live capture:",
-        "--key-schema",
-    ];
+    let order = ["Examples:", "--fail-on <", "Input:", "--keylog", "Live capture:", "--key-schema"];
     let positions = order.map(|text| full.find(text).expect(text));
     assert!(positions.is_sorted(), "{full}");
 }
@@ -180,20 +159,11 @@ fn topic_and_key_select_from_a_capture() {
         (&["list"], &["--topic", "orders"], of_topic),
         (&["stats"], &["--topic", "orders"], of_topic),
         (&["show"], &["--topic", "orders"], of_topic),
-        (
-            &["export", "--format", "csv"],
-            &["--topic", "orders"],
-            of_topic,
-        ),
+        (&["export", "--format", "csv"], &["--topic", "orders"], of_topic),
         (&["records"], &["--topic", "orders"], r#"topic == "orders""#),
         (
             &["records"],
-            &[
-                "--key",
-                "order-1004",
-                "--filter",
-                r#"api == "Fetch" || offset < 0"#,
-            ],
+            &["--key", "order-1004", "--filter", r#"api == "Fetch" || offset < 0"#],
             r#"key == "order-1004" && api == "Fetch""#,
         ),
     ];
@@ -211,10 +181,7 @@ fn a_period_without_exchanges_names_that_of_the_capture() {
     let first = run("list FILE --columns time --limit 1").stdout;
     let start = &first.lines().nth(1).unwrap()[..8];
     for command in ["list", "stats", "show", "export --format csv"] {
-        for period in [
-            "--until 2001-01-01",
-            &format!("--since {start} --until {start}.000001"),
-        ] {
+        for period in ["--until 2001-01-01", &format!("--since {start} --until {start}.000001")] {
             let stderr = run(&format!("{command} FILE {period}")).stderr;
             assert!(stderr.contains("UTC") && stderr.contains(start), "{stderr}");
         }
@@ -227,9 +194,5 @@ fn error_explains_a_kind_of_finding() {
     let explained = run("error poll-timeout");
     assert_eq!(explained.status, 0, "{}", explained.stderr);
     assert!(explained.stdout.contains("poll"), "{}", explained.stdout);
-    assert!(
-        run("error poll-timeou")
-            .stderr
-            .contains("did you mean poll-timeout?")
-    );
+    assert!(run("error poll-timeou").stderr.contains("did you mean poll-timeout?"));
 }

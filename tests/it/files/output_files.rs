@@ -44,9 +44,7 @@ impl Dir {
         let entries = walkdir::WalkDir::new(&self.0).sort_by_file_name();
         let paths = entries.into_iter().map(|it| it.unwrap().into_path());
         let files = paths.filter(|path| path.is_file());
-        files
-            .map(|it| (it.clone(), fs::read(it).unwrap()))
-            .collect()
+        files.map(|it| (it.clone(), fs::read(it).unwrap())).collect()
     }
 
     /// Runs a shell command, without a terminal.
@@ -82,22 +80,10 @@ fn another_format_does_not_replace_a_recording() {
     let dir = Dir::new();
     for (line, what) in [
         ("kafscope records --parquet *.pcap", "a packet capture"),
-        (
-            "kafscope records --parquet c.pcap.zst a.pcap",
-            "a packet capture",
-        ),
-        (
-            "kafscope export --format json -o *.pcap",
-            "a packet capture",
-        ),
-        (
-            "kafscope records --parquet t-0/*.log c.pcap.zst",
-            "a log segment",
-        ),
-        (
-            "kafscope export --format pcap -o renamed a.pcap",
-            "a log segment",
-        ),
+        ("kafscope records --parquet c.pcap.zst a.pcap", "a packet capture"),
+        ("kafscope export --format json -o *.pcap", "a packet capture"),
+        ("kafscope records --parquet t-0/*.log c.pcap.zst", "a log segment"),
+        ("kafscope export --format pcap -o renamed a.pcap", "a log segment"),
     ] {
         dir.assert_changes_nothing(line, 2, &format!("it is {what}"));
     }
@@ -120,21 +106,9 @@ fn a_capture_replaces_a_capture_after_confirmation_or_in_a_script() {
     }
     let forced = Terminal::shell(&format!("{line} --force -o *.pcap 1-2"), 100, 10);
     assert!(forced.end().success());
-    assert_eq!(
-        dir.run("kafscope list --json a.pcap")
-            .stdout
-            .lines()
-            .count(),
-        2
-    );
+    assert_eq!(dir.run("kafscope list --json a.pcap").stdout.lines().count(), 2);
     assert_eq!(dir.run("kafscope export -o *.pcap 1-3").status, 0);
-    assert_eq!(
-        dir.run("kafscope list --json a.pcap")
-            .stdout
-            .lines()
-            .count(),
-        3
-    );
+    assert_eq!(dir.run("kafscope list --json a.pcap").stdout.lines().count(), 3);
 }
 
 #[test]
@@ -273,9 +247,7 @@ fn two_windows_keep_each_others_bookmarks() {
     assert_eq!(notes(), ["new", "two"]);
 
     // A file that has become unreadable is not overwritten either.
-    let file = File::options()
-        .append(true)
-        .open(dir.at("a.pcap.bookmarks"));
+    let file = File::options().append(true).open(dir.at("a.pcap.bookmarks"));
     file.unwrap().write_all(b"garbage\n").unwrap();
     let before = dir.read("a.pcap.bookmarks");
     windows[1].send("j:bookmark three\r");

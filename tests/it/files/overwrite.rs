@@ -24,14 +24,8 @@ fn an_output_that_is_an_input_is_refused() {
     symlink(at("in/t.pcap"), at("soft.pcap")).unwrap();
     fs::hard_link(at("in/t.pcap"), at("hard.pcap")).unwrap();
     let contents = || {
-        [
-            "in/t.pcap",
-            "hard.pcap",
-            "dump.md",
-            "keys",
-            "site/HeartbeatRequest.json",
-        ]
-        .map(|name| fs::read(at(name)).unwrap())
+        ["in/t.pcap", "hard.pcap", "dump.md", "keys", "site/HeartbeatRequest.json"]
+            .map(|name| fs::read(at(name)).unwrap())
     };
     let run = |line: &str| {
         Command::new(env!("CARGO_BIN_EXE_kafscope"))
@@ -74,8 +68,5 @@ fn the_tui_does_not_save_over_its_input() {
     terminal.wait_for("DeleteGroupsRequest");
     terminal.send(&format!(":save {name}\r"));
     terminal.wait_for("refusing to overwrite");
-    assert_eq!(
-        fs::read(&path).unwrap(),
-        fs::read("samples/wrong-size.txt").unwrap()
-    );
+    assert_eq!(fs::read(&path).unwrap(), fs::read("samples/wrong-size.txt").unwrap());
 }

@@ -73,20 +73,13 @@ fn schemas_of_values() {
     let line = "decode 000000000700082a --value-schema DIR/r.proto";
     assert_reads("r.proto", protobuf, line, "shelf");
     let endless = kafscope(&["decode", "00", "--value-schema", "/dev/zero"], "");
-    assert!(
-        endless.stderr.contains("limit of 4 MiB"),
-        "{}",
-        endless.stderr
-    );
+    assert!(endless.stderr.contains("limit of 4 MiB"), "{}", endless.stderr);
 }
 
 #[test]
 fn another_encoding_is_reported_with_its_line() {
     let run = kafscope(&["encode", "Metadata:4"], b"{\n\"Topics\": \"gr\xf6\"}");
-    assert_eq!(
-        run.stderr,
-        "kafscope: standard input: line 2 is not valid UTF-8\n"
-    );
+    assert_eq!(run.stderr, "kafscope: standard input: line 2 is not valid UTF-8\n");
 }
 
 /// Runs the commands that take a file on `text`, and requires that each names it as `expected`.

@@ -17,9 +17,12 @@ use crate::support::{
 const DATA: Option<&[u8]> = Some(MARKER.as_bytes());
 
 fn batch() -> Batch {
-    Batch::new(0, 1_700_000_000_000)
-        .record(0, DATA, DATA, &[("trace", DATA)])
-        .record(5, None, DATA, &[])
+    Batch::new(0, 1_700_000_000_000).record(0, DATA, DATA, &[("trace", DATA)]).record(
+        5,
+        None,
+        DATA,
+        &[],
+    )
 }
 
 fn produce(records: &[u8]) -> Json {
@@ -36,39 +39,22 @@ fn produce_frame() -> Vec<u8> {
 fn summary(capture: &[u8]) -> Vec<Json> {
     let columns =
         "n,time,client,server,api,client_id,topics,latency,latency_last,errors,records,status";
-    let rows = lines(&kafscope(
-        &["list", "-", "--json", "--columns", columns],
-        capture,
-    ));
+    let rows = lines(&kafscope(&["list", "-", "--json", "--columns", columns], capture));
     assert!(!rows.is_empty());
     rows
 }
 
 fn decoded(capture: &[u8]) -> String {
-    kafscope(
-        &["show", "-", "--filter", "true", "--wide", "--show-secrets"],
-        capture,
-    )
-    .stdout
+    kafscope(&["show", "-", "--filter", "true", "--wide", "--show-secrets"], capture).stdout
 }
 
 #[test]
 fn record_data_is_removed_from_every_format_and_codec() {
     let mut traffic = connected();
     let codecs = [Codec::Gzip, Codec::Snappy, Codec::Lz4, Codec::Zstd];
-    for batch in codecs
-        .map(|codec| batch().compressed(codec))
-        .into_iter()
-        .chain([batch()])
-    {
+    for batch in codecs.map(|codec| batch().compressed(codec)).into_iter().chain([batch()]) {
         for version in [7, 9] {
-            traffic.exchange(
-                1,
-                "app",
-                ("Produce", version),
-                &produce(&batch.bytes()),
-                &json!({}),
-            );
+            traffic.exchange(1, "app", ("Produce", version), &produce(&batch.bytes()), &json!({}));
         }
     }
     let inner = compress(Codec::Gzip, &message(0, 0, Some(1), DATA, DATA));
@@ -79,18 +65,11 @@ fn record_data_is_removed_from_every_format_and_codec() {
         &produce(&message(0, 1, Some(1), None, Some(&inner))),
         &json!({}),
     );
-    traffic.send(
-        2,
-        Direction::Request,
-        format!("GET /{MARKER} HTTP/1.1\r\n\r\n").as_bytes(),
-    );
+    traffic.send(2, Direction::Request, format!("GET /{MARKER} HTTP/1.1\r\n\r\n").as_bytes());
     let original = traffic.file();
 
     let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
-    assert!(
-        stderr.contains("11 record keys, 21 record values, 10 header values"),
-        "{stderr}"
-    );
+    assert!(stderr.contains("11 record keys, 21 record values, 10 header values"), "{stderr}");
     assert!(stderr.contains("not redacted: IP addresses"), "{stderr}");
     let text = decoded(&redacted);
     assert!(leaks(decoded(&original)) && !leaks(&text) && !leaks(&redacted));
@@ -100,20 +79,10 @@ fn record_data_is_removed_from_every_format_and_codec() {
 
     let filter = format!("client_id != '{MARKER}'");
     for format in DOCUMENT_FORMATS {
-        let flags = [
-            "--redact",
-            "--wide",
-            "--filter",
-            &filter,
-            "--columns",
-            "n,request.body",
-        ];
+        let flags = ["--redact", "--wide", "--filter", &filter, "--columns", "n,request.body"];
         assert!(leaks(export(&original, format, &flags[1..]).0), "{format}");
         assert!(!leaks(export(&original, format, &flags).0), "{format}");
-        assert!(
-            !leaks(export(&original, format, &["--redact", "--tree"]).0),
-            "{format}"
-        );
+        assert!(!leaks(export(&original, format, &["--redact", "--tree"]).0), "{format}");
     }
 }
 
@@ -126,13 +95,7 @@ fn no_corrupt_byte_exposes_record_data() {
             let mut corrupt = frame.clone();
             corrupt[at] = value;
             let connection = u8::try_from(at).unwrap();
-            traffic.exchange(
-                connection,
-                "app",
-                ("ApiVersions", 0),
-                &json!({}),
-                &json!({}),
-            );
+            traffic.exchange(connection, "app", ("ApiVersions", 0), &json!({}), &json!({}));
             traffic.send(connection, Direction::Request, &corrupt);
         }
         for format in ["pcap", "json", "csv"] {
@@ -154,48 +117,30 @@ fn bytes_around_a_capture_gap_are_removed() {
     let (redacted, _) = export(&traffic.file(), "pcap", &["--redact"]);
     assert!(!leaks(&redacted));
     assert_eq!(summary(&redacted), summary(&traffic.file()));
-    assert_eq!(
-        decoded(&redacted).matches("error [").count(),
-        1,
-        "only the gap"
-    );
+    assert_eq!(decoded(&redacted).matches("error [").count(), 1, "only the gap");
 }
 
 #[test]
 fn pasted_bytes_are_redacted() {
     let unknown = framed(&[MARKER.as_bytes()]);
-    for bytes in [
-        produce_frame(),
-        batch().compressed(Codec::Lz4).bytes(),
-        unknown,
-    ] {
+    for bytes in [produce_frame(), batch().compressed(Codec::Lz4).bytes(), unknown] {
         for format in ["html", "markdown", "svg", "json"] {
             let text = hex(&bytes);
             assert!(leaks(export(text.as_bytes(), format, &[]).0), "{format}");
-            assert!(
-                !leaks(export(text.as_bytes(), format, &["--redact", "--tree"]).0),
-                "{format}"
-            );
+            assert!(!leaks(export(text.as_bytes(), format, &["--redact", "--tree"]).0), "{format}");
         }
     }
 }
 
 #[test]
 fn recorded_traffic_keeps_its_timing_errors_and_record_counts() {
-    for name in [
-        "samples/workload.pcap.zst",
-        "samples/topics.pcap",
-        "samples/tls.pcapng",
-    ] {
+    for name in ["samples/workload.pcap.zst", "samples/topics.pcap", "samples/tls.pcapng"] {
         let original = fs::read(name).unwrap();
         let (redacted, _) = export(&original, "pcap", &["--redact"]);
         assert_eq!(summary(&redacted), summary(&original), "{name}");
         assert!(!decoded(&redacted).contains("error [checksum]"), "{name}");
         let raw = String::from_utf8_lossy(&redacted);
-        assert!(
-            !raw.contains("SECRET") && !raw.contains("CLIENT_RANDOM"),
-            "{name}"
-        );
+        assert!(!raw.contains("SECRET") && !raw.contains("CLIENT_RANDOM"), "{name}");
     }
 }
 
@@ -203,29 +148,13 @@ fn recorded_traffic_keeps_its_timing_errors_and_record_counts() {
 fn unselected_messages_in_a_shared_packet_are_counted_or_removed() {
     let mut traffic = connected();
     let list_groups = framed(&[b"\0\x10\0\0\0\0\0\x03\0\x03app"]);
-    traffic.send(
-        1,
-        Direction::Request,
-        &[produce_frame(), list_groups].concat(),
-    );
+    traffic.send(1, Direction::Request, &[produce_frame(), list_groups].concat());
     let (_, stderr) = export(&traffic.file(), "pcap", &["--filter", "api != 'Produce'"]);
-    assert!(
-        stderr.contains("1 unselected exchange (1 with records)"),
-        "{stderr}"
-    );
-    assert_eq!(
-        export(&traffic.file(), "pcap", &["--filter", "n == 1"]).1,
-        ""
-    );
-    let (redacted, _) = export(
-        &traffic.file(),
-        "pcap",
-        &["--filter", "api != 'Produce'", "--redact"],
-    );
-    let apis: Vec<_> = summary(&redacted)
-        .iter()
-        .map(|row| row["api"].clone())
-        .collect();
+    assert!(stderr.contains("1 unselected exchange (1 with records)"), "{stderr}");
+    assert_eq!(export(&traffic.file(), "pcap", &["--filter", "n == 1"]).1, "");
+    let (redacted, _) =
+        export(&traffic.file(), "pcap", &["--filter", "api != 'Produce'", "--redact"]);
+    let apis: Vec<_> = summary(&redacted).iter().map(|row| row["api"].clone()).collect();
     assert_eq!(apis, ["ApiVersions", "ListGroups"]);
 }
 
@@ -255,12 +184,7 @@ fn the_findings_of_a_page_derive_from_redacted_data() {
     let page = |flags| String::from_utf8(export(&traffic.file(), "html", flags).0).unwrap();
     let (original, redacted) = (page(&[]), page(&["--redact"]));
     assert!(original.contains(&crc) && !redacted.contains(&crc));
-    for kept in [
-        "[checksum]",
-        "[auth-failures]",
-        "[not-kafka]",
-        "href=\"#x4\">#4<",
-    ] {
+    for kept in ["[checksum]", "[auth-failures]", "[not-kafka]", "href=\"#x4\">#4<"] {
         assert!(original.contains(kept) && redacted.contains(kept), "{kept}");
     }
 }
@@ -279,11 +203,7 @@ fn quoted_and_embedded_credentials_are_removed() {
             &none,
             &json!({"Topics": [{"ErrorCode": 42, "ErrorMessage": quote}]}),
         ),
-        (
-            ("AlterUserScramCredentials", 0),
-            &none,
-            &json!({"Results": [{"ErrorMessage": quote}]}),
-        ),
+        (("AlterUserScramCredentials", 0), &none, &json!({"Results": [{"ErrorMessage": quote}]})),
         (
             ("CreatePartitions", 2),
             &none,
@@ -294,26 +214,10 @@ fn quoted_and_embedded_credentials_are_removed() {
             &json!({"Acks": 1}),
             &json!({"Responses": [{"PartitionResponses": [corrupt]}]}),
         ),
-        (
-            ("SaslAuthenticate", 1),
-            &json!({"AuthBytes": hex(scram.as_bytes())}),
-            &none,
-        ),
-        (
-            ("AlterConfigs", 1),
-            &config(url, format!("https://me:{MARKER}@idp/")),
-            &none,
-        ),
-        (
-            ("AlterConfigs", 1),
-            &config(url, format!("https://idp/?key={MARKER}")),
-            &none,
-        ),
-        (
-            ("AlterConfigs", 1),
-            &config(url, format!("me:{MARKER}@idp")),
-            &none,
-        ),
+        (("SaslAuthenticate", 1), &json!({"AuthBytes": hex(scram.as_bytes())}), &none),
+        (("AlterConfigs", 1), &config(url, format!("https://me:{MARKER}@idp/")), &none),
+        (("AlterConfigs", 1), &config(url, format!("https://idp/?key={MARKER}")), &none),
+        (("AlterConfigs", 1), &config(url, format!("me:{MARKER}@idp")), &none),
         (
             ("AlterConfigs", 1),
             &config("sasl.kerberos.kinit.cmd", format!("x --password={MARKER}")),
@@ -330,13 +234,7 @@ fn quoted_and_embedded_credentials_are_removed() {
         assert_removed(api.0, &traffic.file());
     }
     let mut traffic = connected();
-    traffic.exchange(
-        1,
-        "app",
-        ("AlterConfigs", 1),
-        &config(url, "https://idp/keys".into()),
-        &none,
-    );
+    traffic.exchange(1, "app", ("AlterConfigs", 1), &config(url, "https://idp/keys".into()), &none);
     assert!(
         decoded(&export(&traffic.file(), "pcap", &["--redact"]).0).contains("https://idp/keys")
     );
@@ -378,17 +276,11 @@ fn a_wrong_batch_length_exposes_no_record_data_in_a_segment() {
         let mut damaged = good.clone();
         damaged[8..12].copy_from_slice(&(good.len() as u32 - 12 - deficit).to_be_bytes());
         fs::write(&path, [&good[..], &damaged, &good].concat()).unwrap();
-        for (input, format) in [
-            (&partition, "markdown"),
-            (&partition, "json"),
-            (&path, "markdown"),
-        ] {
+        for (input, format) in [(&partition, "markdown"), (&partition, "json"), (&path, "markdown")]
+        {
             let input = input.to_str().unwrap();
             let run = kafscope(&["export", input, "--redact", "--format", format], "");
-            assert!(
-                run.stdout.contains("trace") && !leaks(&run.stdout),
-                "{deficit} {format}"
-            );
+            assert!(run.stdout.contains("trace") && !leaks(&run.stdout), "{deficit} {format}");
         }
     }
 }
@@ -399,42 +291,25 @@ fn other_protocols_keep_only_their_signature() {
     let http = format!("GET /{MARKER} HTTP/1.1\r\n\r\n");
     traffic.send(2, Direction::Request, http.as_bytes());
     let random = MARKER.repeat(2);
-    let hello = [
-        b"\x16\x03\x01\0\x2a\x01\0\0\x26\x03\x03",
-        random.as_bytes(),
-        &[0; 4],
-    ]
-    .concat();
+    let hello = [b"\x16\x03\x01\0\x2a\x01\0\0\x26\x03\x03", random.as_bytes(), &[0; 4]].concat();
     traffic.send(3, Direction::Request, &hello);
     traffic.send(3, Direction::Response, b"\x15\x03\x03\0\x02\x02\x28");
     let (redacted, stderr) = export(&traffic.file(), "pcap", &["--redact"]);
     assert!(!leaks(&redacted) && !stderr.contains("warning"), "{stderr}");
     let findings = raised(&redacted);
     assert_eq!(findings, raised(&traffic.file()));
-    assert!(
-        findings.iter().any(|[_, kind, _]| kind == "tls"),
-        "{findings:?}"
-    );
-    assert!(
-        kafscope(&["check", "-"], &redacted)
-            .stdout
-            .contains("HTTP from")
-    );
+    assert!(findings.iter().any(|[_, kind, _]| kind == "tls"), "{findings:?}");
+    assert!(kafscope(&["check", "-"], &redacted).stdout.contains("HTTP from"));
 }
 
 #[test]
 fn an_excerpt_keeps_the_metadata_that_names_its_topics() {
     let original = fs::read("samples/cluster.pcap.zst").unwrap();
-    let (excerpt, stderr) = export(
-        &original,
-        "pcap",
-        &["--redact", "--filter", "api == 'Produce'"],
-    );
+    let (excerpt, stderr) =
+        export(&original, "pcap", &["--redact", "--filter", "api == 'Produce'"]);
     assert!(stderr.contains("to name the topics"), "{stderr}");
     let topics = |capture: &[u8]| -> Vec<Json> {
-        let rows = summary(capture)
-            .into_iter()
-            .filter(|row| row["api"] == "Produce");
+        let rows = summary(capture).into_iter().filter(|row| row["api"] == "Produce");
         rows.map(|row| row["topics"].clone()).collect()
     };
     assert_eq!(topics(&excerpt), topics(&original));
@@ -443,11 +318,8 @@ fn an_excerpt_keeps_the_metadata_that_names_its_topics() {
 
 #[test]
 fn names_become_neither_links_nor_formulas() {
-    for name in [
-        "https://example.invalid/login",
-        "WWW.example.invalid",
-        "see www.example.invalid",
-    ] {
+    for name in ["https://example.invalid/login", "WWW.example.invalid", "see www.example.invalid"]
+    {
         let mut traffic = connected();
         traffic.exchange(2, name, ("ApiVersions", 0), &json!({}), &json!({}));
         let page = String::from_utf8(export(&traffic.file(), "markdown", &[]).0).unwrap();

@@ -16,38 +16,22 @@ use crate::support::{
 fn assert_masked(case: &str, traffic: &Traffic) {
     let show = ["show", "--filter", "true", "--wide"];
     assert!(
-        leaks(
-            traffic
-                .run(&[&show[..], &["--show-secrets"]].concat())
-                .stdout
-        ),
+        leaks(traffic.run(&[&show[..], &["--show-secrets"]].concat()).stdout),
         "{case}: no marker"
     );
     let json = ["show", "--filter", "true", "--json", "--tree"];
-    for args in [
-        &show[..],
-        &json,
-        &["list", "--json"],
-        &["check"],
-        &["stats"],
-    ] {
+    for args in [&show[..], &json, &["list", "--json"], &["check"], &["stats"]] {
         let run = traffic.run(args);
         assert!(run.status < 2, "{case} {args:?}: {}", run.stderr);
         assert!(!leaks(run.stdout + &run.stderr), "{case} {args:?}");
     }
     let file = traffic.file();
-    assert!(
-        !leaks(kafscope(&["diff", "-", "1", "2"], &file).stdout),
-        "{case} diff"
-    );
+    assert!(!leaks(kafscope(&["diff", "-", "1", "2"], &file).stdout), "{case} diff");
     for format in DOCUMENT_FORMATS {
         let flags = ["--wide", "--columns", "n,request.body,response.body"];
         assert!(!leaks(export(&file, format, &flags).0), "{case} {format}");
     }
-    assert!(
-        !leaks(export(&file, "pcap", &["--redact"]).0),
-        "{case} pcap"
-    );
+    assert!(!leaks(export(&file, "pcap", &["--redact"]).0), "{case} pcap");
 }
 
 fn config(name: &str) -> Json {
@@ -66,29 +50,17 @@ fn secret_fields_are_masked_in_every_output() {
     .concat();
     for (api, request, response) in [
         (("AlterConfigs", 1), &config("ssl.keystore.password"), &none),
-        (
-            ("IncrementalAlterConfigs", 1),
-            &config("plugin.api.key"),
-            &none,
-        ),
+        (("IncrementalAlterConfigs", 1), &config("plugin.api.key"), &none),
         (
             ("AlterUserScramCredentials", 0),
             &json!({"Upsertions": [{"Salt": bytes, "SaltedPassword": bytes}]}),
             &none,
         ),
         (("CreateDelegationToken", 3), &none, &token),
-        (
-            ("DescribeDelegationToken", 3),
-            &none,
-            &json!({"Tokens": [token]}),
-        ),
+        (("DescribeDelegationToken", 3), &none, &json!({"Tokens": [token]})),
         (("RenewDelegationToken", 1), &json!({"Hmac": bytes}), &none),
         (("ExpireDelegationToken", 2), &json!({"Hmac": bytes}), &none),
-        (
-            ("DescribeConfigs", 4),
-            &none,
-            &json!({"Results": [{"Configs": [described]}]}),
-        ),
+        (("DescribeConfigs", 4), &none, &json!({"Results": [{"Configs": [described]}]})),
         (("SaslAuthenticate", 2), &none, &json!({"AuthBytes": bytes})),
         (
             ("Envelope", 0),
@@ -149,9 +121,7 @@ fn unrecognised_and_malformed_sasl_tokens_are_masked() {
 fn secrets_in_malformed_messages_and_unknown_versions_are_masked() {
     for (case, version, length) in [("too long", 1, 99), ("too short", 1, 0), ("newer", 3, 16)] {
         let mut traffic = connected();
-        let start = [
-            0, 36, 0, version, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0, 0, 0, length,
-        ];
+        let start = [0, 36, 0, version, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0, 0, 0, length];
         traffic.send(1, Direction::Request, &framed(&[&start, MARKER.as_bytes()]));
         assert_masked(case, &traffic);
     }
@@ -160,11 +130,7 @@ fn secrets_in_malformed_messages_and_unknown_versions_are_masked() {
 #[test]
 fn metadata_records_are_masked_in_fetches_and_segments() {
     let bytes = hex(MARKER.as_bytes());
-    let config = encoded(
-        "ConfigRecord",
-        0,
-        &json!({"Name": "sasl.jaas.config", "Value": MARKER}),
-    );
+    let config = encoded("ConfigRecord", 0, &json!({"Name": "sasl.jaas.config", "Value": MARKER}));
     let scram = encoded(
         "UserScramCredentialRecord",
         0,
@@ -190,8 +156,6 @@ fn metadata_records_are_masked_in_fetches_and_segments() {
     let segment = segment.to_str().unwrap();
     for args in [&["show", segment, "1"][..], &["decode", segment]] {
         assert!(!leaks(kafscope(args, "").stdout));
-        assert!(leaks(
-            kafscope(&[args, &["--show-secrets"]].concat(), "").stdout
-        ));
+        assert!(leaks(kafscope(&[args, &["--show-secrets"]].concat(), "").stdout));
     }
 }

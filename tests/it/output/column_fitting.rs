@@ -94,10 +94,8 @@ fn the_cli_and_the_tui_show_the_same_statistics() {
         let printed = kafscope(&["stats", CLUSTER, "--by", by], "").stdout;
         let table = printed.split_once("\n\n").unwrap().1;
         // The TUI also names the clients of a topic.
-        let drawn = header_and_row(&tui.screen(200, 24), title).map(|line| {
-            line.replace("producers consumers ", "")
-                .replace("checkout billing ", "")
-        });
+        let drawn = header_and_row(&tui.screen(200, 24), title)
+            .map(|line| line.replace("producers consumers ", "").replace("checkout billing ", ""));
         assert_eq!(drawn, header_and_row(table, title));
         tui.press("<tab>");
     }

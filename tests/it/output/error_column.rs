@@ -26,10 +26,7 @@ fn the_filter_finds_what_the_error_column_shows() {
     for capture in CAPTURES {
         let capture = path(capture);
         let session = session(&capture);
-        let run = kafscope(
-            &["list", "--columns", "n,error", capture.to_str().unwrap()],
-            "",
-        );
+        let run = kafscope(&["list", "--columns", "n,error", capture.to_str().unwrap()], "");
         let rows = errors(&run.stdout);
         let mut texts: Vec<&String> = rows.iter().map(|(_, error)| error).collect();
         texts.sort_unstable();
@@ -37,18 +34,11 @@ fn the_filter_finds_what_the_error_column_shows() {
         for text in texts {
             let matching = rows.iter().filter(|(_, error)| error == text);
             let shown: Vec<u32> = matching.map(|(n, _)| *n).collect();
-            assert_eq!(
-                matching_numbers(&session, &format!("error == {text:?}")),
-                shown,
-                "{text}"
-            );
+            assert_eq!(matching_numbers(&session, &format!("error == {text:?}")), shown, "{text}");
         }
         let parts = rows.iter().filter(|(_, error)| error.contains("malformed"));
         let shown: Vec<u32> = parts.map(|(n, _)| *n).collect();
-        assert_eq!(
-            matching_numbers(&session, "error.contains(\"malformed\")"),
-            shown
-        );
+        assert_eq!(matching_numbers(&session, "error.contains(\"malformed\")"), shown);
     }
 }
 
@@ -74,12 +64,7 @@ fn unknown_apis_and_versions_are_not_called_malformed() {
     send(12, 0, 4, &[1, 2, 3]);
     let run = traffic.run(&["list", "--columns", "n,error"]);
     let actual: Vec<(u32, String)> = errors(&run.stdout);
-    let expected = [
-        (1, ""),
-        (2, "unknown API"),
-        (3, "unknown version"),
-        (4, "malformed"),
-    ];
+    let expected = [(1, ""), (2, "unknown API"), (3, "unknown version"), (4, "malformed")];
     assert_eq!(actual, expected.map(|(n, error)| (n, error.to_owned())));
 }
 

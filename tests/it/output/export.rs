@@ -14,10 +14,7 @@ const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap")
 const WORKLOAD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/workload.pcap.zst");
 const MALFORMED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/malformed.pcap");
 const WRONG_SIZE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/wrong-size.txt");
-const EXCHANGE: &str = concat!(
-    env!("CARGO_MANIFEST_DIR"),
-    "/samples/request-and-response.txt"
-);
+const EXCHANGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/request-and-response.txt");
 const LOGIN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/sasl-plain.hex");
 
 fn temp_path(name: &str) -> (tempfile::TempDir, String) {
@@ -43,10 +40,7 @@ fn empty_table_has_a_header() {
         let none = ["export", TOPICS, "--filter", "api == 'Fetch'", "-o", &path];
         let run = kafscope(&[&none, columns].concat(), "");
         assert_eq!(run.status, 1);
-        assert!(
-            run.stderr
-                .contains("no exchanges match the filter (24 total)")
-        );
+        assert!(run.stderr.contains("no exchanges match the filter (24 total)"));
         assert_eq!(fs::read_to_string(&path).unwrap().replace('\r', ""), header);
     }
 }
@@ -82,40 +76,26 @@ fn pages_are_well_formed_and_link_bytes_and_fields() {
 fn single_message_page_uses_short_ids() {
     let page = export(&[WRONG_SIZE, "--format", "html"], "");
     let all = elements(&page);
-    let row = all
-        .iter()
-        .find(|e| e.attributes.get("id").is_some_and(|id| id == "n2"));
+    let row = all.iter().find(|e| e.attributes.get("id").is_some_and(|id| id == "n2"));
     let classes = &row.unwrap().attributes["class"];
     assert_eq!(classes, "d2 frame has-error");
     let problems = by_class(&all, "problems");
     assert_eq!(problems.len(), 1);
     assert!(page.contains("the rest of the message is valid"));
     assert!(page.contains("(line 2, column 12)"));
-    assert_eq!(
-        by_class(&all, "b")[0].attributes["class"],
-        "b frame has-error"
-    );
+    assert_eq!(by_class(&all, "b")[0].attributes["class"], "b frame has-error");
 }
 
 #[test]
 fn small_exports_match_their_snapshots() {
-    let page = export(
-        &["-", "--format", "html"],
-        "00 12 00 00 00 00 00 07 00 01 3c",
-    );
+    let page = export(&["-", "--format", "html"], "00 12 00 00 00 00 00 07 00 01 3c");
     let body = page.split("<body>\n").nth(1).unwrap();
     let body = body.split("<script>").next().unwrap();
     insta::assert_snapshot!("export_page", body);
-    let svg = export(
-        &["-", "--format", "svg"],
-        "00 12 00 00 00 00 00 07 00 01 3c",
-    );
+    let svg = export(&["-", "--format", "svg"], "00 12 00 00 00 00 00 07 00 01 3c");
     let lines = svg.split("</style>\n").nth(1).unwrap();
     insta::assert_snapshot!("export_picture", lines);
-    let markdown = export(
-        &["-", "--format", "markdown"],
-        "00 12 00 00 00 00 00 07 00 01 3c",
-    );
+    let markdown = export(&["-", "--format", "markdown"], "00 12 00 00 00 00 00 07 00 01 3c");
     insta::assert_snapshot!("export_markdown", markdown);
 }
 
@@ -125,11 +105,7 @@ fn a_page_may_run_its_own_script_and_nothing_else() {
     let all = elements(&page);
     let policy = all
         .iter()
-        .find(|e| {
-            e.attributes
-                .get("http-equiv")
-                .is_some_and(|v| v == "Content-Security-Policy")
-        })
+        .find(|e| e.attributes.get("http-equiv").is_some_and(|v| v == "Content-Security-Policy"))
         .unwrap();
     let policy = &policy.attributes["content"];
     assert!(policy.starts_with("default-src 'none'; "), "{policy}");
@@ -138,10 +114,7 @@ fn a_page_may_run_its_own_script_and_nothing_else() {
         let found: Vec<_> = all.iter().filter(|element| element.name == name).collect();
         assert_eq!(found.len(), 1, "{name}");
         let hash = sha256(&found[0].text);
-        assert!(
-            policy.contains(&format!("{directive} 'sha256-{hash}'")),
-            "{policy}"
-        );
+        assert!(policy.contains(&format!("{directive} 'sha256-{hash}'")), "{policy}");
     }
 }
 
@@ -155,19 +128,13 @@ fn sha256(text: &str) -> String {
 fn hostile_names_are_text_in_every_format() {
     let frame = request(HOSTILE.as_bytes());
     let (_dir, path) = temp_path("hostile.pcap");
-    fs::write(
-        &path,
-        capture(&[request(HOSTILE.as_bytes()), request(b"bad\xff\xfe`utf8")]),
-    )
-    .unwrap();
+    fs::write(&path, capture(&[request(HOSTILE.as_bytes()), request(b"bad\xff\xfe`utf8")]))
+        .unwrap();
     for (args, input) in [(&["-"][..], &frame[..]), (&[&path], &[])] {
         let page = export(&[args, &["--format", "html", "--wide"]].concat(), input);
         let all = elements(&page);
         assert_eq!(all.iter().filter(|e| e.name == "script").count(), 1);
-        assert!(
-            page.contains("&lt;script&gt;document.title=&#39;pwned&#39;"),
-            "{page}"
-        );
+        assert!(page.contains("&lt;script&gt;document.title=&#39;pwned&#39;"), "{page}");
         let svg = export(&[args, &["--format", "svg"]].concat(), input);
         let all = elements(&svg);
         assert!(all.iter().all(|element| element.name != "script"));
@@ -179,17 +146,10 @@ fn hostile_names_are_text_in_every_format() {
             serde_json::from_str::<Json>(line).unwrap();
         }
     }
-    let table = export(
-        &[&path, "--format", "csv", "--columns", "n,topics,client"],
-        "",
-    );
+    let table = export(&[&path, "--format", "csv", "--columns", "n,topics,client"], "");
     assert_eq!(table.lines().next().unwrap().trim_end(), "n,topics,client");
     assert!(table.contains("\r\n1,\"'=1+1<script>"), "{table}");
-    assert!(
-        table
-            .chars()
-            .all(|c| !c.is_control() || c == '\r' || c == '\n')
-    );
+    assert!(table.chars().all(|c| !c.is_control() || c == '\r' || c == '\n'));
     assert_eq!(table.lines().count(), 3);
 }
 
@@ -210,10 +170,7 @@ fn assert_captured_text_is_code(markdown: &str) {
                     plain.push_str(&rest[..at]);
                     let n = rest[at..].chars().take_while(|&c| c == '`').count();
                     let after = &rest[at + n..];
-                    rest = after
-                        .split_once(&"`".repeat(n))
-                        .expect("closing backticks")
-                        .1;
+                    rest = after.split_once(&"`".repeat(n)).expect("closing backticks").1;
                 }
                 plain.push_str(rest);
                 for forbidden in ["<", "script", "@", "\\", "'"] {
@@ -262,10 +219,7 @@ fn exported_capture_has_the_same_exchanges() {
     for (args, expected) in [
         (&[][..], all.clone()),
         (&["7"], vec![all[6].clone()]),
-        (
-            &["1-2", "24"],
-            vec![all[0].clone(), all[1].clone(), all[23].clone()],
-        ),
+        (&["1-2", "24"], vec![all[0].clone(), all[1].clone(), all[23].clone()]),
         (&["3-20"], all[2..20].to_vec()),
         (
             &["--filter", "errors.size() > 0 && api == \"CreateTopics\""],
@@ -303,10 +257,9 @@ fn key_log_secrets_are_embedded_on_request() {
         fs::write(&path, zstd::decode_all(&compressed[..]).unwrap()).unwrap();
         path.to_str().unwrap().to_owned()
     };
-    for (tls, keylog) in [
-        ("tls12_kafka.pcap", "tls12.keylog"),
-        ("tls13_kafka.pcap", "tls13.keylog"),
-    ] {
+    for (tls, keylog) in
+        [("tls12_kafka.pcap", "tls12.keylog"), ("tls13_kafka.pcap", "tls13.keylog")]
+    {
         let (tls, keylog) = (decompressed(tls), decompressed(keylog));
         let all = kafscope(&["list", "--json", "--keylog", &keylog, &tls], "").stdout;
         let path = dir.path().join("some.pcapng");
@@ -316,13 +269,8 @@ fn key_log_secrets_are_embedded_on_request() {
         assert!(run.stderr.contains("--show-secrets"), "{}", run.stderr);
         assert!(listed(path).is_empty());
         export(&[&args[1..], &["--show-secrets"]].concat(), "");
-        let all: Vec<Json> = all
-            .lines()
-            .map(|line| serde_json::from_str(line).unwrap())
-            .collect();
-        let of_first = all
-            .iter()
-            .filter(|line| line["connection"] == all[0]["connection"]);
+        let all: Vec<Json> = all.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let of_first = all.iter().filter(|line| line["connection"] == all[0]["connection"]);
         assert_eq!(listed(path).len(), of_first.count());
         // Secrets of other connections are not exported.
         let (small, log) = (fs::read(path).unwrap(), fs::read(&keylog).unwrap());
@@ -344,14 +292,8 @@ fn key_log_secrets_are_embedded_on_request() {
 #[test]
 fn json_and_csv_follow_the_documented_format() {
     let json = export(&[TOPICS, "7", "--format", "json"], "");
-    let lines: Vec<Json> = json
-        .lines()
-        .map(|l| serde_json::from_str(l).unwrap())
-        .collect();
-    let kinds: Vec<_> = lines
-        .iter()
-        .map(|line| (&line["type"], &line["kind"]))
-        .collect();
+    let lines: Vec<Json> = json.lines().map(|l| serde_json::from_str(l).unwrap()).collect();
+    let kinds: Vec<_> = lines.iter().map(|line| (&line["type"], &line["kind"])).collect();
     assert_eq!(
         kinds,
         [
@@ -361,33 +303,13 @@ fn json_and_csv_follow_the_documented_format() {
         ] as [(&Json, &Json); 3]
     );
     assert_eq!(lines[0]["n"], 7);
-    let columns = [
-        "--format",
-        "json",
-        "--columns",
-        "n,api",
-        "--limit",
-        "2",
-        "--sort",
-        "-n",
-    ];
+    let columns = ["--format", "json", "--columns", "n,api", "--limit", "2", "--sort", "-n"];
     let json = export(&[&[TOPICS], &columns[..]].concat(), "");
     assert_eq!(
         json,
         "{\"n\":24,\"api\":\"GetTelemetrySubscriptions\"}\n{\"n\":23,\"api\":\"CreateTopics\"}\n"
     );
-    let csv = export(
-        &[
-            TOPICS,
-            "7",
-            "15",
-            "--format",
-            "csv",
-            "--columns",
-            "+body.TimeoutMs",
-        ],
-        "",
-    );
+    let csv = export(&[TOPICS, "7", "15", "--format", "csv", "--columns", "+body.TimeoutMs"], "");
     assert_eq!(
         csv,
         "n,time,connection,client,server,api,version,client_id,topics,bytes,latency_ms,errors,body.TimeoutMs\r\n\
@@ -399,10 +321,7 @@ fn json_and_csv_follow_the_documented_format() {
 #[test]
 fn message_limit_is_reported_and_can_be_lifted() {
     let page = |args: &[&str]| -> (Run, usize) {
-        let run = kafscope(
-            &[&["export", TOPICS, "--format", "html"], args].concat(),
-            "",
-        );
+        let run = kafscope(&[&["export", TOPICS, "--format", "html"], args].concat(), "");
         let n = by_class(&elements(&run.stdout), "exchange").len();
         (run, n)
     };
@@ -417,11 +336,7 @@ fn message_limit_is_reported_and_can_be_lifted() {
     let (run, n) = page(&["--messages", "all"]);
     assert_eq!((n, run.stderr.as_str()), (24, ""));
     let long = kafscope(&["export", TOPICS, "--format", "markdown"], "");
-    assert!(
-        long.stderr.contains("a GitHub issue allows 65536"),
-        "{}",
-        long.stderr
-    );
+    assert!(long.stderr.contains("a GitHub issue allows 65536"), "{}", long.stderr);
 }
 
 #[test]
@@ -436,10 +351,7 @@ fn output_file_is_written_atomically() {
     let names: Vec<_> = fs::read_dir(dir.path()).unwrap().collect();
     assert_eq!(names.len(), 1, "{names:?}");
     let run = kafscope(&["export", &path, "-o", "no-such-folder/a.html"], "");
-    assert!(
-        run.stderr
-            .starts_with("kafscope: cannot write no-such-folder/a.html: ")
-    );
+    assert!(run.stderr.starts_with("kafscope: cannot write no-such-folder/a.html: "));
     assert_eq!(run.status, 2);
     assert!(!Path::new("no-such-folder").exists());
 }
@@ -448,22 +360,13 @@ fn output_file_is_written_atomically() {
 fn incompatible_options_are_reported() {
     for (args, expected) in [
         (&[TOPICS][..], "--format"),
-        (
-            &[TOPICS, "-o", "x.doc"],
-            "x.doc: cannot infer the format from the file name",
-        ),
-        (
-            &[WRONG_SIZE, "3", "--format", "html"],
-            "exchange numbers apply only to captures",
-        ),
+        (&[TOPICS, "-o", "x.doc"], "x.doc: cannot infer the format from the file name"),
+        (&[WRONG_SIZE, "3", "--format", "html"], "exchange numbers apply only to captures"),
         (
             &[WRONG_SIZE, "--format", "csv"],
             "only captures can be exported as CSV, Parquet or packets",
         ),
-        (
-            &[WRONG_SIZE, "--format", "html", "--response"],
-            "--api and --version",
-        ),
+        (&[WRONG_SIZE, "--format", "html", "--response"], "--api and --version"),
         (
             &[TOPICS, "--format", "html", "--as", "RecordBatch"],
             "apply only to hex text or raw bytes, not to captures",

@@ -22,16 +22,10 @@ fn url_fragment_selects_a_field_and_its_bytes() {
         return;
     };
     let selected = selected_tags(&document);
-    let rows: Vec<_> = selected
-        .iter()
-        .filter(|tag| tag.starts_with("tr "))
-        .collect();
+    let rows: Vec<_> = selected.iter().filter(|tag| tag.starts_with("tr ")).collect();
     assert_eq!(rows.len(), 1, "{selected:?}");
     assert!(rows[0].contains("aria-selected=\"true\""));
-    let runs: Vec<_> = selected
-        .iter()
-        .filter(|tag| tag.starts_with("a "))
-        .collect();
+    let runs: Vec<_> = selected.iter().filter(|tag| tag.starts_with("a ")).collect();
     assert!(!runs.is_empty() && runs.iter().all(|run| run.contains("href=\"#x7r-n11\"")));
     assert!(document.contains("role=\"treegrid\""));
     assert!(document.contains("Copy hex"));
@@ -39,10 +33,7 @@ fn url_fragment_selects_a_field_and_its_bytes() {
 
 #[test]
 fn hostile_names_are_displayed_but_not_executed() {
-    let page = export(
-        &["-", "--format", "html", "--wide"],
-        request(HOSTILE.as_bytes()),
-    );
+    let page = export(&["-", "--format", "html", "--wide"], request(HOSTILE.as_bytes()));
     let Some(document) = document(&page, "") else {
         return;
     };
@@ -141,8 +132,5 @@ const after = (target, event, action) => new Promise((resolve) => {
     let Some(observations) = observations(&page, harness) else {
         return;
     };
-    assert_eq!(
-        observations,
-        ["", "x3q,x3r", "x3q,x3r,x7q,x7r", "x7r-n11", "true"]
-    );
+    assert_eq!(observations, ["", "x3q,x3r", "x3q,x3r,x7q,x7r", "x7r-n11", "true"]);
 }

@@ -12,13 +12,7 @@ use crate::support::{
 fn failing_traffic() -> Traffic {
     let mut traffic = Traffic::new();
     for _ in 0..300 {
-        traffic.exchange(
-            1,
-            "app",
-            ("Heartbeat", 4),
-            &json!({"GroupId": "g"}),
-            &json!({}),
-        );
+        traffic.exchange(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}), &json!({}));
         traffic.wait(100_000);
     }
     let records = json!([{"records": [{"value": "61"}]}]);
@@ -42,33 +36,20 @@ fn page(args: &[&str]) -> (String, Vec<Element>) {
 }
 
 fn has_class(element: &Element, class: &str) -> bool {
-    element
-        .attributes
-        .get("class")
-        .is_some_and(|own| own == class)
+    element.attributes.get("class").is_some_and(|own| own == class)
 }
 
 #[test]
 fn the_page_opens_with_findings_that_link_to_their_messages() {
     let (text, all) = page(&[]);
-    let at = |class| {
-        all.iter()
-            .position(|element| has_class(element, class))
-            .unwrap()
-    };
+    let at = |class| all.iter().position(|element| has_class(element, class)).unwrap();
     assert!(at("findings") < at("charts") && at("charts") < at("exchanges"));
     let findings = &all[at("findings")..at("charts")];
     assert!(findings.iter().any(|it| it.text == "[produce-failures]"));
     let links = findings.iter().filter_map(|it| it.attributes.get("href"));
     let messages = links.filter_map(|href| Some(href.split_once("-n")?.0));
-    assert_eq!(
-        messages.collect::<Vec<_>>(),
-        ["#x301r", "#x302r", "#x303r", "#x304r", "#x305r"]
-    );
-    assert_eq!(
-        all.iter().filter(|it| has_class(it, "exchange")).count(),
-        200
-    );
+    assert_eq!(messages.collect::<Vec<_>>(), ["#x301r", "#x302r", "#x303r", "#x304r", "#x305r"]);
+    assert_eq!(all.iter().filter(|it| has_class(it, "exchange")).count(), 200);
     assert_eq!(all.iter().filter(|it| has_class(it, "failed")).count(), 10);
     assert!(text.contains("<dt>With errors</dt><dd>10</dd>"));
 }
@@ -77,13 +58,8 @@ fn the_page_opens_with_findings_that_link_to_their_messages() {
 fn every_bar_links_to_an_exchange_even_without_messages() {
     let (_, all) = page(&["--messages", "0"]);
     let rate = all.iter().position(|it| has_class(it, "rate")).unwrap();
-    let bars: Vec<usize> = (rate..all.len())
-        .filter(|&at| all[at].name == "rect")
-        .collect();
-    assert!(
-        bars.iter()
-            .all(|at| all[at - 1].attributes["href"].starts_with("#row"))
-    );
+    let bars: Vec<usize> = (rate..all.len()).filter(|&at| all[at].name == "rect").collect();
+    assert!(bars.iter().all(|at| all[at - 1].attributes["href"].starts_with("#row")));
     let errors = all.iter().position(|it| has_class(it, "errors")).unwrap();
     assert_eq!(bars.iter().filter(|&&at| at > errors).count(), 10);
 }

@@ -22,10 +22,7 @@ fn decoded(hex: &str, args: &[&str]) -> Json {
 /// Decodes an ApiVersions 3 response whose tagged fields are `tag`. Tag 1 is FinalizedFeaturesEpoch
 /// (int64).
 fn with_tag(tag: &str) -> Json {
-    decoded(
-        &format!("0000 01 00000000 {tag}"),
-        &["--as", "ApiVersionsResponse:3"],
-    )
+    decoded(&format!("0000 01 00000000 {tag}"), &["--as", "ApiVersionsResponse:3"])
 }
 
 #[test]
@@ -34,10 +31,7 @@ fn undecodable_tags_are_kept() {
     assert_eq!(complete["value"]["FinalizedFeaturesEpoch"], json!(7));
     let short = with_tag("01 01 03 000007");
     assert_eq!(short["value"]["_unknown"], json!({"1": "000007"}));
-    assert_eq!(
-        short["problems"][0]["path"],
-        json!("FinalizedFeaturesEpoch")
-    );
+    assert_eq!(short["problems"][0]["path"], json!("FinalizedFeaturesEpoch"));
     let long = with_tag("01 01 09 000000000000000755");
     assert_eq!(long["value"]["FinalizedFeaturesEpoch"], json!(7));
     assert_eq!(long["value"]["_undecoded"], json!("55"));

@@ -23,10 +23,7 @@ fn grid_of_a_decompression_bomb_is_truncated() {
     let (tree, ()) = Builder::build(frame, log);
     let text = text(&tree);
     assert!(text.len() < 9 * shown, "{}", text.len());
-    let omitted = format!(
-        "{} bytes more omitted; use --json to see them",
-        (32 << 20) - shown
-    );
+    let omitted = format!("{} bytes more omitted; use --json to see them", (32 << 20) - shown);
     assert!(text.contains(&omitted));
 }
 
@@ -47,11 +44,7 @@ fn oversized_values_are_truncated_at_a_character_boundary() {
     let shown = node_text(&tree, id, Wording::Counted, Truncation::Wide).unwrap();
     let shown = shown.value.unwrap();
     assert!(shown.len() < (1 << 20) + 100);
-    assert!(
-        shown.ends_with("é\"... (varint len=2097153)"),
-        "{}",
-        &shown[shown.len() - 60..]
-    );
+    assert!(shown.ends_with("é\"... (varint len=2097153)"), "{}", &shown[shown.len() - 60..]);
 }
 
 #[test]
@@ -62,10 +55,7 @@ fn messages_beyond_the_diagnosis_limit_get_a_note() {
     let run = kafscope(&["decode", "--json", "-"], frame.repeat(n_frames));
     let count = |code: Code| {
         let code = format!("\"code\":\"{}\"", code.name());
-        run.stdout
-            .lines()
-            .filter(|line| line.contains(&code))
-            .count()
+        run.stdout.lines().filter(|line| line.contains(&code)).count()
     };
     assert_eq!(run.stdout.lines().count(), n_frames);
     assert_eq!(count(Code::Diagnosis), 1000);
@@ -83,9 +73,6 @@ fn response_guessing_stops_at_the_diagnosis_limit() {
         kafscope(&["decode", "--json", "-"], input).stderr
     };
     let found = stderr_after(1);
-    assert!(
-        found.contains("a response to ListGroups version 0, which matches exactly"),
-        "{found}"
-    );
+    assert!(found.contains("a response to ListGroups version 0, which matches exactly"), "{found}");
     assert_eq!(stderr_after(1000), "");
 }

@@ -28,9 +28,7 @@ const OPTIONAL: [(&str, Json); 5] = [
 fn lines(args: &[&str], input: impl AsRef<[u8]>) -> Vec<Map<String, Json>> {
     let run = kafscope(args, input);
     let lines = run.stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 /// The JSON line that corresponds to a row.
@@ -146,10 +144,7 @@ fn selected_columns_are_typed() {
     let row = changed.rows[0].as_object().unwrap();
     assert!(row.contains_key("problems") && !row.contains_key("kind"));
     assert_eq!(row.keys().next_back().unwrap(), "body.ThrottleTimeMs");
-    let wrong = kafscope(
-        &["export", TOPICS, "--format", "parquet", "--columns", "nn"],
-        "",
-    );
+    let wrong = kafscope(&["export", TOPICS, "--format", "parquet", "--columns", "nn"], "");
     assert_eq!((wrong.status, wrong.stdout.as_str()), (2, ""));
     assert!(wrong.stderr.contains("unknown column nn"));
 }
@@ -165,10 +160,7 @@ fn rows_follow_filter_sort_and_limit() {
     ];
     let numbers = |rows: &[Json]| rows.iter().map(|row| row["n"].clone()).collect::<Vec<_>>();
     let (_, table) = table(&[&[TOPICS][..], &args].concat(), "");
-    let lines = lines(
-        &[&["list", "--json", "--columns", "n", TOPICS][..], &args].concat(),
-        "",
-    );
+    let lines = lines(&[&["list", "--json", "--columns", "n", TOPICS][..], &args].concat(), "");
     let expected: Vec<Json> = lines.iter().map(|line| line["n"].clone()).collect();
     assert_eq!(numbers(&table.rows), expected);
     assert_eq!(expected.len(), 4);
@@ -180,10 +172,7 @@ fn an_empty_file_has_the_full_schema() {
     let (full, some) = table(&[TOPICS], "");
     let (run, none) = table(&[TOPICS, "--filter", "api == 'Fetch'"], "");
     assert_eq!((full.status, run.status), (0, 1));
-    assert!(
-        run.stderr
-            .contains("no exchanges match the filter (24 total)")
-    );
+    assert!(run.stderr.contains("no exchanges match the filter (24 total)"));
     let (empty_run, empty_capture) = table(&["-"], capture(&[]));
     assert_eq!(empty_run.status, 1, "{}", empty_run.stderr);
     for empty in [none, empty_capture] {
@@ -195,38 +184,21 @@ fn an_empty_file_has_the_full_schema() {
 #[test]
 fn large_exports_use_several_row_groups() {
     let requests = vec![request(b"orders"); 70_000];
-    let (_, table) = table(
-        &["-", "--columns", "n,topics,client_id"],
-        capture(&requests),
-    );
+    let (_, table) = table(&["-", "--columns", "n,topics,client_id"], capture(&requests));
     assert_eq!(table.groups.len(), 2, "{:?}", table.groups);
     for (idx, row) in table.rows.iter().enumerate() {
-        assert_eq!(
-            *row,
-            json!({"n": idx + 1, "topics": ["orders"], "client_id": "me"})
-        );
+        assert_eq!(*row, json!({"n": idx + 1, "topics": ["orders"], "client_id": "me"}));
     }
 }
 
 #[test]
 #[cfg(target_os = "linux")]
 fn write_errors_are_reported_in_one_line() {
-    let run = kafscope(
-        &["export", TOPICS, "--format", "parquet", "-o", "/dev/full"],
-        "",
-    );
+    let run = kafscope(&["export", TOPICS, "--format", "parquet", "-o", "/dev/full"], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("No space left on device"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("No space left on device"), "{}", run.stderr);
     assert_eq!(run.stderr.lines().count(), 1, "{}", run.stderr);
     let run = kafscope(&["export", TOPICS, "-o", "/nowhere/a.parquet"], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("cannot write /nowhere/a.parquet"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("cannot write /nowhere/a.parquet"), "{}", run.stderr);
 }

@@ -4,19 +4,9 @@ use crate::support::program::kafscope;
 
 const PAGES: [(&str, &str, &str, &str); 4] = [
     ("delete-groups-request-v2", "DeleteGroups", "2", "--request"),
-    (
-        "delete-groups-response-v2",
-        "DeleteGroups",
-        "2",
-        "--response",
-    ),
+    ("delete-groups-response-v2", "DeleteGroups", "2", "--response"),
     ("delete-topics-request-v6", "DeleteTopics", "6", "--request"),
-    (
-        "delete-topics-response-v6",
-        "DeleteTopics",
-        "6",
-        "--response",
-    ),
+    ("delete-topics-response-v6", "DeleteTopics", "6", "--response"),
 ];
 
 fn golden(name: &str) -> String {
@@ -28,19 +18,7 @@ fn golden(name: &str) -> String {
 fn layouts_match_the_reference() {
     for (page, api, version, direction) in PAGES {
         let part = |part: &str| {
-            kafscope(
-                &[
-                    "layout",
-                    api,
-                    "--version",
-                    version,
-                    direction,
-                    "--only",
-                    part,
-                ],
-                "",
-            )
-            .stdout
+            kafscope(&["layout", api, "--version", version, direction, "--only", part], "").stdout
         };
         assert_eq!(part("tree"), golden(&format!("{page}.tree")), "{page}");
         assert_eq!(part("hex"), golden(&format!("{page}.hex")), "{page}");
@@ -63,18 +41,9 @@ fn decoded_reference_bytes_differ_only_in_count_wording() {
 
 #[test]
 fn an_unknown_layout_is_a_one_line_error() {
-    for args in [
-        &["layout"][..],
-        &["layout", "Fetch", "--version", "99"],
-        &["nonsense"],
-    ] {
+    for args in [&["layout"][..], &["layout", "Fetch", "--version", "99"], &["nonsense"]] {
         let run = kafscope(args, "");
-        assert_eq!(
-            (run.status, run.stderr.lines().count()),
-            (2, 1),
-            "{}",
-            run.stderr
-        );
+        assert_eq!((run.status, run.stderr.lines().count()), (2, 1), "{}", run.stderr);
         assert_eq!(run.stdout, "");
     }
 }
@@ -83,18 +52,8 @@ fn an_unknown_layout_is_a_one_line_error() {
 /// those.
 #[test]
 fn the_wire_diagram_matches_the_reference() {
-    let run = kafscope(
-        &[
-            "layout",
-            "CreateTopics",
-            "--version",
-            "7",
-            "--response",
-            "--only",
-            "wire",
-        ],
-        "",
-    );
+    let run =
+        kafscope(&["layout", "CreateTopics", "--version", "7", "--response", "--only", "wire"], "");
     let (diagram, notes) = run.stdout.split_once("\n\n").unwrap();
     let lines: Vec<&str> = diagram.lines().map(str::trim_start).collect();
     let documented = golden("create-topics-response-v7.wire");

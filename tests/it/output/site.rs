@@ -20,9 +20,8 @@ use crate::support::{
 type Pages = BTreeMap<String, String>;
 
 fn pages(dir: &Path) -> Pages {
-    let names = fs::read_dir(dir)
-        .unwrap()
-        .map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let names =
+        fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     names
         .filter(|name| name.ends_with(".html"))
         .map(|name| {
@@ -53,16 +52,11 @@ fn crawl(pages: &Pages) {
     let mut links: Vec<(&str, String)> = Vec::new();
     for (name, text) in pages {
         let elements = parsed(text);
-        let n_headings = elements
-            .iter()
-            .filter(|element| element.name == "h1")
-            .count();
+        let n_headings = elements.iter().filter(|element| element.name == "h1").count();
         assert_eq!(n_headings, 1, "{name}");
         check_tables(name, &elements);
         anchors.insert(name, ids(&elements).map(str::to_owned).collect());
-        let to = elements
-            .iter()
-            .filter_map(|element| element.attributes.get("href"));
+        let to = elements.iter().filter_map(|element| element.attributes.get("href"));
         links.extend(to.map(|link| (name.as_str(), link.clone())));
     }
     let mut reached = BTreeSet::from(["index.html"]);
@@ -72,9 +66,8 @@ fn crawl(pages: &Pages) {
             None => (link.as_str(), None),
         };
         let page = if page.is_empty() { from } else { page };
-        let known = anchors
-            .get_key_value(page)
-            .unwrap_or_else(|| panic!("{from}: broken link {link}"));
+        let known =
+            anchors.get_key_value(page).unwrap_or_else(|| panic!("{from}: broken link {link}"));
         if let Some(anchor) = anchor {
             assert!(known.1.contains(anchor), "{from}: broken link {link}");
         }
@@ -91,12 +84,7 @@ fn check_tables(name: &str, elements: &[Element]) {
     let mut width = 0;
     let mut cells = None;
     for element in elements {
-        let spans = || {
-            element
-                .attributes
-                .get("colspan")
-                .map_or(1, |n| n.parse().unwrap())
-        };
+        let spans = || element.attributes.get("colspan").map_or(1, |n| n.parse().unwrap());
         match element.name.as_str() {
             "thead" => width = 0,
             "th" if cells.is_none() => width += spans(),
@@ -156,18 +144,9 @@ fn every_api_version_pair_and_structure_has_its_page() {
 #[test]
 fn pages_are_self_contained() {
     for (name, text) in reference() {
-        assert!(
-            text.contains("default-src 'none'; style-src 'sha256-"),
-            "{name}"
-        );
+        assert!(text.contains("default-src 'none'; style-src 'sha256-"), "{name}");
         let markup: String = text.split("<style>").next().unwrap().to_owned()
-            + text
-                .split("</head>")
-                .nth(1)
-                .unwrap()
-                .split("<script>")
-                .next()
-                .unwrap();
+            + text.split("</head>").nth(1).unwrap().split("<script>").next().unwrap();
         for forbidden in [" src=", "http:", "https:", "url("] {
             assert!(!markup.contains(forbidden), "{name}: {forbidden}");
         }
@@ -178,20 +157,13 @@ fn pages_are_self_contained() {
 /// The `<dd>` text of every `<dt>` called `name`.
 fn fact<'p>(page: &'p str, name: &str) -> Vec<&'p str> {
     let term = format!("<dt>{name}</dt><dd>");
-    page.split(term.as_str())
-        .skip(1)
-        .map(|after| after.split('<').next().unwrap())
-        .collect()
+    page.split(term.as_str()).skip(1).map(|after| after.split('<').next().unwrap()).collect()
 }
 
 #[test]
 fn figures_match_the_layout_command() {
     let pages = reference();
-    for (api, versions) in [
-        ("DeleteTopics", 0..=6),
-        ("Fetch", 15..=18),
-        ("ApiVersions", 0..=5),
-    ] {
+    for (api, versions) in [("DeleteTopics", 0..=6), ("Fetch", 15..=18), ("ApiVersions", 0..=5)] {
         for version in versions {
             let text = kafscope(&["layout", api, "--version", &version.to_string()], "").stdout;
             let line = |name: &str| {
@@ -222,16 +194,10 @@ fn figures_match_the_layout_command() {
             // Each of the two trees also has a root row.
             assert_eq!(page_rows, rows + 2, "{api} {version}");
             let history = &pages[&format!("{api}.html")];
-            let row = history
-                .split(&format!("<tr id=\"v{version}\">"))
-                .nth(1)
-                .unwrap();
+            let row = history.split(&format!("<tr id=\"v{version}\">")).nth(1).unwrap();
             let row = row.split("</tr>").next().unwrap();
             for size in sizes {
-                assert!(
-                    row.contains(&format!("<td class=\"number\">{size}</td>")),
-                    "{row}"
-                );
+                assert!(row.contains(&format!("<td class=\"number\">{size}</td>")), "{row}");
             }
         }
     }
@@ -241,10 +207,8 @@ fn figures_match_the_layout_command() {
 fn errors_and_apis_link_to_each_other() {
     let pages = reference();
     let errors = &pages["errors.html"];
-    let article = errors
-        .split("<article class=\"error\" id=\"TOPIC_DELETION_DISABLED\"")
-        .nth(1)
-        .unwrap();
+    let article =
+        errors.split("<article class=\"error\" id=\"TOPIC_DELETION_DISABLED\"").nth(1).unwrap();
     let article = article.split("</article>").next().unwrap();
     assert!(article.contains("<span class=\"code-number\">73</span>"));
     assert!(article.contains("not retriable"));
@@ -310,41 +274,22 @@ fn text_from_external_schemas_is_escaped() {
     let temporary = tempfile::tempdir().unwrap();
     let schemas = hostile(temporary.path());
     let site = temporary.path().join("site");
-    let run = kafscope(
-        &[
-            "--schemas",
-            schemas.to_str().unwrap(),
-            "site",
-            site.to_str().unwrap(),
-        ],
-        "",
-    );
+    let run =
+        kafscope(&["--schemas", schemas.to_str().unwrap(), "site", site.to_str().unwrap()], "");
     assert_eq!((run.status, run.stderr.as_str()), (0, ""));
     let pages = pages(&site);
     crawl(&pages);
     let entries: Vec<_> = fs::read_dir(temporary.path()).unwrap().collect();
-    assert_eq!(
-        entries.len(),
-        2,
-        "something was written outside the output directory"
-    );
+    assert_eq!(entries.len(), 2, "something was written outside the output directory");
     // The API and the structure get pages with sanitised file names.
     let name = "scriptalert1script-v0-v1.html";
-    for name in [
-        "scriptalert1script.html",
-        "scriptalert1script-v1.html",
-        name,
-        "ERRORS-2.html",
-    ] {
+    for name in ["scriptalert1script.html", "scriptalert1script-v1.html", name, "ERRORS-2.html"] {
         let page = &pages[name];
         assert!(
             page.contains("&lt;script&gt;document.title=&#39;pwned&#39;&lt;/script&gt;"),
             "{name}"
         );
-        assert!(
-            !page.contains("<script>document") && !page.contains("<script>alert"),
-            "{name}"
-        );
+        assert!(!page.contains("<script>document") && !page.contains("<script>alert"), "{name}");
         assert!(!page.contains('\u{202e}'), "{name}");
         assert!(page.matches("<script>").count() <= 2, "{name}");
     }
@@ -365,20 +310,13 @@ fn foreign_files_are_not_overwritten() {
          use a new or empty directory, or one from a previous run\n"
         )
     );
-    assert_eq!(
-        fs::read_to_string(dir.path().join("index.html")).unwrap(),
-        "mine"
-    );
+    assert_eq!(fs::read_to_string(dir.path().join("index.html")).unwrap(), "mine");
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
     // The output path is a file.
     let file = dir.path().join("index.html");
     let run = kafscope(&["site", file.to_str().unwrap()], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("cannot create directory"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("cannot create directory"), "{}", run.stderr);
 }
 
 /// The API names of the rows that are not hidden.
@@ -482,13 +420,7 @@ setTimeout(() => {
     };
     assert_eq!(
         observations,
-        [
-            "request-n11=02",
-            "response-n3=00 00 00 00 00",
-            "true",
-            "false",
-            "request-example-n5true",
-        ]
+        ["request-n11=02", "response-n3=00 00 00 00 00", "true", "false", "request-example-n5true",]
     );
 }
 
@@ -499,10 +431,5 @@ fn the_url_fragment_selects_a_field() {
         return;
     };
     let selected = selected_tags(&document);
-    assert!(
-        selected
-            .iter()
-            .any(|tag| tag.starts_with("tr id=\"response-n3\"")),
-        "{selected:?}"
-    );
+    assert!(selected.iter().any(|tag| tag.starts_with("tr id=\"response-n3\"")), "{selected:?}");
 }

@@ -82,11 +82,7 @@ fn assert_internal_records_equal(recording: &str) -> Vec<Value> {
                 panic!("{location} is not decoded");
             };
             for member in ["as", "value"] {
-                assert_eq!(
-                    canonical(&entry[member]),
-                    canonical(&record[member]),
-                    "{location}"
-                );
+                assert_eq!(canonical(&entry[member]), canonical(&record[member]), "{location}");
             }
             types.push(record["as"].clone());
         }
@@ -145,10 +141,7 @@ fn canonical(value: &Value) -> Value {
             .iter()
             .map(|(name, value)| {
                 let name = name.to_lowercase();
-                (
-                    RENAMES.get(&name).cloned().unwrap_or(name),
-                    canonical(value),
-                )
+                (RENAMES.get(&name).cloned().unwrap_or(name), canonical(value))
             })
             .collect(),
         scalar => scalar.clone(),
@@ -156,14 +149,9 @@ fn canonical(value: &Value) -> Value {
 }
 
 fn json_lines(text: &str) -> Vec<Value> {
-    text.lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 fn fixture(recording: &str, extension: &str) -> String {
-    format!(
-        "{}/tests/data/apache/{recording}.{extension}",
-        env!("CARGO_MANIFEST_DIR")
-    )
+    format!("{}/tests/data/apache/{recording}.{extension}", env!("CARGO_MANIFEST_DIR"))
 }

@@ -9,14 +9,9 @@ use kafscope::{
 use crate::support::vectors::{unhex, vectors};
 
 fn best_repair(subject: Subject, bytes: &[u8]) -> String {
-    diagnose(Catalogue::current(), subject, bytes)
-        .first()
-        .map_or("nothing".to_owned(), |repair| {
-            format!(
-                "{:#06x}+{} {}",
-                repair.span.at, repair.span.len, repair.message
-            )
-        })
+    diagnose(Catalogue::current(), subject, bytes).first().map_or("nothing".to_owned(), |repair| {
+        format!("{:#06x}+{} {}", repair.span.at, repair.span.len, repair.message)
+    })
 }
 
 fn diagnose_request(hex: &str) -> String {
@@ -61,11 +56,7 @@ fn header_mistakes_are_diagnosed() {
          does not have"
     );
     assert_eq!(
-        diagnose_response(
-            "DeleteGroups",
-            2,
-            "0000000f 00000007 00000000 02 02 67 0000 00 00"
-        ),
+        diagnose_response("DeleteGroups", 2, "0000000f 00000007 00000000 02 02 67 0000 00 00"),
         "0x0008+0 the response header is missing the tagged-fields byte (00) that follows \
          correlation_id"
     );
@@ -107,20 +98,11 @@ fn wrong_size_is_diagnosed() {
 #[test]
 fn truncated_message_gets_no_diagnosis() {
     let heartbeat = "000c 0000 00000005 0002636c 0001 67 00000003";
-    assert_eq!(
-        diagnose_request(&format!("00000016 {heartbeat}")),
-        "nothing"
-    );
+    assert_eq!(diagnose_request(&format!("00000016 {heartbeat}")), "nothing");
     // Within a string, and within a number.
-    assert_eq!(
-        diagnose_request(&format!("00000020 {heartbeat} 000b 6d65")),
-        "nothing"
-    );
+    assert_eq!(diagnose_request(&format!("00000020 {heartbeat} 000b 6d65")), "nothing");
     let response = "00000009 00000000 00000001 000a 636b2d746f7069632d62";
-    assert_eq!(
-        diagnose_response("DeleteTopics", 1, &format!("0000001a {response}")),
-        "nothing"
-    );
+    assert_eq!(diagnose_response("DeleteTopics", 1, &format!("0000001a {response}")), "nothing");
     // One extra byte cannot hold a length, so the field is missing whichever size is right.
     let missing = "0x0017+0 MemberId of HeartbeatRequest is missing";
     assert_eq!(diagnose_request(&format!("00000014 {heartbeat}")), missing);
@@ -186,9 +168,7 @@ fn values_of_the_wrong_type_are_diagnosed() {
     // CreateTopics 1 with one topic.
     let topic = "00000001 0001 74 00000001 0001 00000000 00000000 00001000";
     let create = |size: &str, validate: &str| {
-        diagnose_request(&format!(
-            "000000{size} 0013 0001 00000007 0002 6d65 {topic} {validate}"
-        ))
+        diagnose_request(&format!("000000{size} 0013 0001 00000007 0002 6d65 {topic} {validate}"))
     };
     assert_eq!(
         create("29", "00000000"),
@@ -276,10 +256,7 @@ fn missing_size_or_header_is_diagnosed() {
     // DeleteGroups 2 without its size, and with half of it.
     let bare = "002a 0002 00000007 0002 6d65 00 02 02 67 00";
     let repair = diagnose_request(bare);
-    assert!(
-        repair.starts_with("0x0000+0 the size prefix is missing"),
-        "{repair}"
-    );
+    assert!(repair.starts_with("0x0000+0 the size prefix is missing"), "{repair}");
     assert_eq!(
         diagnose_request(&format!("0011 {bare}")),
         "0x0000+2 the size prefix has only 2 of its 4 bytes, expected the value 17 (0x11)"
@@ -366,10 +343,7 @@ fn one_mistake_deep_in_a_large_message() {
 fn mistake_before_a_truncation_is_diagnosed() {
     // An ApiVersions 0 response without its error code, truncated in the second of 60 entries.
     let bytes = unhex("000000010000003c0000000000090001000000");
-    let claim = DecodeAs::Responses {
-        api: ApiKey::API_VERSIONS,
-        version: 0,
-    };
+    let claim = DecodeAs::Responses { api: ApiKey::API_VERSIONS, version: 0 };
     assert_eq!(
         best_repair(Subject::Message(claim, Framing::Bare), &bytes),
         "0x0004+0 ErrorCode of ApiVersionsResponse is missing; otherwise the bytes are valid \
@@ -414,11 +388,8 @@ fn missing_or_extra_final_tagged_fields_byte_is_diagnosed() {
 #[test]
 fn valid_vectors_need_no_repair() {
     for vector in vectors().iter().filter(|vector| vector.body.len() < 2_000) {
-        let repairs = diagnose(
-            Catalogue::current(),
-            Subject::Structure(vector.plan()),
-            &vector.body,
-        );
+        let repairs =
+            diagnose(Catalogue::current(), Subject::Structure(vector.plan()), &vector.body);
         assert_eq!(repairs, [], "{} {}", vector.message, vector.version);
     }
 }

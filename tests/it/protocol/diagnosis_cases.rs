@@ -25,9 +25,7 @@ fn first_diagnosis(claim: DecodeAs, bytes: &[u8]) -> String {
 }
 
 fn example_body(api: ApiKey, direction: Direction, version: i16) -> Vec<u8> {
-    let plan = Catalogue::current()
-        .api_plan(api, direction, version)
-        .unwrap();
+    let plan = Catalogue::current().api_plan(api, direction, version).unwrap();
     body(plan, &example(plan)).unwrap()
 }
 
@@ -44,14 +42,8 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
     let catalogue = Catalogue::current();
     let bytes = unhex("00000008000000070000190000");
     let bytes = &bytes[..12];
-    let claim = DecodeAs::Responses {
-        api: HEARTBEAT,
-        version: 4,
-    };
-    assert_eq!(
-        split_messages(catalogue, claim, bytes)[0].framing,
-        Framing::Sized
-    );
+    let claim = DecodeAs::Responses { api: HEARTBEAT, version: 4 };
+    assert_eq!(split_messages(catalogue, claim, bytes)[0].framing, Framing::Sized);
     assert_eq!(
         first_diagnosis(claim, bytes),
         "0x0009 ThrottleTimeMs of HeartbeatResponse is missing"
@@ -62,23 +54,17 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
     for api in ApiKey::all() {
         let definition = catalogue.api(api, Direction::Response).unwrap();
         for version in definition.ever.iter() {
-            let plan = catalogue
-                .api_plan(api, Direction::Response, version)
-                .unwrap();
+            let plan = catalogue.api_plan(api, Direction::Response, version).unwrap();
             if plan.body.fields[0].node.name != "ThrottleTimeMs" || plan.body.fields.len() < 2 {
                 continue;
             }
             let bytes = response_without_leading_bytes(api, version, 4);
             let claim = DecodeAs::Responses { api, version };
-            assert_eq!(
-                split_messages(catalogue, claim, &bytes)[0].framing,
-                Framing::Sized
-            );
+            assert_eq!(split_messages(catalogue, claim, &bytes)[0].framing, Framing::Sized);
             let repairs = diagnose(catalogue, Subject::Message(claim, Framing::Sized), &bytes);
             n_cases += 1;
-            let is_named = repairs
-                .iter()
-                .any(|repair| repair.message.starts_with("ThrottleTimeMs"));
+            let is_named =
+                repairs.iter().any(|repair| repair.message.starts_with("ThrottleTimeMs"));
             if !is_named {
                 missed.push(format!("{api} {version}: {repairs:?}"));
             }
@@ -93,10 +79,7 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let catalogue = Catalogue::current();
     let body = example_body(JOIN_GROUP, Direction::Request, 5);
     let request = request_frame(catalogue, JOIN_GROUP, 5, 7, Some("client"), &body);
-    let claim = DecodeAs::Responses {
-        api: HEARTBEAT,
-        version: 3,
-    };
+    let claim = DecodeAs::Responses { api: HEARTBEAT, version: 3 };
     assert_eq!(
         first_diagnosis(claim, &request),
         "0x0004 expected a response, but the bytes are a valid JoinGroupRequest version 5"
@@ -109,24 +92,15 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
          bytes are a valid JoinGroupRequest"
     );
     // DeleteGroups v1 from client "me" for group "g", with all integers little-endian.
-    let bytes = unhex(
-        "15000000 2a00 0100 07000000 0200 6d65 01000000 0100 67"
-            .replace(' ', "")
-            .as_str(),
-    );
+    let bytes =
+        unhex("15000000 2a00 0100 07000000 0200 6d65 01000000 0100 67".replace(' ', "").as_str());
     let mut bytes = [&[0x13], &bytes[1..]].concat();
     let little = "all integers are little-endian, expected big-endian (network byte order); \
          otherwise the bytes are a valid DeleteGroupsRequest version 1";
-    assert_eq!(
-        first_diagnosis(DecodeAs::Requests, &bytes),
-        format!("0x0000 {little}")
-    );
+    assert_eq!(first_diagnosis(DecodeAs::Requests, &bytes), format!("0x0000 {little}"));
     // A correct size prefix is not part of the diagnosis.
     bytes[..4].reverse();
-    assert_eq!(
-        first_diagnosis(DecodeAs::Requests, &bytes),
-        format!("0x0004 {little}")
-    );
+    assert_eq!(first_diagnosis(DecodeAs::Requests, &bytes), format!("0x0004 {little}"));
     // InitProducerId v4 has no strings, and the correlation id looks like a Produce v7 header.
     let body = example_body(ApiKey(22), Direction::Response, 4);
     let response = response_frame(catalogue, ApiKey(22), 4, 7, &body);
@@ -141,9 +115,7 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
 #[test]
 fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     let catalogue = Catalogue::current();
-    let plan = catalogue
-        .api_plan(JOIN_GROUP, Direction::Request, 7)
-        .unwrap();
+    let plan = catalogue.api_plan(JOIN_GROUP, Direction::Request, 7).unwrap();
     let with = |metadata: &str| {
         let mut value = example(plan);
         value["Protocols"] = json!([{ "Name": "range", "Metadata": metadata.replace(' ', "") }]);
@@ -152,16 +124,11 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     };
     // Version 1, one topic, no user data, no partitions.
     assert_eq!(
-        first_diagnosis(
-            DecodeAs::Requests,
-            &with("0001 00000001 0001 74 ffffffff 00000000")
-        ),
+        first_diagnosis(DecodeAs::Requests, &with("0001 00000001 0001 74 ffffffff 00000000")),
         "nothing"
     );
-    let repair = first_diagnosis(
-        DecodeAs::Requests,
-        &with("0001 00000001 02 74 ffffffff 00000000"),
-    );
+    let repair =
+        first_diagnosis(DecodeAs::Requests, &with("0001 00000001 02 74 ffffffff 00000000"));
     assert!(
         repair.ends_with(
             "in Metadata: the length of Topics is an unsigned varint, but this version uses \
@@ -172,14 +139,9 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     // The request in an envelope, without the tagged-fields byte that ends it.
     let inner = example_body(HEARTBEAT, Direction::Request, 4);
     let inner = request_frame(catalogue, HEARTBEAT, 4, 7, Some("client"), &inner);
-    let envelope = catalogue
-        .api_plan(ApiKey(58), Direction::Request, 0)
-        .unwrap();
+    let envelope = catalogue.api_plan(ApiKey(58), Direction::Request, 0).unwrap();
     let mut value = example(envelope);
-    let hex: String = inner[4..inner.len() - 1]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
+    let hex: String = inner[4..inner.len() - 1].iter().map(|byte| format!("{byte:02x}")).collect();
     value["RequestData"] = Json::from(hex);
     let body = body(envelope, &value).unwrap();
     let bytes = request_frame(catalogue, ApiKey(58), 0, 7, Some("client"), &body);
@@ -220,9 +182,7 @@ fn batch_of(count: u8, magic: u8, length: i32, records: &[u8]) -> Vec<u8> {
 fn produce(version: i16, records: &[u8]) -> Vec<u8> {
     let catalogue = Catalogue::current();
     let hex: String = records.iter().map(|byte| format!("{byte:02x}")).collect();
-    let plan = catalogue
-        .api_plan(PRODUCE, Direction::Request, version)
-        .unwrap();
+    let plan = catalogue.api_plan(PRODUCE, Direction::Request, version).unwrap();
     let value = json!({
         "Acks": 1, "TimeoutMs": 1000,
         "TopicData": [{ "Name": "t", "PartitionData": [{ "Index": 0, "Records": hex }] }],
@@ -260,22 +220,10 @@ fn diagnoses_record_batch_encoding_mistakes() {
             batch(2, 12, &right),
             "batch_length is 70, expected 58: it includes base_offset and itself",
         ),
-        (
-            batch(2, 4, &right),
-            "batch_length is 62, expected 58: it includes itself",
-        ),
-        (
-            batch(2, -4, &right),
-            "batch_length is 54, expected 58: the rest",
-        ),
-        (
-            batch(1, 0, &right),
-            "magic is 1, expected 2: the layout and CRC",
-        ),
-        (
-            batch(2, 0, &[8, 0, 0, 0, 1, b'k', 1, b'v', 0]),
-            "the records use plain varints",
-        ),
+        (batch(2, 4, &right), "batch_length is 62, expected 58: it includes itself"),
+        (batch(2, -4, &right), "batch_length is 54, expected 58: the rest"),
+        (batch(1, 0, &right), "magic is 1, expected 2: the layout and CRC"),
+        (batch(2, 0, &[8, 0, 0, 0, 1, b'k', 1, b'v', 0]), "the records use plain varints"),
         (
             batch(2, 0, &[14, 0, 0, 0, 2, b'k', 2, b'v']),
             "the records are missing their header count",
@@ -290,18 +238,9 @@ fn diagnoses_record_batch_encoding_mistakes() {
             batch(2, 0, &[18, 0, 0, 0, 2, b'k', 2, b'v', 0]),
             "the record lengths include the length field itself",
         ),
-        (
-            batch(2, 0, &[8, 0, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the record lengths are plain varints",
-        ),
-        (
-            batch(2, 0, &[0, 0, 0, 8, 0, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the record lengths are int32",
-        ),
-        (
-            batch(2, 0, &[22, 0, 0, 0, 2, b'k', 2, b'v', 0, 0, 0, 0]),
-            "the header counts are int32",
-        ),
+        (batch(2, 0, &[8, 0, 0, 0, 2, b'k', 2, b'v', 0]), "the record lengths are plain varints"),
+        (batch(2, 0, &[0, 0, 0, 8, 0, 0, 0, 2, b'k', 2, b'v', 0]), "the record lengths are int32"),
+        (batch(2, 0, &[22, 0, 0, 0, 2, b'k', 2, b'v', 0, 0, 0, 0]), "the header counts are int32"),
     ];
     for (records, expected) in cases {
         let repair = first_diagnosis(DecodeAs::Requests, &produce(7, &records));
@@ -339,12 +278,7 @@ fn reports_a_second_batch_for_one_partition() {
     for (records, n_reports) in [(&one, 0), (&two, 1)] {
         let run = kafscope(&["decode", "--only", "tree"], produce(7, records));
         let expected = "a second record batch, but brokers require exactly one";
-        assert_eq!(
-            run.stdout.matches(expected).count(),
-            n_reports,
-            "{}",
-            run.stdout
-        );
+        assert_eq!(run.stdout.matches(expected).count(), n_reports, "{}", run.stdout);
         assert_eq!(run.status, 0);
     }
 }
@@ -365,10 +299,8 @@ fn reports_timestamps_in_seconds() {
 #[test]
 fn diagnoses_a_missing_records_length() {
     let one = batch(2, 0, &[16, 0, 0, 0, 2, b'k', 2, b'v', 0]);
-    let cases = [
-        (7, &[0, 0, 0, 70][..], "an int32 (70)"),
-        (9, &[71], "an unsigned varint of n+1 (71)"),
-    ];
+    let cases =
+        [(7, &[0, 0, 0, 70][..], "an int32 (70)"), (9, &[71], "an unsigned varint of n+1 (71)")];
     for (version, length, right) in cases {
         let mut bytes = produce(version, &one);
         let content = bytes.windows(70).position(|window| window == one).unwrap();
@@ -392,25 +324,12 @@ fn misread_error_codes_are_not_explained() {
     // DeleteTopics v6 decoded as v5: the topic id is not an error code.
     let body = example_body(ApiKey(20), Direction::Response, 6);
     let bytes = response_frame(Catalogue::current(), ApiKey(20), 6, 7, &body);
-    let args = |version| {
-        [
-            "decode",
-            "--response",
-            "--api",
-            "DeleteTopics",
-            "--version",
-            version,
-        ]
-    };
+    let args = |version| ["decode", "--response", "--api", "DeleteTopics", "--version", version];
     let right = kafscope(&args("6"), &bytes);
     assert!(right.stdout.contains("note [error 29]"), "{}", right.stdout);
     assert_eq!(right.status, 0);
     let wrong = kafscope(&args("5"), &bytes);
-    assert!(
-        wrong.stdout.contains("version 6, not version 5"),
-        "{}",
-        wrong.stdout
-    );
+    assert!(wrong.stdout.contains("version 6, not version 5"), "{}", wrong.stdout);
     assert!(!wrong.stdout.contains("note [error"), "{}", wrong.stdout);
     // Decoding succeeds unless `--fail-on` is given.
     assert_eq!(wrong.status, 0);
@@ -447,15 +366,10 @@ fn error_codes_unaffected_by_a_mistake_are_explained() {
     // A wrong size prefix does not affect the error code either.
     bytes[3] = bytes[3].wrapping_add(1);
     let output = decode("DescribeGroups", "4", &bytes);
-    assert!(
-        output.contains("the rest of the message is valid"),
-        "{output}"
-    );
+    assert!(output.contains("the rest of the message is valid"), "{output}");
     assert!(output.contains("note [error 15]"), "{output}");
     // The first four bytes of a bare body are not a size prefix.
-    let plan = catalogue
-        .api_plan(ApiKey(20), Direction::Response, 1)
-        .unwrap();
+    let plan = catalogue.api_plan(ApiKey(20), Direction::Response, 1).unwrap();
     let content = body(plan, &example(plan)).unwrap();
     let run = kafscope(&["decode", "--as", "DeleteTopicsResponse:1"], &content[4..]);
     assert!(run.stdout.contains("ThrottleTimeMs"), "{}", run.stdout);
@@ -490,10 +404,7 @@ fn fail_on_fails_for_undecoded_input() {
     let mut lines = run.stdout.lines();
     assert!(lines.next().unwrap().contains("\"problems\":[]"));
     let alternative = lines.next().unwrap();
-    assert!(
-        alternative.contains("\"problem\":\"at byte"),
-        "{alternative}"
-    );
+    assert!(alternative.contains("\"problem\":\"at byte"), "{alternative}");
     assert_eq!(run.status, 0);
 }
 
@@ -514,14 +425,7 @@ fn diagnoses_two_requests_without_size_prefixes() {
 #[test]
 fn alternative_diagnoses_share_one_line() {
     let bytes = response_without_leading_bytes(ApiKey(9), 5, 4);
-    let args = [
-        "decode",
-        "--response",
-        "--api",
-        "OffsetFetch",
-        "--version",
-        "5",
-    ];
+    let args = ["decode", "--response", "--api", "OffsetFetch", "--version", "5"];
     let output = kafscope(&args, &bytes).stdout;
     assert_eq!(output.matches("note [diagnosis]").count(), 2, "{output}");
     assert_eq!(output.matches("also possible: ").count(), 1, "{output}");

@@ -70,11 +70,7 @@ impl Sink for Leaves {
                 compact: matches!(value, Value::Uvarint(_)),
             },
             (_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => LeafKind::Length {
-                fixed: if matches!(value, Value::String(..)) {
-                    2
-                } else {
-                    4
-                },
+                fixed: if matches!(value, Value::String(..)) { 2 } else { 4 },
                 length: bytes.len(),
                 compact: prefix == Prefix::Compact,
             },
@@ -123,12 +119,7 @@ fn splice(frame: &[u8], at: usize, len: usize, with: &[u8]) -> Vec<u8> {
 fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
     let mut mutants = Vec::new();
     let mut push = |mistake, phrases, at, bytes| {
-        mutants.push(Mutant {
-            mistake,
-            phrases,
-            at,
-            bytes,
-        });
+        mutants.push(Mutant { mistake, phrases, at, bytes });
     };
     for leaf in leaves {
         let at = leaf.span.at;
@@ -142,28 +133,14 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                     splice(frame, at, 0, &[0]),
                 );
             }
-            LeafKind::Length {
-                fixed,
-                length,
-                compact: true,
-            } if length < 126 => {
+            LeafKind::Length { fixed, length, compact: true } if length < 126 => {
                 let fixed_bytes = match fixed {
                     2 => (length as u16).to_be_bytes().to_vec(),
                     _ => (length as u32).to_be_bytes().to_vec(),
                 };
-                push(
-                    "fixed length",
-                    "is an int",
-                    at,
-                    splice(frame, at, 1, &fixed_bytes),
-                );
+                push("fixed length", "is an int", at, splice(frame, at, 1, &fixed_bytes));
                 if length > 0 {
-                    push(
-                        "not plus one",
-                        "n+1",
-                        at,
-                        splice(frame, at, 1, &[length as u8]),
-                    );
+                    push("not plus one", "n+1", at, splice(frame, at, 1, &[length as u8]));
                 }
                 push(
                     "count one more",
@@ -172,11 +149,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                     splice(frame, at, 1, &[length as u8 + 2]),
                 );
             }
-            LeafKind::Length {
-                fixed,
-                length,
-                compact: false,
-            } if length < 126 => {
+            LeafKind::Length { fixed, length, compact: false } if length < 126 => {
                 push(
                     "compact length",
                     "varint|compact length|is compact|1 byte wide",
@@ -185,29 +158,14 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 );
                 let mut more = vec![0; fixed];
                 more[fixed - 1] = length as u8 + 1;
-                push(
-                    "plus one",
-                    "one too high|is valid with",
-                    at,
-                    splice(frame, at, fixed, &more),
-                );
+                push("plus one", "one too high|is valid with", at, splice(frame, at, fixed, &more));
                 if length > 0 {
                     more[fixed - 1] = length as u8 - 1;
-                    push(
-                        "count one less",
-                        "is valid with",
-                        at,
-                        splice(frame, at, fixed, &more),
-                    );
+                    push("count one less", "is valid with", at, splice(frame, at, fixed, &more));
                 }
             }
             LeafKind::Int if at >= 12 => {
-                push(
-                    "field missing",
-                    "missing",
-                    at,
-                    splice(frame, at, leaf.span.len, &[]),
-                );
+                push("field missing", "missing", at, splice(frame, at, leaf.span.len, &[]));
                 let field = &frame[at..at + leaf.span.len];
                 match field {
                     [0, 0, 0, 0, low @ ..] if low.len() == 4 => push(
@@ -233,12 +191,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
     push("size counts itself", "includes its own 4 bytes", 0, sized);
     push("size missing", "size", 0, frame[4..].to_vec());
     push("size truncated", "2 of its 4 bytes", 0, frame[2..].to_vec());
-    push(
-        "concatenated",
-        "is followed by",
-        frame.len(),
-        [frame, frame].concat(),
-    );
+    push("concatenated", "is followed by", frame.len(), [frame, frame].concat());
     mutants
 }
 
@@ -247,14 +200,12 @@ fn small_frame(vector: &Vector) -> Option<(Vec<u8>, DecodeAs)> {
     let (catalogue, plan, body) = (Catalogue::current(), vector.plan(), &vector.body);
     let (api, version) = (ApiKey(plan.api_key?), plan.version);
     let (frame, claim) = match plan.kind {
-        Kind::Request => (
-            request_frame(catalogue, api, version, 7, Some("client-1"), body),
-            DecodeAs::Requests,
-        ),
-        Kind::Response => (
-            response_frame(catalogue, api, version, 7, body),
-            DecodeAs::Responses { api, version },
-        ),
+        Kind::Request => {
+            (request_frame(catalogue, api, version, 7, Some("client-1"), body), DecodeAs::Requests)
+        }
+        Kind::Response => {
+            (response_frame(catalogue, api, version, 7, body), DecodeAs::Responses { api, version })
+        }
         _ => return None,
     };
     (frame.len() <= 1_000).then_some((frame, claim))
@@ -301,10 +252,7 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             let subject = Subject::Message(claim, Framing::Sized);
             let repairs = diagnose(catalogue, subject, &mutant.bytes);
             let identifies = |repair: &kafscope::decode::Repair| {
-                mutant
-                    .phrases
-                    .split('|')
-                    .any(|word| repair.message.contains(word))
+                mutant.phrases.split('|').any(|word| repair.message.contains(word))
                     && repair.span.at.abs_diff(mutant.at) <= 4
             };
             if repairs.first().is_some_and(identifies) {
@@ -356,9 +304,7 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
             continue;
         };
         let mutants = inject_mistakes(&frame, &leaves(claim, &frame).found);
-        let Mutant {
-            mistake, at, bytes, ..
-        } = &mutants[random.below(mutants.len())];
+        let Mutant { mistake, at, bytes, .. } = &mutants[random.below(mutants.len())];
         // `decode` accepts these as they are.
         let is_accepted = ["size missing", "concatenated"].contains(mistake);
         if is_accepted || leaves(claim, bytes).errors == 0 {
@@ -393,8 +339,5 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     }
     let counts = format!("{n_repaired} repaired, {n_restored} restored, {n_misled} misled");
     println!("{counts}");
-    assert!(
-        n_repaired > 80 && n_restored > 60 && n_misled < 8,
-        "{counts}"
-    );
+    assert!(n_repaired > 80 && n_restored > 60 && n_misled < 8, "{counts}");
 }

@@ -19,10 +19,7 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 fn decode(flags: &str, bytes: &[u8]) -> String {
-    let args: Vec<&str> = ["decode"]
-        .into_iter()
-        .chain(flags.split_whitespace())
-        .collect();
+    let args: Vec<&str> = ["decode"].into_iter().chain(flags.split_whitespace()).collect();
     kafscope(&args, hex(bytes)).stdout
 }
 
@@ -34,9 +31,7 @@ fn problems<'o>(output: &'o str, code: &str) -> Vec<&'o str> {
 
 #[track_caller]
 fn assert_problem(output: &str, code: &str, text: &str) {
-    let is_found = problems(output, code)
-        .iter()
-        .any(|line| line.contains(text));
+    let is_found = problems(output, code).iter().any(|line| line.contains(text));
     assert!(is_found, "no [{code}] with {text:?} in\n{output}");
 }
 
@@ -52,14 +47,7 @@ fn encode(name: &str, version: i16, values: &Json) -> Vec<u8> {
 fn request(api: &str, version: i16, id: i32, values: &Json) -> Vec<u8> {
     let body = encode(&format!("{api}Request"), version, values);
     let api = ApiKey::parse(api).unwrap();
-    request_frame(
-        Catalogue::current(),
-        api,
-        version,
-        id,
-        Some("kiln-7"),
-        &body,
-    )
+    request_frame(Catalogue::current(), api, version, id, Some("kiln-7"), &body)
 }
 
 fn response(api: &str, version: i16, id: i32, values: &Json) -> Vec<u8> {
@@ -105,11 +93,7 @@ fn surplus_bytes_do_not_blame_an_api_key_that_the_response_confirms() {
         let mut traffic = Traffic::new();
         traffic.exchange(1, "kiln-7", ("Heartbeat", 0), &json!({}), &json!({}));
         traffic.send(1, Direction::Request, &padded);
-        traffic.send(
-            1,
-            Direction::Response,
-            &response(api, version, 42, &Json::Null),
-        );
+        traffic.send(1, Direction::Response, &response(api, version, 42, &Json::Null));
         let output = kafscope(&["show", "-", "2"], traffic.file()).stdout;
         let expected = format!("{n_zeros} bytes of unexpected data (zeros) after the last field");
         assert_problem(&output, "diagnosis", &expected);
@@ -122,10 +106,7 @@ fn a_client_id_is_not_evidence_for_another_api() {
     let frame = request("ApiVersions", 0, 42, &json!({}));
     let output = decode("--request", &insert(&frame, frame.len(), &[0; 4]));
     let first = problems(&output, "diagnosis")[0];
-    assert!(
-        first.ends_with("the rest is a valid ApiVersionsRequest version 0"),
-        "{output}"
-    );
+    assert!(first.ends_with("the rest is a valid ApiVersionsRequest version 0"), "{output}");
     assert!(!output.contains("API key may be wrong"), "{output}");
 }
 
@@ -163,16 +144,11 @@ fn a_truncated_array_shows_the_elements_that_are_present() {
     let bytes = [&[0, 0], body.as_slice()].concat();
     for len in 48..52 {
         let output = decode(&format!("--as {name}"), &bytes[..len]);
-        assert!(
-            output.contains("= 246 ") && !output.contains("= 253 "),
-            "{output}"
-        );
+        assert!(output.contains("= 246 ") && !output.contains("= 253 "), "{output}");
         assert_problem(&output, "impossible-count", "declares 300 elements");
         assert_eq!(problems(&output, "short"), [""; 0]);
     }
-    let topics: Vec<Json> = (0..200)
-        .map(|idx| json!({"Name": format!("t-{idx}")}))
-        .collect();
+    let topics: Vec<Json> = (0..200).map(|idx| json!({"Name": format!("t-{idx}")})).collect();
     for version in [1, 9] {
         let frame = request("Metadata", version, 7, &json!({"Topics": topics}));
         assert!(decode("", &frame[..60]).contains("\"t-5\""));
@@ -196,11 +172,7 @@ fn zeros_shorter_than_an_entry_header_are_a_partial_entry() {
         for n_zeros in [1, 3, 7, 11, 12, 40] {
             let output = decode("", &[entries.clone(), vec![0; n_zeros]].concat());
             let found = ["partial-batch", "preallocated"].map(|code| problems(&output, code).len());
-            assert_eq!(
-                found,
-                if n_zeros < 12 { [1, 0] } else { [0, 1] },
-                "{output}"
-            );
+            assert_eq!(found, if n_zeros < 12 { [1, 0] } else { [0, 1] }, "{output}");
         }
     }
 }
@@ -221,10 +193,7 @@ fn impossible_timestamps_are_reported() {
         }
     }
     for timestamp in [-1, 0, NOW] {
-        assert_eq!(
-            problems(&decode("", &batch(timestamp)), "inconsistent"),
-            [""; 0]
-        );
+        assert_eq!(problems(&decode("", &batch(timestamp)), "inconsistent"), [""; 0]);
     }
 }
 
@@ -249,11 +218,7 @@ fn a_structure_with_a_version_prefix_is_diagnosed() {
     for version in [1, 3] {
         let body = encode("GroupMetadataValue", version, &values);
         let bytes = [&version.to_be_bytes(), body.as_slice()].concat();
-        let at = bytes
-            .windows(8)
-            .position(|text| text == b"kiln-7-1")
-            .unwrap()
-            - 2;
+        let at = bytes.windows(8).position(|text| text == b"kiln-7-1").unwrap() - 2;
         for extra in [&[0, 3][..], &[9, 9, 9], &[0x7f; 11]] {
             let bytes = [&bytes[..at], extra, &bytes[at..]].concat();
             let output = decode("--as GroupMetadataValue", &bytes);
@@ -271,15 +236,10 @@ fn valid_messages_after_a_stub_are_decoded() {
     let keys = json!({"ApiKeys": [{"ApiKey": 3, "MinVersion": 0, "MaxVersion": 12}]});
     for version in [0, 3] {
         let whole = response("ApiVersions", version, 731_905, &keys);
-        for stub in [
-            &b"\0\0\0\x08\0\x0b\x2b\x01\0\0"[..],
-            &whole[..9],
-            &[0xff; 7],
-        ] {
-            for (bytes, n_whole) in [
-                ([stub, &whole].concat(), 1),
-                ([&whole[..], stub, &whole].concat(), 2),
-            ] {
+        for stub in [&b"\0\0\0\x08\0\x0b\x2b\x01\0\0"[..], &whole[..9], &[0xff; 7]] {
+            for (bytes, n_whole) in
+                [([stub, &whole].concat(), 1), ([&whole[..], stub, &whole].concat(), 2)]
+            {
                 let output = decode(&response_flags("ApiVersions", version), &bytes);
                 let is_shown = |line: &&str| line.contains("MaxVersion") && line.contains("= 12 ");
                 assert_eq!(output.lines().filter(is_shown).count(), n_whole, "{output}");
@@ -297,11 +257,7 @@ fn a_surplus_throttle_time_is_named_with_or_without_a_size_prefix() {
         let frame = insert(&response(api, version, 541, &Json::Null), 8, &[0; 4]);
         let flags = response_flags(api, version);
         let output = decode(&flags, &frame[4..]);
-        assert_problem(
-            &output,
-            "diagnosis",
-            "no size prefix and correlation id 541",
-        );
+        assert_problem(&output, "diagnosis", "no size prefix and correlation id 541");
         assert_problem(&output, "diagnosis", "probably ThrottleTimeMs");
     }
     let frame = insert(&response("Metadata", 1, 541, &Json::Null), 8, &[0; 4]);

@@ -25,10 +25,7 @@ fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
     });
     tree.set_secrecy(Secrecy::Show);
     let line = json_message(&tree, &DecodedAs::Structure(plan));
-    (
-        line["value"].clone(),
-        line["problems"].as_array().unwrap().len(),
-    )
+    (line["value"].clone(), line["problems"].as_array().unwrap().len())
 }
 
 /// Generates valid but meaningless values.
@@ -166,9 +163,9 @@ impl Rng {
 /// Whether `got` contains everything in `want`. Decoding adds computed members to records.
 fn covers(want: &Json, got: &Json) -> bool {
     match (want, got) {
-        (Json::Object(want), Json::Object(got)) => want
-            .iter()
-            .all(|(key, want)| got.get(key).is_some_and(|got| covers(want, got))),
+        (Json::Object(want), Json::Object(got)) => {
+            want.iter().all(|(key, want)| got.get(key).is_some_and(|got| covers(want, got)))
+        }
         (Json::Array(want), Json::Array(got)) => {
             want.len() == got.len() && want.iter().zip(got).all(|(want, got)| covers(want, got))
         }
@@ -373,13 +370,7 @@ fn a_wrong_checksum_of_a_compressed_entry_stays_wrong() {
         let mut entries = vec![uncompressed_batch().compressed(codec).bytes()];
         if codec != Codec::Zstd {
             let compressed = compress(codec, &[legacy_message(1), legacy_message(1)].concat());
-            entries.push(message(
-                77,
-                number(codec) as u8,
-                Some(3),
-                None,
-                Some(&compressed),
-            ));
+            entries.push(message(77, number(codec) as u8, Some(3), None, Some(&compressed)));
         }
         for (bytes, at) in entries.iter().zip([17, 12]) {
             check_round_trip(bytes);
@@ -449,9 +440,7 @@ fn batch_fields_have_defaults() {
 #[test]
 fn unknown_tag_errors_give_the_cause() {
     let catalogue = Catalogue::current();
-    let plan = catalogue
-        .api_plan(ApiKey::FETCH, Direction::Request, 13)
-        .unwrap();
+    let plan = catalogue.api_plan(ApiKey::FETCH, Direction::Request, 13).unwrap();
     let error_for = |tag: &str| {
         let mut value = example(plan);
         value["ClusterId"] = "c".into();
@@ -464,10 +453,8 @@ fn unknown_tag_errors_give_the_cause() {
     );
     assert_eq!(
         error_for("0"),
-        Err(
-            "_unknown: expected a tag that is not also given as a named field, found \"0\""
-                .to_owned()
-        )
+        Err("_unknown: expected a tag that is not also given as a named field, found \"0\""
+            .to_owned())
     );
     assert!(error_for("7").is_ok());
 }
@@ -487,10 +474,7 @@ fn batch_errors_give_the_path() {
         error_for(json!([{"crc": -1}])),
         "records[0].crc: expected an integer from 0 to 4294967295, found -1"
     );
-    assert_eq!(
-        error_for(json!([{"magic": 3}])),
-        "records[0].magic: expected 0, 1 or 2, found 3"
-    );
+    assert_eq!(error_for(json!([{"magic": 3}])), "records[0].magic: expected 0, 1 or 2, found 3");
     assert!(
         error_for(json!([{"_undecoded": "00"}]))
             .starts_with("records[0]._undecoded: cannot encode undecoded bytes")
@@ -525,10 +509,8 @@ fn stored_structures_keep_their_leading_version() {
     let mut n_stored = 0;
     for name in catalogue.names() {
         let definition = catalogue.definition(name).unwrap().unwrap();
-        if !matches!(
-            definition.kind,
-            Kind::CoordinatorKey | Kind::CoordinatorValue
-        ) && !["ConsumerProtocolAssignment", "EndTxnMarker"].contains(&name)
+        if !matches!(definition.kind, Kind::CoordinatorKey | Kind::CoordinatorValue)
+            && !["ConsumerProtocolAssignment", "EndTxnMarker"].contains(&name)
         {
             continue;
         }

@@ -16,17 +16,15 @@ use crate::support::program::kafscope;
 fn examples() -> impl Iterator<Item = (String, ApiKey, Direction, i16, Vec<u8>)> {
     let catalogue = Catalogue::current();
     ApiKey::all().flat_map(move |api| {
-        [Direction::Request, Direction::Response]
-            .into_iter()
-            .flat_map(move |direction| {
-                let ever = catalogue.api(api, direction).unwrap().ever;
-                ever.iter().map(move |version| {
-                    let plan = catalogue.api_plan(api, direction, version).unwrap();
-                    let frame = example_frame(catalogue, plan).unwrap();
-                    let name = format!("{} v{version}", plan.name);
-                    (name, api, direction, version, frame)
-                })
+        [Direction::Request, Direction::Response].into_iter().flat_map(move |direction| {
+            let ever = catalogue.api(api, direction).unwrap().ever;
+            ever.iter().map(move |version| {
+                let plan = catalogue.api_plan(api, direction, version).unwrap();
+                let frame = example_frame(catalogue, plan).unwrap();
+                let name = format!("{} v{version}", plan.name);
+                (name, api, direction, version, frame)
             })
+        })
     })
 }
 
@@ -44,26 +42,13 @@ fn examples_decode_without_a_problem_and_their_values_have_names() {
     for (name, api, direction, version, frame) in examples() {
         let tree = tree(api, direction, version, frame);
         for found in tree.problems() {
-            assert_eq!(
-                found.problem.severity,
-                Severity::Note,
-                "{name}: {:?}",
-                found.problem
-            );
+            assert_eq!(found.problem.severity, Severity::Note, "{name}: {:?}", found.problem);
         }
         let mut text = String::new();
-        object_tree(
-            &mut text,
-            &tree,
-            Wording::Counted,
-            Truncation::Wide,
-            Palette::Plain,
-        )
-        .unwrap();
+        object_tree(&mut text, &tree, Wording::Counted, Truncation::Wide, Palette::Plain).unwrap();
         // `(unknown)` marks a number outside its enumeration; -1 may legitimately mean "unknown".
-        let unnamed = text
-            .lines()
-            .find(|line| line.contains(" (unknown) ") && !line.contains("= -1 "));
+        let unnamed =
+            text.lines().find(|line| line.contains(" (unknown) ") && !line.contains("= -1 "));
         assert_eq!(unnamed, None, "{name}");
     }
 }
@@ -89,15 +74,8 @@ fn exceptional_headers_are_annotated() {
     };
     assert_eq!(named("client_id"), ["ControlledShutdownRequest v0"]);
     let responses = ["ApiVersionsResponse v3", "ApiVersionsResponse v4"];
-    assert!(
-        named("not flexible").starts_with(&responses),
-        "{exceptions:?}"
-    );
-    assert!(
-        named("not flexible")
-            .iter()
-            .all(|name| name.starts_with("ApiVersionsResponse"))
-    );
+    assert!(named("not flexible").starts_with(&responses), "{exceptions:?}");
+    assert!(named("not flexible").iter().all(|name| name.starts_with("ApiVersionsResponse")));
 }
 
 #[test]
@@ -144,9 +122,7 @@ fn responses_match_their_requests() {
     ] {
         let api = ApiKey::parse(name).unwrap();
         let newest = catalogue.api(api, Direction::Response).unwrap().newest();
-        let plan = catalogue
-            .api_plan(api, Direction::Response, newest)
-            .unwrap();
+        let plan = catalogue.api_plan(api, Direction::Response, newest).unwrap();
         let value = example(plan);
         let mut lists = value.as_object().unwrap().values();
         let items = lists.find_map(Json::as_array).unwrap();

@@ -109,16 +109,7 @@ fn a_jar_adds_versions_apis_and_descriptions() {
     );
     let decoded = run_ok(
         &jar,
-        &[
-            "decode",
-            "--response",
-            "--api",
-            "Ping",
-            "--version",
-            "1",
-            "--only",
-            "tree",
-        ],
+        &["decode", "--response", "--api", "Ping", "--version", "1", "--only", "tree"],
         &hex,
     );
     assert!(decoded.contains("Time of the broker."), "{decoded}");
@@ -129,10 +120,7 @@ fn a_jar_adds_versions_apis_and_descriptions() {
 
     let apis = run_ok(&jar, &["apis"], "");
     assert!(apis.contains("120  Ping "), "{apis}");
-    assert!(
-        apis.contains(" 42  DeleteGroups                           2-3     0-3 "),
-        "{apis}"
-    );
+    assert!(apis.contains(" 42  DeleteGroups                           2-3     0-3 "), "{apis}");
 }
 
 /// Captures can contain versions that a release has dropped.
@@ -142,10 +130,9 @@ fn built_in_definitions_remain_as_a_fallback() {
     let jar = clients_jar(dir.path());
     let args = ["layout", "DeleteGroups", "--version", "0", "--only", "tree"];
     assert_eq!(run_ok(&jar, &args, ""), kafscope(&args, "").stdout);
-    for args in [
-        ["layout", "Fetch", "--only", "hex"],
-        ["layout", "UpdateMetadata", "--only", "hex"],
-    ] {
+    for args in
+        [["layout", "Fetch", "--only", "hex"], ["layout", "UpdateMetadata", "--only", "hex"]]
+    {
         assert_eq!(run_ok(&jar, &args, ""), kafscope(&args, "").stdout);
     }
     let args = ["layout", "Produce", "--only", "hex"];
@@ -159,11 +146,7 @@ fn finds_definitions_in_common_directory_layouts() {
         let jar = clients_jar(dir.path());
         run_ok(&jar, &["layout", "Ping"], "")
     };
-    let subdirs = [
-        "",
-        "clients/src/main/resources/common/message",
-        "resources/common/metadata",
-    ];
+    let subdirs = ["", "clients/src/main/resources/common/message", "resources/common/metadata"];
     for subdir in subdirs {
         let dir = tempfile::tempdir().unwrap();
         let at = dir.path().join(subdir);
@@ -176,11 +159,7 @@ fn finds_definitions_in_common_directory_layouts() {
         fs::create_dir_all(&tests).unwrap();
         fs::write(tests.join("SimpleExampleMessage.json"), "{}").unwrap();
         fs::write(dir.path().join("package.json"), "{}").unwrap();
-        assert_eq!(
-            run_ok(dir.path(), &["layout", "Ping"], ""),
-            expected,
-            "{subdir}"
-        );
+        assert_eq!(run_ok(dir.path(), &["layout", "Ping"], ""), expected, "{subdir}");
     }
     // A distribution: its jars are in libs.
     let dir = tempfile::tempdir().unwrap();
@@ -204,42 +183,19 @@ fn invalid_schemas_are_rejected_with_their_location() {
             assert!(text.contains(part), "{text}");
         }
     };
-    assert_contains(
-        error_for(dir.path()),
-        &["contains no message definitions", "expected"],
-    );
-    assert_contains(
-        error_for(&dir.path().join("none")),
-        &["none", "No such file"],
-    );
+    assert_contains(error_for(dir.path()), &["contains no message definitions", "expected"]);
+    assert_contains(error_for(&dir.path().join("none")), &["none", "No such file"]);
     let text = dir.path().join("text.jar");
     fs::write(&text, "not a zip file").unwrap();
-    assert_contains(
-        error_for(&text),
-        &["text.jar", "neither a directory nor a jar"],
-    );
-    let broken = jar(
-        dir.path(),
-        &[(
-            "common/message/PingRequest.json",
-            &PING.replace("int32", "int31"),
-        )],
-    );
-    assert_contains(
-        error_for(&broken),
-        &["common/message/PingRequest.json", "Token", "int31"],
-    );
+    assert_contains(error_for(&text), &["text.jar", "neither a directory nor a jar"]);
+    let broken =
+        jar(dir.path(), &[("common/message/PingRequest.json", &PING.replace("int32", "int31"))]);
+    assert_contains(error_for(&broken), &["common/message/PingRequest.json", "Token", "int31"]);
     let twice = jar(
         dir.path(),
-        &[
-            ("common/message/PingRequest.json", PING),
-            ("common/message/Copy.json", PING),
-        ],
+        &[("common/message/PingRequest.json", PING), ("common/message/Copy.json", PING)],
     );
-    assert_contains(
-        error_for(&twice),
-        &["PingRequest is defined twice", "Copy.json"],
-    );
+    assert_contains(error_for(&twice), &["PingRequest is defined twice", "Copy.json"]);
     let mut truncated = fs::read(&twice).unwrap();
     truncated.truncate(truncated.len() / 2);
     fs::write(&twice, truncated).unwrap();

@@ -8,9 +8,7 @@ use crate::support::payload::{decoded, encoded};
 fn meaning(message: &str, version: i16, values: &Json, path: &str) -> String {
     let (tree, _) = decoded(message, version, &encoded(message, version, values));
     let id = tree.nodes().find(|&id| tree.path(id) == path).unwrap();
-    node_text(&tree, id, Wording::Counted, Truncation::Wide)
-        .unwrap()
-        .meaning
+    node_text(&tree, id, Wording::Counted, Truncation::Wide).unwrap().meaning
 }
 
 #[test]

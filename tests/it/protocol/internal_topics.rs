@@ -113,11 +113,7 @@ fn decodes_subscriptions_in_group_metadata_records() {
         "members": [member],
     });
     let value = [&[0, 3][..], &encoded("GroupMetadataValue", 3, &group)].concat();
-    let bytes = produce_request(
-        "__consumer_offsets",
-        Some(&[0, 2, 0, 1, b'g']),
-        Some(&value),
-    );
+    let bytes = produce_request("__consumer_offsets", Some(&[0, 2, 0, 1, b'g']), Some(&value));
     let embedded = decode_with_embedded("ProduceRequest", 9, &bytes);
     assert_eq!(embedded[2]["as"], "ConsumerProtocolSubscription");
     let path = embedded[2]["path"].as_str().unwrap();
@@ -127,44 +123,19 @@ fn decodes_subscriptions_in_group_metadata_records() {
 #[test]
 fn undecodable_records_stay_raw_with_a_reason() {
     for (topic, key, value, reason) in [
-        (
-            "__consumer_offsets",
-            &[0, 99, 0, 0][..],
-            &[0, 0][..],
-            "type 99",
-        ),
-        (
-            "__consumer_offsets",
-            &[0, 2, 0, 1, b'g'],
-            &[0, 77, 0],
-            "no version 77",
-        ),
-        (
-            "__share_group_state",
-            &[0, 0, 1],
-            &[0, 0, 1],
-            "not a valid ShareSnapshotKey",
-        ),
+        ("__consumer_offsets", &[0, 99, 0, 0][..], &[0, 0][..], "type 99"),
+        ("__consumer_offsets", &[0, 2, 0, 1, b'g'], &[0, 77, 0], "no version 77"),
+        ("__share_group_state", &[0, 0, 1], &[0, 0, 1], "not a valid ShareSnapshotKey"),
         ("__cluster_metadata", &[], &[9, 9, 9], "frame version"),
     ] {
-        let (tree, line) = decoded(
-            "ProduceRequest",
-            9,
-            &produce_request(topic, Some(key), Some(value)),
-        );
-        let messages: Vec<&str> = tree
-            .problems()
-            .iter()
-            .map(|found| found.problem.message.as_str())
-            .collect();
+        let (tree, line) =
+            decoded("ProduceRequest", 9, &produce_request(topic, Some(key), Some(value)));
+        let messages: Vec<&str> =
+            tree.problems().iter().map(|found| found.problem.message.as_str()).collect();
         assert!(messages.iter().any(|m| m.contains(reason)), "{messages:?}");
         let records = &line["value"]["TopicData"][0]["PartitionData"][0]["Records"];
         // An undecoded metadata record may hold credentials.
-        let expected = if topic == "__cluster_metadata" {
-            "***".to_owned()
-        } else {
-            hex(value)
-        };
+        let expected = if topic == "__cluster_metadata" { "***".to_owned() } else { hex(value) };
         assert_eq!(records[0]["records"][0]["value"], expected);
     }
 }
@@ -199,18 +170,11 @@ fn push_telemetry_request(codec: i16, metrics: &[u8]) -> Vec<u8> {
 fn decodes_metrics_with_every_codec() {
     let plain = metrics();
     let all: Vec<(i16, Vec<u8>)> = std::iter::once((0, plain.clone()))
-        .chain(
-            CODECS
-                .into_iter()
-                .map(|codec: Codec| (number(codec), compress(codec, &plain))),
-        )
+        .chain(CODECS.into_iter().map(|codec: Codec| (number(codec), compress(codec, &plain))))
         .collect();
     for (codec, bytes) in all {
-        let embedded = decode_with_embedded(
-            "PushTelemetryRequest",
-            0,
-            &push_telemetry_request(codec, &bytes),
-        );
+        let embedded =
+            decode_with_embedded("PushTelemetryRequest", 0, &push_telemetry_request(codec, &bytes));
         assert_eq!(embedded[0]["as"], "MetricsData", "{codec}");
         let metrics = &embedded[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"];
         assert_eq!(metrics[0]["name"], "org.apache.kafka.a");
@@ -227,31 +191,21 @@ fn decodes_histograms_summaries_and_attributes() {
     let attribute = [field(1, b"k"), field(2, &field(1, b"v"))].concat();
     // A scale of -1 and two buckets from -3 on.
     let buckets = [&[1 << 3, 5][..], &field(2, &[7, 9])].concat();
-    let point = [
-        field(1, &attribute),
-        fixed(4, 16),
-        vec![6 << 3, 1],
-        fixed(7, 2),
-        field(8, &buckets),
-    ]
-    .concat();
+    let point =
+        [field(1, &attribute), fixed(4, 16), vec![6 << 3, 1], fixed(7, 2), field(8, &buckets)]
+            .concat();
     let exponential = [field(1, b"e"), field(10, &field(1, &point))].concat();
     let quantile = [double(1, 0.5), double(2, 3.25)].concat();
     let point = [fixed(4, 16), double(5, 1.5), field(6, &quantile)].concat();
     let summary = [field(1, b"s"), field(11, &field(1, &point))].concat();
     let exemplar = [fixed(6, 1), field(7, &attribute)].concat();
     let gauge = [field(1, b"g"), field(5, &field(1, &field(5, &exemplar)))].concat();
-    for (metric, kind) in [
-        (exponential, "exponential_histogram"),
-        (summary, "summary"),
-        (gauge, "gauge"),
-    ] {
+    for (metric, kind) in
+        [(exponential, "exponential_histogram"), (summary, "summary"), (gauge, "gauge")]
+    {
         let bytes = field(1, &field(2, &field(2, &metric)));
-        let embedded = decode_with_embedded(
-            "PushTelemetryRequest",
-            0,
-            &push_telemetry_request(0, &bytes),
-        );
+        let embedded =
+            decode_with_embedded("PushTelemetryRequest", 0, &push_telemetry_request(0, &bytes));
         let metric = &embedded[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"][0];
         let point = &metric[kind]["data_points"][0];
         let expected = match kind {
@@ -285,9 +239,5 @@ fn invalid_metrics_stay_raw() {
     }
     let attribute = [field(1, b"k"), field(2, &value)].concat();
     let resource = field(1, &field(1, &field(1, &attribute)));
-    decode_with_embedded(
-        "PushTelemetryRequest",
-        0,
-        &push_telemetry_request(0, &resource),
-    );
+    decode_with_embedded("PushTelemetryRequest", 0, &push_telemetry_request(0, &resource));
 }

@@ -50,16 +50,8 @@ fn join(protocol_type: &str, name: &str, metadata: &[u8]) -> Vec<u8> {
 #[test]
 fn decodes_group_payloads_in_every_version() {
     for (protocol, subscription, assignment) in [
-        (
-            "consumer",
-            "ConsumerProtocolSubscription",
-            "ConsumerProtocolAssignment",
-        ),
-        (
-            "connect",
-            "ConnectProtocolMetadata",
-            "ConnectProtocolAssignment",
-        ),
+        ("consumer", "ConsumerProtocolSubscription", "ConsumerProtocolAssignment"),
+        ("connect", "ConnectProtocolMetadata", "ConnectProtocolAssignment"),
     ] {
         for version in 0..=plan(assignment, 0).version.max(2) {
             let metadata = versioned(version, &smallest(plan(subscription, version)));
@@ -139,25 +131,11 @@ fn a_malformed_payload_stays_raw() {
 
 #[test]
 fn decodes_user_data_by_assignor_name() {
-    let generation = encoded(
-        "CooperativeStickyAssignorUserData",
-        0,
-        &json!({ "Generation": 4 }),
-    );
+    let generation = encoded("CooperativeStickyAssignorUserData", 0, &json!({ "Generation": 4 }));
     let previous = json!({ "PreviousAssignment": [{ "Topic": "orders", "Partitions": [0, 2] }], "Generation": 4 });
     let mut cases = vec![
-        (
-            "cooperative-sticky",
-            "CooperativeStickyAssignorUserData",
-            0,
-            generation,
-        ),
-        (
-            "sticky",
-            "StickyAssignorUserData",
-            1,
-            encoded("StickyAssignorUserData", 1, &previous),
-        ),
+        ("cooperative-sticky", "CooperativeStickyAssignorUserData", 0, generation),
+        ("sticky", "StickyAssignorUserData", 1, encoded("StickyAssignorUserData", 1, &previous)),
     ];
     let mut older = previous.clone();
     older.as_object_mut().unwrap().remove("Generation");
@@ -188,16 +166,10 @@ fn decodes_the_current_assignment_of_a_connect_worker() {
     let assignment = versioned(1, &encoded("ConnectProtocolAssignment", 1, &assignment));
     let metadata = json!({ "Url": "http://w/", "ConfigOffset": 7, "Allocation": hex(&assignment) });
     let metadata = versioned(2, &encoded("ConnectProtocolMetadata", 2, &metadata));
-    let embedded = decode_with_embedded(
-        "JoinGroupRequest",
-        9,
-        &join("connect", "sessioned", &metadata),
-    );
+    let embedded =
+        decode_with_embedded("JoinGroupRequest", 9, &join("connect", "sessioned", &metadata));
     assert_eq!(embedded[1]["path"], "Protocols[0].Metadata.Allocation");
-    assert_eq!(
-        embedded[1]["value"]["Assignment"][0]["Tasks"],
-        json!([-1, 0])
-    );
+    assert_eq!(embedded[1]["value"]["Assignment"][0]["Tasks"], json!([-1, 0]));
 }
 
 #[test]
@@ -247,11 +219,7 @@ fn an_enveloped_response_takes_its_api_from_the_request() {
         let response = encoded(&message("Response"), version, &values);
         let response = response_frame(catalogue, api, version, 11, &response);
         let wrapped = json!({"ResponseData": hex(&response[4..])});
-        let (tree, _) = decoded(
-            "EnvelopeResponse",
-            0,
-            &encoded("EnvelopeResponse", 0, &wrapped),
-        );
+        let (tree, _) = decoded("EnvelopeResponse", 0, &encoded("EnvelopeResponse", 0, &wrapped));
         // Without the request, the response is ambiguous.
         assert_eq!(tree.problems()[0].problem.code, Code::Embedded);
         let session = Traffic::default()
@@ -265,11 +233,8 @@ fn an_enveloped_response_takes_its_api_from_the_request() {
             .open();
         let tree = opened(&session, 1, Direction::Response);
         assert!(tree.problems().is_empty());
-        let names: Vec<&str> = tree
-            .nodes()
-            .filter_map(|id| tree.node(id))
-            .map(|node| node.name)
-            .collect();
+        let names: Vec<&str> =
+            tree.nodes().filter_map(|id| tree.node(id)).map(|node| node.name).collect();
         assert!(names.contains(&message("Response").as_str()), "{names:?}");
     }
 }
@@ -306,18 +271,8 @@ const TOKENS: &[(&[u8], &str, &str, &str)] = &[
         "",
         "fyko+d2lbbFgONRv9qkxdawL",
     ),
-    (
-        b"n,a=bob,n=alice,r=abc,tokenauth=true",
-        "SaslScramClientFirst",
-        "alice",
-        "tokenauth=true",
-    ),
-    (
-        b"r=abcdef,s=QSXCR+Q6sek8bf92,i=4096",
-        "SaslScramServerFirst",
-        "",
-        "4096",
-    ),
+    (b"n,a=bob,n=alice,r=abc,tokenauth=true", "SaslScramClientFirst", "alice", "tokenauth=true"),
+    (b"r=abcdef,s=QSXCR+Q6sek8bf92,i=4096", "SaslScramServerFirst", "", "4096"),
     (
         b"c=biws,r=abcdef,p=v0X8v3Bz2T0CJGbJQyF0X+HI4Ts=",
         "SaslScramClientFinal",
@@ -330,24 +285,9 @@ const TOKENS: &[(&[u8], &str, &str, &str)] = &[
         "rmF9pqV8S7suAoZWja4dJRkFsKQ=",
         "SaslScramServerFinal",
     ),
-    (
-        b"e=invalid-proof",
-        "SaslScramServerFinal",
-        "",
-        "invalid-proof",
-    ),
-    (
-        b"n,,\x01auth=Bearer ey.J0.x\x01ext=1\x01\x01",
-        "SaslOauthbearer",
-        "ey.J0.x",
-        "ext=1",
-    ),
-    (
-        b"{\"status\":\"invalid_token\"}",
-        "SaslOauthbearerError",
-        "",
-        "invalid_token",
-    ),
+    (b"e=invalid-proof", "SaslScramServerFinal", "", "invalid-proof"),
+    (b"n,,\x01auth=Bearer ey.J0.x\x01ext=1\x01\x01", "SaslOauthbearer", "ey.J0.x", "ext=1"),
+    (b"{\"status\":\"invalid_token\"}", "SaslOauthbearerError", "", "invalid_token"),
     (
         b"\x60\x13\x06\x09\x2a\x86\x48\x86\xf7\x12\x01\x02\x02\x01\x00ticket",
         "SaslGssapi",
@@ -365,24 +305,14 @@ const TOKENS: &[(&[u8], &str, &str, &str)] = &[
 #[test]
 fn recognises_sasl_tokens_and_masks_their_secrets() {
     for &(token, name, secret, visible) in TOKENS {
-        let bytes = encoded(
-            "SaslAuthenticateRequest",
-            2,
-            &json!({ "AuthBytes": hex(token) }),
-        );
+        let bytes = encoded("SaslAuthenticateRequest", 2, &json!({ "AuthBytes": hex(token) }));
         let embedded = decode_with_embedded("SaslAuthenticateRequest", 2, &bytes);
         assert_eq!(embedded[0]["as"], name);
         let (mut tree, line) = decoded("SaslAuthenticateRequest", 2, &bytes);
         let outputs = |tree: &Tree, line: &Json| {
             let mut text = line.to_string();
-            object_tree(
-                &mut text,
-                tree,
-                Wording::Counted,
-                Truncation::Wide,
-                Palette::Plain,
-            )
-            .unwrap();
+            object_tree(&mut text, tree, Wording::Counted, Truncation::Wide, Palette::Plain)
+                .unwrap();
             grid(&mut text, tree, BufferId::FRAME, Palette::Plain).unwrap();
             text
         };
@@ -395,10 +325,7 @@ fn recognises_sasl_tokens_and_masks_their_secrets() {
         assert!(!text.contains(secret), "{text}");
         assert!(!text.contains(&hex(secret.as_bytes())), "{text}");
         tree.set_secrecy(Secrecy::Show);
-        let line = json_message(
-            &tree,
-            &DecodedAs::Structure(plan("SaslAuthenticateRequest", 2)),
-        );
+        let line = json_message(&tree, &DecodedAs::Structure(plan("SaslAuthenticateRequest", 2)));
         assert_eq!(line["value"]["AuthBytes"], hex(token));
         assert!(outputs(&tree, &Json::Object(line)).contains(secret));
     }
@@ -440,10 +367,8 @@ fn decodes_a_standalone_payload_by_name() {
             content("content", interpretation, bytes, &mut audit);
             audit.finish()
         };
-        let errors = read(bytes)
-            .iter()
-            .filter(|problem| problem.severity == Severity::Error)
-            .count();
+        let errors =
+            read(bytes).iter().filter(|problem| problem.severity == Severity::Error).count();
         assert_eq!(errors, 0, "{name}");
         for_each_corruption(bytes, |bytes| {
             read(bytes);

@@ -41,11 +41,7 @@ fn problems(tree: &Tree) -> Vec<(Severity, Code, String)> {
         .map(|found| {
             let path = tree.problem_path(found);
             let problem = &found.problem;
-            (
-                problem.severity,
-                problem.code,
-                format!("{path}: {}", problem.message),
-            )
+            (problem.severity, problem.code, format!("{path}: {}", problem.message))
         })
         .collect()
 }
@@ -110,10 +106,7 @@ fn every_codec_yields_the_same_records_in_a_separate_buffer() {
 #[test]
 fn a_decompressed_byte_maps_to_its_field() {
     let (tree, _) = decode(&sample().compressed(Codec::Zstd).bytes());
-    let value = tree
-        .nodes()
-        .find(|&id| tree.path(id) == "records[0].records[0].value")
-        .unwrap();
+    let value = tree.nodes().find(|&id| tree.path(id) == "records[0].records[0].value").unwrap();
     let span = tree.span(value);
     assert_eq!(span.buffer.0, 1);
     assert_eq!(tree.at(span.buffer, span.at), Some(value));
@@ -129,11 +122,9 @@ fn log_append_time_applies_to_all_records() {
     assert_eq!(problems(&tree), []);
     assert!(records(&json).iter().all(|record| record.1 == Some(42)));
 
-    let inner = [
-        message(0, 0, Some(1), None, Some(b"a")),
-        message(1, 0, Some(2), None, Some(b"b")),
-    ]
-    .concat();
+    let inner =
+        [message(0, 0, Some(1), None, Some(b"a")), message(1, 0, Some(2), None, Some(b"b"))]
+            .concat();
     let set = compress(Codec::Gzip, &inner);
     let (_, json) = decode(&message(9, 1 | 8, Some(77), None, Some(&set)));
     let times: Vec<_> = records(&json).iter().map(|r| (r.0, r.1)).collect();
@@ -190,11 +181,8 @@ fn inner_offsets_are_relative_to_the_wrapper_message() {
         assert_eq!(offsets(0), [0, 1, 4]);
     }
     let set = compress(Codec::Gzip, &inner);
-    let wrong = problem(
-        &message(3, 1, Some(12), None, Some(&set)),
-        Severity::Error,
-        Code::Inconsistent,
-    );
+    let wrong =
+        problem(&message(3, 1, Some(12), None, Some(&set)), Severity::Error, Code::Inconsistent);
     assert_eq!(
         wrong,
         "records[0].value: wrapper message has offset 3, expected at least 4, the last \
@@ -233,42 +221,21 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
         (!crc, "the stored value is the bitwise NOT"),
         (crc.swap_bytes(), "in reverse byte order"),
         (gzip.sum(), "the CRC-32 of these bytes"),
-        (
-            crc_of(&[&[0], covered]),
-            "these bytes plus one at the start",
-        ),
-        (
-            crc_of(&[&[0; 4], covered]),
-            "these bytes and the zeroed crc field",
-        ),
-        (
-            crc_of(&[&[2], covered]),
-            "the CRC-32C of these bytes and the magic",
-        ),
-        (
-            crc_of(&[&[2, 0, 0, 0, 0], covered]),
-            "the magic and the zeroed crc field",
-        ),
+        (crc_of(&[&[0], covered]), "these bytes plus one at the start"),
+        (crc_of(&[&[0; 4], covered]), "these bytes and the zeroed crc field"),
+        (crc_of(&[&[2], covered]), "the CRC-32C of these bytes and the magic"),
+        (crc_of(&[&[2, 0, 0, 0, 0], covered]), "the magic and the zeroed crc field"),
         (crc_of(&[&good[..17], &[0; 4], covered]), "the entire entry"),
         (crc32c::crc32c(&good[22..]), "these bytes without the first"),
-        (
-            crc32c::crc32c(&good[21..good.len() - 1]),
-            "these bytes without the last",
-        ),
-        (
-            crc32c::crc32c(&[&good[21..], &[0]].concat()),
-            "these bytes plus one at the end",
-        ),
+        (crc32c::crc32c(&good[21..good.len() - 1]), "these bytes without the last"),
+        (crc32c::crc32c(&[&good[21..], &[0]].concat()), "these bytes plus one at the end"),
         (0, "probably never computed"),
         (crc ^ 0x10, "computed 0x"),
     ] {
         let mut bytes = good.clone();
         bytes[17..21].copy_from_slice(&stored.to_be_bytes());
         let message = problem(&bytes, Severity::Error, Code::Checksum);
-        assert!(
-            message.starts_with("records[0].crc: crc is 0x"),
-            "{message}"
-        );
+        assert!(message.starts_with("records[0].crc: crc is 0x"), "{message}");
         assert!(message.contains(hint), "{message}");
     }
     let mut bytes = message(0, 0, Some(3), None, Some(b"value"));
@@ -305,10 +272,7 @@ fn reports_header_fields_that_contradict_the_records() {
     batch.records[0] += 2;
     batch.records.push(0);
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
-    assert!(
-        message.contains("record length is 12, but its content ends after 11"),
-        "{message}"
-    );
+    assert!(message.contains("record length is 12, but its content ends after 11"), "{message}");
 }
 
 #[test]
@@ -376,12 +340,7 @@ fn a_truncated_batch_in_a_fetch_response_is_a_note() {
 
 #[test]
 fn non_record_bytes_stay_a_single_value() {
-    for bytes in [
-        &[0, 1][..],
-        &[0; 40],
-        &[0xff; 80],
-        b"GET / HTTP/1.1\r\nHost: example.com\r\n",
-    ] {
+    for bytes in [&[0, 1][..], &[0; 40], &[0xff; 80], b"GET / HTTP/1.1\r\nHost: example.com\r\n"] {
         assert!(!looks_like_records(bytes), "{bytes:?}");
         let (tree, json) = decode_fetch(bytes);
         assert_eq!(problems(&tree), []);

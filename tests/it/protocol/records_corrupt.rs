@@ -28,11 +28,8 @@ fn samples() -> Vec<Vec<u8>> {
     let batch = Batch::new(3, 5)
         .record(1, Some(b"key"), Some(b"value"), &[("h", Some(b"x"))])
         .record(2, None, None, &[]);
-    let set = [
-        message(0, 0, Some(5), Some(b"k"), Some(b"v")),
-        message(1, 0, Some(6), None, None),
-    ]
-    .concat();
+    let set = [message(0, 0, Some(5), Some(b"k"), Some(b"v")), message(1, 0, Some(6), None, None)]
+        .concat();
     for codec in CODECS {
         samples.push(batch.clone().compressed(codec).bytes());
         let set = compress(codec, &set);
@@ -100,9 +97,7 @@ fn skipped_records_are_not_decoded() {
     log(&bytes, &mut SkippingSink);
 
     let catalogue = Catalogue::current();
-    let produce = catalogue
-        .api_plan(ApiKey(0), Direction::Request, 13)
-        .unwrap();
+    let produce = catalogue.api_plan(ApiKey(0), Direction::Request, 13).unwrap();
     let frame = request_frame(catalogue, ApiKey(0), 13, 1, None, &smallest(produce));
     request(catalogue, Framing::Sized, &frame, &mut SkippingSink);
 }
@@ -137,9 +132,8 @@ impl Sink for OffsetSink {
 /// The offsets in a compressed message of magic 1 count back from its last one.
 #[test]
 fn offsets_are_unknown_where_the_last_message_may_be_missing() {
-    let set: Vec<u8> = (0..3)
-        .flat_map(|n| message(n, 0, Some(5), Some(b"k"), Some(&[b'v'; 9])))
-        .collect();
+    let set: Vec<u8> =
+        (0..3).flat_map(|n| message(n, 0, Some(5), Some(b"k"), Some(&[b'v'; 9]))).collect();
     let offsets = |offset: i64, compressed: &[u8]| {
         let mut offsets = OffsetSink::default();
         let bytes = message(offset, 1, Some(5), None, Some(compressed));
@@ -155,10 +149,7 @@ fn offsets_are_unknown_where_the_last_message_may_be_missing() {
     let in_trailer = gzip.len() - 2;
     let truncated = compress(Codec::Gzip, &set[..set.len() - 5]);
     for compressed in [&gzip[..in_trailer], &truncated] {
-        assert_eq!(
-            offsets(102, compressed),
-            (vec![None; 3], vec![unknown.to_owned()])
-        );
+        assert_eq!(offsets(102, compressed), (vec![None; 3], vec![unknown.to_owned()]));
     }
     // With the wrapper offset 0 that producers send, inner offsets are used as they are.
     assert_eq!(offsets(0, &truncated).0, [Some(0), Some(1), Some(2)]);
@@ -205,10 +196,7 @@ fn a_decompression_bomb_is_truncated_and_reported() {
         let bytes = batch.bytes();
         let count = counted(&bytes);
         assert!(count.codes.contains(&Code::Bound), "{codec}");
-        assert!(
-            count.decompressed <= (128 << 20) + 8 * bytes.len(),
-            "{codec}"
-        );
+        assert!(count.decompressed <= (128 << 20) + 8 * bytes.len(), "{codec}");
         assert!(count.nodes < 10_000, "{codec} {}", count.nodes);
         assert!(count.codes.len() < 100, "{codec} {}", count.codes.len());
     }
@@ -284,9 +272,7 @@ fn message_set_nesting_is_limited() {
 fn out_of_order_offsets_are_reported_once() {
     // Without key, value and headers a record takes seven bytes, the fourth of which is the delta.
     let with = |deltas: [u8; 3]| {
-        let mut batch = (0..3).fold(Batch::new(5, 0), |batch, _| {
-            batch.record(0, None, None, &[])
-        });
+        let mut batch = (0..3).fold(Batch::new(5, 0), |batch, _| batch.record(0, None, None, &[]));
         for (record, delta) in batch.records.chunks_mut(7).zip(deltas) {
             record[3] = 2 * delta;
         }
@@ -299,14 +285,8 @@ fn out_of_order_offsets_are_reported_once() {
         let problems = audit.finish().into_iter();
         problems.map(|found| found.message).collect()
     };
-    assert_eq!(
-        messages(&with([0, 1, 2]).bytes(), Direction::Request),
-        [""; 0]
-    );
-    assert_eq!(
-        messages(&with([3, 5, 9]).bytes(), Direction::Response),
-        [""; 0]
-    );
+    assert_eq!(messages(&with([0, 1, 2]).bytes(), Direction::Request), [""; 0]);
+    assert_eq!(messages(&with([3, 5, 9]).bytes(), Direction::Response), [""; 0]);
     assert_eq!(
         messages(&with([0, 0, 0]).bytes(), Direction::Response),
         ["offset_delta is 0, expected more than the previous record's 0"]
@@ -319,10 +299,7 @@ fn out_of_order_offsets_are_reported_once() {
     batch.base_offset = i64::MAX - 1;
     let problems = audited(&batch.bytes());
     assert_eq!(problems.len(), 1, "{problems:?}");
-    assert!(
-        problems[0].message.contains("overflows an int64"),
-        "{problems:?}"
-    );
+    assert!(problems[0].message.contains("overflows an int64"), "{problems:?}");
 }
 
 #[test]
@@ -331,21 +308,13 @@ fn explains_why_a_control_record_cannot_be_decoded() {
         (&b"\0\0\0\x01"[..], &b"\0\0\0\0\0\x05"[..], None),
         (b"\0\0", b"x", Some("needs a 4-byte key")),
         (b"\0\0\0\x09", b"x", Some("unknown control record type 9")),
-        (
-            b"\0\0\0\x01",
-            b"\0\x01\0\0\0\x05",
-            Some("EndTxnMarker has no version 1"),
-        ),
+        (b"\0\0\0\x01", b"\0\x01\0\0\0\x05", Some("EndTxnMarker has no version 1")),
         (b"\0\0\0\x01", b"\0", Some("too short to hold the version")),
     ] {
         let mut batch = Batch::new(0, 0).record(0, Some(key), Some(value), &[]);
         batch.attributes = 0x20;
         let problems = audited(&batch.bytes());
-        assert_eq!(
-            problems.len(),
-            usize::from(reason.is_some()),
-            "{problems:?}"
-        );
+        assert_eq!(problems.len(), usize::from(reason.is_some()), "{problems:?}");
         if let Some(reason) = reason {
             assert!(problems[0].message.contains(reason), "{problems:?}");
         }

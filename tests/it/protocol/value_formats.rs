@@ -93,9 +93,7 @@ fn embedded(line: &Json, member: &str) -> Vec<Json> {
 
 fn node<'t>(tree: &'t Json, name: &str) -> Option<&'t Json> {
     let mut children = tree["children"].as_array().unwrap().iter();
-    (tree["name"] == name)
-        .then_some(tree)
-        .or_else(|| children.find_map(|child| node(child, name)))
+    (tree["name"] == name).then_some(tree).or_else(|| children.find_map(|child| node(child, name)))
 }
 
 fn avro_order() -> Json {
@@ -149,10 +147,7 @@ fn avro_decodes_with_and_without_framing() {
 
     let field = |name| node(&line["tree"], name).unwrap();
     let at = field("id")["offset"].as_u64().unwrap() as usize;
-    assert_eq!(
-        (&bytes[at..at + 9], &field("id")["size"]),
-        (&b"\x10order-17"[..], &json!(9))
-    );
+    assert_eq!((&bytes[at..at + 9], &field("id")["size"]), (&b"\x10order-17"[..], &json!(9)));
     assert_eq!(field("amount")["value"], "-120.50");
     assert_eq!(field("created")["about"], "2026-01-01T00:00:00.00025Z");
     assert_eq!(field("due")["about"], "2026-02-01");
@@ -163,20 +158,14 @@ fn avro_decodes_with_and_without_framing() {
 fn avro_blocks_scalars_and_rarer_logical_types() {
     let decode = |schema: &str, value: &[u8]| with_schema("s.avsc", schema, value)["value"].take();
     // A block with a size, then one without.
-    let blocks = decode(
-        r#"{"type":"array","items":"int"}"#,
-        b"\x03\x04\x02\x04\x02\x06\0",
-    );
+    let blocks = decode(r#"{"type":"array","items":"int"}"#, b"\x03\x04\x02\x04\x02\x06\0");
     assert_eq!(blocks, json!([1, 2, 3]));
     assert_eq!(decode(r#""string""#, b"\x04hi"), "hi");
     let big = r#"{"type":"bytes","logicalType":"big-decimal"}"#;
     assert_eq!(decode(big, b"\x06\x02\x05\x06"), 0.005);
     let duration = r#"{"type":"fixed","name":"D","size":12,"logicalType":"duration"}"#;
     let expected = json!({"months": 1, "days": 2, "milliseconds": 3});
-    assert_eq!(
-        decode(duration, b"\x01\0\0\0\x02\0\0\0\x03\0\0\0"),
-        expected
-    );
+    assert_eq!(decode(duration, b"\x01\0\0\0\x02\0\0\0\x03\0\0\0"), expected);
     // The data starts like a prefix, and the default is invalid.
     let record = r#"{"type":"record","name":"R","fields":[
         {"name":"a","type":"int","default":"none"},{"name":"b","type":"float"}]}"#;
@@ -185,31 +174,16 @@ fn avro_blocks_scalars_and_rarer_logical_types() {
 
 #[test]
 fn protobuf_message_indexes_select_the_type() {
-    let names = [
-        "protobuf",
-        "nested",
-        "second",
-        "protobuf-header",
-        "nested-header",
-        "second-header",
-    ];
+    let names =
+        ["protobuf", "nested", "second", "protobuf-header", "nested-header", "second-header"];
     let line = decoded(&batch_of(&names).bytes(), &["--value-schema", PROTO]);
-    let each = [
-        protobuf_order(),
-        json!({"sku": "mug", "quantity": 0}),
-        json!({"order_id": "order-17"}),
-    ];
+    let each =
+        [protobuf_order(), json!({"sku": "mug", "quantity": 0}), json!({"order_id": "order-17"})];
     assert_eq!(embedded(&line, "value"), [each.clone(), each].concat());
-    assert_eq!(
-        node(&line["tree"], "cash").unwrap()["about"],
-        "field 9, oneof payment"
-    );
+    assert_eq!(node(&line["tree"], "cash").unwrap()["about"], "field 9, oneof payment");
 
     let named = format!("{PROTO}:Refund");
-    let line = decoded(
-        &batch_with(&value("second-header")),
-        &["--value-schema", &named],
-    );
+    let line = decoded(&batch_with(&value("second-header")), &["--value-schema", &named]);
     assert_eq!(embedded(&line, "value"), [json!({"order_id": "order-17"})]);
 }
 
@@ -224,10 +198,7 @@ fn protobuf_merges_fields_as_parsers_must() {
     assert_eq!(order["total"], json!({"currency": "X", "cents": 1}));
     assert_eq!(order["deltas"], json!([1, 2]));
     assert_eq!((order.get("card"), &order["cash"]), (None, &json!(true)));
-    assert_eq!(
-        (&order["state"], &order["stock"]),
-        (&json!(9), &json!({"k": 0}))
-    );
+    assert_eq!((&order["state"], &order["stock"]), (&json!(9), &json!({"k": 0})));
     assert_eq!(order["100"], json!([1, 2]));
 
     let proto2 =
@@ -235,10 +206,7 @@ fn protobuf_merges_fields_as_parsers_must() {
         message M { optional group G = 1 { optional int32 n = 2; }
                     optional google.type.Date d = 3 [(confluent.field_meta) = { doc: 'due' }]; }";
     let entry = with_schema("m.proto", proto2, b"\x0b\x10\x05\x0c\x1a\x02\x18\x09");
-    assert_eq!(
-        entry["value"],
-        json!({"g": {"n": 5}, "d": {"year": 0, "month": 0, "day": 9}})
-    );
+    assert_eq!(entry["value"], json!({"g": {"n": 5}, "d": {"year": 0, "month": 0, "day": 9}}));
 }
 
 #[test]
@@ -266,12 +234,7 @@ fn json_needs_no_flag() {
     let batch =
         batch_of(&["json", "json-header"]).record(0, Some(b"[1]"), Some(text.as_bytes()), &[]);
     let order = json!({"id": "größe", "amount": 150});
-    let expected = [
-        order.clone(),
-        order,
-        json!([1]),
-        serde_json::from_str(text).unwrap(),
-    ];
+    let expected = [order.clone(), order, json!([1]), serde_json::from_str(text).unwrap()];
     for codec in CODECS {
         let line = decoded(&batch.clone().compressed(codec).bytes(), &[]);
         assert_eq!(embedded(&line, "value"), expected);
@@ -280,20 +243,11 @@ fn json_needs_no_flag() {
     assert_eq!(embedded(&legacy, "value"), [json!([1])]);
 
     let shown = kafscope(&["decode", "--as", "records"], hex(&batch.bytes())).stdout;
-    assert!(
-        shown.contains(r"b\n\u{1b}") && !shown.contains('\u{1b}'),
-        "{shown}"
-    );
+    assert!(shown.contains(r"b\n\u{1b}") && !shown.contains('\u{1b}'), "{shown}");
     let off = ["--value-schema", "bytes", "--key-schema", "bytes"];
     assert_eq!(decoded(&batch.bytes(), &off).get("embedded"), None);
-    for other in [
-        &b"[INFO] started"[..],
-        b"17",
-        b"",
-        b"[1,]",
-        b"{\"a\":01}",
-        &42_i64.to_be_bytes(),
-    ] {
+    for other in [&b"[INFO] started"[..], b"17", b"", b"[1,]", b"{\"a\":01}", &42_i64.to_be_bytes()]
+    {
         assert_eq!(decoded(&batch_with(other), &[]).get("embedded"), None);
     }
 }
@@ -305,26 +259,14 @@ fn bad_values_keep_their_bytes_and_give_the_reason() {
     let reason =
         "does not match order.avsc: string needs 8 bytes, but only 4 remain at byte 6 (id)";
     assert_eq!(line["embedded"][0]["error"], reason);
-    assert_eq!(
-        line["embedded"][0]["value"],
-        json!({"_undecoded": hex(&truncated[5..])})
-    );
+    assert_eq!(line["embedded"][0]["value"], json!({"_undecoded": hex(&truncated[5..])}));
     let args = [&["decode", "--as", "records"][..], &AVRO].concat();
-    assert!(
-        kafscope(&args, hex(&batch_with(truncated)))
-            .stdout
-            .contains(reason)
-    );
+    assert!(kafscope(&args, hex(&batch_with(truncated))).stdout.contains(reason));
 
     let line = decoded(&batch_of(&["avro"]).bytes(), &[]);
     let leaf = node(&line["tree"], "value").unwrap();
     assert_eq!(leaf["value"], hex(&value("avro")));
-    assert!(
-        leaf["about"]
-            .as_str()
-            .unwrap()
-            .contains("schema 2 needs --schema-registry")
-    );
+    assert!(leaf["about"].as_str().unwrap().contains("schema 2 needs --schema-registry"));
 }
 
 #[test]
@@ -358,10 +300,7 @@ fn depth_and_counts_are_bounded() {
         assert!(entry["error"].as_str().unwrap().contains(limit), "{entry}");
     };
     let nulls = r#"{"type":"array","items":"null"}"#;
-    assert_limit(
-        with_schema("s.avsc", nulls, b"\xfe\xff\xff\xff\xff\xff\x7f\0"),
-        "fields",
-    );
+    assert_limit(with_schema("s.avsc", nulls, b"\xfe\xff\xff\xff\xff\xff\x7f\0"), "fields");
     let endless = r#"{"type":"record","name":"R","fields":[{"name":"r","type":"R"}]}"#;
     assert_limit(with_schema("s.avsc", endless, b"x"), "levels");
     for (format, byte) in [("json", b'['), ("protobuf", 0x0b)] {
@@ -379,26 +318,13 @@ fn schemas_apply_by_topic_and_to_keys_or_values() {
         format!("--value-schema=refunds={PROTO}:shop.Refund"),
         format!("--key-schema=orders={PROTO}:Order.Line"),
     ];
-    let run = kafscope(
-        &[
-            "show",
-            "-",
-            "1",
-            "--request",
-            "--json",
-            &flags[0],
-            &flags[1],
-        ],
-        traffic.file(),
-    );
+    let run =
+        kafscope(&["show", "-", "1", "--request", "--json", &flags[0], &flags[1]], traffic.file());
     let line = lines(&run).pop().unwrap();
     let path =
         |topic, part| format!("TopicData[{topic}].PartitionData[0].Records[0].records[0].{part}");
     assert_eq!(embedded(&line, "path"), [path(0, "value"), path(1, "key")]);
-    let expected = [
-        json!({"order_id": "order-17"}),
-        json!({"sku": "order-17", "quantity": 0}),
-    ];
+    let expected = [json!({"order_id": "order-17"}), json!({"sku": "order-17", "quantity": 0})];
     assert_eq!(embedded(&line, "value"), expected);
 }
 
@@ -408,10 +334,7 @@ fn filters_see_fields_in_embedded_and_hex_in_the_body() {
     let record = "request.body.TopicData[0].PartitionData[0].Records[0].records[0]";
     let is_hex = format!("{record}.value == '{}'", hex(&value("avro")));
     for (filter, status) in [
-        (
-            "embedded.exists(e, e.schema_id == 2 && e.value.amount < -100)",
-            0,
-        ),
+        ("embedded.exists(e, e.schema_id == 2 && e.value.amount < -100)", 0),
         ("embedded.exists(e, e.value.amount > 100)", 1),
         (&is_hex, 0),
     ] {
@@ -423,10 +346,7 @@ fn filters_see_fields_in_embedded_and_hex_in_the_body() {
 #[test]
 fn redaction_leaves_no_fields() {
     let batch = batch_of(&["protobuf", "json", "avro"]).bytes();
-    for input in [
-        produce(&["orders"], &batch).file(),
-        hex(&batch).into_bytes(),
-    ] {
+    for input in [produce(&["orders"], &batch).file(), hex(&batch).into_bytes()] {
         for format in ["json", "html"] {
             let args = ["export", "-", "--format", format, "--value-schema", PROTO];
             assert!(kafscope(&args, &input).stdout.contains("SHIPPED"));
@@ -442,19 +362,13 @@ fn redaction_leaves_no_fields() {
 #[test]
 fn a_pasted_registry_value_shows_its_fields() {
     let paste = |name, flags: &[&str]| {
-        let run = kafscope(
-            &[&["decode", "--json", "--tree"], flags].concat(),
-            hex(&value(name)),
-        );
+        let run = kafscope(&[&["decode", "--json", "--tree"], flags].concat(), hex(&value(name)));
         let line = lines(&run).remove(0);
         assert_eq!(line["name"], "SchemaRegistryValue");
         assert_tiled(&line["tree"]);
         line
     };
-    let line = paste(
-        "avro",
-        &[&["--as", "SchemaRegistryValue"][..], &AVRO].concat(),
-    );
+    let line = paste("avro", &[&["--as", "SchemaRegistryValue"][..], &AVRO].concat());
     assert_eq!(
         line["value"],
         json!({"magic": 0, "schema_id": 2, "data": hex(&value("avro")[5..])})
@@ -469,10 +383,7 @@ fn unusable_schema_files_are_errors() {
     for (argument, expected) in [
         ("missing.avsc", "cannot load schema missing.avsc: "),
         (AVRO[1], "shop.Customer"),
-        (
-            &format!("{PROTO}:Invoice"),
-            "no message Invoice (it has: shop.Order, shop.Refund)",
-        ),
+        (&format!("{PROTO}:Invoice"), "no message Invoice (it has: shop.Order, shop.Refund)"),
         ("README.md", "README.md:1:"),
     ] {
         let run = kafscope(&["decode", "--value-schema", argument], "00");

@@ -16,12 +16,7 @@ fn every_vector_decodes_completely_to_its_value() {
     let vectors = vectors();
     for vector in vectors {
         let mut audit = Audit::new(vector.body.len());
-        structure(
-            vector.plan(),
-            StructurePrefix::None,
-            &vector.body,
-            &mut audit,
-        );
+        structure(vector.plan(), StructurePrefix::None, &vector.body, &mut audit);
         let problems = audit.finish();
         let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
             structure(vector.plan(), StructurePrefix::None, bytes, sink);
@@ -43,9 +38,9 @@ fn every_vector_decodes_completely_to_its_value() {
 /// Whether `got` contains everything in `want`.
 fn covers(want: &Json, got: &Json) -> bool {
     match (want, got) {
-        (Json::Object(want), Json::Object(got)) => want
-            .iter()
-            .all(|(key, want)| got.get(key).is_some_and(|got| covers(want, got))),
+        (Json::Object(want), Json::Object(got)) => {
+            want.iter().all(|(key, want)| got.get(key).is_some_and(|got| covers(want, got)))
+        }
         (Json::Array(want), Json::Array(got)) => {
             want.len() == got.len() && want.iter().zip(got).all(|(want, got)| covers(want, got))
         }

@@ -55,9 +55,7 @@ fn json_lines(args: &[&str]) -> Vec<Json> {
     let run = kafscope(args, "");
     assert_eq!(run.status, 0, "{}", run.stderr);
     let lines = run.stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 /// Returns the numbers of batches and records.
@@ -67,12 +65,7 @@ fn compare_file(path: &str, dump: &str) -> (usize, usize) {
     assert_eq!(rows.len(), dumped.len(), "{path}");
     let all = format!("1-{}", rows.len());
     let shown = json_lines(&["show", "--json", "--show-secrets", path, &all]);
-    let dir = PathBuf::from(path)
-        .parent()
-        .unwrap()
-        .file_name()
-        .unwrap()
-        .to_owned();
+    let dir = PathBuf::from(path).parent().unwrap().file_name().unwrap().to_owned();
     let is_internal = dir.to_str().unwrap().starts_with("__");
     let mut n_records = 0;
     for ((dumped, row), shown) in dumped.iter().zip(&rows).zip(&shown) {
@@ -101,9 +94,7 @@ fn compare_file(path: &str, dump: &str) -> (usize, usize) {
 fn members(text: &str) -> HashMap<&str, &str> {
     let words: Vec<&str> = text.split(' ').collect();
     let pairs = words.chunks_exact(2);
-    pairs
-        .map(|pair| (pair[0].trim_end_matches(':'), pair[1]))
-        .collect()
+    pairs.map(|pair| (pair[0].trim_end_matches(':'), pair[1])).collect()
 }
 
 fn compare_header(dumped: &HashMap<&str, &str>, row: &Json, batch: &Json) {
@@ -125,17 +116,11 @@ fn compare_header(dumped: &HashMap<&str, &str>, row: &Json, batch: &Json) {
         assert_eq!(dumped[theirs], ours.to_string(), "{theirs} of {row}");
     }
     assert_eq!(timestamp(dumped), row["max_timestamp"].to_string());
-    assert_eq!(
-        dumped["compresscodec"],
-        row["codec"].as_str().unwrap_or("none")
-    );
+    assert_eq!(dumped["compresscodec"], row["codec"].as_str().unwrap_or("none"));
 }
 
 fn timestamp<'d>(dumped: &HashMap<&str, &'d str>) -> &'d str {
-    dumped
-        .get("CreateTime")
-        .or(dumped.get("LogAppendTime"))
-        .unwrap()
+    dumped.get("CreateTime").or(dumped.get("LogAppendTime")).unwrap()
 }
 
 /// Compares everything but the key and the value, whose text is returned.
@@ -186,10 +171,8 @@ fn is_same_control(content: &str, place: &str, shown: &Json) -> bool {
 fn is_same_structure(content: &str, place: &str, record: &Json, shown: &Json) -> bool {
     let (key, value) = content.split_once(" payload: ").unwrap();
     let is_same_part = |part: &str, text: &str| {
-        let (path, dumped) = (
-            format!("{place}.{part}"),
-            serde_json::from_str::<Json>(text).unwrap(),
-        );
+        let (path, dumped) =
+            (format!("{place}.{part}"), serde_json::from_str::<Json>(text).unwrap());
         let name = |text: &Json| text.as_str().unwrap().replace('_', "").to_lowercase();
         embedded(shown, &path).is_some_and(|found| {
             let version = dumped["version"].to_string().replace('"', "");

@@ -27,19 +27,14 @@ fn rendered_value(tree: &Tree, path: &str) -> String {
         .filter(|&id| tree.value(id).is_some())
         .find(|&id| tree.path(id) == path)
         .unwrap_or_else(|| panic!("no {path}"));
-    node_text(tree, id, Wording::Counted, Truncation::Wide)
-        .unwrap()
-        .value
-        .unwrap()
+    node_text(tree, id, Wording::Counted, Truncation::Wide).unwrap().value.unwrap()
 }
 
 /// A batch with one offset commit record.
 fn commit() -> Vec<u8> {
     let key = [&[0, 1], &smallest(plan("OffsetCommitKey", 0))[..]].concat();
     let value = [&[0, 3], &smallest(plan("OffsetCommitValue", 3))[..]].concat();
-    Batch::new(0, 0)
-        .record(0, Some(&key), Some(&value), &[])
-        .bytes()
+    Batch::new(0, 0).record(0, Some(&key), Some(&value), &[]).bytes()
 }
 
 fn fetched(topic: &str, records: &[u8]) -> (Json, Json) {
@@ -87,10 +82,7 @@ fn names_resolve_across_the_capture() {
     assert_eq!(rendered_value(&tree, "Responses[0].TopicId"), id);
     let leader = "Responses[0].Partitions[0].CurrentLeader.LeaderId";
     // Both addresses are listed, with the bidi override escaped.
-    assert_eq!(
-        rendered_value(&tree, leader),
-        "3 (kafka-3:9092, \\u{202e}moved:9092)"
-    );
+    assert_eq!(rendered_value(&tree, leader), "3 (kafka-3:9092, \\u{202e}moved:9092)");
     // Records of an internal topic are decoded once its name is known.
     let key = "Responses[0].Partitions[0].Records[0].records[0].key";
     let ty = tree
@@ -101,10 +93,7 @@ fn names_resolve_across_the_capture() {
     assert_eq!(ty.as_deref(), Some("OffsetCommitKey"));
     // Names in the message itself take precedence.
     let tree = opened(&session, 3, Direction::Response);
-    assert_eq!(
-        rendered_value(&tree, "ControllerId"),
-        "3 (\\u{202e}moved:9092)"
-    );
+    assert_eq!(rendered_value(&tree, "ControllerId"), "3 (\\u{202e}moved:9092)");
     let replica = "Topics[0].Partitions[0].ReplicaNodes[1]";
     assert_eq!(rendered_value(&tree, replica), "9");
 }
@@ -115,12 +104,7 @@ fn metadata_log_records_resolve_topic_and_node_ids() {
         let body = encoded(name, version.into(), values);
         [&[1, ty, version], &body[..]].concat()
     };
-    let topic = framed(
-        2,
-        0,
-        "TopicRecord",
-        &json!({"Name": "orders", "TopicId": ORDERS}),
-    );
+    let topic = framed(2, 0, "TopicRecord", &json!({"Name": "orders", "TopicId": ORDERS}));
     let broker = framed(
         0,
         3,
@@ -140,18 +124,10 @@ fn metadata_log_records_resolve_topic_and_node_ids() {
         .exchange(1, "Fetch", 13, &request, &empty)
         .open();
     let index = session.index();
-    let topics: Vec<Vec<&str>> = index
-        .exchanges()
-        .map(|exchange| index.topics(&exchange).collect())
-        .collect();
+    let topics: Vec<Vec<&str>> =
+        index.exchanges().map(|exchange| index.topics(&exchange).collect()).collect();
     // The metadata log has a fixed id. Topics in its records are not topics of the exchange.
-    assert_eq!(
-        topics,
-        [
-            vec!["__cluster_metadata"],
-            vec!["__cluster_metadata", "orders"]
-        ]
-    );
+    assert_eq!(topics, [vec!["__cluster_metadata"], vec!["__cluster_metadata", "orders"]]);
     drop(index);
     let tree = opened(&session, 2, Direction::Response);
     assert!(rendered_value(&tree, "Responses[0].TopicId").ends_with(", orders)"));
@@ -174,9 +150,7 @@ fn names_before_the_first_decode_error_are_used() {
     );
     // The last packet contains only the response.
     traffic.lengthen();
-    let session = traffic
-        .exchange(1, "Fetch", 13, &request, &json!({}))
-        .open();
+    let session = traffic.exchange(1, "Fetch", 13, &request, &json!({})).open();
     let index = session.index();
     assert_eq!(index.exchange(1).unwrap().problems, 1);
     let fetch = index.exchange(2).unwrap();
@@ -185,11 +159,7 @@ fn names_before_the_first_decode_error_are_used() {
 
 #[test]
 fn a_standalone_message_resolves_its_own_ids() {
-    let bytes = encoded(
-        "MetadataResponse",
-        12,
-        &metadata(3, "kafka-3", ORDERS, "orders"),
-    );
+    let bytes = encoded("MetadataResponse", 12, &metadata(3, "kafka-3", ORDERS, "orders"));
     let (tree, _) = decoded("MetadataResponse", 12, &bytes);
     let leader = "Topics[0].Partitions[0].LeaderId";
     assert_eq!(rendered_value(&tree, leader), "3 (kafka-3:9092)");
@@ -223,11 +193,7 @@ fn every_node_id_field_has_the_broker_id_role() {
     };
 
     fn walk(plan: &StructPlan, found: &mut impl FnMut(&FieldPlan, Role)) {
-        for field in plan
-            .fields
-            .iter()
-            .chain(plan.tagged.iter().map(|(_, field)| field))
-        {
+        for field in plan.fields.iter().chain(plan.tagged.iter().map(|(_, field)| field)) {
             match &field.ty {
                 TypePlan::Array(element) => match &element.ty {
                     TypePlan::Struct(inner) => walk(inner, found),
@@ -246,16 +212,9 @@ fn every_node_id_field_has_the_broker_id_role() {
             walk(&plan(name, version).body, &mut |field, role| {
                 let name_contains = |part: &&str| field.node.name.to_lowercase().contains(part);
                 let is_int32 = field.field.ty_name.ends_with("int32");
-                let is_named = [
-                    "brokerid",
-                    "nodeid",
-                    "leaderid",
-                    "voterid",
-                    "replicaid",
-                    "isr",
-                ]
-                .iter()
-                .any(name_contains);
+                let is_named = ["brokerid", "nodeid", "leaderid", "voterid", "replicaid", "isr"]
+                    .iter()
+                    .any(name_contains);
                 if is_int32 && is_named {
                     assert_eq!(role, Role::BrokerId, "{name} {}", field.node.name);
                 }

@@ -21,21 +21,12 @@ fn run(line: &str, name: &str, bytes: &[u8]) -> Run {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join(name);
     fs::write(&file, bytes).unwrap();
-    let args = line.split(' ').map(|arg| {
-        if arg == "@" {
-            file.to_str().unwrap()
-        } else {
-            arg
-        }
-    });
+    let args = line.split(' ').map(|arg| if arg == "@" { file.to_str().unwrap() } else { arg });
     kafscope(&args.collect::<Vec<_>>(), "")
 }
 
 fn lines(run: &Run) -> Vec<Json> {
-    run.stdout
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 /// The fields of each entry that DumpLogSegments printed, under their names in the tree.
@@ -47,20 +38,11 @@ fn dumped(path: &Path) -> Vec<Vec<(String, i64)>> {
             "lastTimestamp" => "Timestamp".to_owned(),
             name => name[..1].to_uppercase() + &name[1..],
         };
-        (
-            name,
-            pair[1].replace("OptionalLong.empty", "-1").parse().unwrap(),
-        )
+        (name, pair[1].replace("OptionalLong.empty", "-1").parse().unwrap())
     };
     let entries = text.lines().filter(|line| line.contains(": "));
     entries
-        .map(|line| {
-            line.split_whitespace()
-                .collect::<Vec<_>>()
-                .chunks(2)
-                .map(field)
-                .collect()
-        })
+        .map(|line| line.split_whitespace().collect::<Vec<_>>().chunks(2).map(field).collect())
         .collect()
 }
 
@@ -76,17 +58,9 @@ fn every_entry_agrees_with_dump_log_segments() {
         let expected = dumped(&dump);
         let decoded = &lines(&kafscope(&["decode", &path, "--json"], ""))[0];
         let value = &decoded["value"];
-        let entries = value
-            .get("Entries")
-            .unwrap_or(&value["ProducerEntries"])
-            .as_array()
-            .unwrap();
+        let entries = value.get("Entries").unwrap_or(&value["ProducerEntries"]).as_array().unwrap();
         let rows = lines(&kafscope(&["list", &path, "--json"], ""));
-        assert_eq!(
-            (entries.len(), rows.len()),
-            (expected.len(), expected.len()),
-            "{path}"
-        );
+        assert_eq!((entries.len(), rows.len()), (expected.len(), expected.len()), "{path}");
         for ((fields, entry), row) in expected.iter().zip(entries).zip(&rows) {
             for (name, value) in fields {
                 assert_eq!(entry[name], *value, "{path}: {name}");
@@ -117,23 +91,12 @@ fn offsets_are_absolute_if_the_name_has_a_base_offset() {
         "5000.index",
     ] {
         let row = &lines(&run("list @ --json", name, &fixture(INDEX)))[0];
-        assert_eq!(
-            (&row["offset"], &row["position"]),
-            (&json!(5032), &json!(724)),
-            "{name}"
-        );
+        assert_eq!((&row["offset"], &row["position"]), (&json!(5032), &json!(724)), "{name}");
     }
     let listed = run("list @ --json", "orders-7.index", &fixture(INDEX));
     let row = &lines(&listed)[0];
-    assert_eq!(
-        (&row["offset"], &row["relative_offset"]),
-        (&Json::Null, &json!(32))
-    );
-    assert!(
-        listed.stderr.contains("no file name gives the base offset"),
-        "{}",
-        listed.stderr
-    );
+    assert_eq!((&row["offset"], &row["relative_offset"]), (&Json::Null, &json!(32)));
+    assert!(listed.stderr.contains("no file name gives the base offset"), "{}", listed.stderr);
 }
 
 #[test]
@@ -153,20 +116,13 @@ fn every_command_shows_the_entries() {
     ] {
         let shown = run(line, name, &bytes);
         assert_eq!(shown.status, 0, "{line}: {}", shown.stderr);
-        assert!(
-            shown.stdout.contains("5063") && shown.stdout.contains("1798200072779"),
-            "{line}"
-        );
+        assert!(shown.stdout.contains("5063") && shown.stdout.contains("1798200072779"), "{line}");
     }
     assert_eq!(run("show @ 10", name, &bytes).status, 1);
     for line in ["stats @", "list @ @", "list @ --port 1"] {
         let refused = run(line, name, &bytes);
         assert_eq!(refused.status, 2);
-        assert!(
-            refused.stderr.contains("is a time index"),
-            "{}",
-            refused.stderr
-        );
+        assert!(refused.stderr.contains("is a time index"), "{}", refused.stderr);
     }
 }
 
@@ -184,10 +140,7 @@ fn preallocated_space_is_one_node() {
     bytes.resize(10 << 20, 0);
     let shown = run("@", INDEX, &bytes).stdout;
     assert!(shown.lines().count() < 60, "{shown}");
-    assert!(
-        shown.contains("10485696 zero bytes from position 64"),
-        "{shown}"
-    );
+    assert!(shown.contains("10485696 zero bytes from position 64"), "{shown}");
     let value = &lines(&run("decode @ --json", INDEX, &[0; 800]))[0]["value"];
     assert_eq!(*value, json!({"Entries": [], "Preallocated": 800}));
 }
@@ -202,73 +155,27 @@ fn damage_is_reported_with_its_position() {
     let cut = |name: &'static str, len: usize| (name, fixture(name)[..len].to_vec());
     for ((name, bytes), message) in [
         (cut(INDEX, 61), "the entry at position 56 has 5 of 8 bytes"),
-        (
-            cut(TIME_INDEX, 13),
-            "the entry at position 12 has 1 of 12 bytes",
-        ),
-        (
-            cut(TXN_INDEX, 40),
-            "the entry at position 34 has 6 of 34 bytes",
-        ),
-        (
-            cut(SNAPSHOT, 60),
-            "entry 2 of 3, at position 56, has 4 of 46 bytes",
-        ),
-        (
-            cut(SNAPSHOT, 0),
-            "the header at position 0 has 0 of 10 bytes",
-        ),
-        (
-            edited(INDEX, 19, &[5]),
-            "RelativeOffset at position 16 is out of order: 5 follows 63",
-        ),
-        (
-            edited(INDEX, 4, &[0xff; 4]),
-            "Position at position 4 is negative (-1)",
-        ),
-        (
-            edited(INDEX, 16, &[0; 24]),
-            "the entry at position 16 is all zeros",
-        ),
-        (
-            edited(TIME_INDEX, 14, &[0]),
-            "Timestamp at position 12 is out of order",
-        ),
-        (
-            edited(TXN_INDEX, 35, &[1]),
-            "Version at position 34 is 1, expected 0",
-        ),
-        (
-            edited(TXN_INDEX, 25, &[0x87]),
-            "is 4999, before the segment's base offset 5000",
-        ),
+        (cut(TIME_INDEX, 13), "the entry at position 12 has 1 of 12 bytes"),
+        (cut(TXN_INDEX, 40), "the entry at position 34 has 6 of 34 bytes"),
+        (cut(SNAPSHOT, 60), "entry 2 of 3, at position 56, has 4 of 46 bytes"),
+        (cut(SNAPSHOT, 0), "the header at position 0 has 0 of 10 bytes"),
+        (edited(INDEX, 19, &[5]), "RelativeOffset at position 16 is out of order: 5 follows 63"),
+        (edited(INDEX, 4, &[0xff; 4]), "Position at position 4 is negative (-1)"),
+        (edited(INDEX, 16, &[0; 24]), "the entry at position 16 is all zeros"),
+        (edited(TIME_INDEX, 14, &[0]), "Timestamp at position 12 is out of order"),
+        (edited(TXN_INDEX, 35, &[1]), "Version at position 34 is 1, expected 0"),
+        (edited(TXN_INDEX, 25, &[0x87]), "is 4999, before the segment's base offset 5000"),
         (edited(SNAPSHOT, 17, &[9]), "Crc at position 2 is 0x"),
-        (
-            edited(SNAPSHOT, 1, &[2]),
-            "Version at position 0 is 2, expected 1",
-        ),
-        (
-            edited(SNAPSHOT, 6, &[0xff; 4]),
-            "the entry count at position 6 is -1",
-        ),
-        (
-            edited(SNAPSHOT, 148, &[1, 2]),
-            "2 trailing bytes at position 148",
-        ),
+        (edited(SNAPSHOT, 1, &[2]), "Version at position 0 is 2, expected 1"),
+        (edited(SNAPSHOT, 6, &[0xff; 4]), "the entry count at position 6 is -1"),
+        (edited(SNAPSHOT, 148, &[1, 2]), "2 trailing bytes at position 148"),
     ] {
         for line in ["check @", "decode @ --fail-on error"] {
             let found = run(line, name, &bytes);
-            assert!(
-                found.stdout.contains(message),
-                "{line}: {message}: {}",
-                found.stdout
-            );
+            assert!(found.stdout.contains(message), "{line}: {message}: {}", found.stdout);
             assert_eq!(found.status, 1, "{line}: {message}");
         }
-        assert!(
-            run("list @", name, &bytes).stderr.contains(message),
-            "{message}"
-        );
+        assert!(run("list @", name, &bytes).stderr.contains(message), "{message}");
     }
 }
 
@@ -285,25 +192,17 @@ fn opens_in_the_tui() {
 #[test]
 fn the_name_of_a_remote_index_gives_its_base_offset() {
     let entry = [0, 0, 0, 44, 0, 0, 16, 0];
-    for name in [
-        "91000_q3Vx8hK2TkmH0c1bYw9ZrA.index",
-        "91000_-3Vx8hK2_kmH0c1bYw9Zr_.index.deleted",
-    ] {
+    for name in ["91000_q3Vx8hK2TkmH0c1bYw9ZrA.index", "91000_-3Vx8hK2_kmH0c1bYw9Zr_.index.deleted"]
+    {
         let run = run("list @", name, &entry);
         assert!(run.stdout.contains("91044"), "{}{}", run.stdout, run.stderr);
     }
-    assert!(
-        !run("list @", "91000_copy.index", &entry)
-            .stdout
-            .contains("91044")
-    );
+    assert!(!run("list @", "91000_copy.index", &entry).stdout.contains("91044"));
 }
 
 #[test]
 fn a_redpanda_segment_is_named_in_the_error() {
-    let header = [
-        0x5c, 0x11, 0x3a, 0x9e, 0x59, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2,
-    ];
+    let header = [0x5c, 0x11, 0x3a, 0x9e, 0x59, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2];
     for name in ["0-1-v1.log", "120-180-4096-3-v1.log.3"] {
         for line in ["@", "list @", "records @", "decode @", "check @"] {
             let run = run(line, name, &header);

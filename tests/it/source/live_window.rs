@@ -71,12 +71,8 @@ fn list_and_records_print_what_they_print_for_a_file() {
     assert_eq!(lines(&piped).len(), expected.len() + 1);
     assert_eq!(expected[&1]["request.body.Acks"], -1);
 
-    let records = |input| {
-        kafscope(
-            &["records", input, "--columns=key", "--csv", "--window=4M"],
-            &capture,
-        )
-    };
+    let records =
+        |input| kafscope(&["records", input, "--columns=key", "--csv", "--window=4M"], &capture);
     let (piped, expected) = (records("-"), records(&file).stdout);
     assert_eq!(expected.lines().count(), 3 * N_PER_WINDOW + 2);
     assert_eq!((piped.stdout, piped.stderr.as_str()), (expected, ""));
@@ -92,11 +88,7 @@ fn a_message_that_takes_longer_than_the_window_is_reported() {
     traffic.send(1, Direction::Request, &[0xff, 0xff]);
     traffic.exchange(1, "later", ("ApiVersions", 0), &json!({}), &json!({}));
     let run = traffic.run(&["list", "--window=4M", "--filter=client_id == 'later'"]);
-    assert!(
-        run.stderr.contains("12 bytes left the window"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("12 bytes left the window"), "{}", run.stderr);
     assert!(run.stdout.contains("later"), "{}", run.stdout);
 }
 
@@ -123,8 +115,7 @@ fn followed_files_are_freed_once_they_are_printed() {
     let mut terminal = Terminal::shell(&line, 80, 200);
     let screen = terminal.wait("the late response", |screen| {
         let text = screen.contents();
-        text.lines()
-            .any(|it| it.contains("slow") && it.contains(" answered"))
+        text.lines().any(|it| it.contains("slow") && it.contains(" answered"))
             && text.matches("bulk").count() == 3 * N_PER_WINDOW
     });
     terminal.send("\x03");
@@ -163,22 +154,13 @@ fn embedded_secrets_outlast_their_block() {
     }
     // Two windows of packets that are not IP, at the time of the first one.
     let (high, low) = (word(first_packet + 12), word(first_packet + 16));
-    let mut filler = [6, 60_032, 0, high, low, 60_000, 60_000]
-        .map(u32::to_le_bytes)
-        .concat();
+    let mut filler = [6, 60_032, 0, high, low, 60_000, 60_000].map(u32::to_le_bytes).concat();
     filler.resize(60_028, 0);
     filler.extend(60_032_u32.to_le_bytes());
     let (head, packets) = sample.split_at(first_packet);
-    let list = |input: &[u8]| {
-        kafscope(
-            &["list", "-", "--window=4M", "--json", "--columns=n,api"],
-            input,
-        )
-    };
+    let list =
+        |input: &[u8]| kafscope(&["list", "-", "--window=4M", "--json", "--columns=n,api"], input);
     let expected = lines(&list(&sample));
     assert!(!expected.is_empty());
-    assert_eq!(
-        lines(&list(&[head, &filler.repeat(140), packets].concat())),
-        expected
-    );
+    assert_eq!(lines(&list(&[head, &filler.repeat(140), packets].concat())), expected);
 }

@@ -181,19 +181,11 @@ fn a_compressed_segment_is_read_like_any_other() {
     let (_truncated, path) = file("0.log.gz", &complete[..complete.len() - 12]);
     let run = kafscope(&["list", &path], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("gzip but cannot be decompressed"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("gzip but cannot be decompressed"), "{}", run.stderr);
     let (_text, path) = file("text.gz", &gzip(b"no segment, no capture, a text"));
     let run = kafscope(&["list", &path], "");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("is not a packet capture"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("is not a packet capture"), "{}", run.stderr);
 }
 
 #[test]
@@ -261,14 +253,7 @@ fn stats_summarises_a_segment() {
     let stats: Json = serde_json::from_str(&run.stdout).unwrap();
     let of = |name: &str| stats[name].clone();
     assert_eq!(
-        [
-            "batches",
-            "records",
-            "base_offset",
-            "last_offset",
-            "missing_offsets"
-        ]
-        .map(of),
+        ["batches", "records", "base_offset", "last_offset", "missing_offsets"].map(of),
         [4, 45, 10, 60, 6].map(Json::from)
     );
     assert_eq!(of("preallocated"), 5_000);
@@ -279,22 +264,14 @@ fn stats_summarises_a_segment() {
     assert_eq!(names, [&Json::Null, &"zstd".into()]);
     assert_eq!(codecs[1]["records"], 40);
     let text = kafscope(&["stats", &path], "").stdout;
-    assert!(
-        text.contains("offsets 10 to 60, of which 6 are missing"),
-        "{text}"
-    );
+    assert!(text.contains("offsets 10 to 60, of which 6 are missing"), "{text}");
     assert!(text.contains("  zstd         1       40"), "{text}");
     assert_eq!(kafscope(&["stats", "--groups", &path], "").status, 2);
 }
 
 #[test]
 fn detects_a_segment_with_a_corrupt_first_batch() {
-    let valid = [
-        batch(10, 3).bytes(),
-        batch(13, 40).bytes(),
-        batch(53, 1).bytes(),
-    ]
-    .concat();
+    let valid = [batch(10, 3).bytes(), batch(13, 40).bytes(), batch(53, 1).bytes()].concat();
     let first = batch(10, 3).bytes().len();
     let mut flipped = valid.clone();
     flipped[first - 3] ^= 1;
@@ -322,11 +299,7 @@ fn detects_a_segment_with_a_corrupt_first_batch() {
         assert_eq!(text.status, 1, "{name}");
         let stats = kafscope(&["stats", "--json", &path], "").stdout;
         let stats: Json = serde_json::from_str(&stats).unwrap();
-        assert_eq!(
-            (&stats["batches"], &stats["malformed"]),
-            (&3.into(), &1.into()),
-            "{name}"
-        );
+        assert_eq!((&stats["batches"], &stats["malformed"]), (&3.into(), &1.into()), "{name}");
     }
     // One valid batch is enough if the file is named like a segment.
     let alone = [[0xa5; 777].as_slice(), &batch(13, 4).bytes()].concat();
@@ -339,28 +312,14 @@ fn detects_a_segment_with_a_corrupt_first_batch() {
 /// Kafka messages can contain batches too, but start with a size prefix.
 #[test]
 fn messages_containing_batches_are_not_segments() {
-    let body = [
-        [1; 40].as_slice(),
-        &batch(10, 3).bytes(),
-        &batch(13, 4).bytes(),
-    ]
-    .concat();
+    let body = [[1; 40].as_slice(), &batch(10, 3).bytes(), &batch(13, 4).bytes()].concat();
     let frame = [&(body.len() as u32).to_be_bytes(), body.as_slice()].concat();
     assert!(!Segment::is_segment(&frame, false));
-    assert!(!Segment::is_segment(
-        &[frame.clone(), frame.clone()].concat(),
-        true
-    ));
-    assert!(!Segment::is_segment(
-        &[&frame, &frame[..90]].concat(),
-        false
-    ));
+    assert!(!Segment::is_segment(&[frame.clone(), frame.clone()].concat(), true));
+    assert!(!Segment::is_segment(&[&frame, &frame[..90]].concat(), false));
     // A message without its size prefix: data follows the batches, or their length precedes them.
     let tail = [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0];
-    assert!(!Segment::is_segment(
-        &[body.as_slice(), &tail].concat(),
-        false
-    ));
+    assert!(!Segment::is_segment(&[body.as_slice(), &tail].concat(), false));
     let batches = &body[40..];
     let len = batches.len();
     assert!(!Segment::is_segment(
@@ -389,12 +348,7 @@ fn tar_header(magic: &[u8], wrong_by: u32) -> Vec<u8> {
 
 #[test]
 fn an_archive_ending_in_a_segment_is_not_a_segment() {
-    let batches = [
-        batch(10, 3).bytes(),
-        batch(13, 40).bytes(),
-        batch(53, 1).bytes(),
-    ]
-    .concat();
+    let batches = [batch(10, 3).bytes(), batch(13, 40).bytes(), batch(53, 1).bytes()].concat();
     let in_tar = |magic: &[u8], wrong_by: u32| {
         let mut bytes = [tar_header(magic, wrong_by).as_slice(), &batches].concat();
         bytes.resize(bytes.len().next_multiple_of(512) + 1024, 0);
@@ -403,18 +357,12 @@ fn an_archive_ending_in_a_segment_is_not_a_segment() {
     // The POSIX, GNU and pre-POSIX formats.
     for magic in [b"ustar\x0000".as_slice(), b"ustar  \0", b""] {
         for is_named in [true, false] {
-            assert!(
-                !Segment::is_segment(&in_tar(magic, 0), is_named),
-                "{magic:?}"
-            );
+            assert!(!Segment::is_segment(&in_tar(magic, 0), is_named), "{magic:?}");
         }
     }
     assert!(Segment::is_segment(&in_tar(b"", 1), false));
     for prefix in [b"!<arch>\n".as_slice(), b"070701"] {
-        assert!(
-            !Segment::is_segment(&[prefix, &batches].concat(), false),
-            "{prefix:?}"
-        );
+        assert!(!Segment::is_segment(&[prefix, &batches].concat(), false), "{prefix:?}");
     }
 }
 
@@ -424,10 +372,7 @@ fn a_size_spanning_two_batches_hides_neither() {
     let mut damaged = [a.as_slice(), &b].concat();
     let size = (damaged.len() - 12) as u32;
     damaged[8..12].copy_from_slice(&size.to_be_bytes());
-    let expected = format!(
-        "wrong batch size: another batch starts inside it at byte {};",
-        a.len()
-    );
+    let expected = format!("wrong batch size: another batch starts inside it at byte {};", a.len());
     // Followed by nothing, by an offset gap, or by preallocated zeros.
     for end in [vec![], batch(99, 2).bytes(), vec![0; 4096]] {
         let text = findings(&[damaged.as_slice(), &end].concat());
@@ -485,15 +430,9 @@ fn a_corrupt_size_is_reported_and_hides_no_batch() {
         assert!(text.contains(&expected), "{size}: {text}");
         assert!(text.contains("1 error in 5 batches"), "{text}");
     }
-    for bytes in [
-        b"what a log writes instead of a batch".as_slice(),
-        &[0xff; 100],
-    ] {
+    for bytes in [b"what a log writes instead of a batch".as_slice(), &[0xff; 100]] {
         let text = findings(&[first.as_slice(), bytes].concat());
-        let expected = format!(
-            "no batch starts here; skipped {} bytes from byte",
-            bytes.len()
-        );
+        let expected = format!("no batch starts here; skipped {} bytes from byte", bytes.len());
         assert!(text.contains(&expected), "{text}");
     }
     for len in [8, 11, 12, 16, 17, 60, 65] {
@@ -518,21 +457,12 @@ fn check_reports_an_unknown_magic() {
 fn rejects_options_that_apply_only_to_captures() {
     let (_dir, path) = file("0.log", &segment());
     for (args, subject) in [
-        (
-            ["stats", "--keylog", "k", "--top", "3"].as_slice(),
-            "--keylog and --top apply",
-        ),
+        (["stats", "--keylog", "k", "--top", "3"].as_slice(), "--keylog and --top apply"),
         (&["stats", "--sort", "bytes"], "--sort applies"),
-        (
-            &["stats", "--port", "9092", "--groups", "--buckets", "3"],
-            "",
-        ),
+        (&["stats", "--port", "9092", "--groups", "--buckets", "3"], ""),
         (&["stats", "--buckets", "20"], "--buckets applies"),
         (&["check", "--port", "9092"], "--port applies"),
-        (
-            &["check", "--slow", "1", "--filter", "n > 1"],
-            "--filter and --slow apply",
-        ),
+        (&["check", "--slow", "1", "--filter", "n > 1"], "--filter and --slow apply"),
         (
             &["list", "--port", "9092", "--follow", "--limit", "1"],
             "--port, --follow and --limit apply",
@@ -542,12 +472,7 @@ fn rejects_options_that_apply_only_to_captures() {
     ] {
         let number = ["1"];
         let numbers = number.iter().filter(|_| args[0] == "show");
-        let args: Vec<&str> = args
-            .iter()
-            .chain([&&*path])
-            .chain(numbers)
-            .copied()
-            .collect();
+        let args: Vec<&str> = args.iter().chain([&&*path]).chain(numbers).copied().collect();
         let run = kafscope(&args, "");
         assert_eq!((run.status, &*run.stdout), (2, ""), "{args:?}");
         let expected = format!("; {subject} only to captures");
@@ -558,10 +483,7 @@ fn rejects_options_that_apply_only_to_captures() {
         }
     }
     let plain = kafscope(&["stats", &path], "").stdout;
-    assert_eq!(
-        kafscope(&["stats", "--all", "--wide", &path], "").stdout,
-        plain
-    );
+    assert_eq!(kafscope(&["stats", "--all", "--wide", &path], "").stdout, plain);
 }
 
 #[test]
@@ -571,11 +493,7 @@ fn captures_and_segments_have_different_stats_tables() {
     let codec = kafscope(&["stats", "--by", "codec", &path], "");
     assert_eq!((codec.status, codec.stdout), (0, plain));
     let both = kafscope(&["stats", "--by", "codec,api", &path], "");
-    assert!(
-        both.stderr.contains("only supports --by codec"),
-        "{}",
-        both.stderr
-    );
+    assert!(both.stderr.contains("only supports --by codec"), "{}", both.stderr);
     let run = kafscope(&["stats", "--by", "api,codec", "samples/topics.pcap"], "");
     assert_eq!((run.status, &*run.stdout), (2, ""));
     let expected = "--by codec requires a log segment; captures support api, client, topic";
@@ -591,30 +509,19 @@ fn a_negative_count_is_not_treated_as_a_compressed_message_set() {
     assert!(text.contains(", 44 records, 1 malformed\n"), "{text}");
     let run = kafscope(&["stats", "--json", &path], "");
     let stats: Json = serde_json::from_str(&run.stdout).unwrap();
-    assert_eq!(
-        (&stats["records"], &stats["uncounted"]),
-        (&44.into(), &0.into())
-    );
+    assert_eq!((&stats["records"], &stats["uncounted"]), (&44.into(), &0.into()));
 }
 
 #[test]
 fn check_reports_segment_problems() {
     let (_dir, path) = file("0.log", &segment());
     let valid = kafscope(&["check", &path], "");
-    assert_eq!(
-        (valid.status, &*valid.stdout),
-        (0, "nothing found in 3 batches\n")
-    );
+    assert_eq!((valid.status, &*valid.stdout), (0, "nothing found in 3 batches\n"));
     let mut damaged = batch(54, 2).bytes();
     // A letter of the last value.
     *damaged.iter_mut().nth_back(1).unwrap() ^= 1;
-    let bytes = [
-        segment(),
-        batch(60, 1).bytes(),
-        damaged,
-        batch(70, 1).bytes()[..65].to_vec(),
-    ]
-    .concat();
+    let bytes =
+        [segment(), batch(60, 1).bytes(), damaged, batch(70, 1).bytes()[..65].to_vec()].concat();
     let (_dir, path) = file("0.log", &bytes);
     let run = kafscope(&["check", "--json", &path], "");
     assert_eq!(run.status, 1);
@@ -640,14 +547,8 @@ fn check_reports_segment_problems() {
         assert_eq!(line.get("connections"), None);
     }
     let all = kafscope(&["check", "--all", &path], "").stdout;
-    assert!(
-        all.contains("batch 6, offsets: offsets 56 to 69 are missing"),
-        "{all}"
-    );
+    assert!(all.contains("batch 6, offsets: offsets 56 to 69 are missing"), "{all}");
     let text = kafscope(&["check", &path], "").stdout;
-    assert!(
-        text.contains("2 errors, 1 warning, 1 note in 6 batches"),
-        "{text}"
-    );
+    assert!(text.contains("2 errors, 1 warning, 1 note in 6 batches"), "{text}");
     assert_eq!(kafscope(&["check", "--slow", "1", &path], "").status, 2);
 }

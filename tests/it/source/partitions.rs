@@ -32,12 +32,7 @@ fn log_dir() -> (TempDir, String) {
     let dir = tempfile::tempdir().unwrap();
     let root = dir.path();
     let first = [batch(96).bytes(), batch(98).bytes()].concat();
-    write(
-        root,
-        "orders-2",
-        100,
-        &batch(100).compressed(Codec::Zstd).bytes(),
-    );
+    write(root, "orders-2", 100, &batch(100).compressed(Codec::Zstd).bytes());
     write(root, "orders-2", 96, &first);
     write(root, "orders-2", 102, b"");
     write(root, "orders-10", 0, &batch(0).bytes());
@@ -54,14 +49,7 @@ fn members(args: &[&str], names: &[&str]) -> Json {
     assert!(run.status < 2, "{}", run.stderr);
     let lines = run.stdout.lines();
     let lines = lines.map(|line| serde_json::from_str::<Json>(line).unwrap());
-    lines
-        .map(|line| {
-            names
-                .iter()
-                .map(|&name| line[name].clone())
-                .collect::<Json>()
-        })
-        .collect()
+    lines.map(|line| names.iter().map(|&name| line[name].clone()).collect::<Json>()).collect()
 }
 
 fn unpacked(path: &str) -> Vec<u8> {
@@ -73,11 +61,7 @@ fn segments_are_read_in_offset_order() {
     let (_dir, partition) = log_dir();
     let [a, b, c] = [96, 100, 102].map(|base| format!("{partition}/{base:020}.log"));
     let pattern = format!("{partition}/*.log");
-    for inputs in [
-        [partition.as_str()].as_slice(),
-        &[&c, &b, &a, &b],
-        &[&pattern],
-    ] {
+    for inputs in [[partition.as_str()].as_slice(), &[&c, &b, &a, &b], &[&pattern]] {
         let args = [&["list", "--json"], inputs].concat();
         assert_eq!(
             members(&args, &["n", "base_offset", "file"]),
@@ -86,11 +70,7 @@ fn segments_are_read_in_offset_order() {
     }
     let shown = kafscope(&["show", &partition, "3", "1", "4"], "");
     assert!(shown.stdout.find("order-101").unwrap() < shown.stdout.find("order-96").unwrap());
-    assert!(
-        shown
-            .stderr
-            .contains("batch 4 not found (valid range: 1 to 3)")
-    );
+    assert!(shown.stderr.contains("batch 4 not found (valid range: 1 to 3)"));
     assert_eq!(shown.status, 1);
 }
 
@@ -141,12 +121,7 @@ fn the_directory_name_or_the_flag_gives_the_topic() {
     let (dir, bytes) = (tempfile::tempdir().unwrap(), unpacked(OFFSETS));
     let is_decoded = |args: &[&str]| kafscope(args, "").stdout.contains("GroupMetadataKey");
     for suffix in ["", ".0f3c-delete", ".0f3c-future"] {
-        let path = write(
-            dir.path(),
-            &format!("__consumer_offsets-3{suffix}"),
-            0,
-            &bytes,
-        );
+        let path = write(dir.path(), &format!("__consumer_offsets-3{suffix}"), 0, &bytes);
         assert!(is_decoded(&["show", &path, "1"]), "{suffix}");
     }
     let inside = Command::new(env!("CARGO_BIN_EXE_kafscope"))
@@ -156,20 +131,9 @@ fn the_directory_name_or_the_flag_gives_the_topic() {
     assert!(String::from_utf8_lossy(&inside.unwrap().stdout).contains("GroupMetadataKey"));
     let copy = write(dir.path(), "copy", 0, &bytes);
     assert!(!is_decoded(&["show", &copy, "1"]));
-    assert!(is_decoded(&[
-        "show",
-        &copy,
-        "1",
-        "--topic",
-        "__consumer_offsets"
-    ]));
+    assert!(is_decoded(&["show", &copy, "1", "--topic", "__consumer_offsets"]));
     let hex: String = bytes[..110].iter().map(|b| format!("{b:02x}")).collect();
-    assert!(is_decoded(&[
-        "decode",
-        &hex,
-        "--topic",
-        "__consumer_offsets"
-    ]));
+    assert!(is_decoded(&["decode", &hex, "--topic", "__consumer_offsets"]));
 }
 
 #[test]
@@ -197,11 +161,7 @@ fn batches_are_exported_by_number() {
     assert!(redacted.contains("batch 3") && !redacted.contains("order-9"));
     let segment = format!("{partition}/{:020}.log", 96);
     let run = export(&["--format", "json", "-o", &segment]);
-    assert!(
-        run.stderr.contains("refusing to overwrite"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("refusing to overwrite"), "{}", run.stderr);
 }
 
 #[test]

@@ -48,10 +48,7 @@ impl Wire {
         let mut tcp = ip.tcp(ports[from], ports[to], seq, self.window);
         for flag in flags.chars() {
             tcp = match flag {
-                'S' => tcp
-                    .syn()
-                    .options(&[TcpOptionElement::WindowScale(2)])
-                    .unwrap(),
+                'S' => tcp.syn().options(&[TcpOptionElement::WindowScale(2)]).unwrap(),
                 'A' => tcp.ack(self.initial[to].wrapping_add(ack)),
                 'F' => tcp.fin(),
                 _ => tcp.rst(),
@@ -63,8 +60,7 @@ impl Wire {
         self.micros += 100;
         let (seconds, micros) = (self.micros / 1_000_000, self.micros % 1_000_000);
         let header = [seconds, micros, captured as u32, frame.len() as u32].map(u32::to_le_bytes);
-        self.packets
-            .push([header.as_flattened(), &frame[..captured]].concat());
+        self.packets.push([header.as_flattened(), &frame[..captured]].concat());
     }
 
     fn segments(&self, connection: &str) -> Vec<Json> {
@@ -85,9 +81,7 @@ fn column(segments: &[Json], name: &str) -> Json {
 /// The packet number and analysis of each flagged segment.
 fn flagged(segments: &[Json]) -> Json {
     let flagged = segments.iter().filter(|it| it["analysis"] != json!([]));
-    flagged
-        .map(|it| json!([it["packet"], it["analysis"]]))
-        .collect()
+    flagged.map(|it| json!([it["packet"], it["analysis"]])).collect()
 }
 
 fn show(args: &[&str]) -> Vec<Json> {
@@ -98,10 +92,7 @@ fn show(args: &[&str]) -> Vec<Json> {
 fn lists_a_connection_from_its_handshake_to_its_close() {
     let segments = show(&[CLUSTER, "--connection", "11"]);
     assert_eq!(segments.len(), 42);
-    assert_eq!(
-        column(&segments[..3], "flags"),
-        json!([["SYN"], ["SYN", "ACK"], ["ACK"]])
-    );
+    assert_eq!(column(&segments[..3], "flags"), json!([["SYN"], ["SYN", "ACK"], ["ACK"]]));
     assert_eq!(segments[41]["packet"], 280);
     assert_eq!(flagged(&segments), json!([[239, ["retransmission"]]]));
     let text = kafscope(&["show", CLUSTER, "--connection", "11"], "").stdout;
@@ -124,12 +115,7 @@ fn a_response_has_the_segments_from_its_request_to_its_acknowledgment() {
 
 #[test]
 fn segments_carry_every_byte_that_provenance_attributes_to_their_packet() {
-    for path in [
-        CLUSTER,
-        "samples/tls.pcapng",
-        "samples/malformed.pcap",
-        "samples/tcpdump.txt",
-    ] {
+    for path in [CLUSTER, "samples/tls.pcapng", "samples/malformed.pcap", "samples/tcpdump.txt"] {
         let messages = show(&[path, "--filter", "true", "--provenance"]);
         assert!(!messages.is_empty(), "{path}");
         for message in &messages {
@@ -139,9 +125,7 @@ fn segments_carry_every_byte_that_provenance_attributes_to_their_packet() {
             };
             for origin in message["provenance"].as_array().unwrap() {
                 let mut segments = message["segments"].as_array().unwrap().iter();
-                let segment = segments
-                    .find(|it| it["packet"] == origin["packet"])
-                    .unwrap();
+                let segment = segments.find(|it| it["packet"] == origin["packet"]).unwrap();
                 let mut carried = segment["carries"].as_array().unwrap().iter().map(range);
                 let own = range(origin);
                 assert!(
@@ -186,15 +170,9 @@ fn classifies_retransmissions_and_reordering() {
         ])
     );
     let duplicates = segments.iter().filter(|it| it["duplicate"] == true);
-    assert_eq!(
-        column(&Vec::from_iter(duplicates.cloned()), "packet"),
-        json!([11, 13])
-    );
+    assert_eq!(column(&Vec::from_iter(duplicates.cloned()), "packet"), json!([11, 13]));
     let carried = json!([{"exchange": 1, "direction": "request", "offset": 8, "size": 7}]);
-    assert_eq!(
-        (&segments[3]["seq"], &segments[3]["carries"]),
-        (&json!(9), &carried)
-    );
+    assert_eq!((&segments[3]["seq"], &segments[3]["carries"]), (&json!(9), &carried));
     assert_eq!(segments[13]["carries"], json!([]));
 }
 
@@ -211,10 +189,7 @@ fn shows_a_full_and_a_zero_window() {
     wire.send(SERVER, "A", 9, 16, &RESPONSE[8..9]);
     wire.send(CLIENT, "A", 16, 9, b"");
     let segments = wire.segments("1");
-    assert_eq!(
-        column(&segments, "window"),
-        json!([100, 100, 400, 8, 8, 0, 200, 200])
-    );
+    assert_eq!(column(&segments, "window"), json!([100, 100, 400, 8, 8, 0, 200, 200]));
     assert_eq!(
         flagged(&segments),
         json!([
@@ -241,10 +216,7 @@ fn lists_lost_and_truncated_bytes_in_their_place() {
     assert_eq!(column(&segments, "missing"), json!([0, 0, 0, 0, 4, 2, 0]));
     assert_eq!(
         flagged(&segments),
-        json!([
-            [null, ["lost"]],
-            [5, ["previous-segment-not-captured", "truncated"]]
-        ])
+        json!([[null, ["lost"]], [5, ["previous-segment-not-captured", "truncated"]]])
     );
     assert_eq!(segments[4]["seq"], 31);
     assert_eq!(segments[4]["carries"][0]["offset"], 10);
@@ -261,10 +233,7 @@ fn separates_connections_on_the_same_ports_even_without_exchanges() {
     wire.initial = [900_000_000, 80_000_000];
     wire.handshake();
     let refused = wire.segments("1");
-    assert_eq!(
-        column(&refused, "flags"),
-        json!([["SYN"], ["SYN"], ["RST", "ACK"]])
-    );
+    assert_eq!(column(&refused, "flags"), json!([["SYN"], ["SYN"], ["RST", "ACK"]]));
     assert_eq!(flagged(&refused), json!([[2, ["retransmission"]]]));
     assert_eq!(column(&wire.segments("2"), "packet"), json!([4, 5, 6]));
 }
@@ -291,8 +260,5 @@ fn rejects_a_connection_that_does_not_exist_or_comes_with_exchanges() {
     let run = kafscope(&["show", CLUSTER, "--connection", "999"], "");
     assert_eq!((run.status, run.stdout.as_str()), (1, ""));
     assert!(run.stderr.contains("there is no connection 999"));
-    assert_eq!(
-        kafscope(&["show", CLUSTER, "3", "--connection", "1"], "").status,
-        2
-    );
+    assert_eq!(kafscope(&["show", CLUSTER, "3", "--connection", "1"], "").status, 2);
 }

@@ -22,11 +22,7 @@ pub(crate) struct Audit {
 
 impl Audit {
     pub(crate) fn new(len: usize) -> Audit {
-        Audit {
-            next: vec![0],
-            lens: vec![len],
-            ..Audit::default()
-        }
+        Audit { next: vec![0], lens: vec![len], ..Audit::default() }
     }
 
     /// Checks that every compound is closed and every byte is covered.
@@ -35,10 +31,7 @@ impl Audit {
         assert_eq!(self.next, self.lens, "bytes not covered by a leaf");
         for problem in &self.problems {
             let len = self.lens[usize::from(problem.span.buffer.0)];
-            assert!(
-                problem.span.end() <= len,
-                "{problem:?} extends past its buffer"
-            );
+            assert!(problem.span.end() <= len, "{problem:?} extends past its buffer");
             assert!(!problem.message.is_empty());
         }
         self.problems
@@ -61,21 +54,13 @@ impl Sink for Audit {
         let next = &mut self.next[usize::from(span.buffer.0)];
         assert_eq!(*next, span.at, "{} leaves a gap or overlaps", node.name);
         *next = span.end();
-        assert!(
-            !self.open.is_empty(),
-            "leaf {} is outside any compound",
-            node.name
-        );
+        assert!(!self.open.is_empty(), "leaf {} is outside any compound", node.name);
     }
 
     fn leave(&mut self, at: usize) {
         let (buffer, start) = self.open.pop().expect("an open compound");
         assert!(start <= at);
-        assert_eq!(
-            self.next[usize::from(buffer.0)],
-            at,
-            "a compound ends at the wrong offset"
-        );
+        assert_eq!(self.next[usize::from(buffer.0)], at, "a compound ends at the wrong offset");
     }
 
     fn problem(&mut self, problem: Problem) {

@@ -57,9 +57,7 @@ impl Batch {
         self.records.extend(content);
         self.last_offset_delta = self.count;
         self.count += 1;
-        self.max_timestamp = self
-            .max_timestamp
-            .max(self.base_timestamp + timestamp_delta);
+        self.max_timestamp = self.max_timestamp.max(self.base_timestamp + timestamp_delta);
         self
     }
 

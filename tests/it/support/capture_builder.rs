@@ -72,12 +72,7 @@ impl Traffic {
         let plan = catalogue.api_plan(api, Direction::Request, version);
         let values = body(plan.unwrap(), values).unwrap();
         self.n_requests += 1;
-        let pending = PendingRequest {
-            connection,
-            api,
-            version,
-            correlation_id: self.n_requests,
-        };
+        let pending = PendingRequest { connection, api, version, correlation_id: self.n_requests };
         let id = pending.correlation_id;
         let frame = request_frame(catalogue, api, version, id, Some(client), &values);
         self.send(connection, Direction::Request, &frame);
@@ -136,20 +131,8 @@ impl Traffic {
     /// Opens a new connection between the endpoints of a closed one.
     pub(crate) fn reopen(&mut self, connection: u8) {
         let [client, server] = self.next[&connection].map(|seq| seq + 1_000_000);
-        self.packet(
-            connection,
-            Direction::Request,
-            [client, 0],
-            SegmentKind::Syn,
-            &[],
-        );
-        self.packet(
-            connection,
-            Direction::Response,
-            [client + 1, server],
-            SegmentKind::Syn,
-            &[],
-        );
+        self.packet(connection, Direction::Request, [client, 0], SegmentKind::Syn, &[]);
+        self.packet(connection, Direction::Response, [client + 1, server], SegmentKind::Syn, &[]);
         self.next.insert(connection, [client + 1, server + 1]);
     }
 
@@ -157,20 +140,8 @@ impl Traffic {
     pub(crate) fn send(&mut self, connection: u8, direction: Direction, bytes: &[u8]) {
         if let Entry::Vacant(entry) = self.next.entry(connection) {
             entry.insert([1_001, 5_001]);
-            self.packet(
-                connection,
-                Direction::Request,
-                [1_000, 0],
-                SegmentKind::Syn,
-                &[],
-            );
-            self.packet(
-                connection,
-                Direction::Response,
-                [1_001, 5_000],
-                SegmentKind::Syn,
-                &[],
-            );
+            self.packet(connection, Direction::Request, [1_000, 0], SegmentKind::Syn, &[]);
+            self.packet(connection, Direction::Response, [1_001, 5_000], SegmentKind::Syn, &[]);
         }
         for segment in bytes.chunks(1_400) {
             let next = self.next[&connection];
@@ -249,9 +220,7 @@ impl Traffic {
 pub(crate) fn lines(run: &Run) -> Vec<Json> {
     assert_ne!(run.status, 2, "{}", run.stderr);
     let lines = run.stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 /// The values of `field` in the lines of type `ty`.

@@ -13,12 +13,10 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The name of an installed Chromium executable.
 fn chromium() -> Option<&'static str> {
-    ["chromium", "chromium-browser", "google-chrome"]
-        .into_iter()
-        .find(|name| {
-            let version = Command::new(name).arg("--version").output();
-            version.is_ok_and(|version| version.status.success())
-        })
+    ["chromium", "chromium-browser", "google-chrome"].into_iter().find(|name| {
+        let version = Command::new(name).arg("--version").output();
+        version.is_ok_and(|version| version.status.success())
+    })
 }
 
 /// Whether this process runs as root, judging by the owner of a directory that it created.
@@ -38,15 +36,9 @@ fn is_root(_: &Path) -> bool {
 /// Without Chromium, panics if `CI` is set and otherwise returns `None`.
 pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
     let Some(browser) = chromium() else {
-        assert!(
-            env::var_os("CI").is_none(),
-            "Chromium is required when CI is set"
-        );
+        assert!(env::var_os("CI").is_none(), "Chromium is required when CI is set");
         // The test harness would capture `eprintln!` and hide it, because the test passes.
-        #[allow(
-            clippy::explicit_write,
-            reason = "the test harness captures `eprintln!`"
-        )]
+        #[allow(clippy::explicit_write, reason = "the test harness captures `eprintln!`")]
         writeln!(io::stderr(), "skipped: Chromium is not installed").unwrap();
         return None;
     };
@@ -66,10 +58,7 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
         // Chromium refuses to run as root with its sandbox enabled.
         .args(is_root(dir.path()).then_some("--no-sandbox"))
         .args(["--disable-dev-shm-usage", "--virtual-time-budget=5000"])
-        .arg(format!(
-            "--user-data-dir={}",
-            dir.path().join("profile").display()
-        ))
+        .arg(format!("--user-data-dir={}", dir.path().join("profile").display()))
         .args(["--window-size=1600,1000", "--dump-dom"])
         .arg(format!("file://{}{fragment}", path.display()))
         .stdin(Stdio::null())
@@ -101,29 +90,19 @@ pub(crate) fn observations(page: &str, harness: &str) -> Option<Vec<String>> {
     let end = policy + page[policy..].find(">\n").unwrap();
     let page = format!("{}{}{harness}", &page[..policy], &page[end + 2..]);
     let document = document(&page, "")?;
-    let observations = document
-        .split("data-seen=\"")
-        .nth(1)
-        .expect("the harness script should have run");
+    let observations =
+        document.split("data-seen=\"").nth(1).expect("the harness script should have run");
     let observations = observations.split('"').next().unwrap();
     Some(observations.split(" | ").map(str::to_owned).collect())
 }
 
 /// The start tags of the selected elements.
 pub(crate) fn selected_tags(document: &str) -> Vec<&str> {
-    let tags = document
-        .split('<')
-        .map(|tag| tag.split('>').next().unwrap());
+    let tags = document.split('<').map(|tag| tag.split('>').next().unwrap());
     tags.filter(|tag| {
         let class = tag.split("class=\"").nth(1);
-        class.is_some_and(|class| {
-            class
-                .split('"')
-                .next()
-                .unwrap()
-                .split(' ')
-                .any(|c| c == "chosen")
-        })
+        class
+            .is_some_and(|class| class.split('"').next().unwrap().split(' ').any(|c| c == "chosen"))
     })
     .collect()
 }

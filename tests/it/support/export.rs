@@ -55,9 +55,7 @@ pub(crate) fn capture(requests: &[Vec<u8>]) -> Vec<u8> {
     packets.iter().for_each(|packet| survey.observe(packet));
     let mut file = Vec::new();
     let mut writer = CaptureWriter::new(&mut file, survey, &[]).unwrap();
-    packets
-        .iter()
-        .for_each(|packet| writer.packet(packet).unwrap());
+    packets.iter().for_each(|packet| writer.packet(packet).unwrap());
     writer.finish().unwrap();
     file
 }

@@ -32,7 +32,5 @@ pub(crate) fn matching_numbers(session: &Session, filter: &str) -> Vec<u32> {
 pub(crate) fn lines(args: &[&str]) -> Vec<Json> {
     let run = kafscope(args, "");
     let lines = run.stdout.lines();
-    lines
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
 }

@@ -20,18 +20,8 @@ const VOID: [&str; 3] = ["meta", "br", "hr"];
 const RAW: [&str; 2] = ["script", "style"];
 
 /// Elements that can run code or load a resource.
-const ACTIVE: [&str; 10] = [
-    "iframe",
-    "object",
-    "embed",
-    "img",
-    "link",
-    "base",
-    "form",
-    "input",
-    "foreignObject",
-    "image",
-];
+const ACTIVE: [&str; 10] =
+    ["iframe", "object", "embed", "img", "link", "base", "form", "input", "foreignObject", "image"];
 
 /// Parses a self-contained page into its elements, in document order.
 ///
@@ -40,10 +30,7 @@ const ACTIVE: [&str; 10] = [
 pub(crate) fn elements(text: &str) -> Vec<Element> {
     let all = parsed(text);
     let ids: BTreeSet<&str> = ids(&all).collect();
-    for value in all
-        .iter()
-        .filter_map(|element| element.attributes.get("href"))
-    {
+    for value in all.iter().filter_map(|element| element.attributes.get("href")) {
         let id = value.strip_prefix('#').expect("a link within the page");
         assert!(ids.contains(id), "{value} is a broken link");
     }
@@ -52,9 +39,7 @@ pub(crate) fn elements(text: &str) -> Vec<Element> {
 
 /// The `id` attributes of the elements.
 pub(crate) fn ids(all: &[Element]) -> impl Iterator<Item = &str> {
-    let ids = all
-        .iter()
-        .filter_map(|element| element.attributes.get("id"));
+    let ids = all.iter().filter_map(|element| element.attributes.get("id"));
     ids.map(String::as_str)
 }
 
@@ -127,14 +112,8 @@ fn tag_end(tag: &str) -> usize {
 fn element(inside: &str) -> Element {
     let name_end = inside.find(' ').unwrap_or(inside.len());
     let (name, mut rest) = inside.split_at(name_end);
-    assert!(
-        !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric()),
-        "{inside}"
-    );
-    let mut element = Element {
-        name: name.to_owned(),
-        ..Element::default()
-    };
+    assert!(!name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric()), "{inside}");
+    let mut element = Element { name: name.to_owned(), ..Element::default() };
     while !rest.trim_start().is_empty() {
         let attribute = rest.strip_prefix(' ').expect("a space");
         let (key, after) = attribute.split_once("=\"").expect("a quoted value");
@@ -154,10 +133,7 @@ fn element(inside: &str) -> Element {
 fn unescape(text: &str) -> String {
     for c in text.chars() {
         assert!(!c.is_control() || c == '\n', "{c:?} in {text}");
-        assert!(
-            c != '\u{202e}' && c != '\u{feff}' && c != '\u{ffff}',
-            "{c:?}"
-        );
+        assert!(c != '\u{202e}' && c != '\u{feff}' && c != '\u{ffff}', "{c:?}");
     }
     let mut parts = text.split('&');
     let mut out = parts.next().unwrap().to_owned();

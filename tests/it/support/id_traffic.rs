@@ -96,8 +96,5 @@ impl Traffic {
 
 pub(crate) fn opened(session: &Session, n: usize, direction: Direction) -> Tree {
     let exchange = session.index().exchange(n).unwrap();
-    session
-        .open_message(Catalogue::current(), &exchange, direction)
-        .unwrap()
-        .tree
+    session.open_message(Catalogue::current(), &exchange, direction).unwrap().tree
 }

@@ -72,10 +72,7 @@ impl Network {
     pub(crate) fn socket(&mut self, broker: u8, port: u16) -> Socket {
         self.n_sockets += 1;
         Socket {
-            ends: [
-                ([10, 0, 0, 1], 40_000 + self.n_sockets),
-                ([10, 0, 1, broker], port),
-            ],
+            ends: [([10, 0, 0, 1], 40_000 + self.n_sockets), ([10, 0, 1, broker], port)],
             next: [1_000, 5_000],
             window: 65_535,
         }
@@ -146,9 +143,7 @@ impl Network {
     pub(crate) fn findings(&self) -> Vec<Json> {
         let mut findings = lines(&kafscope(&["check", "--json", "-"], &self.file));
         findings.retain(|line| {
-            line["severity"]
-                .as_str()
-                .is_some_and(|severity| severity != "note")
+            line["severity"].as_str().is_some_and(|severity| severity != "note")
                 || line["kind"] == "connection-churn"
         });
         findings

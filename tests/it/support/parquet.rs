@@ -60,11 +60,7 @@ pub(crate) fn cell(field: &Field) -> Json {
         Field::ListInternal(list) => list.elements().iter().map(cell).collect(),
         Field::Group(row) => {
             let members = row.get_column_iter();
-            Json::Object(
-                members
-                    .map(|(name, field)| (name.clone(), cell(field)))
-                    .collect(),
-            )
+            Json::Object(members.map(|(name, field)| (name.clone(), cell(field))).collect())
         }
         other => panic!("unexpected column type: {other:?}"),
     }

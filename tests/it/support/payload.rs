@@ -38,12 +38,7 @@ pub(crate) fn decoded(name: &str, version: i16, bytes: &[u8]) -> (Tree, Json) {
 pub(crate) fn decode_with_embedded(name: &str, version: i16, bytes: &[u8]) -> Json {
     let audited = |bytes: &[u8]| {
         let mut audit = Audit::new(bytes.len());
-        structure(
-            plan(name, version),
-            StructurePrefix::None,
-            bytes,
-            &mut audit,
-        );
+        structure(plan(name, version), StructurePrefix::None, bytes, &mut audit);
         audit.finish()
     };
     audited(bytes);

@@ -41,14 +41,6 @@ pub(crate) fn kafscope(args: &[&str], input: impl AsRef<[u8]>) -> Run {
 /// A message as the program prints it, with all parts and no truncation.
 pub(crate) fn text(tree: &Tree) -> String {
     let mut text = String::new();
-    message(
-        &mut text,
-        tree,
-        Parts::All,
-        Truncation::Wide,
-        Palette::Plain,
-        |_| None,
-    )
-    .unwrap();
+    message(&mut text, tree, Parts::All, Truncation::Wide, Palette::Plain, |_| None).unwrap();
     text
 }

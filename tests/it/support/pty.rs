@@ -45,11 +45,7 @@ struct SharedScreen {
 }
 
 fn size(columns: u16, rows: u16) -> PtySize {
-    PtySize {
-        rows,
-        cols: columns,
-        ..PtySize::default()
-    }
+    PtySize { rows, cols: columns, ..PtySize::default() }
 }
 
 fn cells(n: u16) -> NonZeroU16 {
@@ -83,9 +79,7 @@ impl Terminal {
         for variable in ["XDG_STATE_HOME", "XDG_CONFIG_HOME", "NO_COLOR"] {
             command.env_remove(variable);
         }
-        let pair = native_pty_system()
-            .openpty(size(columns, rows))
-            .expect("a pseudo-terminal");
+        let pair = native_pty_system().openpty(size(columns, rows)).expect("a pseudo-terminal");
         let child = pair.slave.spawn_command(command).expect("the program");
         let mut output = pair.master.try_clone_reader().expect("a pty reader");
         let shared = Arc::new(SharedScreen {
@@ -109,13 +103,7 @@ impl Terminal {
                 screen.updated.notify_all();
             }
         });
-        Terminal {
-            child,
-            keys,
-            master: pair.master,
-            shared,
-            home,
-        }
+        Terminal { child, keys, master: pair.master, shared, home }
     }
 
     /// The program's home directory.

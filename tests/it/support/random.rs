@@ -40,9 +40,7 @@ impl Random {
 
     pub(crate) fn word(&mut self) -> String {
         let len = 1 + self.below(10);
-        (0..len)
-            .map(|_| char::from(b'a' + self.below(26) as u8))
-            .collect()
+        (0..len).map(|_| char::from(b'a' + self.below(26) as u8)).collect()
     }
 
     /// One field of an Avro record: a string, a number, a null or a union branch.
@@ -69,9 +67,7 @@ impl Random {
         while bytes.len() < len {
             bytes.extend(match kind {
                 1 => format!("{} ", self.word()).into_bytes(),
-                2 => json!({ self.word(): self.word(), "n": len })
-                    .to_string()
-                    .into(),
+                2 => json!({ self.word(): self.word(), "n": len }).to_string().into(),
                 3 => self.avro_field(),
                 5 => (self.below(1 << 12) as u32).to_le_bytes().into(),
                 // Tables of small big-endian numbers, the closest to Kafka's encoding.

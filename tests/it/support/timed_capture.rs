@@ -25,12 +25,8 @@ impl Traffic {
         for word in [0xa1b2_3c4d_u32, 0x0004_0002, 0, 0, 0x0004_0000, 1] {
             file.extend(word.to_le_bytes());
         }
-        let mut traffic = Traffic {
-            file,
-            now: 1_790_000_000_000_000_000,
-            sent: [1000, 5000],
-            correlation_id: 0,
-        };
+        let mut traffic =
+            Traffic { file, now: 1_790_000_000_000_000_000, sent: [1000, 5000], correlation_id: 0 };
         traffic.packet(0, |tcp| tcp.syn(), &[]);
         traffic.packet(1, |tcp| tcp.syn(), &[]);
         traffic

@@ -3,10 +3,7 @@
 use std::{fs, path::Path};
 
 pub(crate) fn fixture_path(name: &str) -> String {
-    format!(
-        "{}/tests/data/captures/{name}.zst",
-        env!("CARGO_MANIFEST_DIR")
-    )
+    format!("{}/tests/data/captures/{name}.zst", env!("CARGO_MANIFEST_DIR"))
 }
 
 pub(crate) fn fixture(name: &str) -> Vec<u8> {

@@ -37,14 +37,10 @@ impl Sample {
                 .unwrap()
         };
         let mut exchanges = Vec::new();
-        for (idx, (api, version)) in [
-            ("ApiVersions", 3),
-            ("Metadata", 12),
-            ("CreateTopics", 7),
-            ("Heartbeat", 4),
-        ]
-        .into_iter()
-        .enumerate()
+        for (idx, (api, version)) in
+            [("ApiVersions", 3), ("Metadata", 12), ("CreateTopics", 7), ("Heartbeat", 4)]
+                .into_iter()
+                .enumerate()
         {
             let key = ApiKey::parse(api).unwrap();
             let id = idx as i32;
@@ -82,11 +78,7 @@ impl Sample {
 
 impl Exchanges for Sample {
     fn status(&self) -> Status {
-        Status {
-            len: self.0.len(),
-            progress: 1.0,
-            ..Status::default()
-        }
+        Status { len: self.0.len(), progress: 1.0, ..Status::default() }
     }
 
     fn seek(
@@ -119,9 +111,7 @@ impl Exchanges for Sample {
     fn row(&self, idx: usize) -> Option<Row> {
         let (api, version) = self.api(idx);
         let size = |side: usize| {
-            self.0[idx][side]
-                .as_ref()
-                .map_or("-".to_owned(), |bytes| bytes.len().to_string())
+            self.0[idx][side].as_ref().map_or("-".to_owned(), |bytes| bytes.len().to_string())
         };
         let [n, time] = [(idx + 1).to_string(), format!("10:00:00.00{idx}")];
         let [api, version] = [api.to_string(), version.to_string()];
@@ -185,11 +175,7 @@ impl Exchanges for Sample {
         let (direction, api, version) = match reading {
             Reading::Captured if side == Side::Request => (Direction::Request, api, version),
             Reading::Captured => (Direction::Response, api, version),
-            Reading::Message {
-                direction,
-                api,
-                version,
-            } => (*direction, *api, *version),
+            Reading::Message { direction, api, version } => (*direction, *api, *version),
             Reading::Structure { .. } => return None,
         };
         let (tree, decoded) =
@@ -272,10 +258,7 @@ impl<E: Exchanges> Session<E> {
         let (first_row, wanted) = self.app.wanted_rows();
         let rows = wanted.into_iter().filter_map(|idx| self.sample.row(idx));
         let rows = rows.collect();
-        effect = self.app.update(Msg::Rows {
-            first: first_row,
-            rows,
-        });
+        effect = self.app.update(Msg::Rows { first: first_row, rows });
         // Load the message of a newly fetched row, and the other side of its exchange.
         while effect != Effect::None {
             let mut replies = Vec::new();
@@ -320,10 +303,7 @@ impl<E: Exchanges> Session<E> {
                 "<shift-right>" => (KeyCode::Right, KeyModifiers::SHIFT),
                 "<shift-left>" => (KeyCode::Left, KeyModifiers::SHIFT),
                 "<ctrl-c>" => (KeyCode::Char('c'), KeyModifiers::CONTROL),
-                key => (
-                    KeyCode::Char(key.chars().next().unwrap()),
-                    KeyModifiers::NONE,
-                ),
+                key => (KeyCode::Char(key.chars().next().unwrap()), KeyModifiers::NONE),
             };
             last = self.send(Msg::Key(KeyEvent::new(code, modifiers)));
         }
@@ -346,12 +326,7 @@ impl<E: Exchanges> Session<E> {
     }
 
     pub(crate) fn mouse(&mut self, kind: MouseEventKind, column: u16, row: u16) {
-        self.send(Msg::Mouse(MouseEvent {
-            kind,
-            column,
-            row,
-            modifiers: KeyModifiers::NONE,
-        }));
+        self.send(Msg::Mouse(MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }));
     }
 
     pub(crate) fn buffer(&self, width: u16, height: u16) -> Buffer {
@@ -386,10 +361,6 @@ impl<E: Exchanges> Session<E> {
 
     pub(crate) fn status(&self) -> String {
         let (width, height) = (200, 50);
-        self.screen(width, height)
-            .lines()
-            .nth(usize::from(height) - 3)
-            .unwrap()
-            .to_owned()
+        self.screen(width, height).lines().nth(usize::from(height) - 3).unwrap().to_owned()
     }
 }

@@ -52,13 +52,7 @@ pub(crate) fn fetch_response(records: &[u8]) -> Json {
 
 pub(crate) fn fetch(traffic: &mut Traffic, connection: u8, client: &str, records: &[u8]) {
     let response = fetch_response(records);
-    traffic.exchange(
-        connection,
-        client,
-        ("Fetch", 12),
-        &fetch_request(),
-        &response,
-    );
+    traffic.exchange(connection, client, ("Fetch", 12), &fetch_request(), &response);
 }
 
 /// Two Produce requests, the second compressed; two consumers; and a rejected Produce request.
@@ -68,20 +62,10 @@ pub(crate) fn shop() -> Traffic {
     let second = |base_offset| orders(base_offset, 17..20).compressed(Codec::Gzip).bytes();
     produce(&mut traffic, 9, &first(0), 100, 0);
     produce(&mut traffic, 9, &second(0), 102, 0);
-    fetch(
-        &mut traffic,
-        2,
-        "billing",
-        &[first(100), second(102)].concat(),
-    );
+    fetch(&mut traffic, 2, "billing", &[first(100), second(102)].concat());
     fetch(&mut traffic, 3, "audit", &second(102));
     let hostile = Batch::new(0, TIMESTAMP)
-        .record(
-            0,
-            Some(b"\xff\x00"),
-            Some("\x1b[2J\u{202e}\n".as_bytes()),
-            &[],
-        )
+        .record(0, Some(b"\xff\x00"), Some("\x1b[2J\u{202e}\n".as_bytes()), &[])
         .record(0, None, None, &[]);
     produce(&mut traffic, 9, &hostile.bytes(), -1, 6);
     traffic

@@ -20,10 +20,7 @@ impl Tui {
     }
 
     pub(crate) fn on(source: SessionSource<'static>, width: u16, height: u16) -> Tui {
-        Tui {
-            session: Session::on(source, width, height),
-            size: (width, height),
-        }
+        Tui { session: Session::on(source, width, height), size: (width, height) }
     }
 
     pub(crate) fn press(&mut self, keys: &str) -> &mut Tui {
@@ -88,11 +85,6 @@ impl Tui {
 /// The rows of the tree, without the scrollbar.
 pub(crate) fn tree_rows(tui: &Tui) -> Vec<String> {
     let text = tui.text();
-    let rows = text
-        .lines()
-        .filter(|line| line.contains("+-") || line.contains("+▸"));
-    Vec::from_iter(rows.map(|row| {
-        row.trim_end_matches(['│', '┃', '!', '╬', '╪', ' '])
-            .to_owned()
-    }))
+    let rows = text.lines().filter(|line| line.contains("+-") || line.contains("+▸"));
+    Vec::from_iter(rows.map(|row| row.trim_end_matches(['│', '┃', '!', '╬', '╪', ' ']).to_owned()))
 }

@@ -45,10 +45,7 @@ fn parts(text: &str) -> Vec<Vec<u8>> {
 
 /// The rows of `list` as CSV with the given columns, and its notes.
 fn list(text: &str, columns: &str) -> (Vec<String>, String) {
-    let run = kafscope(
-        &["export", "-", "--format", "csv", "--columns", columns],
-        text,
-    );
+    let run = kafscope(&["export", "-", "--format", "csv", "--columns", columns], text);
     assert_eq!(run.status, 0, "{}", run.stderr);
     let rows = run.stdout.lines().skip(1).map(str::to_owned);
     (rows.collect(), run.stderr)
@@ -61,10 +58,7 @@ fn escaped(bytes: &[u8]) -> String {
 /// A line of strace output that transfers all of `bytes`.
 fn call(name: &str, descriptor: &str, bytes: &[u8]) -> String {
     let len = bytes.len();
-    format!(
-        "{name}({descriptor}, \"{}\", {len}) = {len}\n",
-        escaped(bytes)
-    )
+    format!("{name}({descriptor}, \"{}\", {len}) = {len}\n", escaped(bytes))
 }
 
 /// A plaintext block of a Java log.
@@ -82,10 +76,7 @@ fn block(thread: &str, is_written: bool, bytes: &[u8]) -> String {
 
 #[test]
 fn every_dump_yields_exactly_the_messages_sent() {
-    for (name, n_connections) in DUMPS
-        .iter()
-        .filter(|(name, _)| !name.starts_with("tcpdump"))
-    {
+    for (name, n_connections) in DUMPS.iter().filter(|(name, _)| !name.starts_with("tcpdump")) {
         let mut expected = [FIND, FOUND, BEAT, BEATEN].repeat(*n_connections);
         expected.sort();
         let text = dump(name);
@@ -128,10 +119,7 @@ fn capture_commands_read_a_dump_from_standard_input() {
         assert!(run.stderr.contains("read as strace output"), "{args:?}");
     }
     let run = kafscope(&["list", "-"], "these words are not a dump\n");
-    assert!(
-        run.stderr
-            .contains("standard input is not a packet capture")
-    );
+    assert!(run.stderr.contains("standard input is not a packet capture"));
 }
 
 #[test]
@@ -187,10 +175,7 @@ fn a_long_gap_does_not_hide_later_exchanges() {
     .concat();
     assert_eq!(parts(&text), [FIND, &start, BEAT, BEATEN]);
     let listed = kafscope(&["list", "-"], text).stdout;
-    assert!(
-        listed.contains("FindCoordinator") && listed.contains("REBALANCE_IN"),
-        "{listed}"
-    );
+    assert!(listed.contains("FindCoordinator") && listed.contains("REBALANCE_IN"), "{listed}");
 }
 
 #[test]
@@ -224,10 +209,7 @@ fn descriptions_separate_equal_descriptors_of_two_processes() {
     assert_eq!(parts(&text), [BEAT, FIND, BEATEN, FOUND]);
     let (mut rows, _) = list(&text, "client,api");
     rows.sort();
-    assert_eq!(
-        rows,
-        ["[::1]:40001,FindCoordinator", "[::1]:40002,Heartbeat"]
-    );
+    assert_eq!(rows, ["[::1]:40001,FindCoordinator", "[::1]:40002,Heartbeat"]);
 }
 
 #[test]
@@ -243,10 +225,7 @@ fn java_threads_may_multiplex_and_share_connections() {
     .concat();
     assert_eq!(parts(&text), [FIND, BEAT, BEATEN, FOUND]);
     let shown = kafscope(&["show", "-", "1", "2"], text).stdout;
-    assert!(
-        shown.contains("broker-3") && shown.contains("REBALANCE_IN"),
-        "{shown}"
-    );
+    assert!(shown.contains("broker-3") && shown.contains("REBALANCE_IN"), "{shown}");
 }
 
 #[test]

@@ -116,22 +116,13 @@ fn identifies_stored_structures() {
     const ID: &str = "6f4c2b1a93d74e58a0c41d2e3f405162";
     const TIME: &str = "0000019b69684600";
     let cases = [
-        (
-            "ConsumerProtocolSubscription",
-            format!("0001 00000001 0006 {ORDERS} ffffffff 00000000"),
-        ),
+        ("ConsumerProtocolSubscription", format!("0001 00000001 0006 {ORDERS} ffffffff 00000000")),
         (
             "ConsumerProtocolAssignment",
             format!("0000 00000001 0006 {ORDERS} 00000001 00000002 ffffffff"),
         ),
-        (
-            "OffsetCommitKey",
-            format!("0001 {GROUP} 0006 {ORDERS} 00000002"),
-        ),
-        (
-            "OffsetCommitValue",
-            format!("0001 000000000000002a 0000 {TIME} {TIME}"),
-        ),
+        ("OffsetCommitKey", format!("0001 {GROUP} 0006 {ORDERS} 00000002")),
+        ("OffsetCommitValue", format!("0001 000000000000002a 0000 {TIME} {TIME}")),
         ("GroupMetadataKey", format!("0002 {GROUP}")),
         (
             "GroupMetadataValue",
@@ -142,10 +133,7 @@ fn identifies_stored_structures() {
             format!("0000 0000000000001b65 0001 0000ea60 00 ffffffff {TIME} {TIME}"),
         ),
         ("TopicRecord", format!("01 02 00 07 {ORDERS} {ID} 00")),
-        (
-            "FeatureLevelRecord",
-            "01 0c 00 11 6d657461646174612e76657273696f6e 0014 00".to_owned(),
-        ),
+        ("FeatureLevelRecord", "01 0c 00 11 6d657461646174612e76657273696f6e 0014 00".to_owned()),
     ];
     for (name, hex) in cases {
         let found = first(&unhex(&hex));
@@ -164,9 +152,7 @@ fn a_malformed_request_with_records_is_not_a_schema_registry_value() {
 fn a_correlation_id_is_not_taken_for_a_throttle_time() {
     let start = "00000001 00000001 000c 676c617a652d6f7264657273 00000001 00000000 0000 \
                  000000000000004d 00000035";
-    let found = line(format!(
-        "{start} {MESSAGE} 0000000000000002 00000012 cb8e90"
-    ));
+    let found = line(format!("{start} {MESSAGE} 0000000000000002 00000012 cb8e90"));
     assert_eq!(chosen_flags(&found), "--response --api Fetch --version 0");
     assert_eq!(found["correlation_id"], 1);
     let next = &found["identification"]["alternatives"][0];
@@ -187,9 +173,7 @@ fn identifies_the_start_of_a_response() {
     let catalogue = Catalogue::current();
     for (api, version) in [(3, 1), (3, 12), (11, 5), (15, 4), (32, 4)] {
         let api = ApiKey(api);
-        let plan = catalogue
-            .api_plan(api, Direction::Response, version)
-            .unwrap();
+        let plan = catalogue.api_plan(api, Direction::Response, version).unwrap();
         let frame = response_frame(catalogue, api, version, 5, &example_body(plan));
         for start in [0, 4] {
             let found = first(&frame[start..frame.len() * 3 / 4]);
@@ -244,11 +228,8 @@ fn requests_with_two_mistakes_stay_requests() {
 
 #[test]
 fn identifies_schema_registry_values() {
-    let payloads: [&[u8]; 3] = [
-        br#"{"cone":6,"glaze":"tenmoku"}"#,
-        b"\x0c\x0etenmoku\x02",
-        b"\0\x08\x06\x12\x07tenmoku",
-    ];
+    let payloads: [&[u8]; 3] =
+        [br#"{"cone":6,"glaze":"tenmoku"}"#, b"\x0c\x0etenmoku\x02", b"\0\x08\x06\x12\x07tenmoku"];
     for payload in payloads {
         for id in [1_u32, 317, 100_042] {
             let found = first(&[&[0], &id.to_be_bytes()[..], payload].concat());
@@ -274,10 +255,7 @@ fn bare_sasl_tokens_are_masked() {
             let run = kafscope(&["decode"], input);
             assert!(run.stdout.starts_with("SaslToken"), "{hex}: {}", run.stdout);
             let output = run.stdout + &run.stderr;
-            assert!(
-                !output.contains("s3c") && !output.contains("73 33 63"),
-                "{output}"
-            );
+            assert!(!output.contains("s3c") && !output.contains("73 33 63"), "{output}");
         }
     }
     let scram = kafscope(&["decode"], "n,,n=alice,r=fyko+d2lbbFgONRv9qkxdawL\n");
@@ -300,10 +278,7 @@ fn unrecognised_bytes_get_a_grid_strings_and_advice() {
     let bytes = b"\x93\x01\xfe\x10some readable text\x8f\x02";
     let run = kafscope(&["decode"], bytes);
     assert!(run.stdout.starts_with(UNRECOGNISED) && run.stdout.contains("93 01 fe 10"));
-    assert!(
-        run.stderr
-            .contains("readable strings: \"some readable text\"")
-    );
+    assert!(run.stderr.contains("readable strings: \"some readable text\""));
     assert!(run.stderr.contains("--as NAME"));
     let expected = json!({
         "recognised": false, "chosen": null, "alternatives": [], "more_alternatives": 0,
@@ -334,10 +309,7 @@ fn at_most_one_percent_of_other_data_is_presented_as_kafka() {
         let found = paste.messages[0].to_json();
         if !is_disclaimed {
             let start = &bytes[..bytes.len().min(40)];
-            presented.push(format!(
-                "{n}: {start:02x?} {} {:?}",
-                found["kind"], paste.notes
-            ));
+            presented.push(format!("{n}: {start:02x?} {} {:?}", found["kind"], paste.notes));
         }
     }
     assert!(presented.len() <= 10, "{}", presented.join("\n"));
@@ -358,23 +330,13 @@ fn the_named_flags_select_the_same_reading() {
         let flags = chosen_flags(&found).split(' ');
         let args: Vec<&str> = ["decode"].into_iter().chain(flags).collect();
         let named = kafscope(&args, bytes);
-        assert_eq!(
-            named.stdout,
-            kafscope(&["decode"], bytes).stdout,
-            "{args:?}"
-        );
+        assert_eq!(named.stdout, kafscope(&["decode"], bytes).stdout, "{args:?}");
     }
 }
 
 #[test]
 fn an_exact_match_outranks_a_truncated_request() {
-    for topic in [
-        "log",
-        "jobs",
-        "tolls",
-        "glaze-orders",
-        "eu.payments.settled",
-    ] {
+    for topic in ["log", "jobs", "tolls", "glaze-orders", "eu.payments.settled"] {
         let name = [&[0, topic.len() as u8], topic.as_bytes()].concat();
         for n in 0..4 {
             let partitions = unhex("00000001 00000000 ffffffff");
@@ -404,10 +366,7 @@ fn finds_valid_batches_wherever_a_paste_starts() {
         for start in 1..frame.len() - records.len() + 4 {
             let paste = decode_bytes(&frame[start..], &DecodeOptions::new()).unwrap();
             let items = Json::from_iter(paste.messages.iter().map(|item| item.to_json()));
-            assert!(
-                items.to_string().contains("63656c61646f6e"),
-                "{start}: {items}"
-            );
+            assert!(items.to_string().contains("63656c61646f6e"), "{start}: {items}");
         }
     }
 }
@@ -418,10 +377,7 @@ fn bytes_around_a_batch_are_shown_undecoded() {
     let run = kafscope(&["decode", "--json", "--fail-on", "error"], &bytes);
     let kind = |line| serde_json::from_str::<Json>(line).unwrap()["kind"] == "records";
     let is_records: Vec<bool> = run.stdout.lines().map(kind).collect();
-    assert_eq!(
-        (is_records, run.status),
-        (vec![false, true, false, true], 1)
-    );
+    assert_eq!((is_records, run.status), (vec![false, true, false, true], 1));
 
     let mut corrupt = [b"\x93\x01\xfe", &batch()[..]].concat();
     corrupt[3 + 17] ^= 1;
@@ -463,12 +419,7 @@ fn a_port_in_a_log_line_is_not_data() {
     for endpoint in endpoints {
         let log = format!("WARN {endpoint}: failed\nWARN {endpoint}: expected 1718773108 bytes\n");
         let run = kafscope(&["decode"], &log);
-        assert!(
-            run.stdout.contains("66 72 65 74"),
-            "{log}{}{}",
-            run.stdout,
-            run.stderr
-        );
+        assert!(run.stdout.contains("66 72 65 74"), "{log}{}{}", run.stdout, run.stderr);
         let run = kafscope(&["decode"], format!("invalid size from {endpoint}\n"));
         assert_eq!(run.stdout, "", "{endpoint}");
         for log in [

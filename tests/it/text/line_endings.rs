@@ -115,10 +115,7 @@ fn tui_opens_the_same_for_every_line_ending() {
         let [lf, crlf, cr] = endings(&text).map(|text| {
             let pages = EmptySource.pasted(&text)?;
             Ok::<_, String>(
-                pages
-                    .iter()
-                    .map(|page| page.tree.buffers()[0].bytes.to_vec())
-                    .collect::<Vec<_>>(),
+                pages.iter().map(|page| page.tree.buffers()[0].bytes.to_vec()).collect::<Vec<_>>(),
             )
         });
         assert_eq!(crlf, lf, "{name}");
@@ -148,10 +145,6 @@ fn a_printed_grid_reads_back_as_the_bytes_it_shows() {
         let sample = sample.to_str().unwrap();
         let expected = candidates(&fs::read_to_string(sample).unwrap()).unwrap();
         let grid = kafscope(&["decode", sample, "--only", "grid", "--show-secrets"], "").stdout;
-        assert_eq!(
-            candidates(&grid).unwrap()[0].bytes(),
-            expected[0].bytes(),
-            "{grid}"
-        );
+        assert_eq!(candidates(&grid).unwrap()[0].bytes(), expected[0].bytes(), "{grid}");
     }
 }

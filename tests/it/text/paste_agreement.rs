@@ -79,9 +79,7 @@ fn all_four_agree() {
             panic!("{case}: {screen}");
         };
         let copied: Json = serde_json::from_str(&copied).unwrap();
-        for member in [
-            "kind", "name", "api", "version", "size", "value", "header", "body",
-        ] {
+        for member in ["kind", "name", "api", "version", "size", "value", "header", "body"] {
             assert_eq!(copied[member], expected[member], "{case}: {member}");
         }
         let messages = |json: &Json| -> Vec<Json> {
@@ -96,17 +94,11 @@ fn all_four_agree() {
 
         // `diff` gives the same notes, and finds the bytes of a file equal to those of an argument.
         let messages = messages_in(Catalogue::current(), text.as_bytes()).unwrap();
-        let frames = messages
-            .iter()
-            .flat_map(|it| it.tree.buffers()[0].bytes.iter());
+        let frames = messages.iter().flat_map(|it| it.tree.buffers()[0].bytes.iter());
         let hex: String = frames.map(|byte| format!("{byte:02x}")).collect();
         let diff = run(&format!("diff {hex} -"));
         assert_eq!(diff.status, 0, "{case}: {}{}", diff.stdout, diff.stderr);
-        assert!(
-            diff.stderr.contains(&decode.stderr),
-            "{case}: {}",
-            diff.stderr
-        );
+        assert!(diff.stderr.contains(&decode.stderr), "{case}: {}", diff.stderr);
     }
 }
 
@@ -142,10 +134,7 @@ fn a_token_stays_masked_whatever_is_typed_into_it() {
             session.press("c 7 f <esc>");
             let screen = screen_text(&session, 120, 40);
             assert!(screen.contains("SaslToken"), "{screen}");
-            assert!(
-                !screen.contains("cret") && !screen.contains("63 72"),
-                "{screen}"
-            );
+            assert!(!screen.contains("cret") && !screen.contains("63 72"), "{screen}");
         }
     }
 }
@@ -167,10 +156,7 @@ fn decode_as_accepts_and_completes_the_names_of_the_command_line() {
     for (keys, completed) in [
         ("R e c o r d B <tab>", "as: RecordBatch"),
         ("- - a s <space> S a s l T <tab>", "as: --as SaslToken"),
-        (
-            "- - r e s <tab> - - a p <tab> H e a r t <tab>",
-            "as: --response --api Heartbeat",
-        ),
+        ("- - r e s <tab> - - a p <tab> H e a r t <tab>", "as: --response --api Heartbeat"),
     ] {
         session.press(&format!("a <ctrl-u> {keys}"));
         let screen = screen_text(&session, 120, 40);
@@ -207,10 +193,7 @@ fn hex_is_an_argument_but_a_missing_file_is_not_hex() {
     let joined = REQUEST.replace(' ', "");
     for hex in [vec![REQUEST], vec![joined.as_str()], words(REQUEST)] {
         for command in [vec!["decode"], vec![]] {
-            assert_eq!(
-                kafscope(&[command, hex.clone()].concat(), "").stdout,
-                expected
-            );
+            assert_eq!(kafscope(&[command, hex.clone()].concat(), "").stdout, expected);
         }
         let export = kafscope(&[words("export --format json"), hex].concat(), "");
         assert_eq!(first_json(&export.stdout)["api"], "Heartbeat");
@@ -218,18 +201,10 @@ fn hex_is_an_argument_but_a_missing_file_is_not_hex() {
     let diff = kafscope(&["diff", REQUEST, &REQUEST.replace("6d", "6e")], "");
     assert!(diff.stdout.contains("MemberId"), "{}", diff.stdout);
     for name in ["facade", "20241225", "0001", "00000000000000000000.log"] {
-        for args in [
-            vec!["decode", name],
-            vec![name],
-            vec!["diff", REQUEST, name],
-        ] {
+        for args in [vec!["decode", name], vec![name], vec!["diff", REQUEST, name]] {
             let run = kafscope(&args, "");
             assert_eq!(run.status, 2, "{args:?}");
-            assert!(
-                run.stderr.to_lowercase().contains("no such file"),
-                "{}",
-                run.stderr
-            );
+            assert!(run.stderr.to_lowercase().contains("no such file"), "{}", run.stderr);
         }
     }
     let two_files = kafscope(&["decode", "Cargo.toml", "00000015"], "");

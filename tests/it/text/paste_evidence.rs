@@ -211,9 +211,7 @@ fn log(random: &mut Random) -> Vec<u8> {
 
 fn diagnoses(item: &Json) -> String {
     let found = problems(item).filter(|problem| problem["code"] == "diagnosis");
-    found
-        .map(|problem| problem["message"].to_string())
-        .collect()
+    found.map(|problem| problem["message"].to_string()).collect()
 }
 
 #[test]
@@ -224,10 +222,8 @@ fn text_conversion_of_records_is_diagnosed() {
         assert_eq!(diagnoses(&last(&raw(&log))), "");
         let lines: Vec<&[u8]> = log.split(|&byte| byte == b'\n').collect();
         let latin_1: String = log.iter().copied().map(char::from).collect();
-        let conversions = [
-            (lines.join(&b"\r\n"[..]), "CRLF"),
-            (latin_1.into_bytes(), "two-byte UTF-8"),
-        ];
+        let conversions =
+            [(lines.join(&b"\r\n"[..]), "CRLF"), (latin_1.into_bytes(), "two-byte UTF-8")];
         for (converted, expected) in conversions {
             let found = last(&raw(&converted));
             assert_eq!(found["kind"], "records", "{converted:02x?}");

@@ -41,15 +41,9 @@ const LOG_LINES: [&str; 28] = [
 type Notation = fn(&[u8]) -> String;
 
 const NOTATIONS: [Notation; 12] = [
+    |bytes| rows(bytes, |at, row| format!("{at:08x}  {:<47}  |{}|", hex(row, " "), ascii(row))),
     |bytes| {
-        rows(bytes, |at, row| {
-            format!("{at:08x}  {:<47}  |{}|", hex(row, " "), ascii(row))
-        })
-    },
-    |bytes| {
-        rows(bytes, |at, row| {
-            format!("[net] {at:04x} | {:<47} | {}", hex(row, " "), ascii(row))
-        })
+        rows(bytes, |at, row| format!("[net] {at:04x} | {:<47} | {}", hex(row, " "), ascii(row)))
     },
     |bytes| rows(bytes, |at, row| format!("{at:07o} {}", hex(row, " "))),
     |bytes| rows(bytes, |_, row| hex(row, " ")),
@@ -68,19 +62,9 @@ const NOTATIONS: [Notation; 12] = [
 
 /// Ways to write a message in pieces: the opening, one piece, the separator and the end.
 const CONTAINERS: [(&str, Notation, &str, &str); 4] = [
-    (
-        "[",
-        |piece| format!("<<{}>>", decimal(piece, ", ")),
-        ",\n ",
-        "]",
-    ),
+    ("[", |piece| format!("<<{}>>", decimal(piece, ", ")), ",\n ", "]"),
     ("chunks = [", python, ", ", "]"),
-    (
-        "[][]byte{\n",
-        |piece| format!("[]byte{{{}}}", decimal(piece, ", ")),
-        ",\n",
-        ",\n}",
-    ),
+    ("[][]byte{\n", |piece| format!("[]byte{{{}}}", decimal(piece, ", ")), ",\n", ",\n}"),
     ("", |piece| format!("write({})", python(piece)), "\n", ""),
 ];
 
@@ -143,17 +127,11 @@ fn one_note_names_the_lines_that_were_read() {
 #[test]
 fn mistakes_and_gaps_in_the_bytes_are_still_reported() {
     let message = Random(5).heartbeat(0);
-    let paste = format!(
-        "sent\n{}\nsent\n00 00 00 0g 00 12 00 00\n",
-        hex(&message, " ")
-    );
+    let paste = format!("sent\n{}\nsent\n00 00 00 0g 00 12 00 00\n", hex(&message, " "));
     let run = kafscope(&["decode"], paste);
     assert!(run.stderr.contains("line 4"), "{}", run.stderr);
 
-    let paste = format!(
-        "id 52114\n{}\n...\nid 52115\n",
-        NOTATIONS[0](&message[..32])
-    );
+    let paste = format!("id 52114\n{}\n...\nid 52115\n", NOTATIONS[0](&message[..32]));
     let run = kafscope(&["decode"], paste);
     assert!(run.stderr.contains("bytes are missing"), "{}", run.stderr);
 }
@@ -163,15 +141,8 @@ fn ids_neither_hide_a_logged_size_nor_are_one() {
     let log = "channel [id: 0x5be1c07a] failed\nInvalid receive (size = 352518912 larger than 100)";
     assert!(kafscope(&["decode"], log).stdout.contains("TLS alert"));
 
-    let run = kafscope(
-        &["decode"],
-        "Sent HeartbeatRequest (v3, 88 bytes @ 0, CorrId 5521)",
-    );
-    assert!(
-        run.stdout.contains("5521 (correlation id)"),
-        "{}",
-        run.stdout
-    );
+    let run = kafscope(&["decode"], "Sent HeartbeatRequest (v3, 88 bytes @ 0, CorrId 5521)");
+    assert!(run.stdout.contains("5521 (correlation id)"), "{}", run.stdout);
     assert!(!run.stdout.contains("(size)"), "{}", run.stdout);
 }
 
@@ -179,21 +150,12 @@ fn ids_neither_hide_a_logged_size_nor_are_one() {
 fn decoded(text: &str) -> Vec<Json> {
     let run = kafscope(&["decode", "--json"], text);
     assert!(!run.stderr.contains("missing"), "{text}\n{}", run.stderr);
-    let lines = run
-        .stdout
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap());
+    let lines = run.stdout.lines().map(|line| serde_json::from_str(line).unwrap());
     let items = lines.take_while(|line: &Json| line["type"] != "reading");
     let summary = |item: Json| {
         let problems = item["problems"].as_array().into_iter().flatten();
         let codes: Vec<&Json> = problems.map(|problem| &problem["code"]).collect();
-        json!([
-            item["api"],
-            item["size"],
-            item["client_id"],
-            item["value"],
-            codes
-        ])
+        json!([item["api"], item["size"], item["client_id"], item["value"], codes])
     };
     items.map(summary).collect()
 }
@@ -220,11 +182,7 @@ fn python(bytes: &[u8]) -> String {
 
 fn ascii(bytes: &[u8]) -> String {
     let shown = |&byte: &u8| {
-        if byte.is_ascii_graphic() {
-            char::from(byte)
-        } else {
-            '.'
-        }
+        if byte.is_ascii_graphic() { char::from(byte) } else { '.' }
     };
     bytes.iter().map(shown).collect()
 }
@@ -234,10 +192,7 @@ struct Random(u64);
 
 impl Random {
     fn below(&mut self, limit: usize) -> usize {
-        self.0 = self
-            .0
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.0 >> 33) as usize % limit
     }
 

@@ -29,9 +29,7 @@ fn fixture(name: &str) -> Vec<u8> {
 
 fn plain_tar() -> Vec<u8> {
     let mut tar = Vec::new();
-    flate2::read::GzDecoder::new(&fixture("parts.tar.gz")[..])
-        .read_to_end(&mut tar)
-        .unwrap();
+    flate2::read::GzDecoder::new(&fixture("parts.tar.gz")[..]).read_to_end(&mut tar).unwrap();
     tar
 }
 
@@ -56,12 +54,7 @@ fn every_format_lists_like_the_plain_capture() {
     for name in COMPRESSED.into_iter().chain(ARCHIVES) {
         let from_pipe = kafscope(&["list", "-", "--sort", "n"], fixture(name));
         for run in [kafscope(&[&path(name)], ""), from_pipe] {
-            assert_eq!(
-                (run.status, &run.stdout),
-                (0, &expected),
-                "{name}: {}",
-                run.stderr
-            );
+            assert_eq!((run.status, &run.stdout), (0, &expected), "{name}: {}", run.stderr);
             match ARCHIVES.contains(&name) {
                 true => assert_reports(&run, 0, "skipped 2 files that are not packet captures"),
                 false => assert_eq!(run.stderr, ""),
@@ -69,48 +62,28 @@ fn every_format_lists_like_the_plain_capture() {
         }
     }
     assert_eq!(list(&plain_tar()).stdout, expected);
-    assert_eq!(
-        list(&zstd::encode_all(&plain_tar()[..], 0).unwrap()).stdout,
-        expected
-    );
+    assert_eq!(list(&zstd::encode_all(&plain_tar()[..], 0).unwrap()).stdout, expected);
 }
 
 #[test]
 fn every_command_reads_an_archive() {
     let zip = path("parts.zip");
-    for args in [
-        &["show", "20"][..],
-        &["stats"],
-        &["check"],
-        &["export", "--format", "csv"],
-    ] {
+    for args in [&["show", "20"][..], &["stats"], &["check"], &["export", "--format", "csv"]] {
         let run = |input: &str| kafscope(&[&[args[0], input], &args[1..]].concat(), "");
         let (plain, packed) = (run(PLAIN), run(&zip));
         assert!(!plain.stdout.is_empty());
-        assert_eq!(
-            (packed.status, packed.stdout),
-            (plain.status, plain.stdout),
-            "{args:?}"
-        );
+        assert_eq!((packed.status, packed.stdout), (plain.status, plain.stdout), "{args:?}");
     }
     let shown = kafscope(&["show", &zip, "1", "--provenance"], "").stdout;
     assert!(shown.contains("parts.zip:b.pcap"), "{shown}");
-    assert_reports(
-        &kafscope(&["list", "--follow", &zip], ""),
-        2,
-        "cannot be followed",
-    );
+    assert_reports(&kafscope(&["list", "--follow", &zip], ""), 2, "cannot be followed");
 }
 
 #[test]
 fn explains_inputs_without_a_readable_capture() {
     let none = "input: no packet captures found (2 files of other types)";
     assert_reports(&list(&fixture("no-capture.zip")), 2, none);
-    assert_reports(
-        &list(&fixture("encrypted.zip")),
-        2,
-        "input:b.pcap is encrypted",
-    );
+    assert_reports(&list(&fixture("encrypted.zip")), 2, "input:b.pcap is encrypted");
     let png = "input is not a packet capture (it looks like a PNG image)";
     assert_reports(&list(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"), 2, png);
 }
@@ -141,10 +114,7 @@ fn truncation_is_reported_and_earlier_exchanges_are_kept() {
         (cut("topics.pcap.lz4", 8), "the lz4 stream is truncated"),
         (cut("parts.tar.gz", 400), "the gzip stream is truncated; "),
         (cut("parts.zip", 700), "input:b.pcap"),
-        (
-            cut("parts-streamed.zip", 700),
-            "the zip archive is truncated",
-        ),
+        (cut("parts-streamed.zip", 700), "the zip archive is truncated"),
         (list(&plain_tar()[..9000]), "the tar archive is truncated; "),
     ] {
         assert_reports(&run, 0, cause);
@@ -155,10 +125,7 @@ fn truncation_is_reported_and_earlier_exchanges_are_kept() {
 #[test]
 fn corruption_is_reported() {
     let mut zip = fixture("parts.zip");
-    let last_entry = zip
-        .windows(4)
-        .rposition(|bytes| bytes == b"PK\x01\x02")
-        .unwrap();
+    let last_entry = zip.windows(4).rposition(|bytes| bytes == b"PK\x01\x02").unwrap();
     zip[last_entry + 16] ^= 1;
     let run = list(&zip);
     assert_reports(&run, 0, "the zip member is corrupt (CRC-32 is");
@@ -199,9 +166,6 @@ fn the_spool_limit_applies() {
             .unwrap();
         let stderr = String::from_utf8(output.stderr).unwrap();
         assert_eq!(output.status.code(), Some(2), "{name}: {stderr}");
-        assert!(
-            stderr.contains("more than 8 KiB of temporary files"),
-            "{name}: {stderr}"
-        );
+        assert!(stderr.contains("more than 8 KiB of temporary files"), "{name}: {stderr}");
     }
 }

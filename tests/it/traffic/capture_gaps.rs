@@ -31,10 +31,7 @@ fn message() -> (Vec<u8>, [Range<usize>; 2]) {
 
 fn lost(tree: &Tree) -> Vec<Range<usize>> {
     tree.nodes()
-        .filter(|&id| {
-            tree.node(id)
-                .is_some_and(|node| node.role == Role::NotCaptured)
-        })
+        .filter(|&id| tree.node(id).is_some_and(|node| node.role == Role::NotCaptured))
         .map(|id| tree.span(id).at..tree.span(id).end())
         .collect()
 }
@@ -48,9 +45,7 @@ fn every_gap_is_marked_as_not_captured() {
     request(catalogue, framing, &bytes, &mut audit);
     // A gap is a fault of the capture, so the session reports it and the decoder does not.
     assert_eq!(audit.finish(), []);
-    let (tree, _) = Builder::build(bytes, |bytes, sink| {
-        request(catalogue, framing, bytes, sink)
-    });
+    let (tree, _) = Builder::build(bytes, |bytes, sink| request(catalogue, framing, bytes, sink));
     assert_eq!(lost(&tree), holes);
     for at in 0..33 {
         let is_lost = holes.iter().any(|gap| gap.contains(&at));
@@ -70,14 +65,7 @@ fn gaps_are_marked_in_sasl_tokens_and_unmatched_responses() {
     assert_eq!(lost(&tree), holes);
     let bytes = vec![0; 12];
     let (tree, _) = Builder::build(bytes, |bytes, sink| {
-        response(
-            Catalogue::current(),
-            framing,
-            bytes,
-            ApiKey::UNKNOWN,
-            -1,
-            sink,
-        )
+        response(Catalogue::current(), framing, bytes, ApiKey::UNKNOWN, -1, sink)
     });
     assert_eq!(lost(&tree), holes);
 }
@@ -87,19 +75,13 @@ fn long_gap_takes_one_line() {
     let mut bytes = message().0;
     bytes.resize(1 << 20, 0);
     let gap = 33..bytes.len();
-    let framing = Framing::Cut {
-        holes: std::slice::from_ref(&gap),
-    };
-    let (tree, _) = Builder::build(bytes, |bytes, sink| {
-        request(Catalogue::current(), framing, bytes, sink)
-    });
+    let framing = Framing::Cut { holes: std::slice::from_ref(&gap) };
+    let (tree, _) =
+        Builder::build(bytes, |bytes, sink| request(Catalogue::current(), framing, bytes, sink));
     let mut text = String::new();
     grid(&mut text, &tree, BufferId::FRAME, Palette::Plain).unwrap();
     assert!(text.lines().count() < 8, "{text}");
-    assert!(
-        text.contains("00030  1048528 bytes were not captured"),
-        "{text}"
-    );
+    assert!(text.contains("00030  1048528 bytes were not captured"), "{text}");
 }
 
 /// A sample with the request packet of exchange `n` removed and its response packet truncated to
@@ -147,12 +129,8 @@ fn truncated_response_without_a_request_is_not_guessed() {
     let shown: Json = serde_json::from_str(run.stdout.lines().next().expect("a line")).unwrap();
     assert_eq!(shown["api"], Json::Null);
     assert_eq!(shown["api_key"], Json::Null);
-    let codes: Vec<&Json> = shown["problems"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|problem| &problem["code"])
-        .collect();
+    let codes: Vec<&Json> =
+        shown["problems"].as_array().unwrap().iter().map(|problem| &problem["code"]).collect();
     assert_eq!(codes, [&json!("orphan"), &json!("gap")]);
 }
 
@@ -183,14 +161,7 @@ fn decode_with_gaps(frame: &[u8], version: i16, holes: &[Range<usize>]) -> Tree 
     holes.iter().for_each(|gap| bytes[gap.clone()].fill(0xff));
     let (catalogue, framing) = (Catalogue::current(), Framing::Cut { holes });
     let mut audit = Audit::new(bytes.len());
-    response(
-        catalogue,
-        framing,
-        &bytes,
-        ApiKey::FETCH,
-        version,
-        &mut audit,
-    );
+    response(catalogue, framing, &bytes, ApiKey::FETCH, version, &mut audit);
     assert_eq!(audit.finish(), [], "{holes:?}");
     let (tree, _) = Builder::build(bytes, |bytes, sink| {
         response(catalogue, framing, bytes, ApiKey::FETCH, version, sink)
@@ -200,9 +171,7 @@ fn decode_with_gaps(frame: &[u8], version: i16, holes: &[Range<usize>]) -> Tree 
 
 /// Names and byte ranges of the nodes with the wanted roles.
 fn node_spans(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static str, Range<usize>)> {
-    let nodes = tree
-        .nodes()
-        .map(|id| (tree.node(id).unwrap(), tree.span(id)));
+    let nodes = tree.nodes().map(|id| (tree.node(id).unwrap(), tree.span(id)));
     nodes
         .filter(|(node, _)| is_wanted(node.role))
         .map(|(node, span)| (node.name, span.at..span.end()))
@@ -221,9 +190,8 @@ fn gap_in_records_loses_only_the_entries_it_overlaps() {
             let gap = at..frame.len().min(at + len);
             let tree = decode_with_gaps(&frame, version, std::slice::from_ref(&gap));
             assert!(lost(&tree).into_iter().flatten().eq(gap.clone()), "{gap:?}");
-            let read = node_spans(&tree, |role| {
-                !matches!(role, Role::NotCaptured | Role::Undecoded)
-            });
+            let read =
+                node_spans(&tree, |role| !matches!(role, Role::NotCaptured | Role::Undecoded));
             for (name, span) in &read {
                 let mut all = all.iter();
                 let is_real = all.any(|(real, at)| real == name && at.start == span.start);
@@ -259,9 +227,7 @@ fn batch_inside_a_record_value_is_not_mistaken_for_the_next_batch() {
 #[test]
 fn lost_segment_hides_neither_other_records_nor_later_errors() {
     let frame = fetched(12, 2);
-    let records = node_spans(&decode_with_gaps(&frame, 12, &[]), |role| {
-        role == Role::Record
-    });
+    let records = node_spans(&decode_with_gaps(&frame, 12, &[]), |role| role == Role::Record);
     let at = records[5].1.start + 10;
     let mut traffic = Traffic::new();
     traffic.ask(1, "app", ("Fetch", 12), &json!({"MaxWaitMs": 500}));
@@ -280,10 +246,7 @@ fn lost_segment_hides_neither_other_records_nor_later_errors() {
     let offsets: Vec<&Json> = records.map(|record| &record["offset"]).collect();
     assert_eq!(offsets, [4, 6, 7]);
     let run = kafscope(&["show", "--json", "--tree", "-", "1"], traffic.file());
-    assert!(
-        run.stdout
-            .contains(r#""name":"not_captured","type":"bytes","value":null"#)
-    );
+    assert!(run.stdout.contains(r#""name":"not_captured","type":"bytes","value":null"#));
 }
 
 #[test]
@@ -296,12 +259,7 @@ fn partially_captured_password_is_masked() {
             let holes = std::slice::from_ref(&gap);
             let (tree, ()) = Builder::build(frame.to_vec(), |bytes, sink| match frame == token {
                 true => sasl_token(Framing::Cut { holes }, bytes, sink),
-                false => drop(request(
-                    Catalogue::current(),
-                    Framing::Cut { holes },
-                    bytes,
-                    sink,
-                )),
+                false => drop(request(Catalogue::current(), Framing::Cut { holes }, bytes, sink)),
             });
             let text = crate::support::program::text(&tree);
             assert!(!text.contains('Z') && !text.contains("5a"), "{text}");
@@ -332,15 +290,9 @@ fn tui_never_shows_copies_or_saves_a_gap_as_zeros() {
     let mut status = screen.lines().rev().take(3);
     assert!(!status.any(|line| line.contains("00 00")), "{screen}");
     assert_eq!(tui.press("y g"), Effect::None);
-    assert!(
-        tui.screen(140, 40)
-            .contains("only captured fields can be copied")
-    );
+    assert!(tui.screen(140, 40).contains("only captured fields can be copied"));
     tui.enter("w <ctrl-u>", "cut.bin");
-    assert!(
-        tui.screen(140, 40)
-            .contains("save as .txt or .html to see which")
-    );
+    assert!(tui.screen(140, 40).contains("save as .txt or .html to see which"));
 }
 
 #[test]
@@ -350,10 +302,6 @@ fn diff_warns_that_a_gap_may_cause_the_difference() {
     std::fs::write(&path, capture_with_gap()).unwrap();
     for (other, warns) in [("2", true), ("3", false)] {
         let stderr = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
-        assert_eq!(
-            stderr.contains("may explain differences"),
-            warns,
-            "{stderr}"
-        );
+        assert_eq!(stderr.contains("may explain differences"), warns, "{stderr}");
     }
 }

@@ -37,24 +37,15 @@ fn exchanges_equal_those_decrypted_with_the_key_log() {
 #[test]
 fn messages_of_several_records_are_read_once_and_can_be_exported() {
     let dir = tempfile::tempdir().unwrap();
-    let sizes = [
-        10, 40_000, 10, 100, 100, 20_000, 10, 20_000, 20_000, 100, 70_000, 10,
-    ];
+    let sizes = [10, 40_000, 10, 100, 100, 20_000, 10, 20_000, 20_000, 100, 70_000, 10];
     let value = |&n: &usize| format!("value-{n} ").repeat(n)[..n].to_owned();
     let values = |path: &str| {
         let rows = kafscope(&["records", path, "--columns=value", "--csv"], "").stdout;
-        Vec::from_iter(
-            rows.lines()
-                .skip(1)
-                .map(|row| row.trim_matches('"').to_owned()),
-        )
+        Vec::from_iter(rows.lines().skip(1).map(|row| row.trim_matches('"').to_owned()))
     };
     for name in ["pdus40_ipv6", "pdus46_ipv6"] {
         let path = fixture_path(&format!("{name}.pcapng"));
-        assert!(
-            values(&path) == Vec::from_iter(sizes.iter().map(value)),
-            "{name}"
-        );
+        assert!(values(&path) == Vec::from_iter(sizes.iter().map(value)), "{name}");
         let out = dir.path().join(format!("{name}.pcap"));
         let out = out.to_str().unwrap();
         assert_eq!(kafscope(&["export", &path, "11", "-o", out], "").status, 0);

@@ -29,13 +29,7 @@ fn find(id: i32) -> Vec<u8> {
 
 /// Its response.
 fn found(id: i32) -> Vec<u8> {
-    sized(
-        &[
-            &id.to_be_bytes()[..],
-            b"\0\0\0\0\0\x01\0\x08broker-1\0\0\x23\x84",
-        ]
-        .concat(),
-    )
+    sized(&[&id.to_be_bytes()[..], b"\0\0\0\0\0\x01\0\x08broker-1\0\0\x23\x84"].concat())
 }
 
 /// A wrong encoding of a size, and a part of its diagnosis.
@@ -68,10 +62,7 @@ fn exchanges(traffic: &Traffic) -> Vec<String> {
         let id = &line["correlation_id"];
         format!("{api} #{id} {}/{}", size("request"), size("response"))
     };
-    lines
-        .filter(|line| line["type"] == "exchange")
-        .map(describe)
-        .collect()
+    lines.filter(|line| line["type"] == "exchange").map(describe).collect()
 }
 
 #[track_caller]
@@ -79,10 +70,7 @@ fn assert_check_reports(traffic: &Traffic, text: &str) {
     let report = traffic.run(&["check"]).stdout;
     let words: Vec<&str> = report.split_whitespace().collect();
     assert!(words.join(" ").contains(text), "no `{text}` in:\n{report}");
-    assert!(
-        !report.contains("lost-framing") && !report.contains("not-kafka"),
-        "{report}"
-    );
+    assert!(!report.contains("lost-framing") && !report.contains("not-kafka"), "{report}");
 }
 
 #[test]
@@ -119,12 +107,7 @@ fn requests_with_wrong_sizes_are_matched_to_their_responses() {
                 }
             }
             for (idx, traffic) in [in_turn, pipelined, size_first].iter().enumerate() {
-                assert_eq!(
-                    exchanges(traffic),
-                    expected,
-                    "{} {n_wrong} {idx}",
-                    mistake(100)
-                );
+                assert_eq!(exchanges(traffic), expected, "{} {n_wrong} {idx}", mistake(100));
             }
         }
     }
@@ -151,12 +134,7 @@ fn long_request_with_a_wrong_size() {
         let mut traffic = Traffic::new();
         let frame = request(10, 0, 1, Some("app"), &body);
         traffic.send(1, Request, &with_size(frame, mistake));
-        assert_eq!(
-            exchanges(&traffic),
-            ["FindCoordinator #1 20019/0"],
-            "{}",
-            mistake(100)
-        );
+        assert_eq!(exchanges(&traffic), ["FindCoordinator #1 20019/0"], "{}", mistake(100));
     }
 }
 
@@ -215,10 +193,7 @@ fn faulty_request_to_a_broker_is_listed_whenever_the_broker_becomes_known() {
             let listed = exchanges(&traffic);
             let faulty = format!("#7 {}/0", frame.len());
             assert_eq!(listed.len(), 2, "{frame:?} {order:?}");
-            assert!(
-                listed.iter().any(|line| line.ends_with(&faulty)),
-                "{listed:?}"
-            );
+            assert!(listed.iter().any(|line| line.ends_with(&faulty)), "{listed:?}");
         }
     }
 }
@@ -226,11 +201,7 @@ fn faulty_request_to_a_broker_is_listed_whenever_the_broker_becomes_known() {
 #[test]
 fn response_with_a_wrong_correlation_id() {
     let unknown = "no request on the connection has this correlation id";
-    for (id, diagnosis) in [
-        (41 << 24, "little-endian"),
-        (-77_777, unknown),
-        (0, unknown),
-    ] {
+    for (id, diagnosis) in [(41 << 24, "little-endian"), (-77_777, unknown), (0, unknown)] {
         for segment_len in [9, 100] {
             let mut traffic = Traffic::new();
             traffic.send(1, Request, &find(41));
@@ -240,11 +211,7 @@ fn response_with_a_wrong_correlation_id() {
             traffic.send(1, Request, &find(42));
             traffic.send(1, Response, &found(42));
             let orphan = format!("? #{id} 0/28");
-            let expected = [
-                "FindCoordinator #41 26/0",
-                &orphan,
-                "FindCoordinator #42 26/28",
-            ];
+            let expected = ["FindCoordinator #41 26/0", &orphan, "FindCoordinator #42 26/28"];
             assert_eq!(exchanges(&traffic), expected);
             assert_check_reports(&traffic, diagnosis);
             assert_check_reports(&traffic, "no response with its correlation id");

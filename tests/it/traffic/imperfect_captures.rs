@@ -68,11 +68,7 @@ fn fragments_that_split_tcp_headers_are_reassembled() {
         let parts = records.flat_map(|record| fragmented(record, len));
         let file: Vec<u8> = original[..24].iter().copied().chain(parts).collect();
         let run = list(&file, &["--columns", COLUMNS]);
-        assert_eq!(
-            (run.stdout, run.stderr),
-            (expected.stdout.clone(), String::new()),
-            "{len}"
-        );
+        assert_eq!((run.stdout, run.stderr), (expected.stdout.clone(), String::new()), "{len}");
     }
 }
 
@@ -92,10 +88,7 @@ fn pcapng(pcap: &[u8], n: usize) -> Vec<u8> {
         let word = |at: usize| u32::from_le_bytes(record[at..at + 4].try_into().unwrap());
         let micros = u64::from(word(0)) * 1_000_000 + u64::from(word(4));
         let time = [(micros >> 32) as u32, micros as u32].map(u32::to_le_bytes);
-        file.extend(block(
-            6,
-            &[&[0; 4], &time.concat()[..], &record[8..]].concat(),
-        ));
+        file.extend(block(6, &[&[0; 4], &time.concat()[..], &record[8..]].concat()));
     }
     file
 }
@@ -109,26 +102,15 @@ fn pcapng_truncated_in_the_last_trailer_lists_the_packet_and_warns() {
     assert!(expected.stdout.contains("39/48"), "{}", expected.stdout);
     for n_removed in 1..=4 {
         let run = list(&original[..original.len() - n_removed], &[]);
-        assert_eq!(
-            (run.status, run.stdout.as_str()),
-            (0, expected.stdout.as_str())
-        );
+        assert_eq!((run.status, run.stdout.as_str()), (0, expected.stdout.as_str()));
         let packet = format!("packet {N_PACKETS} ");
         assert!(run.stderr.contains(&packet), "{}", run.stderr);
-        assert!(
-            run.stderr.contains("the file is truncated"),
-            "{}",
-            run.stderr
-        );
+        assert!(run.stderr.contains("the file is truncated"), "{}", run.stderr);
     }
     // Truncation inside the packet data loses the packet.
     let run = list(&original[..original.len() - 12], &[]);
     assert!(!run.stdout.contains("39/48"), "{}", run.stdout);
-    assert!(
-        run.stderr.contains("the file is truncated"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("the file is truncated"), "{}", run.stderr);
 }
 
 #[test]
@@ -141,20 +123,13 @@ fn one_sided_key_log_reports_the_other_side_as_not_captured() {
         fs::write(&path, lines.join("\n")).unwrap();
         let options = ["--keylog", path.to_str().unwrap(), "--columns", "status"];
         let run = list(&data("tls13_kafka.pcap"), &options);
-        let mut found: Vec<String> = run
-            .stdout
-            .lines()
-            .skip(1)
-            .map(|it| it.trim().into())
-            .collect();
+        let mut found: Vec<String> =
+            run.stdout.lines().skip(1).map(|it| it.trim().into()).collect();
         found.sort();
         found.dedup();
         found
     };
-    assert_eq!(
-        statuses("CLIENT_"),
-        ["no-response-expected", "response-not-captured"]
-    );
+    assert_eq!(statuses("CLIENT_"), ["no-response-expected", "response-not-captured"]);
     assert_eq!(statuses("SERVER_"), ["request-not-captured"]);
     assert!(statuses("_").contains(&"answered".to_owned()));
 }

@@ -49,10 +49,7 @@ fn pcap() {
     assert_eq!(listed.len(), 3 * n_endings + 1);
     for idx in 0..n_endings - 4 {
         let cut = position(format!("\"cut-{idx}\"")).unwrap();
-        assert!(
-            cut < position(format!("\"bulk-{}\"", idx + 2)).unwrap(),
-            "{idx}"
-        );
+        assert!(cut < position(format!("\"bulk-{}\"", idx + 2)).unwrap(), "{idx}");
     }
 }
 
@@ -188,10 +185,7 @@ struct Scenario {
 
 impl Scenario {
     fn new() -> Scenario {
-        Scenario {
-            traffic: Traffic::new(),
-            pdus: Vec::new(),
-        }
+        Scenario { traffic: Traffic::new(), pdus: Vec::new() }
     }
 
     /// Each ending cuts off a request, and is followed by an exchange on a lasting connection.
@@ -229,8 +223,7 @@ impl Scenario {
 
     fn cut_off(&mut self, connection: u8, client: &str, ending: Ending) {
         let request = self.produce_request(client, 1_000);
-        self.traffic
-            .send(connection, Direction::Request, &request[..200]);
+        self.traffic.send(connection, Direction::Request, &request[..200]);
         for (direction, kind) in ending {
             self.traffic.close(connection, direction, kind);
         }
@@ -316,10 +309,7 @@ impl Scenario {
         let (mut packets, mut at) = (Vec::new(), 24);
         while at < file.len() {
             let end = at + 16 + word(at + 8) as usize;
-            packets.push((
-                word(at) * 1_000_000 + word(at + 4),
-                file[at + 16..end].to_vec(),
-            ));
+            packets.push((word(at) * 1_000_000 + word(at + 4), file[at + 16..end].to_vec()));
             at = end;
         }
         packets
@@ -414,13 +404,7 @@ impl Process {
                 (is_written && access == Access::OpenPipe).then_some(stdin)
             })
         });
-        Process {
-            child,
-            dir,
-            access,
-            writer,
-            description: format!("{line}, {access:?}"),
-        }
+        Process { child, dir, access, writer, description: format!("{line}, {access:?}") }
     }
 
     /// The output of a complete run. Of an exchange that was printed twice, the last row counts.
@@ -430,11 +414,7 @@ impl Process {
             self.terminate();
         }
         let (status, stderr) = (self.wait().code(), self.read("stderr"));
-        assert!(
-            matches!(status, Some(0 | 1)),
-            "{}: {stderr}",
-            self.description
-        );
+        assert!(matches!(status, Some(0 | 1)), "{}: {stderr}", self.description);
         let mut rows = BTreeMap::new();
         for (idx, row) in (1..).zip(self.read("stdout").lines()) {
             let json: Json = serde_json::from_str(row).unwrap_or_default();
@@ -461,9 +441,7 @@ impl Process {
     }
 
     fn terminate(&self) {
-        let kill = Command::new("kill")
-            .arg(self.child.id().to_string())
-            .status();
+        let kill = Command::new("kill").arg(self.child.id().to_string()).status();
         assert!(kill.unwrap().success());
     }
 

@@ -25,9 +25,7 @@ fn rotated(n: usize) -> Vec<Vec<u8>> {
     let file = topics();
     let at = records(&file);
     let boundary = |idx: usize| at[(at.len() - 1) * idx / n];
-    (0..n)
-        .map(|idx| [&file[..24], &file[boundary(idx)..boundary(idx + 1)]].concat())
-        .collect()
+    (0..n).map(|idx| [&file[..24], &file[boundary(idx)..boundary(idx + 1)]].concat()).collect()
 }
 
 fn text(path: &Path) -> &str {
@@ -59,10 +57,7 @@ fn a_directory_and_a_pattern_are_one_capture() {
     let list = kafscope(&["list", text(dir.path())], "");
     assert_eq!((list.status, list.stdout.as_str()), (0, expected.as_str()));
     assert_eq!(list.stderr.lines().count(), 2, "{}", list.stderr);
-    assert!(
-        list.stderr
-            .contains("skipped 2 files that are not packet captures")
-    );
+    assert!(list.stderr.contains("skipped 2 files that are not packet captures"));
     assert!(list.stderr.contains("cannot be decompressed"));
     // An empty file named explicitly is reported too, but is not fatal if there are other inputs.
     let empty = dir.path().join("new.pcap");
@@ -73,11 +68,7 @@ fn a_directory_and_a_pattern_are_one_capture() {
     assert_eq!(list.status, 2);
     let none = kafscope(&["list", text(&dir.path().join("more"))], "");
     assert_eq!(none.status, 2);
-    assert!(
-        none.stderr.contains("no packet captures found"),
-        "{}",
-        none.stderr
-    );
+    assert!(none.stderr.contains("no packet captures found"), "{}", none.stderr);
 }
 
 #[test]
@@ -87,10 +78,7 @@ fn provenance_names_file_and_packet_of_every_run() {
     for (idx, file) in files.iter().enumerate() {
         fs::write(dir.path().join(format!("{idx}")), file).unwrap();
     }
-    let run = kafscope(
-        &["show", text(dir.path()), "24", "--json", "--provenance"],
-        "",
-    );
+    let run = kafscope(&["show", text(dir.path()), "24", "--json", "--provenance"], "");
     assert_eq!(run.stdout.lines().count(), 2, "{}", run.stderr);
     for line in run.stdout.lines() {
         let line: serde_json::Value = serde_json::from_str(line).unwrap();
@@ -101,19 +89,12 @@ fn provenance_names_file_and_packet_of_every_run() {
             let at = records(&files[idx]);
             let offset = run["file_offset"].as_u64().unwrap() as usize;
             assert!(at[number - 1] < offset && offset < at[number], "{run}");
-            let before: usize = files[..idx]
-                .iter()
-                .map(|file| records(file).len() - 1)
-                .sum();
+            let before: usize = files[..idx].iter().map(|file| records(file).len() - 1).sum();
             assert_eq!(run["packet"].as_u64().unwrap() as usize, before + number);
         }
     }
     let shown = kafscope(&["show", text(dir.path()), "24", "--provenance"], "");
-    assert!(
-        shown.stdout.contains("packet    in file   time"),
-        "{}",
-        shown.stdout
-    );
+    assert!(shown.stdout.contains("packet    in file   time"), "{}", shown.stdout);
 }
 
 /// `list --follow` on growing files.
@@ -152,11 +133,7 @@ mod following {
         fn expect(&mut self, n: u64) {
             loop {
                 let mut line = String::new();
-                assert_ne!(
-                    self.stdout.read_line(&mut line).unwrap(),
-                    0,
-                    "ended before {n}"
-                );
+                assert_ne!(self.stdout.read_line(&mut line).unwrap(), 0, "ended before {n}");
                 let row: serde_json::Value = serde_json::from_str(&line).unwrap();
                 assert!(!row["response"].is_null(), "{row}");
                 if row["n"] == n {
@@ -174,10 +151,8 @@ mod following {
 
         /// Sends SIGINT and returns the standard error.
         fn interrupt(mut self) -> String {
-            let interrupted = Command::new("kill")
-                .args(["-INT", &self.child.id().to_string()])
-                .status()
-                .unwrap();
+            let interrupted =
+                Command::new("kill").args(["-INT", &self.child.id().to_string()]).status().unwrap();
             assert!(interrupted.success());
             let mut rest = String::new();
             self.stdout.read_to_string(&mut rest).unwrap();
@@ -351,8 +326,7 @@ fn client_id_with_arbitrary_bytes_is_listed() {
 fn lone_hex_digit_among_pairs_is_reported() {
     let run = kafscope(&["decode", "-"], "00 00 00 5 1\n");
     assert!(
-        run.stderr
-            .contains("1:10: the single digit `5` is read as the byte 05, and so are 1 more"),
+        run.stderr.contains("1:10: the single digit `5` is read as the byte 05, and so are 1 more"),
         "{}",
         run.stderr
     );

@@ -58,12 +58,7 @@ fn idle_connections_are_decrypted_when_their_lines_appear() {
     let text = String::from_utf8(keys.clone()).unwrap();
     let lines = text.split_inclusive('\n');
     let handshakes = String::from_iter(lines.filter(|line| line.contains("HANDSHAKE")));
-    expect_rows(
-        &left_open(&pcap),
-        None,
-        &[handshakes.as_bytes(), &keys],
-        114,
-    );
+    expect_rows(&left_open(&pcap), None, &[handshakes.as_bytes(), &keys], 114);
 }
 
 #[test]
@@ -85,34 +80,19 @@ fn only_live_input_accepts_a_missing_or_empty_key_log() {
     ] {
         let live = kafscope(&["list", "-", "--keylog", keys], fixture(name));
         let note = format!("{keys} ({note}): no secrets for 3 of 3 TLS sessions");
-        assert!(
-            live.status != 2 && live.stderr.contains(&note),
-            "{}",
-            live.stderr
-        );
+        assert!(live.status != 2 && live.stderr.contains(&note), "{}", live.stderr);
         let file = kafscope(&["list", &fixture_path(name), "--keylog", keys], "");
-        assert!(
-            file.status == 2 && file.stderr.contains(error),
-            "{}",
-            file.stderr
-        );
+        assert!(file.status == 2 && file.stderr.contains(error), "{}", file.stderr);
     }
     let plain = fixture("midstream_tansu.pcap");
     let run = kafscope(&["list", "-", "--keylog", "no-such.log"], plain);
-    assert!(
-        run.stderr
-            .contains("no-such.log (never appeared): no secrets were read")
-    );
+    assert!(run.stderr.contains("no-such.log (never appeared): no secrets were read"));
 }
 
 #[test]
 fn a_session_id_line_decrypts_resumed_sessions_and_is_exported() {
     let dir = tempfile::tempdir().unwrap();
-    let other = format!(
-        "RSA Session-ID:{} Master-Key:{}\n",
-        "1f".repeat(32),
-        "5e".repeat(48)
-    );
+    let other = format!("RSA Session-ID:{} Master-Key:{}\n", "1f".repeat(32), "5e".repeat(48));
     let line = fixture("tls12_resumed.keylog");
     let text = [other.as_bytes(), line.trim_ascii_end()].concat();
     let (keys, pcap) = (stored(dir.path(), "keys", &text), "tls12_resumed.pcap");
@@ -122,27 +102,9 @@ fn a_session_id_line_decrypts_resumed_sessions_and_is_exported() {
         assert_eq!((run.stdout.lines().count(), run.stderr.as_str()), (3, ""));
     }
     let out = out.to_str().unwrap();
-    let run = kafscope(
-        &[
-            "export",
-            &path,
-            "3",
-            "--keylog",
-            &keys,
-            "--show-secrets",
-            "-o",
-            out,
-        ],
-        "",
-    );
+    let run = kafscope(&["export", &path, "3", "--keylog", &keys, "--show-secrets", "-o", out], "");
     assert_eq!(run.status, 0, "{}", run.stderr);
-    assert_eq!(
-        kafscope(&["list", out, "--json"], "")
-            .stdout
-            .lines()
-            .count(),
-        1
-    );
+    assert_eq!(kafscope(&["list", out, "--json"], "").stdout.lines().count(), 1);
     assert!(!String::from_utf8_lossy(&fs::read(out).unwrap()).contains("5e5e5e"));
 }
 
@@ -150,19 +112,7 @@ fn a_session_id_line_decrypts_resumed_sessions_and_is_exported() {
 fn a_short_master_key_is_reported() {
     let dir = tempfile::tempdir().unwrap();
     let keys = stored(dir.path(), "keys", b"RSA Session-ID:AB Master-Key:CDEF\n");
-    let run = kafscope(
-        &[
-            "list",
-            &fixture_path("tls12_resumed.pcap"),
-            "--keylog",
-            &keys,
-        ],
-        "",
-    );
+    let run = kafscope(&["list", &fixture_path("tls12_resumed.pcap"), "--keylog", &keys], "");
     let expected = "line 1: found a secret of 4 characters for Master-Key, expected 96";
-    assert!(
-        run.status == 2 && run.stderr.contains(expected),
-        "{}",
-        run.stderr
-    );
+    assert!(run.status == 2 && run.stderr.contains(expected), "{}", run.stderr);
 }

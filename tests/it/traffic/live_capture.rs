@@ -92,9 +92,7 @@ fn finish(child: Child) -> Run {
 }
 
 fn signal(name: &str, pid: u32) {
-    let kill = Command::new("kill")
-        .args(["-s", name, &pid.to_string()])
-        .status();
+    let kill = Command::new("kill").args(["-s", name, &pid.to_string()]).status();
     assert!(kill.unwrap().success());
 }
 
@@ -202,32 +200,12 @@ fn failures_to_start_name_the_fix_and_leave_no_file() {
     let denied = "tcpdump: lo: You don't have permission to perform this capture on that device";
     let cases = [
         ("other", String::new(), "sudo apt install tcpdump"),
-        (
-            "dumpcap",
-            DUMPCAP_DENIED.to_owned(),
-            "sudo setcap cap_net_raw",
-        ),
+        ("dumpcap", DUMPCAP_DENIED.to_owned(), "sudo setcap cap_net_raw"),
         ("tcpdump", fails(denied), "sudo setcap cap_net_raw"),
-        (
-            "tcpdump",
-            fails("tcpdump: lo: No such device exists"),
-            "there is no interface lo; ",
-        ),
-        (
-            "dumpcap",
-            fails("dumpcap: There is no device named lo."),
-            "dumpcap -D lists",
-        ),
-        (
-            "tcpdump",
-            fails("tcpdump: lo: That device is not up"),
-            "sudo ip link set lo up",
-        ),
-        (
-            "tcpdump",
-            fails("tcpdump: out of memory"),
-            "cannot capture on lo: out of memory",
-        ),
+        ("tcpdump", fails("tcpdump: lo: No such device exists"), "there is no interface lo; "),
+        ("dumpcap", fails("dumpcap: There is no device named lo."), "dumpcap -D lists"),
+        ("tcpdump", fails("tcpdump: lo: That device is not up"), "sudo ip link set lo up"),
+        ("tcpdump", fails("tcpdump: out of memory"), "cannot capture on lo: out of memory"),
         ("dumpcap", "exit 7".to_owned(), "exit status: 7"),
     ];
     for (name, script, expected) in cases {
@@ -281,11 +259,7 @@ fn a_failure_while_capturing_is_an_error_after_the_rows() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     let run = programs.run("list -i lo -w /dev/full");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("cannot write /dev/full"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("cannot write /dev/full"), "{}", run.stderr);
     programs.assert_ends("dumpcap");
 }
 
@@ -296,10 +270,8 @@ fn sigterm_ends_the_capture_normally() {
         let expected = programs.run(&format!("{command} {TOPICS}"));
         let mut child = programs.spawn(&format!("{command} -i lo -w kept.pcap"));
         read_until(child.stderr.as_mut().unwrap(), "Ctrl-C stops");
-        let (sample, deadline) = (
-            fs::read(TOPICS).unwrap(),
-            Instant::now() + Duration::from_secs(30),
-        );
+        let (sample, deadline) =
+            (fs::read(TOPICS).unwrap(), Instant::now() + Duration::from_secs(30));
         while fs::read(programs.path("kept.pcap")).unwrap() != sample {
             assert!(Instant::now() < deadline, "{command}: packets are missing");
             thread::sleep(Duration::from_millis(10));
@@ -382,10 +354,7 @@ fn check_and_stats_report_after_the_duration_or_an_interrupt() {
         signal("INT", child.id());
         for run in [timed, finish(child)] {
             assert!(!run.stdout.is_empty() && run.stderr.contains("0 packets dropped"));
-            assert_eq!(
-                (run.status, &run.stdout),
-                (expected.status, &expected.stdout)
-            );
+            assert_eq!((run.status, &run.stdout), (expected.status, &expected.stdout));
         }
     }
 }
@@ -395,11 +364,7 @@ fn losses_are_in_the_reports_themselves() {
     let failing = format!("cat {TOPICS}; echo dumpcap: The interface disappeared >&2; exit 1");
     for (script, expected, status) in [
         (dumpcap(3), "3 packets dropped by the kernel", 1),
-        (
-            failing,
-            "UTC was recorded: dumpcap stopped: The interface",
-            2,
-        ),
+        (failing, "UTC was recorded: dumpcap stopped: The interface", 2),
     ] {
         let programs = Programs::new(&[("dumpcap", &script)]);
         for command in ["check --wide", "check --json", "stats", "stats --json"] {
@@ -420,11 +385,7 @@ fn a_pcapng_file_keeps_the_number_of_dropped_packets() {
     assert!(terminal.end().success());
     let assert_dropped = |expected: &str| {
         let run = programs.run("check --json k.pcapng");
-        assert!(
-            run.status == 1 && run.stdout.contains(expected),
-            "{}",
-            run.stdout
-        );
+        assert!(run.status == 1 && run.stdout.contains(expected), "{}", run.stdout);
     };
     assert_dropped("\"7 packets dropped");
 
@@ -450,41 +411,25 @@ fn every_command_gets_the_packets_that_the_program_delivers_last() {
         signal("INT", child.id());
         let run = finish(child);
         let n_lines = |run: &Run| run.stdout.lines().count();
-        assert_eq!(
-            n_lines(&run),
-            n_lines(&expected),
-            "{command}: {}",
-            run.stderr
-        );
+        assert_eq!(n_lines(&run), n_lines(&expected), "{command}: {}", run.stderr);
     }
 }
 
 #[test]
 fn a_later_rotation_continues_the_numbers_and_keeps_earlier_files() {
     let programs = Programs::new(&[("dumpcap", &format!("cat {TOPICS}"))]);
-    let others = [
-        "k2_00003.pcap",
-        "k2_00007.pcap",
-        "k2_00050.txt",
-        "k2_60.pcap",
-    ];
+    let others = ["k2_00003.pcap", "k2_00007.pcap", "k2_00050.txt", "k2_60.pcap"];
     for name in others {
         fs::write(programs.path(name), "precious").unwrap();
     }
     let run = programs.run("list -i lo -w k2.pcap --rotate-size 2K --rotate-files 2");
     assert_eq!(run.status, 0, "{}", run.stderr);
-    assert!(
-        run.stderr.contains("starts at k2_00008.pcap"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("starts at k2_00008.pcap"), "{}", run.stderr);
     for name in others {
         assert_eq!(programs.read(name), "precious");
     }
     let paths = (8..50).map(|number| programs.path(&format!("k2_{number:05}.pcap")));
-    let modes = paths
-        .flat_map(fs::metadata)
-        .map(|it| it.permissions().mode() & 0o777);
+    let modes = paths.flat_map(fs::metadata).map(|it| it.permissions().mode() & 0o777);
     assert_eq!(Vec::from_iter(modes), [0o600; 2]);
 }
 
@@ -495,11 +440,7 @@ fn a_capture_filter_replaces_the_one_for_ports() {
     assert_eq!(programs.read("dumpcap.args"), "-i lo -w - -q -B 64 -f udp");
     let script = "echo \"tcpdump: can't parse filter expression: syntax error\" >&2; exit 1";
     let run = Programs::new(&[("tcpdump", script)]).run("list -i lo --capture-filter (");
-    assert!(
-        run.stderr.contains("rejects the capture filter"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("rejects the capture filter"), "{}", run.stderr);
 }
 
 #[test]
@@ -509,19 +450,13 @@ fn rotated_files_are_whole_captures_with_every_packet() {
     for original in [PathBuf::from(TOPICS), pcapng.path("k.pcapng")] {
         let programs = Programs::new(&[("dumpcap", &format!("cat {}", original.display()))]);
         let run = programs.run("list -i lo -w k.cap --rotate-size 2K");
-        assert!(
-            run.stderr.contains("files from k_00001.cap to k_0"),
-            "{}",
-            run.stderr
-        );
+        assert!(run.stderr.contains("files from k_00001.cap to k_0"), "{}", run.stderr);
         assert!(fs::metadata(programs.path("k_00002.cap")).unwrap().len() <= 2048);
         let expected = programs.run(&format!("list {}", original.display())).stdout;
         assert_eq!(programs.run("list k_*.cap").stdout, expected);
 
         programs.run("list -i lo -w r.cap --rotate-size 2K --rotate-files 2");
-        let names = fs::read_dir(programs.0.path())
-            .unwrap()
-            .map(|it| it.unwrap().file_name());
+        let names = fs::read_dir(programs.0.path()).unwrap().map(|it| it.unwrap().file_name());
         let kept = names.filter(|name| name.to_str().unwrap().starts_with("r_"));
         assert!(kept.count() == 2 && !programs.path("r_00001.cap").exists());
     }
@@ -530,12 +465,8 @@ fn rotated_files_are_whole_captures_with_every_packet() {
 #[test]
 fn the_file_gets_every_packet_while_output_is_blocked() {
     let sample = fs::read(TOPICS).unwrap();
-    let mut packet = [
-        &sample[24..32],
-        &60_000_u32.to_le_bytes(),
-        &60_000_u32.to_le_bytes(),
-    ]
-    .concat();
+    let mut packet =
+        [&sample[24..32], &60_000_u32.to_le_bytes(), &60_000_u32.to_le_bytes()].concat();
     packet.resize(16 + 60_000, 0);
     let programs = Programs::new(&[("dumpcap", "cat big.pcap; touch written")]);
     let capture = [sample, packet.repeat(800)].concat();
@@ -553,9 +484,6 @@ fn the_file_gets_every_packet_while_output_is_blocked() {
     }
     reader.read_to_end(&mut Vec::new()).unwrap();
     let stderr = finish(child).stderr;
-    assert!(
-        stderr.contains("packets only written to the file"),
-        "{stderr}"
-    );
+    assert!(stderr.contains("packets only written to the file"), "{stderr}");
     assert!(fs::read(programs.path("kept.pcap")).unwrap() == capture);
 }

@@ -82,11 +82,7 @@ impl Connection {
         for frame in frames {
             let id = if from_client { 8 } else { 4 };
             self.messages.push(SentMessage {
-                direction: if from_client {
-                    Direction::Request
-                } else {
-                    Direction::Response
-                },
+                direction: if from_client { Direction::Request } else { Direction::Response },
                 at,
                 len: frame.len(),
                 correlation_id: i32::from_be_bytes(frame[id..id + 4].try_into().unwrap()),
@@ -132,11 +128,7 @@ impl Connection {
 
     /// Produce 3 without records.
     fn produce(&self, correlation_id: i32, acks: i16) -> Vec<u8> {
-        let body = [
-            b"\xff\xff",
-            &acks.to_be_bytes()[..],
-            b"\0\0\x75\x30\0\0\0\0",
-        ];
+        let body = [b"\xff\xff", &acks.to_be_bytes()[..], b"\0\0\x75\x30\0\0\0\0"];
         self.request(0, 3, correlation_id, &body.concat())
     }
 
@@ -168,9 +160,8 @@ fn produce(correlation_id: i32) -> Vec<u8> {
 
 /// A Fetch 0 response with `n_bytes` of noise as its records.
 fn fetch(correlation_id: i32, n_bytes: usize) -> Vec<u8> {
-    let noise: Vec<u8> = (0..n_bytes as u32)
-        .map(|n| (n.wrapping_mul(2_654_435_761) >> 13) as u8 | 0x80)
-        .collect();
+    let noise: Vec<u8> =
+        (0..n_bytes as u32).map(|n| (n.wrapping_mul(2_654_435_761) >> 13) as u8 | 0x80).collect();
     frame(&[
         &correlation_id.to_be_bytes(),
         b"\0\0\0\x01\0\x06orders\0\0\0\x01\0\0\0\0\0\0\0\0\0\0\0\0\0\0",
@@ -251,10 +242,7 @@ fn fully_captured(conn: &Connection, kept: &[&Packet]) -> BTreeSet<SentMessage> 
     let mut captured: BTreeMap<bool, BTreeSet<usize>> = BTreeMap::new();
     for packet in kept {
         let bytes = packet.at..packet.at + packet.payload.len();
-        captured
-            .entry(packet.from_client)
-            .or_default()
-            .extend(bytes);
+        captured.entry(packet.from_client).or_default().extend(bytes);
     }
     let is_complete = |sent: &&SentMessage| {
         let bytes = captured.get(&(sent.direction == Direction::Request));
@@ -300,12 +288,7 @@ fn finds_all_complete_messages_whichever_packet_is_lost() {
         let found = found(&conn, &kept, 65535);
         let fully_captured = fully_captured(&conn, &kept);
         let missed: Vec<_> = fully_captured.difference(&found).collect();
-        assert_eq!(
-            missed,
-            [] as [&SentMessage; 0],
-            "without packet {}",
-            lost + 1
-        );
+        assert_eq!(missed, [] as [&SentMessage; 0], "without packet {}", lost + 1);
         n_found += found.len();
         n_complete += fully_captured.len();
     }
@@ -468,11 +451,7 @@ fn assigns_every_exchange_status() {
     assert_eq!(statuses[&(4, true)], "response-not-captured");
     assert_eq!(statuses[&(6, true)], "no-response-expected");
     let server_only: Vec<&Packet> = all.iter().copied().filter(|it| !it.from_client).collect();
-    assert!(
-        statuses_of(&server_only)
-            .values()
-            .all(|&it| it == "request-not-captured")
-    );
+    assert!(statuses_of(&server_only).values().all(|&it| it == "request-not-captured"));
 }
 
 #[test]
@@ -486,11 +465,7 @@ fn resynchronises_after_a_gap_in_a_body_or_size_prefix() {
     }
     // Drop ten segments from the middle of the large response, the first segment of the next
     // response (with its size prefix), and one request.
-    let large = conn
-        .messages
-        .iter()
-        .find(|sent| sent.len > 1 << 20)
-        .unwrap();
+    let large = conn.messages.iter().find(|sent| sent.len > 1 << 20).unwrap();
     let middle = large.at + 1_000_000;
     let (end, lost_request) = (large.at + large.len, conn.messages[8].at);
     let kept: Vec<&Packet> = conn
@@ -518,38 +493,14 @@ fn zookeeper() -> Connection {
         conn.packet(from_client, ACK, &frame(parts));
     };
     let connect = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x75, 0x30];
-    packet(
-        &mut conn,
-        true,
-        &[
-            &connect[..12],
-            &connect[12..],
-            &[0; 8],
-            &[0, 0, 0, 16],
-            &[0; 17],
-        ],
-    );
-    packet(
-        &mut conn,
-        false,
-        &[
-            &[0; 4],
-            &[0, 0, 0x75, 0x30],
-            &[1; 8],
-            &[0, 0, 0, 16],
-            &[3; 17],
-        ],
-    );
+    packet(&mut conn, true, &[&connect[..12], &connect[12..], &[0; 8], &[0, 0, 0, 16], &[0; 17]]);
+    packet(&mut conn, false, &[&[0; 4], &[0, 0, 0x75, 0x30], &[1; 8], &[0, 0, 0, 16], &[3; 17]]);
     for xid in 1_i32..40 {
         let op = [3_i32, 4, 8][xid as usize % 3].to_be_bytes();
         let path = &b"\0\0\0\x0f/brokers/topics\0"[..];
         packet(&mut conn, true, &[&xid.to_be_bytes(), &op, path]);
         let head = [&xid.to_be_bytes()[..], &[0, 0, 0, 1, 0, 0, 0, 9], &[0; 4]].concat();
-        packet(
-            &mut conn,
-            false,
-            &[&head, &[0; 68][..(xid as usize % 3) * 34]],
-        );
+        packet(&mut conn, false, &[&head, &[0; 68][..(xid as usize % 3) * 34]]);
     }
     conn
 }
@@ -586,11 +537,7 @@ fn pairs_messages_reordered_at_the_start_of_a_capture() {
             kept[late..=late + by].rotate_left(1);
             let exchanges = exchanges(capture(kept, 65535));
             let statuses: Vec<Status> = exchanges.iter().map(|exchange| exchange.status).collect();
-            assert_eq!(
-                statuses,
-                [Status::Answered; 4],
-                "packet {late} late by {by}"
-            );
+            assert_eq!(statuses, [Status::Answered; 4], "packet {late} late by {by}");
         }
     }
 }
@@ -606,14 +553,8 @@ fn the_last_kerberos_token_expects_no_response() {
     conn.send_requests(&[conn.metadata(2)]);
     conn.send_responses(&[metadata(2)]);
     let exchanges = exchanges(capture(&conn.packets, 65535));
-    let statuses: Vec<&str> = exchanges
-        .iter()
-        .map(|exchange| exchange.status.name())
-        .collect();
-    assert_eq!(
-        statuses,
-        ["answered", "answered", "no-response-expected", "answered"]
-    );
+    let statuses: Vec<&str> = exchanges.iter().map(|exchange| exchange.status.name()).collect();
+    assert_eq!(statuses, ["answered", "answered", "no-response-expected", "answered"]);
 }
 
 #[test]

@@ -45,9 +45,7 @@ impl Files {
         terminal.send(&format!(":bookmark {note}\r:q\r"));
         assert!(terminal.end().success());
         let text = fs::read_to_string(self.bookmarks()).unwrap();
-        text.lines()
-            .map(|line| serde_json::from_str(line).unwrap())
-            .collect()
+        text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 }
 
@@ -65,20 +63,12 @@ fn released_bookmarks_keep_their_exchanges() {
         let released: Json = serde_json::from_str(released).unwrap();
         let note = released["note"].as_str().unwrap();
         // The release split one exchange in two, so their notes are joined.
-        let has_note = |line: &&Json| {
-            line["note"]
-                .as_str()
-                .unwrap()
-                .split("; ")
-                .any(|part| part == note)
-        };
+        let has_note =
+            |line: &&Json| line["note"].as_str().unwrap().split("; ").any(|part| part == note);
         let line = saved.iter().find(has_note).unwrap();
         assert_eq!(line["version"], 2);
         assert_ne!(line["n"], released["n"]);
-        let exchange = listed
-            .iter()
-            .find(|exchange| exchange["n"] == line["n"])
-            .unwrap();
+        let exchange = listed.iter().find(|exchange| exchange["n"] == line["n"]).unwrap();
         let packets =
             ["request", "response"].map(|side| format!("packet {}", exchange[side]["packet"]));
         assert!(packets.contains(&note.to_owned()), "{line} {exchange}");
@@ -101,10 +91,7 @@ fn released_positions_still_find_their_exchanges() {
     fs::copy("samples/topics.pcap", files.0.path().join("a.pcap")).unwrap();
     let saved = files.resave(STRAY_NOTICE, "new");
     for line in released.lines() {
-        assert!(
-            saved.contains(&serde_json::from_str(line).unwrap()),
-            "{line}"
-        );
+        assert!(saved.contains(&serde_json::from_str(line).unwrap()), "{line}");
     }
 }
 
@@ -113,17 +100,9 @@ fn released_positions_still_find_their_exchanges() {
 fn released_bookmarks_follow_a_request_that_a_reset_cut_off() {
     let mut traffic = Traffic::new();
     for connection in [1, 2, 2] {
-        traffic.exchange(
-            connection,
-            "app",
-            ("ApiVersions", 0),
-            &json!({}),
-            &json!({}),
-        );
+        traffic.exchange(connection, "app", ("ApiVersions", 0), &json!({}), &json!({}));
         if connection == 1 {
-            let start = [
-                0, 0, 1, 0, 0, 3, 0, 1, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0,
-            ];
+            let start = [0, 0, 1, 0, 0, 3, 0, 1, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0];
             traffic.send(1, Direction::Request, &start);
             traffic.close(1, Direction::Response, SegmentKind::Fin);
             traffic.close(1, Direction::Response, SegmentKind::Reset);

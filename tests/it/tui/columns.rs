@@ -71,11 +71,7 @@ fn keys_resize_and_fit_the_current_column() {
     tui.press("{");
     assert_eq!(tui.title_at("error"), Some(37));
     tui.press("~");
-    let longest = tui
-        .texts_from(7)
-        .iter()
-        .map(|row| row.split("  ").next().unwrap().len())
-        .max();
+    let longest = tui.texts_from(7).iter().map(|row| row.split("  ").next().unwrap().len()).max();
     assert!(tui.title_at("error").unwrap() - 15 >= longest.unwrap());
     // Double-clicking the boundary fits the column too.
     let fitted = tui.title_at("error");
@@ -149,14 +145,10 @@ fn tree_field_becomes_a_sortable_column() {
 #[test]
 fn sorting_by_a_field_can_be_cancelled() {
     let live = SessionSource::new(capture(), Catalogue::current());
-    let query = Query {
-        filter: String::new(),
-        sort: "request.body.TimeoutMs".to_owned(),
-    };
+    let query = Query { filter: String::new(), sort: "request.body.TimeoutMs".to_owned() };
     let mut n_reports = 0;
     let mut on_progress = |_| n_reports += 1;
-    live.choose(&query, QueryResult::default(), &|| true, &mut on_progress)
-        .unwrap();
+    live.choose(&query, QueryResult::default(), &|| true, &mut on_progress).unwrap();
     assert_eq!(n_reports, 0);
 }
 
@@ -165,11 +157,7 @@ fn invalid_columns_are_reported() {
     let mut tui = workload_tui();
     tui.enter(":", "17");
     tui.press("<enter> g j t");
-    assert!(
-        tui.shows("only header and body fields"),
-        "{}",
-        tui.screen(140, 40)
-    );
+    assert!(tui.shows("only header and body fields"), "{}", tui.screen(140, 40));
     tui.enter(":", "columns n,body.TimoutMs");
     assert!(tui.shows("TimeoutMs"), "{}", tui.screen(140, 40));
     tui.press("<esc>");
@@ -185,17 +173,11 @@ fn hidden_columns_can_be_scrolled_to() {
         screen.lines().nth(3).unwrap().to_owned()
     };
     let first = header(&session);
-    assert!(
-        !first.contains("client id") && first.ends_with('▸'),
-        "{first}"
-    );
+    assert!(!first.contains("client id") && first.ends_with('▸'), "{first}");
     session.press("l l l l l l l l");
     let scrolled = header(&session);
     insta::assert_snapshot!("columns_scrolled_60x24", session.screen(60, 24));
-    assert!(
-        scrolled.contains("client id") && scrolled.contains('◂'),
-        "{scrolled}"
-    );
+    assert!(scrolled.contains("client id") && scrolled.contains('◂'), "{scrolled}");
     assert!(scrolled.trim_start().starts_with('n'), "{scrolled}");
     session.mouse(MouseEventKind::ScrollRight, 5, 6);
     assert!(header(&session).contains("topics"));
@@ -213,10 +195,7 @@ fn truncated_tree_lines_can_be_scrolled() {
         lines.join("\n")
     };
     let initial = tree(&session);
-    assert!(
-        initial.contains('…') && !initial.contains("message body, version"),
-        "{initial}"
-    );
+    assert!(initial.contains('…') && !initial.contains("message body, version"), "{initial}");
     let is_reached = (0..30).any(|_| {
         session.press("}");
         tree(&session).contains("message body, version")

@@ -17,11 +17,7 @@ fn completed(filter: &str) -> (String, usize) {
     tui.press("<tab>");
     let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
     let lines: Vec<&str> = screen.lines().map(str::trim_end).collect();
-    let line = lines
-        .last()
-        .unwrap()
-        .trim_start_matches("filter: ")
-        .to_owned();
+    let line = lines.last().unwrap().trim_start_matches("filter: ").to_owned();
     let candidates = lines[lines.len() - 2].split_once(": ");
     let count = candidates.and_then(|(count, _)| count.split_once(" of "));
     (line, count.map_or(0, |(_, n)| n.parse().unwrap_or(0)))
@@ -30,19 +26,13 @@ fn completed(filter: &str) -> (String, usize) {
 #[test]
 fn candidates_come_from_the_capture() {
     assert_eq!(completed("api == \"Jo").0, "api == \"JoinGroup\"");
-    assert_eq!(
-        completed("client_id == \"ck-lo").0,
-        "client_id == \"ck-longpoll\""
-    );
+    assert_eq!(completed("client_id == \"ck-lo").0, "client_id == \"ck-longpoll\"");
     assert_eq!(
         completed("topics.exists(t, t == \"no-").0,
         "topics.exists(t, t == \"no-such-topic-ck\""
     );
     assert_eq!(completed("\"TOPIC_A").0, "\"TOPIC_ALREADY_EXISTS\"");
-    assert_eq!(
-        completed("error == \"MEM").0,
-        "error == \"MEMBER_ID_REQUIRED\""
-    );
+    assert_eq!(completed("error == \"MEM").0, "error == \"MEMBER_ID_REQUIRED\"");
     // Without the opening quote.
     assert_eq!(completed("api == Find").0, "api == \"FindCoordinator\"");
     // A valid value is offered even if it does not occur in the capture.
@@ -53,10 +43,7 @@ fn candidates_come_from_the_capture() {
 fn candidates_match_the_operand_type() {
     let (line, n) = completed("api_key == \"Jo");
     assert_eq!((line.as_str(), n), ("api_key == \"Jo", 0));
-    assert_eq!(
-        completed("records > 1 && api_key == 1").0,
-        "records > 1 && api_key == 18"
-    );
+    assert_eq!(completed("records > 1 && api_key == 1").0, "records > 1 && api_key == 18");
     assert_eq!(completed("latency_ms > \"").1, 0);
     assert_eq!(completed("status == \"answ").0, "status == \"answered\"");
 }
@@ -106,11 +93,7 @@ fn field_paths_are_completed_and_no_match_is_reported() {
 fn file_names_are_completed() {
     let mut tui = workload_tui();
     tui.press(": s a v e <space> s a m p l e s / b r o k e r <tab>");
-    assert!(
-        tui.shows(":save samples/broker-log.txt"),
-        "{}",
-        tui.screen(140, 40)
-    );
+    assert!(tui.shows(":save samples/broker-log.txt"), "{}", tui.screen(140, 40));
     tui.press("<esc> <enter> w <ctrl-u> s a m <tab>");
     assert!(tui.shows("save as: samples/"), "{}", tui.screen(140, 40));
 }

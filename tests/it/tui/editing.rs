@@ -76,11 +76,7 @@ fn structure_is_decoded_from_the_cursor() {
     // Offsets are relative to the message.
     assert!(screen.contains("[0x0010, 5B]"), "{screen}");
     session.enter(":", "as ApiVersionsRequest:3@0x1000");
-    assert!(
-        session
-            .screen(160, 50)
-            .contains("offset 4096 is beyond the end of the message")
-    );
+    assert!(session.screen(160, 50).contains("offset 4096 is beyond the end of the message"));
     session.press("<esc>");
     session.enter(":", "as captured");
     assert!(!session.screen(160, 50).contains(" before   "));

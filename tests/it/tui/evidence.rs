@@ -18,11 +18,7 @@ fn open(path: &str, width: u16, height: u16) -> Tui {
     let capture = Capture::open(&[Input::named(path)], Options::default()).unwrap();
     let capture = Box::leak(Box::new(capture));
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    Tui::on(
-        SessionSource::new(capture, Catalogue::current()),
-        width,
-        height,
-    )
+    Tui::on(SessionSource::new(capture, Catalogue::current()), width, height)
 }
 
 fn recording(name: &str) -> String {
@@ -31,9 +27,7 @@ fn recording(name: &str) -> String {
 
 #[test]
 fn two_enters_select_what_check_names_as_most_telling() {
-    let paths = fs::read_dir(DIRECTORY)
-        .unwrap()
-        .map(|it| it.unwrap().path());
+    let paths = fs::read_dir(DIRECTORY).unwrap().map(|it| it.unwrap().path());
     let paths = paths.map(|path| path.to_str().unwrap().to_owned());
     let paths = Vec::from_iter(paths.filter(|it| it.ends_with(".zst") && !it.contains("healthy")));
     assert!(paths.len() >= 50);
@@ -79,8 +73,7 @@ fn only_the_cited_connections_are_listed_and_going_back_retraces_the_way() {
 #[test]
 fn a_field_stays_selected_among_all_exchanges() {
     let mut tui = open(&recording("librdkafka-3.9.2-hanging-transaction"), 120, 40);
-    tui.press("3 <enter> <enter>")
-        .assert_selected("LastStableOffset");
+    tui.press("3 <enter> <enter>").assert_selected("LastStableOffset");
     tui.press("r").find("▌request");
     tui.press("r").assert_selected("LastStableOffset");
     tui.press("1").assert_selected("LastStableOffset");

@@ -31,10 +31,7 @@ fn tui(capture: &Capture) -> Session<SessionSource<'_>> {
 }
 
 fn set_theme(tui: &mut Session<impl Exchanges>, theme: Theme) {
-    let app = std::mem::replace(
-        &mut tui.app,
-        kafscope::tui::App::new(String::new(), 0, 0, false),
-    );
+    let app = std::mem::replace(&mut tui.app, kafscope::tui::App::new(String::new(), 0, 0, false));
     tui.app = app.configured(Config::default(), theme);
 }
 
@@ -52,8 +49,7 @@ fn column_of(line: &str, text: &str) -> u16 {
 fn matching(capture: &Capture, filter: &str) -> Vec<Exchange> {
     let (filter, index) = (Filter::parse(filter).unwrap(), capture.index());
     let all = index.exchanges();
-    all.filter(|it| filter.matches(capture, &index, it))
-        .collect()
+    all.filter(|it| filter.matches(capture, &index, it)).collect()
 }
 
 #[track_caller]
@@ -65,16 +61,8 @@ fn assert_has(line: &str, text: &str) {
 fn tabs_fit_and_switch_by_key_and_click() {
     let mut tui = tui(capture());
     let bar = row(&tui, 0);
-    let tabs = [
-        "1 exch",
-        "2 rec",
-        "3 findings",
-        "4 stats",
-        "5 groups",
-        "6 txns",
-        "7 conns",
-        "8 ref",
-    ];
+    let tabs =
+        ["1 exch", "2 rec", "3 findings", "4 stats", "5 groups", "6 txns", "7 conns", "8 ref"];
     let is_current = |tui: &Session<_>, tab| {
         let screen = tui.screen(80, 24);
         screen.lines().next().unwrap().contains(&format!("⟦ {tab}"))
@@ -93,11 +81,7 @@ fn tabs_fit_and_switch_by_key_and_click() {
 fn tabs_that_need_a_capture_are_dimmed_without_one() {
     let mut tui = Session::on(EmptySource, 80, 24);
     let (bar, buffer) = (row(&tui, 0), tui.buffer(80, 24));
-    let is_dim = |tab| {
-        buffer[(column_of(&bar, tab), 0)]
-            .modifier
-            .contains(Modifier::DIM)
-    };
+    let is_dim = |tab| buffer[(column_of(&bar, tab), 0)].modifier.contains(Modifier::DIM);
     assert!(is_dim("groups") && !is_dim("ref"));
     assert_has(&row(&tui, 1), "no capture");
     tui.press("5");
@@ -145,10 +129,7 @@ fn counts_follow_the_index() {
     assert!(!row(&tui, 1).contains("error"));
     assert_has(&row(&tui, 23), "L follow");
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    let expected = format!(
-        " {} error codes",
-        matching(&capture, "size(errors) > 0").len()
-    );
+    let expected = format!(" {} error codes", matching(&capture, "size(errors) > 0").len());
     // A repeated scan counts nothing twice.
     for _ in 0..2 {
         tui.send(Msg::Status(source(&capture).status()));
@@ -185,11 +166,7 @@ fn routine_traffic_is_healthy_background_traffic() {
     assert_eq!(matching(&cluster, &format!("{replicated} && !routine")), []);
     let consumed = r#"api == "Fetch" && records > 0 && request.body.ReplicaId < 0"#;
     for capture in [&cluster, capture()] {
-        for never in [
-            consumed,
-            r#"error != """#,
-            r#"api in ["Produce", "Metadata"]"#,
-        ] {
+        for never in [consumed, r#"error != """#, r#"api in ["Produce", "Metadata"]"#] {
             assert_eq!(matching(capture, &format!("routine && {never}")), []);
         }
     }
@@ -200,10 +177,7 @@ fn routine_traffic_is_healthy_background_traffic() {
     };
     assert!(count("routine") > 0 && count("request.body.MemberEpoch <= 0") > 0);
     assert_eq!(count("routine && request.body.MemberEpoch <= 0"), 0);
-    assert_eq!(
-        count("routine && size(response.body.Assignment.TopicPartitions) > 0"),
-        0
-    );
+    assert_eq!(count("routine && size(response.body.Assignment.TopicPartitions) > 0"), 0);
 }
 
 #[test]
@@ -212,31 +186,16 @@ fn one_key_hides_routine_traffic_under_any_filter() {
     let (routine, total) = (matching(&capture, "routine"), capture.index().len());
     let mut tui = tui(&capture);
     tui.press("H");
-    assert_has(
-        &row(&tui, 1),
-        &format!("{} routine hidden <H>", routine.len()),
-    );
-    assert_has(
-        &row(&tui, 2),
-        &format!("of {} ({total} total)", total - routine.len()),
-    );
+    assert_has(&row(&tui, 1), &format!("{} routine hidden <H>", routine.len()));
+    assert_has(&row(&tui, 2), &format!("of {} ({total} total)", total - routine.len()));
     tui.enter("f", "n > 50");
     tui.press("o");
     let n_listed = matching(&capture, "n > 50 && !routine").len();
-    assert_has(
-        &row(&tui, 2),
-        &format!(" 1 of {n_listed} ({total} total), filter n > 50"),
-    );
+    assert_has(&row(&tui, 2), &format!(" 1 of {n_listed} ({total} total), filter n > 50"));
     tui.press("F F");
-    assert_has(
-        &row(&tui, 2),
-        &format!("of {} ({total} total)", total - routine.len()),
-    );
+    assert_has(&row(&tui, 2), &format!("of {} ({total} total)", total - routine.len()));
     tui.enter(":", &routine[3].n.to_string());
-    assert_has(
-        &row(&tui, 2),
-        &format!("exchange {} of {total}", routine[3].n),
-    );
+    assert_has(&row(&tui, 2), &format!("exchange {} of {total}", routine[3].n));
     assert!(!row(&tui, 1).contains("hidden"));
 }
 
@@ -249,15 +208,9 @@ fn a_resumed_query_re_examines_exchanges_that_were_pending() {
         poll.response.unwrap().time > next.time()
     });
     let n = poll.unwrap().n;
-    let query = Query {
-        filter: format!("n == {n} && !routine"),
-        ..Query::default()
-    };
-    let mut result = QueryResult {
-        members: vec![n - 1].into(),
-        examined: n as usize + 1,
-        done: true,
-    };
+    let query = Query { filter: format!("n == {n} && !routine"), ..Query::default() };
+    let mut result =
+        QueryResult { members: vec![n - 1].into(), examined: n as usize + 1, done: true };
     let so_far = result.clone();
     let resumed = source(&capture).choose(&query, so_far, &|| false, &mut |it| result = it);
     assert!(resumed.is_ok() && result.members.is_empty());
@@ -266,11 +219,7 @@ fn a_resumed_query_re_examines_exchanges_that_were_pending() {
 #[test]
 fn the_slowest_produce_is_four_keys_away() {
     let produces = matching(capture(), r#"api == "Produce""#);
-    assert!(
-        produces
-            .iter()
-            .all(|it| it.api.unwrap().0 == ApiKey::PRODUCE.0)
-    );
+    assert!(produces.iter().all(|it| it.api.unwrap().0 == ApiKey::PRODUCE.0));
     let slowest = produces.iter().max_by_key(|it| it.latency()).unwrap();
     let mut tui = tui(capture());
     assert_eq!(
@@ -281,10 +230,7 @@ fn the_slowest_produce_is_four_keys_away() {
     assert_has(&row(&tui, 23), "Produce,");
     tui.press("p r o d u c e <enter>");
     tui.press("o");
-    assert_has(
-        &row(&tui, 2),
-        &format!("exchange {}, 1 of {}", slowest.n, produces.len()),
-    );
+    assert_has(&row(&tui, 2), &format!("exchange {}, 1 of {}", slowest.n, produces.len()));
     assert_has(&row(&tui, 23), "Enter open");
     tui.press("<enter>");
     assert_has(&tui.screen(80, 24), "▌request: ProduceRequest");
@@ -310,10 +256,7 @@ fn bare_names_are_filters() {
     let mut tui = Session::on(source(&capture), 200, 24);
     for (word, filter) in [
         (topic.as_str(), format!("{topic:?} in topics")),
-        (
-            "not_leader_or_follower",
-            r#""NOT_LEADER_OR_FOLLOWER" in errors"#.to_owned(),
-        ),
+        ("not_leader_or_follower", r#""NOT_LEADER_OR_FOLLOWER" in errors"#.to_owned()),
         ("routine", "routine".to_owned()),
     ] {
         tui.enter("f", word);
@@ -337,10 +280,7 @@ fn slowest_first_counts_the_time_to_the_last_byte() {
     let capture = open("samples/malformed.pcap");
     let index = capture.index();
     let slowest = |time: fn(&Exchange) -> Option<i64>| index.exchanges().max_by_key(time).unwrap();
-    let (stalled, late) = (
-        slowest(Exchange::latency_to_last),
-        slowest(Exchange::latency),
-    );
+    let (stalled, late) = (slowest(Exchange::latency_to_last), slowest(Exchange::latency));
     assert_ne!(stalled.n, late.n);
     let mut tui = tui(&capture);
     tui.press("o");

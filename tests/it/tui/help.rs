@@ -42,16 +42,11 @@ fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
         let wide = plain(&after(keys, 400), 400);
         let footer = wide.lines().last().unwrap().split("   ").next().unwrap();
         let help = plain(&after(&format!("{keys} ?"), 80), 80);
-        let (here, _) = help
-            .split_once("\ntabs")
-            .unwrap_or_else(|| panic!("{keys}\n{help}"));
+        let (here, _) = help.split_once("\ntabs").unwrap_or_else(|| panic!("{keys}\n{help}"));
         assert!(here.contains("\nkeys of the "), "{help}");
         let hinted = footer.split("  ").filter_map(|hint| hint.split(' ').next());
         for key in hinted.filter(|key| !["?", "Ctrl-c"].contains(key)) {
-            assert!(
-                here.contains(&format!("\n  {key} ")),
-                "{keys}: {key}\n{help}"
-            );
+            assert!(here.contains(&format!("\n  {key} ")), "{keys}: {key}\n{help}");
         }
     }
 }
@@ -74,17 +69,9 @@ fn enter_runs_the_selected_key() {
 
 #[test]
 fn duplicates_work_but_are_not_advertised() {
-    for (duplicate, tab) in ["R", "S", "C", "U", "T", "P", "A"]
-        .into_iter()
-        .zip("2475638".chars())
-    {
-        let tab_bar = |keys: &str| {
-            after(keys, 120)
-                .screen(120, 24)
-                .lines()
-                .next()
-                .map(str::to_owned)
-        };
+    for (duplicate, tab) in ["R", "S", "C", "U", "T", "P", "A"].into_iter().zip("2475638".chars()) {
+        let tab_bar =
+            |keys: &str| after(keys, 120).screen(120, 24).lines().next().map(str::to_owned);
         assert_eq!(tab_bar(duplicate), tab_bar(&tab.to_string()));
     }
     let mut session = Session::on(source(&shop()), 100, 250);

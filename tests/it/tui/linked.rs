@@ -15,15 +15,9 @@ use crate::support::{
 
 fn cluster(width: u16, height: u16) -> Tui {
     let inputs = [Input::named("samples/cluster.pcap.zst")];
-    let session = Box::leak(Box::new(
-        Capture::open(&inputs, Options::default()).unwrap(),
-    ));
+    let session = Box::leak(Box::new(Capture::open(&inputs, Options::default()).unwrap()));
     session.run(&mut SchemaSummariser::new(Catalogue::current()));
-    Tui::on(
-        SessionSource::new(session, Catalogue::current()),
-        width,
-        height,
-    )
+    Tui::on(SessionSource::new(session, Catalogue::current()), width, height)
 }
 
 fn paste(tui: &mut Tui, hex: &str) {
@@ -69,8 +63,7 @@ fn five_keys_show_a_layout_and_one_more_its_pages() {
     tui.press("n").find("v6 request: wire diagram");
     tui.press("r Z").find("v6 response: schema");
     tui.press("N").find("What is DeleteTopics?");
-    tui.press("q")
-        .find("layout: DeleteTopicsResponse message v6");
+    tui.press("q").find("layout: DeleteTopicsResponse message v6");
     tui.press("n").find("there is no further version");
     tui.press("q").assert_selected("DeleteTopics");
 }
@@ -81,8 +74,7 @@ fn every_version_of_every_api_has_a_layout_and_an_example() {
     for api in ApiKey::all() {
         let definition = Catalogue::current().api(api, Direction::Request).unwrap();
         let version = definition.newest();
-        tui.run(&format!("layout {api}"))
-            .find(&format!("[{version}]"));
+        tui.run(&format!("layout {api}")).find(&format!("[{version}]"));
         tui.find(&format!("layout: {}", definition.name));
         tui.press("r Y").find("example: ");
     }
@@ -91,9 +83,7 @@ fn every_version_of_every_api_has_a_layout_and_an_example() {
 #[test]
 fn the_example_can_be_edited_and_copied_and_keeps_its_edits() {
     let mut tui = cluster(120, 40);
-    tui.run("layout DeleteTopics:5")
-        .press("Y")
-        .run("path correlation_id");
+    tui.run("layout DeleteTopics:5").press("Y").run("path correlation_id");
     tui.press("c 0 0 0 0 0 0 2 a <esc>");
     assert!(tui.line("+-- correlation_id").contains("= 42"));
     tui.press("n q").run("layout DeleteTopics:5").press("Y");
@@ -134,8 +124,7 @@ fn a_packet_without_a_message_opens_its_connection() {
 fn three_keys_compare_two_exchanges() {
     let mut tui = cluster(80, 24);
     tui.press("X j j").find("compares it with exchange 1");
-    tui.press("X")
-        .find("exchange 1 -> exchange 3: 1 difference");
+    tui.press("X").find("exchange 1 -> exchange 3: 1 difference");
     assert!(tui.line("≠-correlation_id").contains("= 0"));
     assert_eq!(marked_bytes(&tui), [11]);
     assert!(tui.press("X").line("≠-correlation_id").contains("= 2"));
@@ -150,9 +139,7 @@ fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     assert!(tui.line("exchange 18: ").contains("exchange 20: "));
     tui.session.enter("/", "value.item");
     assert!(tui.line("= \"webcam\"").contains("≠-item"));
-    tui.press("<tab>")
-        .run("path records_count")
-        .find("row 7 of 12");
+    tui.press("<tab>").run("path records_count").find("row 7 of 12");
     tui.run("diff 18 99").find("there is no exchange 99");
 }
 
@@ -198,19 +185,11 @@ fn general_keys_work_on_every_screen() {
         words.find(|word| !word.is_empty()).unwrap().to_owned()
     };
     for (screen, path, own_keys) in screens {
-        assert_eq!(
-            after(path).session.press("<ctrl-z>"),
-            Effect::Suspend,
-            "{screen}"
-        );
+        assert_eq!(after(path).session.press("<ctrl-z>"), Effect::Suspend, "{screen}");
         for key in ["R", "V", "N", "C"] {
             let shown = view_after(&format!("{path} {key}"));
             let is_general = shown == view_after(key);
-            assert_eq!(
-                is_general,
-                !own_keys.contains(key),
-                "{key} in {screen}: {shown}"
-            );
+            assert_eq!(is_general, !own_keys.contains(key), "{key} in {screen}: {shown}");
         }
     }
     assert_eq!(after("?").session.press("<ctrl-z>"), Effect::Suspend);

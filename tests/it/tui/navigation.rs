@@ -55,11 +55,7 @@ fn packet_without_a_message_points_to_the_nearest_one() {
 fn filter_narrows_the_list_and_keeps_the_selection() {
     let mut tui = workload_tui();
     tui.press("j j j j j j j j j j j j j j j j");
-    assert!(
-        tui.heading().ends_with("exchange 17 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("exchange 17 of 132"), "{}", tui.heading());
     tui.enter("f", r#"api == "Produce""#);
     let heading = tui.heading();
     assert!(
@@ -69,11 +65,7 @@ fn filter_narrows_the_list_and_keeps_the_selection() {
     tui.press("j");
     assert!(tui.heading().contains("exchange 18, 2 of 35"));
     tui.press("F");
-    assert!(
-        tui.heading().ends_with("exchange 18 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("exchange 18 of 132"), "{}", tui.heading());
 }
 
 #[test]
@@ -98,15 +90,11 @@ fn descending_latency_sort_puts_the_slowest_first() {
     assert!(heading.contains("1 of 35"), "{heading}");
     let slowest = {
         let index = capture().index();
-        let produce = index
-            .exchanges()
-            .filter(|exchange| exchange.api.is_some_and(|(key, _)| key == 0));
+        let produce =
+            index.exchanges().filter(|exchange| exchange.api.is_some_and(|(key, _)| key == 0));
         produce.max_by_key(|exchange| exchange.latency()).unwrap().n
     };
-    assert!(
-        heading.contains(&format!("exchange {slowest},")),
-        "{heading}"
-    );
+    assert!(heading.contains(&format!("exchange {slowest},")), "{heading}");
 }
 
 #[test]
@@ -148,42 +136,23 @@ fn jumps_go_to_similar_exchanges_and_back() {
     tui.press("] a");
     assert!(tui.heading().ends_with("exchange 23 of 132"));
     tui.press("<ctrl-o>");
-    assert!(
-        tui.heading().ends_with("exchange 18 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("exchange 18 of 132"), "{}", tui.heading());
     tui.press("<ctrl-o> <ctrl-p>");
-    assert!(
-        tui.heading().ends_with("exchange 18 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("exchange 18 of 132"), "{}", tui.heading());
     tui.press("] e");
-    assert!(
-        tui.shows("error 6") || tui.shows("response"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.shows("error 6") || tui.shows("response"), "{}", tui.heading());
     tui.enter(":", "999");
     assert!(tui.shows("there is no exchange 999; exchanges are numbered 1 to 132"));
     tui.press("<esc>");
     tui.enter(":", "time 18:14:30");
-    assert!(
-        !tui.heading().ends_with("exchange 1 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(!tui.heading().ends_with("exchange 1 of 132"), "{}", tui.heading());
 }
 
 #[test]
 fn views_summarise_the_capture_and_link_to_exchanges() {
     let mut tui = workload_tui();
     for (key, texts) in [
-        (
-            "S",
-            &["statistics of 132 exchanges", "32 connections", "p99"][..],
-        ),
+        ("S", &["statistics of 132 exchanges", "32 connections", "p99"][..]),
         ("C", &["32 connections", "127.0.0.1:47020"]),
         ("P", &["unexpected-response"]),
         ("U", &["ai-group", "rebalances"]),
@@ -205,11 +174,7 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
     assert!(heading.contains("filter connection == 1"), "{heading}");
     // Statistics cover only the filtered exchanges.
     tui.press("S");
-    assert!(
-        tui.shows("statistics of 2 exchanges"),
-        "{}",
-        tui.screen(140, 40)
-    );
+    assert!(tui.shows("statistics of 2 exchanges"), "{}", tui.screen(140, 40));
 }
 
 /// The row's filter is combined with the filter that the statistics were computed for.
@@ -254,10 +219,9 @@ fn footer_explains_q_and_ctrl_c_quits_everywhere() {
 #[test]
 fn progress_has_a_percentage_only_if_the_size_is_known() {
     let mut tui = workload_tui();
-    for (is_sized, expected) in [
-        (true, "  indexing 40%, 1 exchange\n"),
-        (false, "  indexing, 1 exchange\n"),
-    ] {
+    for (is_sized, expected) in
+        [(true, "  indexing 40%, 1 exchange\n"), (false, "  indexing, 1 exchange\n")]
+    {
         tui.app.update(Msg::Status(Status {
             len: 1,
             progress: 0.4,
@@ -272,12 +236,7 @@ fn progress_has_a_percentage_only_if_the_size_is_known() {
 fn a_file_is_not_checked_until_it_is_indexed() {
     for (progress, is_sized) in [(0.999, true), (0.5, false), (1.0, true)] {
         let mut app = kafscope::tui::App::new(String::new(), 80, 24, false);
-        app.update(Msg::Status(Status {
-            len: 1,
-            progress,
-            is_sized,
-            ..Status::default()
-        }));
+        app.update(Msg::Status(Status { len: 1, progress, is_sized, ..Status::default() }));
         let tasks = Vec::from_iter(std::iter::from_fn(|| app.next_task()));
         assert_eq!(format!("{tasks:?}").contains("Findings"), progress == 1.0);
     }
@@ -391,11 +350,7 @@ fn paste_opens_as_a_message_and_closes_again() {
     tui.send(Msg::Paste(hex.to_owned()));
     assert!(tui.shows("DeleteTopicsRequest"), "{}", tui.screen(140, 40));
     tui.press("<esc> <esc>");
-    assert!(
-        tui.shows("request: ApiVersionsRequest"),
-        "{}",
-        tui.screen(140, 40)
-    );
+    assert!(tui.shows("request: ApiVersionsRequest"), "{}", tui.screen(140, 40));
     tui.send(Msg::Paste("no bytes at all".to_owned()));
     assert!(!tui.shows("DeleteTopicsRequest"));
     // While a prompt is open, pasted text goes into it.
@@ -423,17 +378,9 @@ fn paste_is_labelled_and_diagnosed() {
     let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     tui.send(Msg::Paste(text));
-    assert!(
-        tui.heading().starts_with("pasted message 1 of 1"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().starts_with("pasted message 1 of 1"), "{}", tui.heading());
     tui.press("e");
-    assert!(
-        tui.shows("the rest of the message is valid"),
-        "{}",
-        tui.screen(140, 40)
-    );
+    assert!(tui.shows("the rest of the message is valid"), "{}", tui.screen(140, 40));
 }
 
 #[test]
@@ -447,17 +394,9 @@ fn bookmarks_have_notes_and_can_be_jumped_to() {
     assert_eq!(tui.press("<enter>"), Effect::Keep);
     assert!(tui.shows("note: odd"));
     tui.press("G [ b");
-    assert!(
-        tui.heading().ends_with("exchange 3 of 132"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().ends_with("exchange 3 of 132"), "{}", tui.heading());
     tui.enter(":", "bookmarks");
-    assert!(
-        tui.heading().contains("1 of 1 (132 total)"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().contains("1 of 1 (132 total)"), "{}", tui.heading());
     assert_eq!(tui.press("b"), Effect::Keep);
     assert_eq!(tui.app.bookmarks().all().count(), 0);
 }
@@ -482,11 +421,7 @@ fn columns_can_be_chosen_and_header_clicks_sort() {
     assert!(tui.shows("did you mean api?"), "{}", tui.screen(140, 40));
     tui.press("<esc>");
     // Click the header of the second column.
-    for ending in [
-        "1 of 132, sorted by api",
-        "1 of 132, sorted by -api",
-        " of 132",
-    ] {
+    for ending in ["1 of 132, sorted by api", "1 of 132, sorted by -api", " of 132"] {
         tui.click(6, 3);
         assert!(tui.heading().ends_with(ending), "{}", tui.heading());
     }
@@ -499,22 +434,14 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
     let mut tui = workload_tui();
     tui.enter("/", "roundrobin");
     let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
-    let status = screen
-        .lines()
-        .find(|line| line.contains(" here, "))
-        .unwrap();
+    let status = screen.lines().find(|line| line.contains(" here, ")).unwrap();
     let number = |before: &str, after: &str| -> usize {
         let rest = status.split(before).nth(1).unwrap();
         rest.split(after).next().unwrap().trim().parse().unwrap()
     };
-    let (here, all) = (
-        number(" of ", " here"),
-        number(" here, ", " in the capture"),
-    );
+    let (here, all) = (number(" of ", " here"), number(" here, ", " in the capture"));
     assert!(here >= 1 && all > here, "{status}");
-    let mut list = screen
-        .lines()
-        .take_while(|line| !line.contains("request: "));
+    let mut list = screen.lines().take_while(|line| !line.contains("request: "));
     assert!(list.any(|line| line.contains('╪')), "{screen}");
     insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
     // A new pattern resets the marks.
@@ -527,18 +454,10 @@ fn pasted_packets_open_as_their_messages() {
     let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/tcpdump.txt").unwrap();
     tui.send(Msg::Paste(text));
-    assert!(
-        tui.heading().starts_with("pasted message 1 of 2"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().starts_with("pasted message 1 of 2"), "{}", tui.heading());
     assert!(tui.shows("MetadataRequest"));
     tui.press("r");
-    assert!(
-        tui.heading().starts_with("pasted message 2 of 2"),
-        "{}",
-        tui.heading()
-    );
+    assert!(tui.heading().starts_with("pasted message 2 of 2"), "{}", tui.heading());
     assert!(tui.shows("MetadataResponse"));
 }
 
@@ -583,8 +502,5 @@ fn footer_shows_truncated_lines_and_pending_keys() {
     assert!(screen.contains("request that expects none"), "{screen}");
     session.press("<esc> ]");
     let screen = session.screen(80, 24);
-    assert!(
-        screen.contains("] ... e with an error, p with a problem"),
-        "{screen}"
-    );
+    assert!(screen.contains("] ... e with an error, p with a problem"), "{screen}");
 }

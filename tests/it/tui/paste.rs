@@ -23,11 +23,7 @@ fn pasted<E: Exchanges>(exchanges: E) -> Session<E> {
 
 fn lines<E: Exchanges>(session: &Session<E>) -> Vec<String> {
     let screen = session.screen(80, 24).replace(['⟦', '⟧'], "");
-    screen
-        .lines()
-        .skip(2)
-        .map(|line| line.trim_end().to_owned())
-        .collect()
+    screen.lines().skip(2).map(|line| line.trim_end().to_owned()).collect()
 }
 
 fn heading<E: Exchanges>(session: &Session<E>) -> String {
@@ -39,14 +35,8 @@ fn pasted_messages_are_listed_and_navigable() {
     let mut session = pasted(EmptySource);
     let screen = lines(&session);
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    assert!(
-        screen[2].starts_with("1  DeleteTopicsRequest v6"),
-        "{screen:#?}"
-    );
-    assert!(
-        screen[3].starts_with("2  HeartbeatRequest v0"),
-        "{screen:#?}"
-    );
+    assert!(screen[2].starts_with("1  DeleteTopicsRequest v6"), "{screen:#?}");
+    assert!(screen[3].starts_with("2  HeartbeatRequest v0"), "{screen:#?}");
     assert!(screen[3].contains("size prefix is 22"), "{screen:#?}");
     let footer = screen.last().unwrap();
     assert!(footer.contains("n/p message"), "{footer}");
@@ -55,11 +45,7 @@ fn pasted_messages_are_listed_and_navigable() {
     // `n` and `p` do not move the focus.
     session.press("n");
     assert_eq!(heading(&session), "pasted message 2 of 2");
-    assert!(
-        lines(&session)
-            .iter()
-            .any(|line| line.starts_with("▌pasted: Heartbeat"))
-    );
+    assert!(lines(&session).iter().any(|line| line.starts_with("▌pasted: Heartbeat")));
     session.press("n");
     assert_eq!(heading(&session), "pasted message 2 of 2");
     session.press("p");
@@ -80,22 +66,14 @@ fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
     let mut session = pasted(EmptySource);
     session.press("<esc> <esc> <esc>");
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    assert!(
-        session
-            .screen(80, 24)
-            .contains("there is no capture to go back to")
-    );
+    assert!(session.screen(80, 24).contains("there is no capture to go back to"));
     // `q` closes the view, not the TUI.
     assert_eq!(session.press("A q"), Effect::None);
     assert_eq!(heading(&session), "pasted message 1 of 2");
     let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     assert!(heading(&session).ends_with("Esc goes back to the exchanges"));
     session.press("<esc>");
-    assert!(
-        heading(&session).ends_with("exchange 1 of 132"),
-        "{}",
-        heading(&session)
-    );
+    assert!(heading(&session).ends_with("exchange 1 of 132"), "{}", heading(&session));
 }
 
 #[test]
@@ -113,11 +91,7 @@ fn search_covers_all_pasted_messages() {
     session.press(".");
     assert_eq!(heading(&session), "pasted message 1 of 2");
     session.enter("/", "nowhere");
-    assert!(
-        session
-            .screen(80, 24)
-            .contains("not found in the pasted messages")
-    );
+    assert!(session.screen(80, 24).contains("not found in the pasted messages"));
 }
 
 #[test]
@@ -127,20 +101,14 @@ fn search_runs_in_the_background_on_the_edited_bytes() {
     session.enter(":", "offset 18");
     session.press("c 6 1 <esc> n");
     assert!(lines(&session)[2].contains("edited"));
-    assert!(matches!(
-        session.enter("/", "arders"),
-        Effect::SearchPasted(_)
-    ));
+    assert!(matches!(session.enter("/", "arders"), Effect::SearchPasted(_)));
     assert_eq!(heading(&session), "pasted message 1 of 2");
     let screen = session.screen(80, 24);
     assert!(screen.contains("1 of 1 in message 1"), "{screen}");
     assert!(screen.contains("\"arders\""), "{screen}");
     session.enter("/", "orders");
     let screen = session.screen(80, 24);
-    assert!(
-        screen.contains("not found in the pasted messages"),
-        "{screen}"
-    );
+    assert!(screen.contains("not found in the pasted messages"), "{screen}");
     // After undo, the original text matches again.
     session.press("u");
     session.enter("/", "orders");
@@ -210,17 +178,9 @@ fn the_footer_shows_edit_keys_while_editing() {
 fn filtering_requires_a_capture() {
     let mut session = pasted(EmptySource);
     session.press("f");
-    assert!(
-        session
-            .screen(80, 24)
-            .contains("there is no capture to filter")
-    );
+    assert!(session.screen(80, 24).contains("there is no capture to filter"));
     // With a capture, the filter shows the matching exchanges.
     let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     session.enter("f", "api == \"Produce\"");
-    assert!(
-        heading(&session).contains("of 35 (132 total)"),
-        "{}",
-        heading(&session)
-    );
+    assert!(heading(&session).contains("of 35 (132 total)"), "{}", heading(&session));
 }

@@ -133,16 +133,12 @@ fn hex_and_raw_files_open_like_pasted_messages() {
     let raw = dir.path().join("raw");
     let hex = "000000250014000600000007000163000202610000000000000000000000000000000000000003e800";
     let digits = hex.as_bytes().chunks(2);
-    let bytes: Vec<u8> = digits
-        .map(|pair| u8::from_str_radix(str::from_utf8(pair).unwrap(), 16).unwrap())
-        .collect();
+    let bytes: Vec<u8> =
+        digits.map(|pair| u8::from_str_radix(str::from_utf8(pair).unwrap(), 16).unwrap()).collect();
     std::fs::write(&raw, bytes).unwrap();
     for (path, message) in [
         ("samples/wrong-size.txt", "DeleteGroupsRequest"),
-        (
-            "samples/request-and-response.txt",
-            "request-and-response.txt: message 1 of 2",
-        ),
+        ("samples/request-and-response.txt", "request-and-response.txt: message 1 of 2"),
         (raw.to_str().unwrap(), "DeleteTopicsRequest"),
     ] {
         let mut terminal = Terminal::start(&[path], 120, 40);

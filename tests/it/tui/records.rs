@@ -29,10 +29,7 @@ fn open(traffic: &Traffic) -> Tui {
 #[track_caller]
 fn selected(tui: &Tui) -> String {
     let screen = tui.screen(140, 40);
-    let mut rows = screen
-        .lines()
-        .skip(2)
-        .filter(|line| line.contains('⟦') && !line.contains('▌'));
+    let mut rows = screen.lines().skip(2).filter(|line| line.contains('⟦') && !line.contains('▌'));
     let row = rows.next().unwrap_or_else(|| panic!("{screen}"));
     let row = row.replace(['⟦', '⟧'], "");
     row.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -50,11 +47,7 @@ fn assert_shows(tui: &Tui, text: &str) {
 
 #[track_caller]
 fn assert_selected(tui: &Tui, text: &str) {
-    assert!(
-        selected(tui).contains(text),
-        "{text}\n{}",
-        tui.screen(140, 40)
-    );
+    assert!(selected(tui).contains(text), "{text}\n{}", tui.screen(140, 40));
 }
 
 #[test]
@@ -99,21 +92,9 @@ fn enter_opens_the_record_in_its_message_and_escape_returns() {
     let mut tui = open(&shop());
     tui.press("R");
     for (moves, path, key) in [
-        (
-            "j",
-            "TopicData[0].PartitionData[0].Records[0].records[1]  [0x",
-            "order-16",
-        ),
-        (
-            "j j",
-            "TopicData[0].PartitionData[0].Records[0].records[1]  [1:0x",
-            "order-18",
-        ),
-        (
-            "j j j j j j",
-            "Responses[0].Partitions[0].Records[1].records[2]  [1:0x",
-            "order-19",
-        ),
+        ("j", "TopicData[0].PartitionData[0].Records[0].records[1]  [0x", "order-16"),
+        ("j j", "TopicData[0].PartitionData[0].Records[0].records[1]  [1:0x", "order-18"),
+        ("j j j j j j", "Responses[0].Partitions[0].Records[1].records[2]  [1:0x", "order-19"),
     ] {
         tui.press(moves);
         let row = selected(&tui);
@@ -222,11 +203,7 @@ fn filter_selects_records() {
     for moves in ["F G", "F G k"] {
         tui.press(moves);
         tui.press("= <enter>");
-        assert!(
-            tui.heading().contains("record 1 of 1"),
-            "{}",
-            tui.screen(140, 40)
-        );
+        assert!(tui.heading().contains("record 1 of 1"), "{}", tui.screen(140, 40));
     }
 }
 
@@ -235,13 +212,7 @@ fn filter_from_a_field_matches_any_record() {
     let mut traffic = shop();
     let inner =
         [(0, b"old-a"), (1, b"old-b")].map(|(n, key)| message(n, 0, Some(1), Some(key), None));
-    let wrapper = message(
-        1,
-        1,
-        Some(1),
-        None,
-        Some(&compress(Codec::Gzip, &inner.concat())),
-    );
+    let wrapper = message(1, 1, Some(1), None, Some(&compress(Codec::Gzip, &inner.concat())));
     produce(&mut traffic, 2, &inner.concat(), 200, 0);
     produce(&mut traffic, 2, &wrapper, 202, 0);
     let long = Batch::new(0, TIMESTAMP).record(0, Some(b"cafe"), Some(&[b'x'; 1000]), &[]);
@@ -251,11 +222,7 @@ fn filter_from_a_field_matches_any_record() {
         ("1", "records[1].key", "exchange 1, 1 of 1 (8 total)"),
         ("2", "records[2].value", "exchange 2, 1 of 1 (8 total)"),
         ("2", "records[1]", "exchange 2, 1 of 1 (8 total)"),
-        (
-            "2",
-            "records[1].headers[0].value",
-            "exchange 2, 1 of 1 (8 total)",
-        ),
+        ("2", "records[1].headers[0].value", "exchange 2, 1 of 1 (8 total)"),
         ("5", "records[0].key", "exchange 5, 1 of 1 (8 total)"),
         ("5", "records[0].value", "exchange 5, 1 of 1 (8 total)"),
         ("5", "records[1].key", "exchange 5, 1 of 1 (8 total)"),
@@ -292,9 +259,7 @@ fn keys_do_not_wait_for_the_scan() {
     assert!(tui.app.next_task().is_none());
     // The output of a superseded scan is ignored.
     tui.enter("f", "offset == 100");
-    scan.perform(&source, &|| false, &mut |output| {
-        drop(tui.app.apply_output(output))
-    });
+    scan.perform(&source, &|| false, &mut |output| drop(tui.app.apply_output(output)));
     assert!(tui.heading().contains("record 1 of 2"));
     // Enter takes effect once its row has loaded.
     tui.app.update(key(KeyCode::Char('F')));

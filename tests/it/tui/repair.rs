@@ -35,12 +35,7 @@ fn copied(session: &mut Session<EmptySource>, keys: &str) -> String {
 fn assert_repairs(flags: &str, broken: &str, valid: &str) {
     let command = format!("decode --repair {flags}");
     let run = kafscope(&Vec::from_iter(command.split_whitespace()), broken);
-    assert_eq!(
-        (run.status, run.stdout.trim()),
-        (0, valid),
-        "{}",
-        run.stderr
-    );
+    assert_eq!((run.status, run.stdout.trim()), (0, valid), "{}", run.stderr);
     assert!(run.stderr.contains("repaired: "), "{}", run.stderr);
     let mut session = pasted(format!("{flags}\n{broken}").trim());
     session.press("!");
@@ -103,12 +98,7 @@ fn several_messages_are_repaired_or_kept() {
     let content = &VALID[8..];
     for size in ["00000017", "0000002a"] {
         let run = kafscope(&["decode", "--repair"], format!("{size}{content}\n{VALID}"));
-        assert_eq!(
-            run.stdout.replace('\n', ""),
-            VALID.repeat(2),
-            "{}",
-            run.stderr
-        );
+        assert_eq!(run.stdout.replace('\n', ""), VALID.repeat(2), "{}", run.stderr);
         let again = kafscope(&["decode", "--fail-on", "warning"], run.stdout);
         assert_eq!((run.status, again.status), (0, 0));
     }
@@ -121,10 +111,7 @@ fn an_unknown_or_ambiguous_repair_is_refused() {
     // A truncated message, and a Metadata body that versions 0 to 3 have in common.
     for (broken, reason) in [
         (&VALID[..VALID.len() - 6], "no repair is known"),
-        (
-            "00000017000300090000000700016100000001000670696e677321",
-            "several repairs",
-        ),
+        ("00000017000300090000000700016100000001000670696e677321", "several repairs"),
     ] {
         let run = kafscope(&["decode", "--repair", "--request"], broken);
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{}", run.stderr);

@@ -20,11 +20,9 @@ const OFFSETS: &str = "tests/data/segments/__consumer_offsets-0";
 
 /// The records tab at 80x24, with one fetched record for each key and value.
 fn records<K: AsRef<[u8]>, V: AsRef<[u8]>>(all: impl IntoIterator<Item = (K, V)>) -> Tui {
-    let batch = all
-        .into_iter()
-        .fold(Batch::new(0, 0), |batch, (key, value)| {
-            batch.record(0, Some(key.as_ref()), Some(value.as_ref()), &[])
-        });
+    let batch = all.into_iter().fold(Batch::new(0, 0), |batch, (key, value)| {
+        batch.record(0, Some(key.as_ref()), Some(value.as_ref()), &[])
+    });
     let mut traffic = Traffic::new();
     fetch(&mut traffic, 1, "app", &batch.bytes());
     let mut tui = Session::on(source(&traffic), 80, 24);
@@ -63,14 +61,8 @@ fn a_committed_offset_is_searched_read_and_saved_as_the_command_decodes_it() {
     terminal.wait_for("key: {\"group\":");
     let path = fs::canonicalize(OFFSETS).unwrap();
     let printed = |format| kafscope(&["records", path.to_str().unwrap(), format], "").stdout;
-    assert_eq!(
-        saved(&mut terminal, "wc\r", "records.csv"),
-        printed("--csv")
-    );
-    assert_eq!(
-        saved(&mut terminal, ":save a.json\r", "a.json"),
-        printed("--json")
-    );
+    assert_eq!(saved(&mut terminal, "wc\r", "records.csv"), printed("--csv"));
+    assert_eq!(saved(&mut terminal, ":save a.json\r", "a.json"), printed("--json"));
     terminal.send("1");
     let batches = saved(&mut terminal, "wc\r", "batches.csv");
     assert!(batches.starts_with("n,partition,offsets,"), "{batches}");
@@ -79,22 +71,11 @@ fn a_committed_offset_is_searched_read_and_saved_as_the_command_decodes_it() {
 #[test]
 fn schemas_decode_values() {
     let directory = tempfile::tempdir().unwrap();
-    let (schema, log) = (
-        directory.path().join("a.avsc"),
-        directory.path().join("0.log"),
-    );
+    let (schema, log) = (directory.path().join("a.avsc"), directory.path().join("0.log"));
     let text = r#"{"type":"record","name":"A","fields":[{"name":"count","type":"int"}]}"#;
     fs::write(&schema, text).unwrap();
-    fs::write(
-        &log,
-        Batch::new(0, 0).record(0, None, Some(b"\x0e"), &[]).bytes(),
-    )
-    .unwrap();
-    let arguments = [
-        log.to_str().unwrap(),
-        "--value-schema",
-        schema.to_str().unwrap(),
-    ];
+    fs::write(&log, Batch::new(0, 0).record(0, None, Some(b"\x0e"), &[]).bytes()).unwrap();
+    let arguments = [log.to_str().unwrap(), "--value-schema", schema.to_str().unwrap()];
     let mut terminal = Terminal::start(&arguments, 80, 24);
     terminal.wait_for("batch 1 of");
     terminal.send("2");
@@ -103,10 +84,7 @@ fn schemas_decode_values() {
 
 #[test]
 fn values_are_viewed_and_copied_in_full() {
-    let long = format!(
-        r#"{{"a":[1.50,{{}}],"b":"\"{{\\","c":"{}end"}}"#,
-        "x".repeat(600)
-    );
+    let long = format!(r#"{{"a":[1.50,{{}}],"b":"\"{{\\","c":"{}end"}}"#, "x".repeat(600));
     let mut tui = records([(&b"\x01\x14"[..], long.as_bytes())]);
     assert_shows(&tui, "key: 0x0114");
     tui.press("v");
@@ -129,9 +107,7 @@ fn search_visits_exact_keys_first_and_centres_them() {
     assert_shows(&tui, "record 41 of 100");
     assert_shows(&tui, "match 1 of 100 (2 with exactly this key)");
     let screen = tui.screen(80, 24);
-    let row = screen
-        .lines()
-        .position(|it| it.contains('⟦') && it.contains("k-2 "));
+    let row = screen.lines().position(|it| it.contains('⟦') && it.contains("k-2 "));
     assert!((10..14).contains(&row.unwrap()), "{screen}");
     for (key, record) in [(".", 91), (".", 1), (",", 91), (", ,", 100)] {
         tui.press(key);
@@ -166,10 +142,7 @@ fn the_reference_is_filtered_by_text_and_saved() {
     terminal.send("fdeletetopics\r");
     terminal.wait_for("containing deletetopics, row 1 of 1");
     let row: Json = serde_json::from_str(&saved(&mut terminal, "wn\r", "reference.json")).unwrap();
-    assert_eq!(
-        (&row["key"], &row["API"]),
-        (&20.into(), &"DeleteTopics".into())
-    );
+    assert_eq!((&row["key"], &row["API"]), (&20.into(), &"DeleteTopics".into()));
     terminal.send("F:error 3\r");
     terminal.wait_for("UNKNOWN_TOPIC_OR_PARTITION");
     let text = saved(&mut terminal, "wt\r", "reference.txt");
@@ -209,11 +182,9 @@ fn routine_traffic_is_hidden_in_records_and_tables() {
 fn general_keys_work_on_the_list_of_batches() {
     let mut terminal = Terminal::start(&[OFFSETS], 80, 24);
     terminal.wait_for("batch 1 of");
-    for (keys, expected) in [
-        ("V", "nothing has been pasted"),
-        ("R", "record 1 of"),
-        ("RA", "Produce"),
-    ] {
+    for (keys, expected) in
+        [("V", "nothing has been pasted"), ("R", "record 1 of"), ("RA", "Produce")]
+    {
         terminal.send(keys);
         terminal.wait_for(expected);
     }

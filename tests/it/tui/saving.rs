@@ -31,11 +31,7 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
     let home = terminal.home().to_owned();
     terminal.wait_for("1 of 35 (132 total)");
     terminal.wait_for("request: ProduceRequest");
-    for (offer, key) in [
-        ("w save", "w"),
-        ("r  redacted: the", "r"),
-        ("Enter saves", "\r"),
-    ] {
+    for (offer, key) in [("w save", "w"), ("r  redacted: the", "r"), ("Enter saves", "\r")] {
         terminal.wait_for(offer);
         terminal.send(key);
     }
@@ -67,9 +63,7 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
 fn an_excerpt_that_loses_its_finding_says_so() {
     let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
     let filter = "api == \"OffsetCommit\"";
-    let mut terminal = in_home(&format!(
-        "kafscope $SAMPLES/../{recording} --filter '{filter}'"
-    ));
+    let mut terminal = in_home(&format!("kafscope $SAMPLES/../{recording} --filter '{filter}'"));
     terminal.wait_for("consumer-lag");
     terminal.wait_for("request: OffsetCommitRequest");
     terminal.send("wr\r");
@@ -88,11 +82,9 @@ fn save_first_finding(recording: &str, kind: &str) -> Terminal {
     let mut terminal = in_home(&format!("kafscope $SAMPLES/../{recording}"));
     terminal.wait_for(kind);
     terminal.send("3");
-    for (offer, key) in [
-        ("findings: ", "w"),
-        ("redacted: this finding", "\r"),
-        ("Enter saves", "\r"),
-    ] {
+    for (offer, key) in
+        [("findings: ", "w"), ("redacted: this finding", "\r"), ("Enter saves", "\r")]
+    {
         terminal.wait_for(offer);
         terminal.send(key);
     }
@@ -106,15 +98,7 @@ fn a_finding_is_saved_as_export_writes_it() {
     terminal.wait_for("without record data");
     let exported = terminal.home().join("exported.pcap");
     let path = exported.to_str().unwrap();
-    let args = [
-        "export",
-        recording,
-        "--finding",
-        "1",
-        "--redact",
-        "-o",
-        path,
-    ];
+    let args = ["export", recording, "--finding", "1", "--redact", "-o", path];
     assert_eq!(kafscope(&args, "").status, 0);
     let saved = fs::read(terminal.home().join("redacted.pcap")).unwrap();
     assert!(saved == fs::read(exported).unwrap());
@@ -195,10 +179,7 @@ fn quitting_asks_only_while_piped_traffic_is_unsaved() {
 fn the_tui_opens_on_numbers_and_rejects_a_bad_filter() {
     for (arguments, expected) in [
         (&["3-5", "9"][..], "exchange 3, 1 of 4 (24 total)"),
-        (
-            &["19", "--filter", "errors.size() > 0"],
-            "exchange 19, 2 of 4",
-        ),
+        (&["19", "--filter", "errors.size() > 0"], "exchange 19, 2 of 4"),
         (&["99"], "there is no exchange 99"),
     ] {
         let mut terminal = Terminal::start(&[&[TOPICS], arguments].concat(), 120, 30);

@@ -18,20 +18,11 @@ fn screens_of_all_sizes() {
             session.screen(width, height)
         );
         session.press("j j <enter> j j j");
-        insta::assert_snapshot!(
-            format!("tree_{width}x{height}"),
-            session.screen(width, height)
-        );
+        insta::assert_snapshot!(format!("tree_{width}x{height}"), session.screen(width, height));
         session.press("<tab> <right> <right>");
-        insta::assert_snapshot!(
-            format!("grid_{width}x{height}"),
-            session.screen(width, height)
-        );
+        insta::assert_snapshot!(format!("grid_{width}x{height}"), session.screen(width, height));
         session.press("?");
-        insta::assert_snapshot!(
-            format!("help_{width}x{height}"),
-            session.screen(width, height)
-        );
+        insta::assert_snapshot!(format!("help_{width}x{height}"), session.screen(width, height));
     }
 }
 
@@ -39,55 +30,31 @@ fn screens_of_all_sizes() {
 fn tree_and_grid_selections_are_linked() {
     let mut session = Session::new(200, 50);
     session.press("<enter> g");
-    assert!(
-        session.status().starts_with("ApiVersionsRequest"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("ApiVersionsRequest"), "{}", session.status());
     session.press("<tab>");
     // The grid's cursor is on the first byte of the message; its fourth is still the size.
     session.press("l l l");
-    assert!(
-        session.status().starts_with("Frame.size"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("Frame.size"), "{}", session.status());
     session.press("l");
     let status = session.status();
-    assert!(
-        status.starts_with("RequestHeader.request_api_key"),
-        "{status}"
-    );
+    assert!(status.starts_with("RequestHeader.request_api_key"), "{status}");
     session.press("<esc> j j");
     let status = session.status();
-    assert!(
-        status.starts_with("RequestHeader.correlation_id  [0x0008, 4B]"),
-        "{status}"
-    );
+    assert!(status.starts_with("RequestHeader.correlation_id  [0x0008, 4B]"), "{status}");
 }
 
 #[test]
 fn a_click_selects_the_field_under_it() {
     let mut session = Session::new(200, 50);
     let screen = session.screen(200, 50);
-    let (row, line) = screen
-        .lines()
-        .enumerate()
-        .find(|(_, line)| line.contains("+-- correlation_id  "))
-        .unwrap();
+    let (row, line) =
+        screen.lines().enumerate().find(|(_, line)| line.contains("+-- correlation_id  ")).unwrap();
     let column = line.chars().position(|c| c == 'c').unwrap();
     session.click(column as u16, row as u16);
-    assert!(
-        session.status().starts_with("RequestHeader.correlation_id"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("RequestHeader.correlation_id"), "{}", session.status());
     // The first byte in the grid's first row belongs to the frame.
-    let (row, line) = screen
-        .lines()
-        .enumerate()
-        .find(|(_, line)| line.contains("0000  00"))
-        .unwrap();
+    let (row, line) =
+        screen.lines().enumerate().find(|(_, line)| line.contains("0000  00")).unwrap();
     let column = line
         .replace(['⟦', '⟧'], "")
         .chars()
@@ -95,28 +62,16 @@ fn a_click_selects_the_field_under_it() {
         .find("0000  00")
         .map(|at| line.replace(['⟦', '⟧'], "")[..at].chars().count() + 6);
     session.click(column.unwrap() as u16, row as u16);
-    assert!(
-        session.status().starts_with("Frame.size"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("Frame.size"), "{}", session.status());
 }
 
 #[test]
 fn jumps_to_the_problem_of_a_truncated_message() {
     let mut session = Session::new(200, 50);
     session.press("G <enter> e");
-    assert!(
-        session.status().starts_with("[0x0000, 4B]  error: "),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("[0x0000, 4B]  error: "), "{}", session.status());
     session.press("r");
-    assert!(
-        session
-            .screen(200, 50)
-            .contains("no response in the capture")
-    );
+    assert!(session.screen(200, 50).contains("no response in the capture"));
 }
 
 #[test]
@@ -125,19 +80,11 @@ fn jumps_to_problems_from_the_list() {
     session.press("e");
     assert!(session.screen(200, 50).contains("exchange 4 of 4"));
     session.press("e");
-    assert!(
-        session.status().starts_with("no further exchange"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("no further exchange"), "{}", session.status());
     session.press("N");
     assert!(session.screen(200, 50).contains("packet 9 is cut"));
     session.press("<esc> g <enter> e");
-    assert!(
-        session.status().starts_with("this message has no problems"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("this message has no problems"), "{}", session.status());
 }
 
 #[test]
@@ -160,35 +107,18 @@ fn shows_request_and_response_side_by_side() {
     // Each side keeps its selection when the focus moves.
     session.press("g j j j j j");
     let request = session.status();
-    assert!(
-        request.starts_with("RequestHeader.request_api_version"),
-        "{request}"
-    );
+    assert!(request.starts_with("RequestHeader.request_api_version"), "{request}");
     session.press("<tab> <tab>");
-    assert!(
-        session.status().starts_with("Topics[0].ErrorCode"),
-        "{}",
-        session.status()
-    );
+    assert!(session.status().starts_with("Topics[0].ErrorCode"), "{}", session.status());
     session.press("r");
     assert_eq!(session.status(), request);
     // The wheel scrolls the tree under the pointer; a click focuses it.
-    let wheel = |kind| {
-        Msg::Mouse(MouseEvent {
-            kind,
-            column: 150,
-            row: 12,
-            modifiers: KeyModifiers::NONE,
-        })
-    };
+    let wheel =
+        |kind| Msg::Mouse(MouseEvent { kind, column: 150, row: 12, modifiers: KeyModifiers::NONE });
     session.send(wheel(MouseEventKind::ScrollDown));
     assert_eq!(session.status(), request);
     session.send(wheel(MouseEventKind::Down(MouseButton::Left)));
-    assert!(
-        session
-            .screen(200, 50)
-            .contains("▌response: MetadataResponse")
-    );
+    assert!(session.screen(200, 50).contains("▌response: MetadataResponse"));
     session.press("r");
     assert_eq!(session.status(), request);
     // Both sides follow a move to the previous exchange.
@@ -199,10 +129,7 @@ fn shows_request_and_response_side_by_side() {
     // A narrower screen shows one of them.
     session.send(Msg::Resize(120, 40));
     let screen = session.screen(120, 40);
-    assert!(
-        !screen.contains("response: ApiVersionsResponse"),
-        "{screen}"
-    );
+    assert!(!screen.contains("response: ApiVersionsResponse"), "{screen}");
 }
 
 /// The first screen row that contains `text`.
@@ -224,12 +151,7 @@ fn panes_resize_by_keys_and_mouse() {
     session.press("- -");
     assert_eq!(row_of(&session, "bytes ("), grid - 2);
     let mouse = |kind, row: usize| {
-        Msg::Mouse(MouseEvent {
-            kind,
-            column: 50,
-            row: row as u16,
-            modifiers: KeyModifiers::NONE,
-        })
+        Msg::Mouse(MouseEvent { kind, column: 50, row: row as u16, modifiers: KeyModifiers::NONE })
     };
     session.send(mouse(MouseEventKind::Down(MouseButton::Left), grid - 2));
     session.send(mouse(MouseEventKind::Drag(MouseButton::Left), grid + 1));
@@ -253,31 +175,20 @@ fn copies_the_selection_in_the_chosen_notation() {
     insta::assert_snapshot!("copy_120x40", session.screen(120, 40));
     let starts_with =
         |effect, start| matches!(effect, Effect::Copy(text) if text.starts_with(start));
-    assert!(starts_with(
-        session.press("g"),
-        "[]byte{0x00, 0x00, 0x00, 0x"
-    ));
-    assert_eq!(
-        session.press("y p"),
-        Effect::Copy("RequestHeader.correlation_id".to_owned())
-    );
+    assert!(starts_with(session.press("g"), "[]byte{0x00, 0x00, 0x00, 0x"));
+    assert_eq!(session.press("y p"), Effect::Copy("RequestHeader.correlation_id".to_owned()));
     // Select the third entry with the arrow key.
     assert_eq!(
         session.press("y <down> <down> <enter>"),
         Effect::Copy("RequestHeader.correlation_id".to_owned())
     );
     assert_eq!(session.press("y <esc>"), Effect::None);
-    assert_eq!(
-        session.press("<tab> y h"),
-        Effect::Copy("00000000".to_owned())
-    );
+    assert_eq!(session.press("<tab> y h"), Effect::Copy("00000000".to_owned()));
     // A click on a row of the menu.
     session.press("y");
     let screen = session.screen(120, 40);
     let mut rows = screen.lines();
-    let row = rows
-        .position(|line| line.contains("message as a Java literal"))
-        .unwrap();
+    let row = rows.position(|line| line.contains("message as a Java literal")).unwrap();
     let effect = session.app.update(Msg::Mouse(MouseEvent {
         kind: MouseEventKind::Down(MouseButton::Left),
         column: 60,
@@ -296,17 +207,9 @@ fn asks_before_overwriting_a_file() {
         let line = screen.lines().last().unwrap().replace(['⟦', '⟧'], "");
         line.trim_end().to_owned()
     };
-    assert!(
-        last(&session).contains("1-ApiVersions-3-request.txt"),
-        "{}",
-        last(&session)
-    );
+    assert!(last(&session).contains("1-ApiVersions-3-request.txt"), "{}", last(&session));
     session.press("<enter>");
-    assert!(
-        last(&session).contains("exists; overwrite?"),
-        "{}",
-        last(&session)
-    );
+    assert!(last(&session).contains("exists; overwrite?"), "{}", last(&session));
     session.press("y");
     let screen = session.screen(100, 40);
     assert!(screen.contains("saved 7 bytes"), "{screen}");
@@ -341,17 +244,8 @@ fn bytes_are_inserted_deleted_and_typed_as_text() {
     let mut session = Session::new(160, 50);
     let title = |session: &Session<Sample>| {
         let screen = session.screen(160, 50);
-        let line = screen
-            .lines()
-            .find(|line| line.contains("bytes ("))
-            .unwrap();
-        line.split("bytes (")
-            .nth(1)
-            .unwrap()
-            .split(')')
-            .next()
-            .unwrap()
-            .to_owned()
+        let line = screen.lines().find(|line| line.contains("bytes (")).unwrap();
+        line.split("bytes (").nth(1).unwrap().split(')').next().unwrap().to_owned()
     };
     session.press("<enter> g c");
     let len: usize = title(&session).parse().unwrap();
@@ -459,29 +353,18 @@ fn switches_between_compressed_and_decompressed_bytes() {
     let live = SessionSource::new(&capture, Catalogue::current());
     let mut session = Session::on(live, 200, 50);
     session.press(&format!("{}<enter>", "j ".repeat(22)));
-    assert!(
-        session
-            .screen(200, 50)
-            .contains("bytes (284)  d: decompressed")
-    );
+    assert!(session.screen(200, 50).contains("bytes (284)  d: decompressed"));
     session.press("d");
     assert!(session.screen(200, 50).contains("decompressed (721)"));
     assert!(session.status().contains("[1:0x0000, 721B]"));
     session.press("x");
     let status = session.status();
-    assert!(
-        status.contains("records.compressed  [0x006b, 174B]"),
-        "{status}"
-    );
+    assert!(status.contains("records.compressed  [0x006b, 174B]"), "{status}");
     session.press("x");
     assert!(session.status().contains("[1:0x0000, 721B]"));
     // Decompressed bytes cannot be edited.
     session.press("c");
-    assert!(
-        session
-            .status()
-            .contains("decompressed data cannot be edited")
-    );
+    assert!(session.status().contains("decompressed data cannot be edited"));
     session.press("x c 0 0");
     assert!(session.screen(200, 50).contains("edited"));
 }

@@ -57,10 +57,7 @@ const HEIGHT: f32 = 17.0;
 /// Renders a screen as SVG, with one text element per run of equally styled cells.
 fn to_svg(buffer: &Buffer) -> String {
     let (columns, rows) = (buffer.area.width, buffer.area.height);
-    let (width, height) = (
-        f32::from(columns) * WIDTH + 16.0,
-        f32::from(rows) * HEIGHT + 16.0,
-    );
+    let (width, height) = (f32::from(columns) * WIDTH + 16.0, f32::from(rows) * HEIGHT + 16.0);
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
          font-family=\"ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace\" \
@@ -110,10 +107,7 @@ fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: &C
         return;
     }
     let weight = if *bold { " font-weight=\"bold\"" } else { "" };
-    let escaped = text
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;");
+    let escaped = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let width = f32::from(columns) * WIDTH;
     writeln!(
         svg,

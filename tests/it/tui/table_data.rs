@@ -17,9 +17,7 @@ fn open(path: &str) -> Tui {
 }
 
 fn incident(name: &str) -> Tui {
-    open(&format!(
-        "tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst"
-    ))
+    open(&format!("tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst"))
 }
 
 /// The lines of the screen, with single spaces between words.
@@ -155,9 +153,7 @@ fn only_unintended_waits_are_coloured() {
         let digits = lines.flatten().filter(|cell| cell.symbol() == ".");
         let colours = Vec::from_iter(digits.map(|cell| cell.fg));
         assert!(!colours.is_empty(), "{}", tui.screen(80, 24));
-        colours
-            .iter()
-            .any(|colour| *colour != ratatui::style::Color::Reset)
+        colours.iter().any(|colour| *colour != ratatui::style::Color::Reset)
     };
     let mut tui = incident("healthy-long-polls");
     tui.press("4 G");
@@ -174,12 +170,7 @@ fn only_unintended_waits_are_coloured() {
 
 #[test]
 fn a_group_shows_the_lag_and_commits_of_stats_offsets() {
-    for name in [
-        "consumer-lag",
-        "healthy-catch-up",
-        "healthy-scale-out",
-        "poll-timeout",
-    ] {
+    for name in ["consumer-lag", "healthy-catch-up", "healthy-scale-out", "poll-timeout"] {
         let path = format!("tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst");
         let mut rows = filter::lines(&["stats", &path, "--offsets", "--json", "--all"]);
         rows.retain(|row| row["group"].is_string());
@@ -188,11 +179,7 @@ fn a_group_shows_the_lag_and_commits_of_stats_offsets() {
         tui.press("5");
         for row in rows {
             tui.enter("/", row["group"].as_str().unwrap());
-            let figures = [
-                &row["committed"]["last"]["offset"],
-                &row["log_end"],
-                &row["lag"],
-            ];
+            let figures = [&row["committed"]["last"]["offset"], &row["log_end"], &row["lag"]];
             let figures = figures.map(|it| it.as_i64().map_or("?".to_owned(), |n| n.to_string()));
             let partition = format!("{}-{} ", row["topic"].as_str().unwrap(), row["partition"]);
             assert_line(&tui, &[&partition, &figures.join(" ")]);

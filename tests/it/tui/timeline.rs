@@ -67,19 +67,12 @@ fn enter_lists_the_exchanges_of_the_lane_that_overlap_the_cell() {
     let stalled = stalled.unwrap().n;
     let mut tui = findings_tab(&capture);
     let lane: Vec<char> = rows(&tui)[5].chars().collect();
-    for x in (0..lane.len())
-        .filter(|&x| lane[x] == '█')
-        .skip(1)
-        .step_by(3)
-    {
+    for x in (0..lane.len()).filter(|&x| lane[x] == '█').skip(1).step_by(3) {
         tui.click(x as u16, 5);
         assert!(focused(&tui).contains(&format!("(exchange {stalled})")));
         tui.click(x as u16, 5);
         let title = focused(&tui);
-        assert!(
-            title.contains("broker 2, ") && title.contains("1 of 1"),
-            "{title}"
-        );
+        assert!(title.contains("broker 2, ") && title.contains("1 of 1"), "{title}");
         tui.press("<esc>");
     }
     // A range of another lane has a request for each second.

@@ -22,16 +22,8 @@ fn the_tree_has_the_rows_and_columns_of_printed_output() {
     let mut traffic = Traffic::new();
     let request = json!({"Topics": [{"Name": "orders"}], "TimeoutMs": 30000});
     traffic.exchange(1, "c", ("DeleteTopics", 6), &request, &json!({}));
-    let printed = traffic
-        .run(&[
-            "show",
-            "--filter=true",
-            "--request",
-            "--only",
-            "tree",
-            "--wide",
-        ])
-        .stdout;
+    let printed =
+        traffic.run(&["show", "--filter=true", "--request", "--only", "tree", "--wide"]).stdout;
     let printed = Vec::from_iter(printed.lines().filter(|line| line.contains("+-- ")));
     let shown = tree_rows(&Tui::open(&traffic, 200, 50));
     assert_eq!(shown.len(), printed.len());
@@ -53,18 +45,10 @@ fn a_wider_terminal_never_shows_fewer_columns() {
         let mut tui = Tui::open(&shop(), width, 90);
         tui.run("5").press("<enter> g");
         let rows = tree_rows(&tui);
-        assert!(
-            rows.len() > 10 && rows.iter().all(|row| row.contains("B]")),
-            "{}",
-            tui.text()
-        );
+        assert!(rows.len() > 10 && rows.iter().all(|row| row.contains("B]")), "{}", tui.text());
         let has = |text: &str| rows.iter().any(|row| row.contains(text));
         let (has_types, has_descriptions) = (has(" int16 "), has("length-delimited"));
-        assert!(
-            (has_types || width < 130) && (has_descriptions || width < 160),
-            "{}",
-            tui.text()
-        );
+        assert!((has_types || width < 130) && (has_descriptions || width < 160), "{}", tui.text());
         let n = usize::from(has_types) + usize::from(has_descriptions);
         assert!(n >= n_columns, "{}", tui.text());
         n_columns = n;
@@ -233,10 +217,7 @@ fn neighbouring_fields_differ_in_every_theme() {
         let buffer = tui.buffer();
         let style = |byte: u16| buffer[(x + 6 + 3 * byte, y)].style();
         // The API key, the API version and the correlation id are all in the header.
-        assert_eq!(
-            (style(4), style(6), style(8)),
-            (style(5), style(7), style(11))
-        );
+        assert_eq!((style(4), style(6), style(8)), (style(5), style(7), style(11)));
         assert!(style(5) != style(6) && style(7) != style(8), "{theme}");
     }
 }
@@ -287,17 +268,8 @@ fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
                 }
             }
             for _ in 0..random.below(8) {
-                let keys = [
-                    "r",
-                    "G",
-                    "g",
-                    "j j j j j",
-                    "G k k k k k k k k k",
-                    "h",
-                    "l",
-                    "m",
-                    "* *",
-                ];
+                let keys =
+                    ["r", "G", "g", "j j j j j", "G k k k k k k k k k", "h", "l", "m", "* *"];
                 tui.press(keys[random.below(keys.len())]);
             }
             if !tui.press("j").text().contains(" in the capture;") {
@@ -313,17 +285,11 @@ fn values_are_in_one_column_and_no_indentation_is_shared() {
         let lines = tree_pane(tui);
         let rows = Vec::from_iter(lines.iter().filter(|line| indentation(line).is_some()));
         let column = |row: &&String, at: usize| row[..at].chars().count();
-        let mut values = Vec::from_iter(
-            rows.iter()
-                .filter_map(|row| Some(column(row, row.find("  = ")?))),
-        );
+        let mut values =
+            Vec::from_iter(rows.iter().filter_map(|row| Some(column(row, row.find("  = ")?))));
         values.dedup();
         assert!(values.len() <= 1, "{}", tui.text());
-        assert!(
-            rows.iter().all(|row| place(row).is_some()),
-            "{}",
-            tui.text()
-        );
+        assert!(rows.iter().all(|row| place(row).is_some()), "{}", tui.text());
         let least = rows.iter().filter_map(|row| indentation(row)).min();
         assert_eq!(least.unwrap_or(0), 0, "{}", tui.text());
     });
@@ -368,11 +334,7 @@ fn the_ancestors_and_the_rows_account_for_the_whole_path() {
         for ((label, index), name) in steps.iter().zip(["Partiti", "RecordB", "Record["]) {
             let is_row = |line: &String| line.contains(name) && line.contains(index);
             let is_named = pinned.is_some_and(|line| line.contains(label));
-            assert!(
-                is_named || lines.iter().any(is_row),
-                "{label}\n{}",
-                tui.text()
-            );
+            assert!(is_named || lines.iter().any(is_row), "{label}\n{}", tui.text());
         }
     }
 }
@@ -395,15 +357,9 @@ fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
             return;
         };
         tui.session.click(random.below(50) as u16, y as u16);
-        let is_selected = tui.buffer()[(0, y as u16)]
-            .modifier
-            .contains(Modifier::REVERSED);
+        let is_selected = tui.buffer()[(0, y as u16)].modifier.contains(Modifier::REVERSED);
         let clicked = tui.text().lines().nth(y).unwrap().to_owned();
-        assert!(
-            is_selected && place(&clicked) == place(row),
-            "{y}\n{text}{}",
-            tui.text()
-        );
+        assert!(is_selected && place(&clicked) == place(row), "{y}\n{text}{}", tui.text());
     });
 }
 
@@ -412,10 +368,7 @@ fn the_smallest_screens_can_be_drawn_and_clicked() {
     for_any_selection(5, |tui, random| {
         let (width, height) = (1 + random.below(45) as u16, 1 + random.below(14) as u16);
         tui.resize(width, height).press("m j <tab>");
-        tui.session.click(
-            random.below(width.into()) as u16,
-            random.below(height.into()) as u16,
-        );
+        tui.session.click(random.below(width.into()) as u16, random.below(height.into()) as u16);
         assert_eq!(tui.text().lines().count(), usize::from(height));
         assert_eq!(tui.resize(1, 1).press("m k").text().lines().count(), 1);
     });
@@ -453,11 +406,7 @@ fn the_documented_messages_keep_types_and_descriptions_at_120_columns() {
             let lines = [first, tree_pane(tui.press("G"))].concat();
             let shown = lines.join("\n");
             let rows = lines.iter().filter(|line| indentation(line).is_some());
-            assert!(
-                rows.clone()
-                    .all(|row| row.contains("+-- ") && !row.contains('…')),
-                "{shown}"
-            );
+            assert!(rows.clone().all(|row| row.contains("+-- ") && !row.contains('…')), "{shown}");
             for text in [
                 "  int32  ",
                 "  uvarint  ",
@@ -478,11 +427,7 @@ fn the_punctuation_of_json_has_no_rows_and_selects_its_object() {
     let mut tui = Tui::open(&shop(), 120, 40);
     tui.run("path value.item").lacks("syntax");
     tui.press("<tab> h").find("[7b]");
-    assert!(
-        status(&tui).contains("records[0].value  ["),
-        "{}",
-        tui.text()
-    );
+    assert!(status(&tui).contains("records[0].value  ["), "{}", tui.text());
     tui.lacks("syntax");
     // Unfolding everything and folding it again is not put off by the rows that are left out.
     tui.press("<esc> *").lacks("Record[0]");
@@ -499,15 +444,8 @@ fn the_selected_field_is_shown_whole_beside_the_grid_and_has_its_type_in_the_sta
     let text = tui.text();
     let lines = text.lines().skip(usize::from(y) + 1).take(3);
     let beside = String::from_iter(lines.flat_map(|line| line.chars().skip(x.into())));
-    assert!(
-        beside.starts_with(&format!("\"{name}\"")) && beside.contains("topic"),
-        "{text}"
-    );
-    assert!(
-        tui.resize(80, 24)
-            .line("Topics[0].Name")
-            .contains("B]  string")
-    );
+    assert!(beside.starts_with(&format!("\"{name}\"")) && beside.contains("topic"), "{text}");
+    assert!(tui.resize(80, 24).line("Topics[0].Name").contains("B]  string"));
 }
 
 #[test]

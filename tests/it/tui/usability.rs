@@ -97,10 +97,7 @@ fn the_theme_key_names_the_theme_on_every_tab() {
     let mut tui = tui(&capture, 80);
     for (tab, theme) in [("1", "none"), ("2", "dark"), ("3", "light"), ("8", "16")] {
         tui.press(tab);
-        tui.send(Msg::Key(KeyEvent::new(
-            KeyCode::Char('t'),
-            KeyModifiers::CONTROL,
-        )));
+        tui.send(Msg::Key(KeyEvent::new(KeyCode::Char('t'), KeyModifiers::CONTROL)));
         assert_has(&tui.screen(80, 24), &format!("theme: {theme}"));
     }
 }
@@ -117,21 +114,13 @@ fn times_of_day_compare_across_midnight() {
         ("02T00:00:30", r#"T > "23:59""#, true),
         ("01T23:58:00", r#"T < "00:01""#, true),
         ("01T23:58:00", r#"T > "00:01""#, false),
-        (
-            "01T23:59:30",
-            r#"T > "23:59" && n > 0 && T < "00:01""#,
-            true,
-        ),
+        ("01T23:59:30", r#"T > "23:59" && n > 0 && T < "00:01""#, true),
         ("02T00:00:30", r#"T < "00:01" && T > "23:59""#, true),
         ("02T00:01:30", r#"T > "23:59" && T < "00:01""#, false),
     ] {
         let filter = condition.replace('T', "t");
         let filter = format!(r#"[timestamp("2026-11-{time}Z")].exists(t, {filter})"#);
-        assert_eq!(
-            !matching(&capture, &filter).is_empty(),
-            expected,
-            "{filter}"
-        );
+        assert_eq!(!matching(&capture, &filter).is_empty(), expected, "{filter}");
     }
     let error = Filter::parse(r#"time > "24:30""#).err().unwrap();
     assert_has(&error.to_string(), "expected a time of day");
@@ -143,22 +132,13 @@ fn since_and_until_select_a_period() {
     let period = "--since 18:08:50.612527 --until 18:08:50.700201";
     let listed = |options: &str| {
         let list = run(format!("list {MALFORMED} --columns n {options}")).stdout;
-        list.split_whitespace()
-            .skip(1)
-            .collect::<Vec<_>>()
-            .join(" ")
+        list.split_whitespace().skip(1).collect::<Vec<_>>().join(" ")
     };
     assert_eq!(listed(period), "6 7");
     assert_eq!(listed(&format!("{period} --filter n==1||n==7")), "7");
     assert_eq!(listed("--until 2000-01-01"), "");
-    assert_has(
-        &run(format!("check {MALFORMED} {period}")).stdout,
-        "exchanges 6, 7",
-    );
-    assert_has(
-        &run(format!("list {MALFORMED} --since noon")).stderr,
-        "expected a time",
-    );
+    assert_has(&run(format!("check {MALFORMED} {period}")).stdout, "exchanges 6, 7");
+    assert_has(&run(format!("list {MALFORMED} --since noon")).stderr, "expected a time");
 
     let records = |options: &str| {
         let run = run(format!("records {CLUSTER} --json {options}"));
@@ -279,16 +259,8 @@ fn a_filter_from_any_field_matches_its_message() {
     let apis = r#"api in ["CreateTopics", "JoinGroup"] || api == "Produce" && records > 0"#;
     let filters = check_filters_from_fields(CLUSTER, apis);
     assert!(filters.contains("body.Topics[0].Configs.size() == 0"));
-    for part in [
-        "TopicId == \"",
-        "r.key == ",
-        "Records[0].magic == 2",
-        " == null",
-    ] {
-        assert!(
-            filters.iter().any(|it| it.contains(part)),
-            "{part}: {filters:#?}"
-        );
+    for part in ["TopicId == \"", "r.key == ", "Records[0].magic == 2", " == null"] {
+        assert!(filters.iter().any(|it| it.contains(part)), "{part}: {filters:#?}");
     }
     check_filters_from_fields(MALFORMED, "n == 6");
     check_filters_from_fields(
@@ -300,15 +272,9 @@ fn a_filter_from_any_field_matches_its_message() {
 #[test]
 fn usage_mistakes_get_the_working_command() {
     for (line, advice) in [
-        (
-            "list FILE --port 9092",
-            "Kafka servers are on ports 21092 and 21192",
-        ),
+        ("list FILE --port 9092", "Kafka servers are on ports 21092 and 21192"),
         ("records FILE --partition=2", "--filter 'partition == 2'?"),
-        (
-            "list FILE --client-id app",
-            r#"--filter 'client_id == "app"'?"#,
-        ),
+        ("list FILE --client-id app", r#"--filter 'client_id == "app"'?"#),
         ("list FILE --format csv", "mean export --format csv?"),
         ("list FILE --parquet", "mean export --format parquet?"),
         ("list FILE --format json", "mean --json?"),
@@ -317,19 +283,13 @@ fn usage_mistakes_get_the_working_command() {
         ("show -r FILE", "omit it"),
     ] {
         let line = line.replace("FILE", CLUSTER);
-        assert_has(
-            &kafscope(&line.split(' ').collect::<Vec<_>>(), "").stderr,
-            advice,
-        );
+        assert_has(&kafscope(&line.split(' ').collect::<Vec<_>>(), "").stderr, advice);
     }
     for (command, applies) in [("error", false), ("apis", false), ("records", true)] {
         let help = kafscope(&[command, "--help"], "").stdout;
         assert_eq!(help.contains("--schema-registry"), applies, "{command}");
     }
-    for args in [
-        ["--value-schema=json", "error", "3"],
-        ["error", "3", "--value-schema=json"],
-    ] {
+    for args in [["--value-schema=json", "error", "3"], ["error", "3", "--value-schema=json"]] {
         assert_eq!(kafscope(&args, "").status, 0);
     }
 }

@@ -55,11 +55,7 @@ enum Target {
 
 impl FieldRef {
     fn new(side: Direction, target: Target) -> FieldRef {
-        FieldRef {
-            side,
-            within: Vec::new(),
-            target,
-        }
+        FieldRef { side, within: Vec::new(), target }
     }
 
     /// A field of the request. A stored batch counts as one.
@@ -182,10 +178,7 @@ impl FieldRef {
 
     /// The side and path of the field that [`Self::find`] finds.
     pub(super) fn place(&self, tree: &Tree, outermost: &Outermost) -> Option<Place> {
-        Some(Place::Field {
-            side: self.side,
-            path: tree.path(self.find_with(tree, outermost)?),
-        })
+        Some(Place::Field { side: self.side, path: tree.path(self.find_with(tree, outermost)?) })
     }
 }
 
@@ -225,9 +218,7 @@ impl Within {
             Within::Batches => selected.extend(subtrees(tree, scopes).filter(is_batch)),
             &Within::Record(ordinal) => selected.extend(record_node(tree, ordinal)),
             _ => {
-                let mut keys = fields(tree, scopes)
-                    .filter(|&id| self.is_key(tree, id))
-                    .peekable();
+                let mut keys = fields(tree, scopes).filter(|&id| self.is_key(tree, id)).peekable();
                 keys.peek()?;
                 for key in keys {
                     match self.matches(tree, key) {
@@ -238,11 +229,7 @@ impl Within {
                 }
             }
         }
-        Some(if selected.is_empty() {
-            undecided
-        } else {
-            selected
-        })
+        Some(if selected.is_empty() { undecided } else { selected })
     }
 
     fn is_key(&self, tree: &Tree, id: NodeId) -> bool {
@@ -287,14 +274,12 @@ impl Target {
                 .find(|&id| is_named(id, names) && int_at(id) == Some(value))
                 .or_else(|| Target::Named(names).find(tree, scopes)),
             Target::AbortMarker => subtrees(tree, scopes).find(|&id| {
-                tree.node(id)
-                    .is_some_and(|node| node.role == Role::ControlType)
+                tree.node(id).is_some_and(|node| node.role == Role::ControlType)
                     && int_at(id) == Some(ABORT)
             }),
             Target::Error(wanted) => fields(tree, scopes).find(|&id| {
                 let code = int_at(id).unwrap_or(0);
-                tree.node(id)
-                    .is_some_and(|node| node.role == Role::ErrorCode)
+                tree.node(id).is_some_and(|node| node.role == Role::ErrorCode)
                     && wanted.map_or(code != 0, |wanted| code == i64::from(wanted))
             }),
             Target::Problem(code, span) => {
@@ -336,10 +321,7 @@ fn owner(tree: &Tree, field: NodeId) -> Option<NodeId> {
     }
     tree.ancestors(field).find(|&id| {
         let shape = tree.node(id).map(|node| node.shape);
-        !matches!(
-            shape,
-            Some(Shape::TaggedFields { .. } | Shape::TaggedField { .. })
-        )
+        !matches!(shape, Some(Shape::TaggedFields { .. } | Shape::TaggedField { .. }))
     })
 }
 
@@ -358,13 +340,7 @@ fn nearest(tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
 fn is_empty(tree: &Tree, id: NodeId) -> bool {
     let shape = tree.node(id).map(|node| node.shape);
     matches!(tree.value(id), Some(Value::Null(_)))
-        || matches!(
-            shape,
-            Some(Shape::Array {
-                len: None | Some(0),
-                ..
-            })
-        )
+        || matches!(shape, Some(Shape::Array { len: None | Some(0), .. }))
 }
 
 fn int(value: Value<'_>) -> Option<i64> {

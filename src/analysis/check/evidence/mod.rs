@@ -79,10 +79,7 @@ impl Evidence {
     pub(super) fn wait(exchange: &Exchange, detail: String) -> Evidence {
         let field = Evidence::field(exchange, FieldRef::identity(exchange), detail);
         let sides = [Direction::Response, Direction::Request];
-        match sides
-            .into_iter()
-            .find_map(|side| SegmentRef::of_message(exchange, side))
-        {
+        match sides.into_iter().find_map(|side| SegmentRef::of_message(exchange, side)) {
             Some(segment) => field.shown_by(segment),
             None => field,
         }

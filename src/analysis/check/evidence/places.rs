@@ -27,9 +27,7 @@ impl<'e> Places<'e> {
     pub(crate) fn in_logs(logs: &Logs, evidence: &[&'e Evidence]) -> Self {
         let wanted = fields_by(evidence, |piece, _| piece.batch);
         let last = wanted.keys().next_back().copied();
-        let batches = logs
-            .batches()
-            .take_while(|stored| Some(stored.batch.n) <= last);
+        let batches = logs.batches().take_while(|stored| Some(stored.batch.n) <= last);
         let batches = batches.filter_map(|stored| Some((stored, wanted.get(&stored.batch.n)?)));
         let mut places = vec![None; evidence.len()];
         find_fields(
@@ -43,11 +41,7 @@ impl<'e> Places<'e> {
 
     fn new(evidence: &[&'e Evidence], places: Vec<Option<Place>>) -> Self {
         let pairs = evidence.iter().zip(places);
-        Places(
-            pairs
-                .filter_map(|(&piece, place)| Some((piece, place?)))
-                .collect(),
-        )
+        Places(pairs.filter_map(|(&piece, place)| Some((piece, place?))).collect())
     }
 
     pub(crate) fn of(&self, piece: &'e Evidence) -> Option<&Place> {
@@ -77,17 +71,9 @@ pub(crate) fn places(
         .filter_map(|(&(n, side), fields)| Some(((index.exchange(n as usize)?, side), fields)));
     find_fields(
         messages,
+        |(exchange, side)| exchange.message(*side).map_or(0, |message| message.captured as usize),
         |(exchange, side)| {
-            exchange
-                .message(*side)
-                .map_or(0, |message| message.captured as usize)
-        },
-        |(exchange, side)| {
-            Some(
-                session
-                    .decode_message(Catalogue::current(), exchange, *side)?
-                    .tree,
-            )
+            Some(session.decode_message(Catalogue::current(), exchange, *side)?.tree)
         },
         &mut places,
     );

@@ -69,11 +69,7 @@ impl SegmentRef {
         let sender = sender.into();
         SegmentRef {
             connection: Some(connection),
-            locator: Locator::Search(Search {
-                sign,
-                sender,
-                since,
-            }),
+            locator: Locator::Search(Search { sign, sender, since }),
         }
     }
 
@@ -99,10 +95,7 @@ impl SegmentRef {
 
     pub(in crate::analysis::check) fn numbered(connection: Option<u32>, packet: u64) -> SegmentRef {
         let locator = Locator::Packet(packet);
-        SegmentRef {
-            connection,
-            locator,
-        }
+        SegmentRef { connection, locator }
     }
 
     /// The segment with which a message starts, or ends if the rest of it took longer to come.
@@ -155,11 +148,7 @@ pub(super) fn packets<'s>(
                 .and_then(|exchange| Some(exchange.message(side)?.packet)),
             Locator::Search(search) => {
                 if let Some(connection) = segment.connection {
-                    watches
-                        .entry(connection)
-                        .or_default()
-                        .waiting
-                        .push((idx, search));
+                    watches.entry(connection).or_default().waiting.push((idx, search));
                 }
                 None
             }
@@ -169,9 +158,7 @@ pub(super) fn packets<'s>(
         return packets;
     }
     for watch in watches.values_mut() {
-        watch
-            .waiting
-            .sort_by_key(|(_, search)| Reverse(search.since));
+        watch.waiting.sort_by_key(|(_, search)| Reverse(search.since));
     }
     let mut record = |idx: usize, packet: Option<u64>| {
         if let Some(slot) = packets.get_mut(idx) {
@@ -226,8 +213,7 @@ impl Watch {
         };
         let n_waiting = (self.waiting).partition_point(|(_, search)| search.since > packet.time);
         let due = self.waiting.drain(n_waiting..);
-        self.open
-            .extend(due.map(|(idx, search)| (idx, search, None)));
+        self.open.extend(due.map(|(idx, search)| (idx, search, None)));
         self.open.retain_mut(|(idx, search, best)| {
             let fit = search.fit(segment, packet.flags, &self.gaps);
             if Some(fit) > *best {
@@ -256,23 +242,15 @@ impl Search {
             }
             Sign::Close => flags.has(TcpFlags::FIN) || flags.has(TcpFlags::RST),
             Sign::Retransmission => has(|flag| {
-                matches!(
-                    flag,
-                    Retransmission | FastRetransmission | SpuriousRetransmission
-                )
+                matches!(flag, Retransmission | FastRetransmission | SpuriousRetransmission)
             }),
             Sign::ZeroWindow => has(|flag| *flag == ZeroWindow),
             Sign::Truncated => has(|flag| matches!(flag, Truncated(_))),
             // An acknowledgment from the other end can reveal a gap too.
             Sign::AfterGap(wanted) => {
                 let own = gaps.iter().filter(|&&(direction, _)| is_sender(direction));
-                let fits = own.map(|&(_, len)| {
-                    if len == wanted {
-                        Fit::Exact
-                    } else {
-                        Fit::Similar
-                    }
-                });
+                let fits =
+                    own.map(|&(_, len)| if len == wanted { Fit::Exact } else { Fit::Similar });
                 return fits.max().unwrap_or(Fit::SameConnection);
             }
         };

@@ -73,12 +73,7 @@ impl<'a> Cutter<'a> {
         let connections = (pieces.filter_map(|piece| piece.connection))
             .chain(exchanges.iter().map(|exchange| exchange.connection))
             .collect();
-        Cutter {
-            index,
-            entry,
-            exchanges,
-            connections,
-        }
+        Cutter { index, entry, exchanges, connections }
     }
 
     /// The cited exchanges and connections, and the [`INTRODUCTIONS`] on them.
@@ -116,12 +111,7 @@ impl<'a> Cutter<'a> {
                 of_topics.insert(exchange.connection);
             }
         }
-        let steps = [
-            self.connections.clone(),
-            of_clients,
-            of_topics,
-            self.to_brokers(),
-        ];
+        let steps = [self.connections.clone(), of_clients, of_topics, self.to_brokers()];
         let mut connections = BTreeSet::new();
         let mut cuts = Vec::new();
         for step in steps {

@@ -93,14 +93,7 @@ pub(crate) fn excerpt_of<'s>(
     options: WriteOptions<'_>,
 ) -> io::Result<FindingExcerpt<'s>> {
     with_index(session, |index| {
-        let search = Search {
-            session,
-            index,
-            findings,
-            wanted,
-            payloads,
-            options,
-        };
+        let search = Search { session, index, findings, wanted, payloads, options };
         search.run()
     })
 }
@@ -205,10 +198,8 @@ impl<'s> Search<'s, '_> {
             return Err(io::ErrorKind::Interrupted.into());
         }
         let added = absent_from(self.findings, entries.iter());
-        let fidelity = Fidelity {
-            invents_nothing: added.is_empty(),
-            ..fidelity(self.wanted, &entries)
-        };
+        let fidelity =
+            Fidelity { invents_nothing: added.is_empty(), ..fidelity(self.wanted, &entries) };
         let excerpt = FindingExcerpt {
             packets,
             exchanges: cut.exchanges.clone(),

@@ -117,9 +117,7 @@ impl<'i> Candidates<'i> {
             let cited = cause.evidence.iter().filter_map(|seen| seen.n);
             let exchanges = cited.chain(cause.explained_exchanges.iter().copied());
             let connections = cause.explained_connections.iter().copied();
-            let links = exchanges
-                .map(Link::Exchange)
-                .chain(connections.map(Link::Connection));
+            let links = exchanges.map(Link::Exchange).chain(connections.map(Link::Connection));
             for link in links.chain(parties(cause)) {
                 let linked = self.by_link.entry((cause.kind, link)).or_default();
                 if linked.last() != Some(&self.all.len()) {
@@ -135,19 +133,10 @@ impl<'i> Candidates<'i> {
         // Candidates are sorted by kind.
         let mut kinds = kinds.iter().filter(|kind| kind.can_cause(effect.kind));
         kinds.find_map(|&kind| {
-            let linked = |link| {
-                self.by_link
-                    .get(&(kind, link))
-                    .into_iter()
-                    .flatten()
-                    .copied()
-            };
+            let linked = |link| self.by_link.get(&(kind, link)).into_iter().flatten().copied();
             let mut explained: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
             for (evidence_idx, seen) in effect.evidence.iter().enumerate() {
-                let links = [
-                    seen.n.map(Link::Exchange),
-                    seen.connection.map(Link::Connection),
-                ];
+                let links = [seen.n.map(Link::Exchange), seen.connection.map(Link::Connection)];
                 for cause_idx in links.into_iter().flatten().flat_map(linked) {
                     explained.entry(cause_idx).or_default().insert(evidence_idx);
                 }
@@ -197,10 +186,7 @@ impl<'i> Candidates<'i> {
         if !is_onset_explained && period.is_some_and(|period| !precedes(&period)) {
             return false;
         }
-        let others = explained
-            .into_iter()
-            .flatten()
-            .filter(|idx| !concurrent.contains(idx));
+        let others = explained.into_iter().flatten().filter(|idx| !concurrent.contains(idx));
         // These can outlast their cause, so it is enough that they began with it.
         let is_aftermath =
             kind.is_discontinuity() || kind.is_lasting() || kind == IncidentKind::ConsumerLag;
@@ -214,12 +200,7 @@ fn parties(incident: &Incident) -> impl Iterator<Item = Link<'_>> {
     (scope.client_ids.iter().map(|id| Link::Client(id)))
         .chain(scope.topics.iter().map(|name| Link::Topic(name)))
         .chain(scope.groups.iter().map(|id| Link::Group(id)))
-        .chain(
-            scope
-                .transactional_ids
-                .iter()
-                .map(|id| Link::TransactionalId(id)),
-        )
+        .chain(scope.transactional_ids.iter().map(|id| Link::TransactionalId(id)))
 }
 
 /// The incident that accounts for each exchange and connection, as an index and its severity.
@@ -258,10 +239,7 @@ impl Causes {
             seen.n.and_then(|n| self.by_exchange.get(&n)),
             seen.connection.and_then(|n| self.by_connection.get(&n)),
         ];
-        let eligible = causes
-            .into_iter()
-            .flatten()
-            .filter(|(_, of)| *of >= severity);
+        let eligible = causes.into_iter().flatten().filter(|(_, of)| *of >= severity);
         eligible.map(|&(at, _)| at).min()
     }
 }

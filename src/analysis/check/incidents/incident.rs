@@ -132,20 +132,14 @@ impl Incident {
     pub(crate) fn listed_evidence(&self, extent: Extent) -> (Vec<&Evidence>, usize) {
         let (limit, telling) = (extent.limit(), self.most_telling());
         let beyond = self.evidence.get(telling).filter(|_| telling >= limit);
-        (
-            self.evidence.iter().take(limit).chain(beyond).collect(),
-            telling.min(limit),
-        )
+        (self.evidence.iter().take(limit).chain(beyond).collect(), telling.min(limit))
     }
 
     /// The separate times at which it happened, in time order.
     pub(crate) fn periods(&self) -> Vec<(i64, i64)> {
         let merged = Periods::from_iter(self.periods.iter().map(|&(start, end)| start..=end));
-        let separate = Vec::from_iter(
-            merged
-                .within(i64::MIN..=i64::MAX)
-                .map(|period| period.into_inner()),
-        );
+        let separate =
+            Vec::from_iter(merged.within(i64::MIN..=i64::MAX).map(|period| period.into_inner()));
         match separate.is_empty() {
             true => Vec::from_iter(self.period()),
             false => separate,

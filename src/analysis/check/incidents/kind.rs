@@ -170,19 +170,13 @@ impl IncidentKind {
     /// Whether it sums up separate events, of which one is enough to report it.
     pub(super) fn is_recurring(self) -> bool {
         use IncidentKind::*;
-        matches!(
-            self,
-            IdleTimeout | DuplicateWrites | PollTimeout | SessionTimeout
-        )
+        matches!(self, IdleTimeout | DuplicateWrites | PollTimeout | SessionTimeout)
     }
 
     /// Whether its evidence compares a log or a position before and after the event.
     pub(super) fn is_discontinuity(self) -> bool {
         use IncidentKind::*;
-        matches!(
-            self,
-            LostRecords | BrokenGuarantee | OffsetOutOfRange | SkippedRecords
-        )
+        matches!(self, LostRecords | BrokenGuarantee | OffsetOutOfRange | SkippedRecords)
     }
 
     /// Whether its evidence appears only when it has been doing harm for a while.
@@ -261,13 +255,9 @@ impl IncidentKind {
                 ConnectionChurn,
                 MetadataStorm,
             ],
-            TransactionTimeout => &[
-                ProducerFenced,
-                ProduceFailures,
-                HangingTransaction,
-                ConsumerLag,
-                ProducerLeak,
-            ],
+            TransactionTimeout => {
+                &[ProducerFenced, ProduceFailures, HangingTransaction, ConsumerLag, ProducerLeak]
+            }
             ProducerFenced => &[ProduceFailures, ConnectionChurn],
             UnknownTopic | StaleLeader => {
                 &[ProduceFailures, UnreadRecords, MetadataStorm, BusyPolling]
@@ -289,13 +279,9 @@ impl IncidentKind {
                 MetadataStorm,
             ],
             NonMemberCommits | NoCommits => &[NoCommits, SkippedRecords],
-            InconsistentAssignors | RebalanceLoop | RebalanceWait | PersistentError => &[
-                RebalanceWait,
-                UnreadRecords,
-                ConsumerLag,
-                ConnectionChurn,
-                MetadataStorm,
-            ],
+            InconsistentAssignors | RebalanceLoop | RebalanceWait | PersistentError => {
+                &[RebalanceWait, UnreadRecords, ConsumerLag, ConnectionChurn, MetadataStorm]
+            }
             UnreadRecords => &[HotPartition, ConsumerLag, IdleConsumers],
             HotPartition => &[ConsumerLag],
             ConnectionChurn => &[ProducerLeak, MetadataStorm, TinyBatches, CommitPerRecord],

@@ -26,9 +26,8 @@ pub(super) enum Library {
 /// The library of each connection, by its ApiVersions request or else a default client id.
 pub(super) fn by_connection(session: &Session, index: &Index) -> HashMap<u32, Library> {
     let named = software(session, index, &|_| true).into_iter();
-    let mut libraries: HashMap<u32, Library> = named
-        .map(|(connection, software)| (connection, Library::of_software(&software)))
-        .collect();
+    let mut libraries: HashMap<u32, Library> =
+        named.map(|(connection, software)| (connection, Library::of_software(&software))).collect();
     for exchange in index.exchanges() {
         if let Some(id) = exchange.client_id {
             let library = libraries.entry(exchange.connection);

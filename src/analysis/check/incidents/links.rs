@@ -15,23 +15,16 @@ use crate::source::session::{End, Endpoint, Exchange, Handshake};
 pub(super) fn scope_of(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Scope {
     let mut seen = HashSet::new();
     let exchanges = links.iter().flat_map(|link| link.exchanges());
-    let distinct: Vec<Exchange> = exchanges
-        .filter(|exchange| seen.insert((exchange.client_id, exchange.topics)))
-        .collect();
+    let distinct: Vec<Exchange> =
+        exchanges.filter(|exchange| seen.insert((exchange.client_id, exchange.topics))).collect();
     let servers: HashSet<Endpoint> = links.iter().map(|link| link.connection.server).collect();
-    Scope {
-        brokers: servers.iter().map(Endpoint::to_string).collect(),
-        ..traffic.scope(&distinct)
-    }
+    Scope { brokers: servers.iter().map(Endpoint::to_string).collect(), ..traffic.scope(&distinct) }
 }
 
 impl Link<'_> {
     pub(super) fn client<'t>(&self, traffic: &Traffic<'t>) -> ClientKey<'t> {
         let named = self.exchanges().find(|exchange| exchange.request.is_some());
-        let unnamed = ClientKey {
-            id: "",
-            address: Some(self.connection.client.addr),
-        };
+        let unnamed = ClientKey { id: "", address: Some(self.connection.client.addr) };
         named.map_or(unnamed, |exchange| traffic.client(&exchange))
     }
 
@@ -65,10 +58,9 @@ impl Link<'_> {
             Handshake::TimedOut if self.tcp.reset_cause.is_some() => {
                 ("timed out", SegmentRef::close(self.n))
             }
-            Handshake::TimedOut => (
-                "timed out",
-                SegmentRef::first(self.n, Sign::Retransmission, None),
-            ),
+            Handshake::TimedOut => {
+                ("timed out", SegmentRef::first(self.n, Sign::Retransmission, None))
+            }
             _ => ("was accepted but not served", self.failure()),
         };
         let detail = format!("connection to {} {outcome}", self.connection.server);

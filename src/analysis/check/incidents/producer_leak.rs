@@ -20,9 +20,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_host: BTreeMap<_, Vec<Exchange>> = BTreeMap::new();
     let (mut ids, mut granted) = (HashSet::new(), HashMap::new());
     for exchange in traffic.of_api(ApiKey::INIT_PRODUCER_ID) {
-        let id = traffic
-            .response(&exchange)
-            .and_then(|it| it.int("ProducerId"));
+        let id = traffic.response(&exchange).and_then(|it| it.int("ProducerId"));
         if let Some(host) = traffic.client(&exchange).address
             && let Some(id) = id.filter(|&id| id >= 0 && ids.insert(id))
         {
@@ -39,11 +37,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let (n_ids, span) = (exchanges.len(), span(&exchanges));
         let evidence = Vec::from_iter(exchanges.iter().filter_map(|exchange| {
             let detail = format!("new producer id {}", granted.get(&exchange.n)?);
-            Some(Evidence::field(
-                exchange,
-                FieldRef::response(&["ProducerId"]),
-                detail,
-            ))
+            Some(Evidence::field(exchange, FieldRef::response(&["ProducerId"]), detail))
         }));
         Incident {
             summary: format!(
@@ -56,10 +50,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                      id in memory for producer.id.expiration.ms"
                     .to_owned(),
             scope: traffic.scope(&exchanges),
-            figures: vec![
-                ("producer_ids", n_ids as i64),
-                ("duration_ms", span / MILLISECOND),
-            ],
+            figures: vec![("producer_ids", n_ids as i64), ("duration_ms", span / MILLISECOND)],
             ..Incident::new(IncidentKind::ProducerLeak, format!("host {host}"), evidence)
         }
     });

@@ -196,10 +196,7 @@ const SARAMA: Table = &[
     (BatchSize, "Producer.MaxMessageBytes"),
     (Linger, "Producer.Flush.Frequency"),
     (Compression, "Producer.Compression"),
-    (
-        Idempotence,
-        "Producer.Idempotent with Net.MaxOpenRequests=1",
-    ),
+    (Idempotence, "Producer.Idempotent with Net.MaxOpenRequests=1"),
     (TransactionTimeout, "Producer.Transaction.Timeout"),
     (FetchMinBytes, "Consumer.Fetch.Min"),
     (FetchMaxWait, "Consumer.MaxWaitTime"),
@@ -225,10 +222,7 @@ const FRANZ_GO: Table = &[
     (BatchSize, "kgo.ProducerBatchMaxBytes"),
     (Linger, "kgo.ProducerLinger"),
     (Compression, "kgo.ProducerBatchCompression"),
-    (
-        Idempotence,
-        "the default, without kgo.DisableIdempotentWrite",
-    ),
+    (Idempotence, "the default, without kgo.DisableIdempotentWrite"),
     (TransactionTimeout, "kgo.TransactionTimeout"),
     (FetchMinBytes, "kgo.FetchMinBytes"),
     (FetchMaxWait, "kgo.FetchMaxWait"),
@@ -238,10 +232,7 @@ const FRANZ_GO: Table = &[
     (SessionTimeout, "kgo.SessionTimeout"),
     (InstanceId, "kgo.InstanceID"),
     (AcksAll, "kgo.RequiredAcks with AllISRAcks"),
-    (
-        JavaPartitioner,
-        "the default, without kgo.RecordPartitioner",
-    ),
+    (JavaPartitioner, "the default, without kgo.RecordPartitioner"),
     (IsolationLevel, "kgo.FetchIsolationLevel with ReadCommitted"),
     (GroupId, "kgo.ConsumerGroup"),
 ];
@@ -284,10 +275,7 @@ const KAFKAJS: Table = &[
     (PollInterval, "rebalanceTimeout"),
     (SessionTimeout, "sessionTimeout"),
     (AcksAll, "acks: -1 in send()"),
-    (
-        JavaPartitioner,
-        "createPartitioner: Partitioners.DefaultPartitioner",
-    ),
+    (JavaPartitioner, "createPartitioner: Partitioners.DefaultPartitioner"),
     (IsolationLevel, "readUncommitted: false"),
     (GroupId, "groupId"),
 ];

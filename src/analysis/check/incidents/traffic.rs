@@ -82,11 +82,7 @@ impl<'a> Traffic<'a> {
             (self.libraries).get_or_init(|| libraries::by_connection(self.session, self.index));
         let of = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
         let common = |a, b| if a == b { a } else { Library::Unknown };
-        connections
-            .into_iter()
-            .map(of)
-            .reduce(common)
-            .unwrap_or(Library::Unknown)
+        connections.into_iter().map(of).reduce(common).unwrap_or(Library::Unknown)
     }
 
     /// The library that all clients in the evidence of an incident use.
@@ -100,10 +96,7 @@ impl<'a> Traffic<'a> {
             let mut failures: HashMap<u32, Vec<u32>> = HashMap::new();
             for exchange in self.index.exchanges() {
                 if !self.index.errors(&exchange).is_empty() {
-                    failures
-                        .entry(exchange.connection)
-                        .or_default()
-                        .push(exchange.n);
+                    failures.entry(exchange.connection).or_default().push(exchange.n);
                 }
             }
             failures
@@ -119,10 +112,7 @@ impl<'a> Traffic<'a> {
                 topics.extend(self.index.topics(exchange));
             }
         }));
-        Scope {
-            topics: topics.into_iter().map(str::to_owned).collect(),
-            ..scope
-        }
+        Scope { topics: topics.into_iter().map(str::to_owned).collect(), ..scope }
     }
 
     /// The client ids and brokers of some exchanges, for an incident that affects only some of
@@ -149,11 +139,7 @@ impl<'a> Traffic<'a> {
 
     /// Evidence in exchange `n`.
     pub(super) fn cite(&self, n: u32, field: FieldRef, detail: String) -> Option<Evidence> {
-        Some(Evidence::field(
-            &self.index.exchange(n as usize)?,
-            field,
-            detail,
-        ))
+        Some(Evidence::field(&self.index.exchange(n as usize)?, field, detail))
     }
 
     /// Like [`Self::cite`], at the time of the response.
@@ -164,10 +150,7 @@ impl<'a> Traffic<'a> {
         detail: String,
     ) -> Option<Evidence> {
         let time = Some(self.index.exchange(n as usize)?.response?.time);
-        Some(Evidence {
-            time,
-            ..self.cite(n, field, detail)?
-        })
+        Some(Evidence { time, ..self.cite(n, field, detail)? })
     }
 
     /// The timelines of all groups.

@@ -17,11 +17,7 @@ pub fn error_text(index: &Index, exchange: &Exchange) -> String {
 /// Appends the text of the `error` column.
 pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
     let from = out.len();
-    let messages = || {
-        [&exchange.request, &exchange.response]
-            .into_iter()
-            .flatten()
-    };
+    let messages = || [&exchange.request, &exchange.response].into_iter().flatten();
     for &code in index.errors(exchange) {
         push_separator(out, from);
         match ErrorCode(code).name() {
@@ -29,9 +25,7 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
             None => drop(write!(out, "{}", ErrorCode(code))),
         }
     }
-    let mut incomplete = messages()
-        .filter(|message| !message.is_fully_captured())
-        .peekable();
+    let mut incomplete = messages().filter(|message| !message.is_fully_captured()).peekable();
     let problem = match (exchange.problems, incomplete.peek().is_some()) {
         (0, false) => None,
         (_, false) => Some(problem_term(exchange)),
@@ -59,10 +53,7 @@ pub(crate) fn has_only_error_codes(exchange: &Exchange) -> bool {
     let is_complete =
         |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);
     exchange.problems == 0
-        && matches!(
-            exchange.status,
-            Status::Answered | Status::NoResponseExpected
-        )
+        && matches!(exchange.status, Status::Answered | Status::NoResponseExpected)
         && is_complete(&exchange.request)
         && is_complete(&exchange.response)
 }

@@ -66,14 +66,9 @@ pub(crate) fn is_routine(
 /// Whether a Fetch comes from a replica rather than a consumer.
 pub(crate) fn is_follower_fetch(session: &Session, exchange: &Exchange) -> bool {
     let mut is_follower = false;
-    session.visit_fields(
-        exchange,
-        Direction::Request,
-        Scope::SCALARS,
-        &mut |node, value, _| {
-            is_follower |= matches!((node.name, value), ("ReplicaId", Value::Int32(0..)));
-        },
-    );
+    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut |node, value, _| {
+        is_follower |= matches!((node.name, value), ("ReplicaId", Value::Int32(0..)));
+    });
     is_follower
 }
 

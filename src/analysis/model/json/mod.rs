@@ -65,14 +65,7 @@ pub struct JsonLine<'a> {
 impl<'a> JsonLine<'a> {
     /// A line without any of the optional members.
     pub fn new(tree: &'a Tree, head: &'a DecodedAs<'a>) -> JsonLine<'a> {
-        JsonLine {
-            tree,
-            head,
-            places: None,
-            provenance: None,
-            comments: None,
-            shows_tree: false,
-        }
+        JsonLine { tree, head, places: None, provenance: None, comments: None, shows_tree: false }
     }
 }
 
@@ -212,10 +205,9 @@ fn body_or_batches(tree: &Tree) -> MessageValue<'_> {
     if root.is_some_and(|root| root.role == Role::Records) {
         return MessageValue::Batches(Batches(tree, NodeId::ROOT));
     }
-    let body = tree.nodes().find(|&id| {
-        tree.node(id)
-            .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
-    });
+    let body = tree
+        .nodes()
+        .find(|&id| tree.node(id).is_some_and(|node| matches!(node.shape, Shape::Body { .. })));
     let mut members = body.map(|body| JsonObject::of(tree, body));
     let undecoded = undecoded(tree, NodeId::ROOT).filter(|_| body != Some(NodeId::ROOT));
     if let Some(undecoded) = undecoded {
@@ -291,10 +283,7 @@ impl Serialize for Embedded<'_> {
                     Err(why) => {
                         entry.serialize_entry("error", why)?;
                         let mut value = JsonObject::new(tree);
-                        value.set(
-                            UNDECODED,
-                            Member::Bytes(Vec::from_iter(undecoded(tree, id))),
-                        );
+                        value.set(UNDECODED, Member::Bytes(Vec::from_iter(undecoded(tree, id))));
                         entry.serialize_entry("value", &value)?;
                     }
                 }
@@ -316,17 +305,14 @@ fn structure(tree: &Tree, id: NodeId) -> (Option<&Node>, Option<i16>) {
 
 fn body(tree: &Tree, id: NodeId) -> Option<NodeId> {
     tree.children(id).find(|&child| {
-        tree.node(child)
-            .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
+        tree.node(child).is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
     })
 }
 
 /// The members of embedded content: the fields of its structure, or else its children.
 fn content(tree: &Tree, id: NodeId) -> JsonObject<'_> {
-    let is_compressed = |&child: &NodeId| {
-        tree.node(child)
-            .is_some_and(|node| node.role == Role::Compressed)
-    };
+    let is_compressed =
+        |&child: &NodeId| tree.node(child).is_some_and(|node| node.role == Role::Compressed);
     // Decompressed content is a sibling of the compressed bytes.
     let inner = tree.children(id).find(is_compressed).and_then(|packed| {
         let is_inner = |&child: &NodeId| tree.node(child).map(|n| n.role) != Some(Role::Encoding);

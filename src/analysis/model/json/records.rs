@@ -22,16 +22,13 @@ impl Serialize for Batches<'_> {
         // Collected in one trailing object, so that array indexes match the batches' paths.
         let mut rest = None;
         for child in tree.children(id).filter(is_unread) {
-            rest.get_or_insert_with(|| JsonObject::new(tree))
-                .add_unread(child);
+            rest.get_or_insert_with(|| JsonObject::new(tree)).add_unread(child);
         }
-        let batches = tree
-            .children(id)
-            .filter_map(|child| match role(tree, child) {
-                Role::Batch => Some(batch(tree, child)),
-                Role::Message => Some(message(tree, child)),
-                _ => None,
-            });
+        let batches = tree.children(id).filter_map(|child| match role(tree, child) {
+            Role::Batch => Some(batch(tree, child)),
+            Role::Message => Some(message(tree, child)),
+            _ => None,
+        });
         serializer.collect_seq(batches.chain(rest))
     }
 }
@@ -63,10 +60,7 @@ fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
         let mut records = Vec::new();
         for child in tree.children(array) {
             match role(tree, child) {
-                Role::Record => records.push(Record {
-                    id: child,
-                    base_timestamp,
-                }),
+                Role::Record => records.push(Record { id: child, base_timestamp }),
                 Role::Undecoded | Role::NotCaptured => members.add_unread(child),
                 _ => {}
             }
@@ -77,17 +71,14 @@ fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
 }
 
 fn base_timestamp(tree: &Tree, batch: NodeId) -> Option<i64> {
-    let is_base = |&child: &NodeId| {
-        tree.node(child)
-            .is_some_and(|node| node.name == "base_timestamp")
-    };
+    let is_base =
+        |&child: &NodeId| tree.node(child).is_some_and(|node| node.name == "base_timestamp");
     integer(tree, tree.children(batch).find(is_base)?)
 }
 
 /// The decompressed child of a compressed node.
 fn content(tree: &Tree, compressed: NodeId) -> Option<NodeId> {
-    tree.children(compressed)
-        .find(|&child| role(tree, child) != Role::Encoding)
+    tree.children(compressed).find(|&child| role(tree, child) != Role::Encoding)
 }
 
 /// Adds a header field of a batch or message. A wrong checksum is followed by the computed one.
@@ -103,18 +94,11 @@ fn field(tree: &Tree, id: NodeId, members: &mut JsonObject<'_>) {
             None => Member::Json(Json::Null),
         },
     );
-    if let (
-        Role::Checksum {
-            computed: Some(computed_crc),
-        },
-        Some(Value::Uint32(stored)),
-    ) = (node.role, value)
+    if let (Role::Checksum { computed: Some(computed_crc) }, Some(Value::Uint32(stored))) =
+        (node.role, value)
         && computed_crc != stored
     {
-        members.set(
-            format!("computed_{}", node.name),
-            Member::Json(computed_crc.into()),
-        );
+        members.set(format!("computed_{}", node.name), Member::Json(computed_crc.into()));
     }
 }
 
@@ -197,19 +181,16 @@ impl Record {
     }
 
     fn offset(&self, tree: &Tree) -> Option<i64> {
-        tree.children(self.id)
-            .find_map(|child| match role(tree, child) {
-                Role::Offset { absolute } => Some(absolute),
-                _ => None,
-            })
+        tree.children(self.id).find_map(|child| match role(tree, child) {
+            Role::Offset { absolute } => Some(absolute),
+            _ => None,
+        })
     }
 }
 
 /// The marker type named by the key of a control record.
 fn marker(tree: &Tree, key: NodeId) -> Option<String> {
-    let ty = tree
-        .children(key)
-        .find(|&child| role(tree, child) == Role::ControlType)?;
+    let ty = tree.children(key).find(|&child| role(tree, child) == Role::ControlType)?;
     let meaning = explain::meaning(tree.node(ty)?, &tree.value(ty)?, tree.cluster())?;
     Some(meaning.into_owned())
 }
@@ -225,11 +206,7 @@ struct Headers {
 
 impl Headers {
     fn of(tree: &Tree, id: NodeId) -> Headers {
-        let mut headers = Headers {
-            ids: Vec::new(),
-            declared_count: None,
-            is_truncated: false,
-        };
+        let mut headers = Headers { ids: Vec::new(), declared_count: None, is_truncated: false };
         for child in tree.children(id) {
             if tree.node(child).is_some_and(|node| node.index.is_some()) {
                 let is_value = |&part: &NodeId| {
@@ -309,23 +286,16 @@ impl EntryMessages {
     /// Adds an entry, or the messages inside it if it is compressed, and returns the compressed
     /// node. Recursion is bounded by the decoder's limit on nested compression.
     fn add(&mut self, tree: &Tree, id: NodeId) -> Option<NodeId> {
-        let compressed = tree
-            .children(id)
-            .find(|&child| role(tree, child) == Role::Compressed);
+        let compressed = tree.children(id).find(|&child| role(tree, child) == Role::Compressed);
         let Some(compressed) = compressed else {
             // A message truncated before its value is not listed.
             let is_value = |child| tree.node(child).is_some_and(|node| node.name == "value");
             if tree.children(id).any(is_value) {
-                self.records.push(Record {
-                    id,
-                    base_timestamp: None,
-                });
+                self.records.push(Record { id, base_timestamp: None });
             }
             return None;
         };
-        let inner = tree
-            .children(compressed)
-            .find(|&child| role(tree, child) == Role::Records);
+        let inner = tree.children(compressed).find(|&child| role(tree, child) == Role::Records);
         for entry in inner.iter().flat_map(|&inner| tree.children(inner)) {
             match role(tree, entry) {
                 Role::Message => {

@@ -60,10 +60,7 @@ pub(super) struct Tags {
 
 impl<'t> JsonObject<'t> {
     pub(super) fn new(tree: &'t Tree) -> JsonObject<'t> {
-        JsonObject {
-            tree,
-            list: Vec::with_capacity(TYPICAL_MEMBERS),
-        }
+        JsonObject { tree, list: Vec::with_capacity(TYPICAL_MEMBERS) }
     }
 
     /// The fields of a structure, keyed by name.
@@ -96,14 +93,10 @@ impl<'t> JsonObject<'t> {
 
     /// Repeats a renamed field under its other name, directly after it.
     fn alias(&mut self, rename: &Rename) {
-        let found = self
-            .list
-            .iter()
-            .enumerate()
-            .find_map(|(idx, (name, member))| match member {
-                Member::Node(id) => Some((idx, rename.alias(name)?, *id)),
-                _ => None,
-            });
+        let found = self.list.iter().enumerate().find_map(|(idx, (name, member))| match member {
+            Member::Node(id) => Some((idx, rename.alias(name)?, *id)),
+            _ => None,
+        });
         if let Some((idx, alias, id)) = found
             && self.get(alias).is_none()
         {
@@ -114,8 +107,7 @@ impl<'t> JsonObject<'t> {
     /// Finds a member by name. A linear search suffices: the schema bounds the number of members.
     pub(super) fn get(&mut self, name: &str) -> Option<&mut Member> {
         let mut list = self.list.iter_mut();
-        list.find(|(known, _)| known == name)
-            .map(|(_, member)| member)
+        list.find(|(known, _)| known == name).map(|(_, member)| member)
     }
 
     /// Extracts one member and drops the rest.
@@ -143,11 +135,7 @@ impl<'t> JsonObject<'t> {
 
     /// Adds unread record data: undecoded bytes are appended, uncaptured bytes are counted.
     pub(super) fn add_unread(&mut self, id: NodeId) {
-        if self
-            .tree
-            .node(id)
-            .is_none_or(|node| node.role != Role::NotCaptured)
-        {
+        if self.tree.node(id).is_none_or(|node| node.role != Role::NotCaptured) {
             return self.add_undecoded(id);
         }
         if self.get(UNDECODED).is_none() {
@@ -169,9 +157,8 @@ impl<'t> JsonObject<'t> {
                 continue;
             };
             let role = |child: NodeId| tree.node(child).map(|node| node.role);
-            let mut content = tree
-                .children(field)
-                .filter(|&child| role(child) != Some(Role::Encoding));
+            let mut content =
+                tree.children(field).filter(|&child| role(child) != Some(Role::Encoding));
             let Some(first) = content.next() else {
                 continue;
             };

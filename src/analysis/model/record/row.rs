@@ -65,14 +65,8 @@ impl<'a> RecordRow<'a> {
 
     /// The type of a record of the cluster or remote log metadata, such as `TopicRecord`.
     pub(crate) fn metadata_type(&self) -> Option<&'static str> {
-        let is_metadata = matches!(
-            self.topic(),
-            Topic::ClusterMetadata | Topic::RemoteLogMetadata
-        );
-        let found = is_metadata
-            .then(|| self.decoded(Payload::Value))??
-            .as_ref()
-            .ok()?;
+        let is_metadata = matches!(self.topic(), Topic::ClusterMetadata | Topic::RemoteLogMetadata);
+        let found = is_metadata.then(|| self.decoded(Payload::Value))??.as_ref().ok()?;
         Some(found.ty)
     }
 
@@ -116,12 +110,7 @@ impl<'a> RecordRow<'a> {
 
     /// Whether the bytes or the fields of the key or value can contain `literal`. Nothing is decoded.
     pub(crate) fn may_show(&self, payload: Payload, literal: &Literal) -> bool {
-        let Record {
-            provenance,
-            headers,
-            marks,
-            ..
-        } = self.record;
+        let Record { provenance, headers, marks, .. } = self.record;
         self.bytes(payload).is_some_and(|bytes| {
             let topic = provenance.topic.as_deref();
             marks.has(Mark::Control)
@@ -157,12 +146,9 @@ impl<'a> RecordRow<'a> {
         let format = match (self.topic(), payload) {
             // The key is only the control type, which is a member of its own.
             (_, Payload::Key) if is_control => return None,
-            _ if is_control => control_value_format(&Part {
-                payload,
-                is_control,
-                key: record.key,
-                bytes,
-            }),
+            _ if is_control => {
+                control_value_format(&Part { payload, is_control, key: record.key, bytes })
+            }
             (Topic::Ordinary, _) => {
                 let topic = record.provenance.topic.as_deref();
                 let headers = record.headers.iter();
@@ -189,10 +175,6 @@ impl<'a> RecordRow<'a> {
             tree.set_secrecy(Secrecy::Show);
         }
         let fields = json_message(&tree, &DecodedAs::Structure(found.plan)).remove("value")?;
-        Some(Ok(Value {
-            ty: found.plan.name,
-            fields,
-            is_guess: false,
-        }))
+        Some(Ok(Value { ty: found.plan.name, fields, is_guess: false }))
     }
 }

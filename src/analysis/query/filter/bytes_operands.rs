@@ -23,10 +23,7 @@ use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction, Field, T
 /// Rewrites the literals that `expr` compares with bytes fields. Returns a warning for each string
 /// that is read as hex but was probably meant as text.
 pub(super) fn rewrite(expr: &mut IdedExpr, source_map: &SourceMap<'_>) -> Vec<QueryError> {
-    let mut rewriter = Rewriter {
-        source_map,
-        warnings: Vec::new(),
-    };
+    let mut rewriter = Rewriter { source_map, warnings: Vec::new() };
     visit(expr, &mut |expr, _, scopes| {
         if let Expr::Call(call) = &mut expr.expr {
             rewriter.call(call, scopes);
@@ -112,10 +109,7 @@ fn string(text: String) -> Expr {
 }
 
 fn is_text_or_bytes(expr: &IdedExpr) -> bool {
-    matches!(
-        expr.expr,
-        Expr::Literal(LiteralValue::String(_) | LiteralValue::Bytes(_))
-    )
+    matches!(expr.expr, Expr::Literal(LiteralValue::String(_) | LiteralValue::Bytes(_)))
 }
 
 /// Whether the JSON value of a bytes field can be, or contain, `text`.
@@ -147,9 +141,7 @@ fn is_bytes_field(path: &[String]) -> bool {
         .filter_map(|definition| type_at(definition, &definition.fields, &path))
         .collect();
     types.iter().any(|ty| matches!(ty, Type::Bytes))
-        && !types
-            .iter()
-            .any(|ty| matches!(ty, Type::String | Type::Uuid))
+        && !types.iter().any(|ty| matches!(ty, Type::String | Type::Uuid))
 }
 
 fn type_at<'d>(definition: &'d Definition, fields: &'d [Field], path: &[&str]) -> Option<&'d Type> {

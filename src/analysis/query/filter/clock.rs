@@ -131,11 +131,7 @@ impl Comparison {
     fn install(&self, expr: &mut IdedExpr, origin: i64, context: &mut Context<'static, 'static>) {
         let [before, at, after] = self.results;
         let bound = (self.bound.nanos - origin).rem_euclid(DAY);
-        let width = if before == after {
-            self.bound.precision
-        } else {
-            1
-        };
+        let width = if before == after { self.bound.precision } else { 1 };
         let compare = move |time: DateTime<FixedOffset>| {
             let time = time.to_utc();
             let seconds = i64::from(time.num_seconds_from_midnight());
@@ -149,11 +145,8 @@ impl Comparison {
         // The name cannot appear in source text, and the id makes it unique.
         let func_name = format!("@clock{}", expr.id);
         if context.add_function(&func_name, compare).is_ok() {
-            expr.expr = Expr::Call(CallExpr {
-                func_name,
-                target: None,
-                args: vec![self.subject.clone()],
-            });
+            expr.expr =
+                Expr::Call(CallExpr { func_name, target: None, args: vec![self.subject.clone()] });
         }
     }
 }

@@ -25,12 +25,7 @@ pub(super) fn fold(
     source_map: &SourceMap<'_>,
     context: &mut Context<'static, 'static>,
 ) -> Result<(), QueryError> {
-    ConstantFolder {
-        source_map,
-        context,
-        n_folded: 0,
-    }
-    .fold(expr)
+    ConstantFolder { source_map, context, n_folded: 0 }.fold(expr)
 }
 
 /// The direct subexpressions of `expr`. Those of a macro start with its list.
@@ -116,11 +111,7 @@ impl ConstantFolder<'_> {
             }
             _ => return None,
         };
-        Some(CallExpr {
-            func_name,
-            target: None,
-            args,
-        })
+        Some(CallExpr { func_name, target: None, args })
     }
 
     fn call(&mut self, expr: &IdedExpr, call: &CallExpr) -> Result<Option<Expr>, QueryError> {
@@ -139,8 +130,7 @@ impl ConstantFolder<'_> {
                         "timestamp" => "a time such as 2026-11-01T10:00:00Z",
                         _ => "a duration such as 1h30m, 1.5s or 200ms",
                     };
-                    self.source_map
-                        .error(last, format!("{name} expects {expected}"))
+                    self.source_map.error(last, format!("{name} expects {expected}"))
                 })?;
                 Ok(Some(self.constant(match value {
                     Value::Timestamp(time) => Value::Timestamp(in_utc(time)),
@@ -152,8 +142,7 @@ impl ConstantFolder<'_> {
                     let error = error.to_string();
                     let reason = error.lines().last().unwrap_or_default();
                     let reason = reason.trim_start_matches("error: ");
-                    self.source_map
-                        .error(last, format!("invalid regular expression: {reason}"))
+                    self.source_map.error(last, format!("invalid regular expression: {reason}"))
                 })?;
                 let name = self.name();
                 let matches = move |This(text): This<Arc<String>>| pattern.is_match(&text);
@@ -181,10 +170,8 @@ impl ConstantFolder<'_> {
     fn check_time_zone(&mut self, call: &CallExpr, zone: &IdedExpr) -> Result<(), QueryError> {
         let node = |expr| IdedExpr { id: zone.id, expr };
         let epoch = self.constant(Value::Timestamp(DateTime::UNIX_EPOCH.fixed_offset()));
-        let probe = node(Expr::Call(CallExpr {
-            target: Some(Box::new(node(epoch))),
-            ..call.clone()
-        }));
+        let probe =
+            node(Expr::Call(CallExpr { target: Some(Box::new(node(epoch))), ..call.clone() }));
         Value::resolve(&probe, self.context).map(drop).map_err(|_| {
             let message = "unknown time zone; expected one such as Europe/Berlin or +02:00";
             self.source_map.error(zone, message.to_owned())

@@ -21,10 +21,7 @@ pub(super) fn to_cel(value: impl Serialize) -> Box<dyn Val> {
 /// Converts the members of `value` that `projection` keeps. A value that is not made of maps,
 /// sequences and scalars becomes null.
 pub(super) fn project_to_cel(value: impl Serialize, projection: &Projection) -> Box<dyn Val> {
-    let converted = value.serialize(Converter {
-        projection,
-        is_element: false,
-    });
+    let converted = value.serialize(Converter { projection, is_element: false });
     converted.unwrap_or_else(|_| Box::new(CelNull))
 }
 
@@ -128,10 +125,7 @@ impl<'p> Serializer for Converter<'p> {
     }
 
     fn serialize_seq(self, _: Option<usize>) -> Result<ListConverter<'p>, Error> {
-        Ok(ListConverter {
-            projection: self.projection,
-            elements: Vec::new(),
-        })
+        Ok(ListConverter { projection: self.projection, elements: Vec::new() })
     }
 
     fn serialize_map(self, _: Option<usize>) -> Result<MapConverter<'p>, Error> {
@@ -156,10 +150,8 @@ impl SerializeSeq for ListConverter<'_> {
     type Error = Error;
 
     fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
-        self.elements.push(value.serialize(Converter {
-            projection: self.projection,
-            is_element: true,
-        })?);
+        self.elements
+            .push(value.serialize(Converter { projection: self.projection, is_element: true })?);
         Ok(())
     }
 
@@ -190,10 +182,7 @@ impl SerializeMap for MapConverter<'_> {
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
         if let Some(projection) = self.projection.member(&self.key) {
             let key = CelMapKey::String(CelString::from(std::mem::take(&mut self.key)));
-            let value = value.serialize(Converter {
-                projection,
-                is_element: false,
-            })?;
+            let value = value.serialize(Converter { projection, is_element: false })?;
             self.members.insert(key, value);
         }
         Ok(())

@@ -41,9 +41,7 @@ pub(super) fn quantify(expr: &mut IdedExpr, entity: Entity, env: &Env) -> Result
         _ => "exists",
     };
     let text = format!("ids.{quantifier}({}, condition)", entity.name());
-    let template = env
-        .compile(&text)
-        .map_err(|errors| syntax_error(&text, &errors))?;
+    let template = env.compile(&text).map_err(|errors| syntax_error(&text, &errors))?;
     let mut wrapped = template.expression().clone();
     let list = Expr::Ident(format!("{LIST_PREFIX}{}", entity.name()));
     substitute(&mut wrapped, "ids", &list);
@@ -59,9 +57,7 @@ fn mentions(expr: &mut IdedExpr, name: &str) -> bool {
         Expr::Comprehension(parts) if parts.iter_var == name => {
             mentions(&mut parts.iter_range, name)
         }
-        _ => operands(expr)
-            .into_iter()
-            .any(|operand| mentions(operand, name)),
+        _ => operands(expr).into_iter().any(|operand| mentions(operand, name)),
     }
 }
 

@@ -157,9 +157,7 @@ impl Function {
 
     /// Whether the argument of the function `name` is a time zone.
     pub(super) fn takes_time_zone(name: &str) -> bool {
-        FUNCTIONS
-            .iter()
-            .any(|f| f.name == name && f.receiver == Some(Param::Time))
+        FUNCTIONS.iter().any(|f| f.name == name && f.receiver == Some(Param::Time))
     }
 }
 

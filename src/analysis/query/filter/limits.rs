@@ -35,9 +35,7 @@ const BASE_STACK: usize = 32 << 20;
 const STACK_PER_LINK: usize = 32 << 10;
 
 /// Every link of a chain contains one of these.
-const LINKS: [&str; 12] = [
-    "+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "[",
-];
+const LINKS: [&str; 12] = ["+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "["];
 
 /// Checks the length of `text`, then runs `parse` with enough stack for it.
 pub(super) fn with_parser_stack<T: Send>(
@@ -53,13 +51,8 @@ pub(super) fn with_parser_stack<T: Send>(
     }
     // Quoted text counts too: after a syntax error the parser may read it as code.
     let n_links: usize = LINKS.iter().map(|link| text.matches(link).count()).sum();
-    on_stack(
-        n_links
-            .saturating_mul(STACK_PER_LINK)
-            .saturating_add(BASE_STACK),
-        parse,
-    )
-    .map_err(|error| reject(format!("cannot start the parser thread: {error}")))?
+    on_stack(n_links.saturating_mul(STACK_PER_LINK).saturating_add(BASE_STACK), parse)
+        .map_err(|error| reject(format!("cannot start the parser thread: {error}")))?
 }
 
 /// Runs `evaluate` with enough stack for a tree of this `depth`, whichever thread calls.
@@ -75,12 +68,8 @@ pub(super) fn with_evaluator_stack(depth: usize, evaluate: impl Fn() -> bool + S
 
 fn on_stack<T: Send>(size: usize, work: impl FnOnce() -> T + Send) -> io::Result<T> {
     thread::scope(|scope| {
-        let thread = thread::Builder::new()
-            .stack_size(size)
-            .spawn_scoped(scope, work)?;
-        Ok(thread
-            .join()
-            .unwrap_or_else(|payload| panic::resume_unwind(payload)))
+        let thread = thread::Builder::new().stack_size(size).spawn_scoped(scope, work)?;
+        Ok(thread.join().unwrap_or_else(|payload| panic::resume_unwind(payload)))
     })
 }
 

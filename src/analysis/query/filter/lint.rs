@@ -89,9 +89,7 @@ pub(super) fn record_field(name: &str) -> Option<String> {
         "value" | "headers" | "offset" | "partition" => "",
         _ => return None,
     };
-    Some(format!(
-        "{name} is a field of a record; use `kafscope records --filter`{alternative}"
-    ))
+    Some(format!("{name} is a field of a record; use `kafscope records --filter`{alternative}"))
 }
 
 /// The API to which the conjunction of `parts` restricts exchanges, if any.

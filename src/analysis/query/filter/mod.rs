@@ -83,14 +83,9 @@ impl Filter {
 
     fn compile(text: &str) -> Result<Filter, QueryError> {
         let env = Env::stdlib().with_optional_support(false);
-        let program = env
-            .compile(text)
-            .map_err(|errors| syntax_error(text, &errors))?;
+        let program = env.compile(text).map_err(|errors| syntax_error(text, &errors))?;
         let mut depth = check_depth(text, program.expression())?;
-        let source_map = SourceMap {
-            text,
-            info: program.source_info(),
-        };
+        let source_map = SourceMap { text, info: program.source_info() };
         let mut expr = program.expression().clone();
         expand_aliases(&mut expr, exchange_alias);
         let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
@@ -108,15 +103,7 @@ impl Filter {
                 depth += ADDED_DEPTH;
             }
         }
-        Ok(Filter {
-            expr,
-            depth,
-            context,
-            dependencies,
-            reads,
-            entities,
-            warnings,
-        })
+        Ok(Filter { expr, depth, context, dependencies, reads, entities, warnings })
     }
 
     /// Warnings about conditions that no exchange can meet.
@@ -163,9 +150,7 @@ impl Filter {
         exchange: &Exchange,
         id: (Entity, &str),
     ) -> bool {
-        with_evaluator_stack(self.depth, || {
-            self.decide(session, index, exchange, Some(id))
-        })
+        with_evaluator_stack(self.depth, || self.decide(session, index, exchange, Some(id)))
     }
 
     fn decide(
@@ -175,11 +160,7 @@ impl Filter {
         exchange: &Exchange,
         assumed: Option<(Entity, &str)>,
     ) -> bool {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let mut state = EvalState::new(fields, &self.reads);
         if let Some((entity, id)) = assumed {
             state.assume_id(entity, id);

@@ -78,9 +78,7 @@ impl Quantifiers {
     /// Replaces the quantifiers in `expr` that are simple enough, and outside any other macro.
     pub(super) fn extract(&mut self, expr: &mut IdedExpr, paths: &RecordPaths) {
         let Expr::Comprehension(parts) = &expr.expr else {
-            return operands(expr)
-                .into_iter()
-                .for_each(|it| self.extract(it, paths));
+            return operands(expr).into_iter().for_each(|it| self.extract(it, paths));
         };
         if let Some(quantifier) = Quantifier::of(parts, None, paths) {
             let replaced = expr.clone();
@@ -147,10 +145,7 @@ impl Condition {
         };
         if let Some(quantity) = junction(call) {
             let conditions = call.args.iter().map(|it| Condition::of(it, element, paths));
-            return Some(Condition::Junction(
-                quantity,
-                conditions.collect::<Option<_>>()?,
-            ));
+            return Some(Condition::Junction(quantity, conditions.collect::<Option<_>>()?));
         }
         let accepts = match call.func_name.as_str() {
             op::LOGICAL_NOT => {

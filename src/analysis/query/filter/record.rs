@@ -82,15 +82,7 @@ impl RecordFilter {
         let paths = RecordPaths::extract(&mut expr);
         let mut quantifiers = Quantifiers::default();
         quantifiers.extract(&mut expr, &paths);
-        Ok(RecordFilter {
-            expr,
-            depth,
-            context,
-            requirement,
-            paths,
-            quantifiers,
-            warnings,
-        })
+        Ok(RecordFilter { expr, depth, context, requirement, paths, quantifiers, warnings })
     }
 
     /// Warnings about conditions that no record can meet.
@@ -111,11 +103,7 @@ impl RecordFilter {
         let RecordPaths { key, value, .. } = &self.paths;
         let projected = RecordRow::projected(row.record, [key, value]);
         let row = if value.is_whole { row } else { &projected };
-        let variables = Variables {
-            row,
-            filter: self,
-            walked: Default::default(),
-        };
+        let variables = Variables { row, filter: self, walked: Default::default() };
         let decide = || evaluate(&self.expr, &self.context, &variables) == Some(true);
         with_evaluator_stack(self.depth, decide)
     }
@@ -178,16 +166,12 @@ impl Variables<'_> {
 
     /// The integer or string at the path `name`, so that a filter with a quantifier decodes once.
     fn scalar(&self, name: &str) -> Option<Box<dyn Val>> {
-        let RecordFilter {
-            paths, quantifiers, ..
-        } = self.filter;
+        let RecordFilter { paths, quantifiers, .. } = self.filter;
         let (payload, steps) = paths.named(name).filter(|_| !quantifiers.is_empty())?;
-        let found = steps
-            .iter()
-            .try_fold(self.root(*payload)?, |owner, step| match step {
-                Step::Member(name) => owner.member(name),
-                Step::Element(_) | Step::Any => None,
-            });
+        let found = steps.iter().try_fold(self.root(*payload)?, |owner, step| match step {
+            Step::Member(name) => owner.member(name),
+            Step::Element(_) | Step::Any => None,
+        });
         match found? {
             Content::Int(number) => Some(to_cel(number)),
             Content::Text(text) => Some(to_cel(text)),
@@ -199,12 +183,7 @@ impl Variables<'_> {
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
         let row: &'b RecordRow<'b> = self.row;
-        let RecordFilter {
-            paths,
-            quantifiers,
-            context,
-            ..
-        } = self.filter;
+        let RecordFilter { paths, quantifiers, context, .. } = self.filter;
         if let Some(scalar) = self.scalar(name) {
             return Some(CowVal::Owned(scalar));
         }

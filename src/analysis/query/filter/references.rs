@@ -104,10 +104,9 @@ pub(super) enum Step {
 impl Reference {
     fn select(self, name: &str) -> Reference {
         match (self, name) {
-            (Reference::Message, "body") => Reference::Field {
-                path: Vec::new(),
-                is_element: false,
-            },
+            (Reference::Message, "body") => {
+                Reference::Field { path: Vec::new(), is_element: false }
+            }
             (owner @ (Reference::Payload(..) | Reference::Embedded(_)), _) => {
                 owner.element(Step::Member(name.to_owned()))
             }
@@ -115,20 +114,14 @@ impl Reference {
             (Reference::Message | Reference::Index, _) => Reference::Index,
             (Reference::Field { mut path, .. }, _) => {
                 path.push(name.to_owned());
-                Reference::Field {
-                    path,
-                    is_element: false,
-                }
+                Reference::Field { path, is_element: false }
             }
         }
     }
 
     pub(super) fn element(self, step: Step) -> Reference {
         match self {
-            Reference::Field { path, .. } => Reference::Field {
-                path,
-                is_element: true,
-            },
+            Reference::Field { path, .. } => Reference::Field { path, is_element: true },
             Reference::Payload(payload, steps) => {
                 Reference::Payload(payload, [steps, vec![step]].concat())
             }
@@ -157,10 +150,7 @@ impl Scopes {
     /// These and the variables of a macro.
     pub(super) fn inside(&self, parts: &ComprehensionExpr) -> Scopes {
         let element = (self.resolve(&parts.iter_range)).map(|range| range.element(Step::Any));
-        let own = [
-            (parts.accu_var.clone(), None),
-            (parts.iter_var.clone(), element),
-        ];
+        let own = [(parts.accu_var.clone(), None), (parts.iter_var.clone(), element)];
         Scopes([&self.0[..], &own].concat())
     }
 

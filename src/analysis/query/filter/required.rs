@@ -70,10 +70,7 @@ impl Requirement {
             Expr::Ident(name) if name == "value" && !scopes.binds(name) => Payload::Value,
             _ => return Requirement::in_fields(scopes.resolve(owner)?, text),
         };
-        Some(Requirement::InBytes(
-            payload,
-            Box::new(Literal::new(text, true)?),
-        ))
+        Some(Requirement::InBytes(payload, Box::new(Literal::new(text, true)?)))
     }
 
     fn in_fields(reference: Reference, text: &str) -> Option<Requirement> {
@@ -82,10 +79,7 @@ impl Requirement {
         };
         let is_named =
             matches!(steps.last(), Some(Step::Member(name)) if name.parse::<u64>().is_err());
-        Some(Requirement::InFields(
-            payload,
-            Box::new(Literal::new(text, is_named)?),
-        ))
+        Some(Requirement::InFields(payload, Box::new(Literal::new(text, is_named)?)))
     }
 
     pub(super) fn holds(&self, row: &RecordRow<'_>) -> bool {

@@ -41,11 +41,7 @@ fn position(text: &str, line: isize, column: isize) -> usize {
 /// operator.
 fn word_operator(text: &str, at: usize) -> Option<(Range<usize>, String, &'static str)> {
     let chars: Vec<char> = text.chars().collect();
-    let is_word = |idx: usize| {
-        chars
-            .get(idx)
-            .is_some_and(|c| c.is_alphanumeric() || *c == '_')
-    };
+    let is_word = |idx: usize| chars.get(idx).is_some_and(|c| c.is_alphanumeric() || *c == '_');
     let spelled = |start: usize| {
         let end = (start..).find(|&idx| !is_word(idx))?;
         let word: String = chars.get(start..end)?.iter().collect();
@@ -53,14 +49,8 @@ fn word_operator(text: &str, at: usize) -> Option<(Range<usize>, String, &'stati
         Some((start..end, word, operator))
     };
     let before = chars.get(..at.min(chars.len()))?;
-    let end = before
-        .iter()
-        .rposition(|c| !c.is_whitespace())
-        .map_or(0, |idx| idx + 1);
-    let start = (0..end)
-        .rev()
-        .find(|&idx| !is_word(idx))
-        .map_or(0, |idx| idx + 1);
+    let end = before.iter().rposition(|c| !c.is_whitespace()).map_or(0, |idx| idx + 1);
+    let start = (0..end).rev().find(|&idx| !is_word(idx)).map_or(0, |idx| idx + 1);
     let here = (at..chars.len()).find(|&idx| !chars.get(idx).is_some_and(|c| c.is_whitespace()));
     here.and_then(spelled).or_else(|| spelled(start))
 }
@@ -72,14 +62,11 @@ fn syntax_message(text: &str, at: usize, parser_message: &str) -> String {
         None => "the end".to_owned(),
         Some(c) if c.is_alphabetic() => {
             let word = rest.trim_start().chars();
-            word.take_while(|c| c.is_alphanumeric() || *c == '_')
-                .collect()
+            word.take_while(|c| c.is_alphanumeric() || *c == '_').collect()
         }
         Some(c) => c.to_string(),
     };
-    let parser_message = parser_message
-        .strip_prefix("Syntax error: ")
-        .unwrap_or(parser_message);
+    let parser_message = parser_message.strip_prefix("Syntax error: ").unwrap_or(parser_message);
     if found == "=" && !rest.trim_start().starts_with("==") {
         return "found =, expected ==".to_owned();
     }

@@ -125,10 +125,9 @@ impl Checker<'_> {
                 Ok(Ty::Any)
             }
             Expr::Comprehension(comprehension) => self.comprehension(comprehension),
-            Expr::Struct(_) | Expr::Unspecified => self.fail(
-                expr,
-                "object construction is not supported in filters".to_owned(),
-            ),
+            Expr::Struct(_) | Expr::Unspecified => {
+                self.fail(expr, "object construction is not supported in filters".to_owned())
+            }
         }
     }
 
@@ -186,18 +185,13 @@ impl Checker<'_> {
             Ok(ty) => {
                 self.dependencies.decoded |=
                     matches!(owner, Ty::Object(_)) && matches!(name, "body" | "embedded");
-                let warning = self
-                    .api
-                    .and_then(|api| field_missing_from_api(api, owner, name));
+                let warning = self.api.and_then(|api| field_missing_from_api(api, owner, name));
                 self.warn(expr, warning);
                 return Ok(ty);
             }
             Err(names) => names,
         };
-        if let Some(message) = self
-            .api
-            .and_then(|api| field_missing_from_api(api, owner, name))
-        {
+        if let Some(message) = self.api.and_then(|api| field_missing_from_api(api, owner, name)) {
             return self.fail(expr, message);
         }
         let message = match owner {
@@ -220,10 +214,7 @@ impl Checker<'_> {
     fn expect_bool(&self, expr: &IdedExpr, ty: &Ty) -> Result<(), QueryError> {
         match ty {
             Ty::Bool | Ty::Any | Ty::Null => Ok(()),
-            ty => self.fail(
-                expr,
-                format!("expected a boolean, found {}", ty.description()),
-            ),
+            ty => self.fail(expr, format!("expected a boolean, found {}", ty.description())),
         }
     }
 
@@ -284,11 +275,7 @@ impl Checker<'_> {
                 if !a.is_comparable_with(b) || !has_order(a) || !has_order(b) {
                     return self.fail(
                         expr,
-                        format!(
-                            "{} and {} cannot be ordered",
-                            a.description(),
-                            b.description()
-                        ),
+                        format!("{} and {} cannot be ordered", a.description(), b.description()),
                     );
                 }
                 Ok(Ty::Bool)
@@ -376,11 +363,7 @@ impl Checker<'_> {
             },
             (owner, ty) => self.fail(
                 expr,
-                format!(
-                    "{} cannot be indexed with {}",
-                    owner.description(),
-                    ty.description()
-                ),
+                format!("{} cannot be indexed with {}", owner.description(), ty.description()),
             ),
         }
     }
@@ -419,10 +402,8 @@ impl Checker<'_> {
         let Some(overload) = overload else {
             let overloads = FUNCTIONS.iter().filter(|f| f.name == name);
             let shown: Vec<String> = overloads.map(Function::usage).collect();
-            return self.fail(
-                expr,
-                format!("invalid call of {name}; expected {}", shown.join(" or ")),
-            );
+            return self
+                .fail(expr, format!("invalid call of {name}; expected {}", shown.join(" or ")));
         };
         let wanted = overload.receiver.iter().chain(overload.args);
         let given = owner.iter().map(|(expr, ty)| (*expr, ty));
@@ -431,11 +412,7 @@ impl Checker<'_> {
             if !param.accepts(ty) {
                 return self.fail(
                     expr,
-                    format!(
-                        "{name} expects {}, found {}",
-                        param.description(),
-                        ty.description()
-                    ),
+                    format!("{name} expects {}, found {}", param.description(), ty.description()),
                 );
             }
         }
@@ -461,11 +438,7 @@ impl Checker<'_> {
             ty: element,
             owner: is_error.then_some("errors"),
         });
-        let result = |ty| Scope {
-            name: macro_.accu_var.clone(),
-            ty,
-            owner: None,
-        };
+        let result = |ty| Scope { name: macro_.accu_var.clone(), ty, owner: None };
         self.scopes.push(result(start.clone()));
         self.infer(&macro_.loop_cond)?;
         let step = self.infer(&macro_.loop_step)?;

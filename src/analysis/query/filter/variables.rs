@@ -91,22 +91,14 @@ impl VariableResolver for Variables<'_> {
                 CowVal::owned(CelString::from(text))
             }
             "routine" => {
-                let ExchangeFields {
-                    session,
-                    index,
-                    exchange,
-                } = state.fields;
+                let ExchangeFields { session, index, exchange } = state.fields;
                 let is_follower = || is_follower_fetch(session, exchange);
                 let is_routine = is_routine(session, index, exchange, is_follower);
                 CowVal::owned(CelBool::from(is_routine))
             }
             "body" => {
                 let direction = self.body?;
-                state
-                    .fields
-                    .exchange
-                    .message(direction)
-                    .filter(|_| state.decodes)?;
+                state.fields.exchange.message(direction).filter(|_| state.decodes)?;
                 CowVal::owned(BodyVal { state, direction })
             }
             "embedded" if state.decodes => {

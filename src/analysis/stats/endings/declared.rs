@@ -67,12 +67,7 @@ fn expiries(session: &Session, links: &[Link<'_>]) -> Vec<Option<Reason>> {
     };
     let lifetimes = sessions.iter().map(|sasl| declared(sasl.as_ref()?));
     let lifetimes = Vec::from_iter(lifetimes);
-    let of_listener = lifetimes
-        .iter()
-        .flatten()
-        .copied()
-        .filter(|&it| it > 0)
-        .max();
+    let of_listener = lifetimes.iter().flatten().copied().filter(|&it| it > 0).max();
     let undeclared = || {
         let all = sessions.iter().zip(&lifetimes);
         all.filter_map(|(sasl, lifetime)| sasl.as_ref().filter(|_| lifetime.is_none()))
@@ -87,10 +82,8 @@ fn expiries(session: &Session, links: &[Link<'_>]) -> Vec<Option<Reason>> {
     let reason = |(sasl, own): (&Option<SaslSession>, &Option<i64>)| {
         let (sasl, declared) = (sasl.as_ref()?, own.or(of_listener));
         let lifetime = declared.or(inferred).filter(|&lifetime| lifetime > 0)?;
-        (sasl.served <= lifetime && sasl.refused?.0 >= lifetime).then_some(Reason::SessionExpired {
-            lifetime,
-            is_declared: declared.is_some(),
-        })
+        (sasl.served <= lifetime && sasl.refused?.0 >= lifetime)
+            .then_some(Reason::SessionExpired { lifetime, is_declared: declared.is_some() })
     };
     sessions.iter().zip(&lifetimes).map(reason).collect()
 }
@@ -103,12 +96,8 @@ impl SaslSession {
                 || matches!(api, ApiKey::SASL_AUTHENTICATE | ApiKey::SASL_HANDSHAKE)
         })?;
         // The session began between the request and its response.
-        let accepted = login
-            .response
-            .filter(|_| link.index.errors(&login).is_empty())?;
-        let answered = link
-            .exchanges()
-            .rfind(|it| it.request.is_some() && it.response.is_some());
+        let accepted = login.response.filter(|_| link.index.errors(&login).is_empty())?;
+        let answered = link.exchanges().rfind(|it| it.request.is_some() && it.response.is_some());
         Some(SaslSession {
             login,
             served: answered.map_or(0, |it| it.time().saturating_sub(accepted.time)),

@@ -59,41 +59,22 @@ impl<'a> Link<'a> {
     }
 
     fn find_ending(&self, capture_start: i64) -> Ending {
-        let open = || {
-            self.exchanges()
-                .rev()
-                .take_while(|it| it.response.is_none())
-        };
+        let open = || self.exchanges().rev().take_while(|it| it.response.is_none());
         let pending = open().filter(|it| it.answered).last();
-        let (last_sent, heard) = (
-            *self.tcp.last_data.of(self.connection.client_end()),
-            self.last_heard(),
-        );
+        let (last_sent, heard) =
+            (*self.tcp.last_data.of(self.connection.client_end()), self.last_heard());
         // Requests with `acks=0` and encrypted ones are not known to await a response.
         let cause = pending.or_else(|| open().next());
-        let sent = cause
-            .map(|it| it.time())
-            .or(last_sent.filter(|_| last_sent > heard));
+        let sent = cause.map(|it| it.time()).or(last_sent.filter(|_| last_sent > heard));
         let is_abandoned = self.is_abandoned(sent);
-        let is_rejected = |&sent: &i64| {
-            self.server_close()
-                .is_some_and(|(time, _)| time - sent <= MAX_REACTION)
-        };
+        let is_rejected =
+            |&sent: &i64| self.server_close().is_some_and(|(time, _)| time - sent <= MAX_REACTION);
         let sent = sent.filter(|sent| pending.is_some() || is_abandoned || is_rejected(sent));
         let closed = self.tcp.close.map(|(time, ..)| time);
-        let end = sent
-            .into_iter()
-            .chain(closed)
-            .min()
-            .filter(|_| self.is_established());
-        let earlier = self
-            .exchanges()
-            .rev()
-            .filter_map(|it| Some(it.request?.last_time));
+        let end = sent.into_iter().chain(closed).min().filter(|_| self.is_established());
+        let earlier = self.exchanges().rev().filter_map(|it| Some(it.request?.last_time));
         let previous = earlier.chain(last_sent).find(|&time| Some(time) < end);
-        let active = previous
-            .max(heard)
-            .or(self.connection.from_start.then_some(self.tcp.start));
+        let active = previous.max(heard).or(self.connection.from_start.then_some(self.tcp.start));
         Ending {
             outcome: match (self.tcp.handshake, self.server_close(), self.tcp.close) {
                 (Handshake::Refused, ..) => Outcome::Refused,
@@ -138,10 +119,7 @@ impl<'a> Link<'a> {
 
     /// The request that was left unanswered, or else the last one.
     pub(crate) fn last_exchange(&self) -> Option<Exchange> {
-        let n = self
-            .ending
-            .pending
-            .or(self.exchange_numbers.last().copied())?;
+        let n = self.ending.pending.or(self.exchange_numbers.last().copied())?;
         self.index.exchange(n as usize)
     }
 
@@ -149,10 +127,7 @@ impl<'a> Link<'a> {
     /// answered no later request.
     pub(crate) fn last_unacknowledged(&self) -> Option<Exchange> {
         let (closed, _) = self.server_close()?;
-        let mut open = self
-            .exchanges()
-            .rev()
-            .take_while(|it| it.response.is_none());
+        let mut open = self.exchanges().rev().take_while(|it| it.response.is_none());
         open.find(|it| it.api_key() == ApiKey::PRODUCE && !it.answered && it.time() <= closed)
     }
 
@@ -167,10 +142,7 @@ impl<'a> Link<'a> {
     }
 
     pub(crate) fn is_established(&self) -> bool {
-        matches!(
-            self.tcp.handshake,
-            Handshake::Completed | Handshake::NotCaptured
-        )
+        matches!(self.tcp.handshake, Handshake::Completed | Handshake::NotCaptured)
     }
 
     /// Whether the attempt was refused or timed out.

@@ -75,9 +75,7 @@ impl Listener {
             if let Some(first) = first_request(link)
                 && link.connection.from_start
                 && link.connection.counts.a.lost == 0
-                && link
-                    .exchanges()
-                    .any(|it| it.n >= first.n && it.response.is_some())
+                && link.exchanges().any(|it| it.n >= first.n && it.response.is_some())
                 && !link.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
             {
                 listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
@@ -94,8 +92,7 @@ fn is_api(exchange: &Exchange, api: ApiKey) -> bool {
 
 /// The first exchange after ApiVersions, which every listener answers before authentication.
 fn first_request(link: &Link<'_>) -> Option<Exchange> {
-    link.exchanges()
-        .find(|exchange| !is_api(exchange, ApiKey::API_VERSIONS))
+    link.exchanges().find(|exchange| !is_api(exchange, ApiKey::API_VERSIONS))
 }
 
 fn tls_rejection(link: &Link<'_>, listener: &Listener) -> Option<(Mismatch, bool)> {
@@ -135,9 +132,7 @@ fn sasl_rejection(
         // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
         let is_dropped = link.is_fully_captured()
             && link.server_close().is_some()
-            && link
-                .exchanges()
-                .all(|it| it.n < first.n || it.response.is_none())
+            && link.exchanges().all(|it| it.n < first.n || it.response.is_none())
             && (first.answered || listener.serves_sasl);
         let is_suspect = (is_dropped || is_illegal)
             && !listener.serves_without_sasl
@@ -156,17 +151,12 @@ fn is_supported(
     exchange: &Exchange,
     listener: &Listener,
 ) -> bool {
-    let is_valid = exchange.problems == 0
-        && exchange
-            .request
-            .is_some_and(|sent| sent.is_fully_captured());
+    let is_valid =
+        exchange.problems == 0 && exchange.request.is_some_and(|sent| sent.is_fully_captured());
     let Some((key, version)) = exchange.api.filter(|_| is_valid) else {
         return false;
     };
-    let Some(handshake) = link
-        .exchanges()
-        .take_while(|earlier| earlier.n < exchange.n)
-        .last()
+    let Some(handshake) = link.exchanges().take_while(|earlier| earlier.n < exchange.n).last()
     else {
         // Some clients skip ApiVersions, and start with Metadata.
         return listener.serves_sasl || ApiKey(key) == ApiKey::METADATA;

@@ -83,11 +83,7 @@ impl<'a> Endings<'a> {
             }
             overlaps
         });
-        Endings {
-            index,
-            links,
-            restarts,
-        }
+        Endings { index, links, restarts }
     }
 
     /// Connection `n`, counting from 1.
@@ -103,14 +99,9 @@ impl<'a> Endings<'a> {
             });
         };
         let errors = self.index.errors(exchange);
-        let n_over = self
-            .restarts
-            .partition_point(|period| *period.end() < response.time);
+        let n_over = self.restarts.partition_point(|period| *period.end() < response.time);
         !errors.is_empty()
-            && self
-                .restarts
-                .get(n_over)
-                .is_some_and(|period| period.contains(&response.time))
+            && self.restarts.get(n_over).is_some_and(|period| period.contains(&response.time))
             && errors.iter().all(|&code| restarts::is_expected(code))
     }
 }

@@ -55,14 +55,8 @@ pub(super) fn explain(links: &mut [Link<'_>]) {
 
 fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
     let largest = LazyCell::new(|| {
-        let answered = links
-            .iter()
-            .flat_map(Link::exchanges)
-            .filter(|it| it.response.is_some());
-        answered
-            .filter_map(|it| Some(it.request?.size))
-            .max()
-            .unwrap_or(0)
+        let answered = links.iter().flat_map(Link::exchanges).filter(|it| it.response.is_some());
+        answered.filter_map(|it| Some(it.request?.size)).max().unwrap_or(0)
     });
     // Per client, because those that send TCP keep-alives survive any idle time.
     let client = |link: &Link<'_>| {
@@ -101,21 +95,14 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
         {
             return Some(Reason::RefusedWrite);
         }
-        let Some(sent) = ending
-            .sent
-            .filter(|&sent| is_abandoned || closed >= Some(sent))
-        else {
+        let Some(sent) = ending.sent.filter(|&sent| is_abandoned || closed >= Some(sent)) else {
             let is_closed = matches!(ending.outcome, Outcome::Server(_))
                 || ending.pending.is_none() && link.client_close().is_some();
             return (is_closed && idle.is_some() && closed.is_none_or(is_serving))
                 .then_some(Reason::Idle);
         };
         let request = ending.pending.and(exchange).and_then(|it| it.request);
-        let due = request
-            .map(|it| it.last_time)
-            .max(link.last_heard())
-            .unwrap_or(sent)
-            .max(sent);
+        let due = request.map(|it| it.last_time).max(link.last_heard()).unwrap_or(sent).max(sent);
         if !link.is_kafka || closed.is_some_and(|closed| closed - due > MAX_REACTION) {
             return None;
         }
@@ -125,12 +112,7 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
             true => is_serving(sent) && request.size / 2 > *largest,
             false => !is_down(sent) && request.size > *largest,
         };
-        if !is_abandoned
-            && request
-                .and(exchange)
-                .and_then(|it| it.api)
-                .is_some_and(is_removed)
-        {
+        if !is_abandoned && request.and(exchange).and_then(|it| it.api).is_some_and(is_removed) {
             return Some(Reason::RemovedVersion);
         } else if is_reset && ending.is_idle_partial {
             return Some(Reason::Stale);
@@ -145,9 +127,7 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
             .then(|| Reason::IdleTimeout(survived()));
         let is_rejected =
             !is_abandoned && request.is_some_and(|it| it.size > MIN_TOO_LARGE && is_too_large(it));
-        is_rejected
-            .then(|| Reason::TooLarge(*largest))
-            .or(idle_timeout)
+        is_rejected.then(|| Reason::TooLarge(*largest)).or(idle_timeout)
     };
     let known = |link: &Link<'_>| {
         let cause = link.tcp.reset_cause.as_ref();
@@ -158,11 +138,7 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
             .or(recorded)
             .or_else(|| TlsFailure::of(link).map(Reason::Tls))
     };
-    Vec::from_iter(
-        links
-            .iter()
-            .map(|link| known(link).or_else(|| reason(link))),
-    )
+    Vec::from_iter(links.iter().map(|link| known(link).or_else(|| reason(link))))
 }
 
 /// The longest silence after which a request was still answered.

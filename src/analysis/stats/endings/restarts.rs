@@ -8,11 +8,8 @@ use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 
 /// The errors with which a running broker gives up a partition or group.
-pub(crate) const HANDOVER_ERRORS: &[&str] = &[
-    "NOT_LEADER_OR_FOLLOWER",
-    "FENCED_LEADER_EPOCH",
-    "NOT_COORDINATOR",
-];
+pub(crate) const HANDOVER_ERRORS: &[&str] =
+    &["NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH", "NOT_COORDINATOR"];
 
 /// The errors with which its successors ask for time.
 const TAKEOVER_ERRORS: &[&str] = &[
@@ -35,9 +32,7 @@ pub(super) fn is_expected(code: i16) -> bool {
 }
 
 fn is_among(code: i16, names: &[&str]) -> bool {
-    ErrorCode(code)
-        .name()
-        .is_some_and(|name| names.contains(&name))
+    ErrorCode(code).name().is_some_and(|name| names.contains(&name))
 }
 
 /// Marks the connections to one server, in time order, that its shutdowns closed or refused.

@@ -42,9 +42,7 @@ impl TlsFailure {
     pub(super) fn of(link: &Link<'_>) -> Option<TlsFailure> {
         let outline = link.index.tls_outline(link.n)?;
         let facts = link.connection.tls.unwrap_or_default();
-        let is_tls13 = facts
-            .chosen
-            .is_some_and(|(version, _)| version == Version::TLS13);
+        let is_tls13 = facts.chosen.is_some_and(|(version, _)| version == Version::TLS13);
         let is_client = |record: &(Peer, u16)| record.0 == Peer::Client;
         let sent = Vec::from_iter(outline.encrypted().filter(is_client).map(|it| it.1));
         let has_certificate = match is_tls13 {
@@ -97,9 +95,7 @@ impl TlsFailure {
         // Node.js verifies the certificate after the handshake, and closes without an alert.
         let has_certificate = !is_tls13 || outline.encrypted().any(|it| !is_client(&it));
         let is_unused = sent.iter().filter(|len| !is_alert(len)).count() <= usize::from(is_tls13);
-        let is_prompt = link
-            .last_heard()
-            .is_some_and(|heard| closed - heard <= MAX_REACTION);
+        let is_prompt = link.last_heard().is_some_and(|heard| closed - heard <= MAX_REACTION);
         (has_certificate && is_unused && is_prompt && link.client_close().is_some())
             .then(|| failure(true, false, TlsCause::BrokerCertificate))
     }
@@ -107,11 +103,7 @@ impl TlsFailure {
 
 impl fmt::Display for TlsFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let sender = if self.is_from_client {
-            "client"
-        } else {
-            "broker"
-        };
+        let sender = if self.is_from_client { "client" } else { "broker" };
         match (self.alert, self.has_alert) {
             (Some(alert), _) => write!(f, "{alert} from the {sender}"),
             (None, true) => write!(f, "probable alert from the {sender}"),

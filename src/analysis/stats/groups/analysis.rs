@@ -46,15 +46,10 @@ impl<'g> GroupAnalysis<'g> {
 
     /// Whether a loop was going on at `time`.
     pub(crate) fn is_in_loop(&self, time: i64) -> bool {
-        let epoch = self
-            .group
-            .epochs
-            .partition_point(|epoch| epoch.start < time);
+        let epoch = self.group.epochs.partition_point(|epoch| epoch.start < time);
         let epoch = epoch.min(self.group.epochs.len().saturating_sub(1));
         let next = self.loops.partition_point(|range| range.end <= epoch);
-        self.loops
-            .get(next)
-            .is_some_and(|range| range.contains(&epoch))
+        self.loops.get(next).is_some_and(|range| range.contains(&epoch))
     }
 
     /// A member's client id, followed by `#1`, `#2` and so on if several members share it.
@@ -74,9 +69,7 @@ impl<'g> GroupAnalysis<'g> {
         for rebalance in rebalances {
             let member = rebalance.member.and_then(|at| self.group.members.get(at));
             let client = member.map_or("", |member| member.client());
-            *counts
-                .entry(rebalance.trigger.describe(client))
-                .or_default() += 1;
+            *counts.entry(rebalance.trigger.describe(client)).or_default() += 1;
         }
         let mut counts = Vec::from_iter(counts);
         counts.sort_by(|a, b| (Reverse(a.1), &a.0).cmp(&(Reverse(b.1), &b.0)));

@@ -68,10 +68,7 @@ impl<'s> GroupsBuilder<'s> {
         if let Some(&group) = self.by_id.get(id) {
             return group;
         }
-        self.groups.push(Group {
-            id: id.into(),
-            ..Group::default()
-        });
+        self.groups.push(Group { id: id.into(), ..Group::default() });
         self.by_id.insert(id.into(), self.groups.len() - 1);
         self.groups.len() - 1
     }
@@ -134,9 +131,7 @@ impl<'s> GroupsBuilder<'s> {
         member.last_request = Some((exchange.connection, exchange.n));
         member.has_gaps =
             connection.is_some_and(|ends| ends.counts.a.lost + ends.counts.b.lost > 0);
-        let time = exchange
-            .request
-            .map_or(exchange.time(), |request| request.time);
+        let time = exchange.request.map_or(exchange.time(), |request| request.time);
         member.last = member.last.max(time);
         // Exchanges arrive in request order but an epoch starts at a response, so this request may
         // predate an epoch that is already recorded.
@@ -159,12 +154,7 @@ impl<'s> GroupsBuilder<'s> {
             return Some(at);
         }
         let members = &mut self.groups.get_mut(group)?.members;
-        members.push(Member {
-            id: id.into(),
-            first: time,
-            last: time,
-            ..Member::default()
-        });
+        members.push(Member { id: id.into(), first: time, last: time, ..Member::default() });
         self.members.insert((group, id.into()), members.len() - 1);
         Some(members.len() - 1)
     }
@@ -179,12 +169,7 @@ impl<'s> GroupsBuilder<'s> {
         let Some(group) = self.groups.get_mut(group) else {
             return;
         };
-        group.events.push(Event {
-            time,
-            n,
-            member,
-            what,
-        });
+        group.events.push(Event { time, n, member, what });
         let at = group.events.len() - 1;
         if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
             member.last_event = Some(at);
@@ -220,9 +205,7 @@ impl<'s> GroupsBuilder<'s> {
             };
             let last = last.and_then(|at| entry.events.get_mut(at));
             if let Some(Event {
-                what: GroupEventKind::Failed(before),
-                member: event_member,
-                ..
+                what: GroupEventKind::Failed(before), member: event_member, ..
             }) = last
                 && *event_member == member
                 && before.merge(&failure)
@@ -311,13 +294,7 @@ fn node(coordinator: &Coordinator, nodes: &[(i32, Box<str>, u16)]) -> Option<i32
     let endpoint = coordinator.endpoint;
     let matches_endpoint = |(_, host, port): &&(i32, Box<str>, u16)| {
         *port == endpoint.port
-            && host
-                .parse()
-                .map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
+            && host.parse().map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
     };
-    nodes
-        .iter()
-        .rev()
-        .find(matches_endpoint)
-        .map(|(node, ..)| *node)
+    nodes.iter().rev().find(matches_endpoint).map(|(node, ..)| *node)
 }

@@ -18,10 +18,7 @@ fn decode_exchange(
     exchange: &Exchange,
 ) -> Option<(Fields, Option<Fields>)> {
     let request = fields(builder.session, exchange, Direction::Request)?;
-    Some((
-        request,
-        fields(builder.session, exchange, Direction::Response),
-    ))
+    Some((request, fields(builder.session, exchange, Direction::Response)))
 }
 
 fn non_empty(text: Option<&str>) -> Option<Box<str>> {
@@ -139,10 +136,7 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
     let what = match response.is_empty("Assignment") {
         true => GroupEventKind::AssignedNothing { epoch: number },
-        false => GroupEventKind::Assigned {
-            epoch: number,
-            assignment,
-        },
+        false => GroupEventKind::Assigned { epoch: number, assignment },
     };
     builder.event(group, at, member, what);
 }
@@ -186,9 +180,7 @@ fn count_request(
 
 /// Records the time of a request that commits other offsets than the previous one.
 fn record_progress(member: &mut Member, request: &Fields, exchange: &Exchange) {
-    let partitions = request
-        .rows("Topics")
-        .flat_map(|row| row.rows("Partitions"));
+    let partitions = request.rows("Topics").flat_map(|row| row.rows("Partitions"));
     let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
     let sum = offsets.reduce(i64::wrapping_add);
     member.last_commit = sum.map(|_| exchange.n).or(member.last_commit);
@@ -212,19 +204,15 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
             ("", Some(instance_id)) => builder.instance(group, instance_id),
             (member_id, _) => builder.member(group, member_id, exchange.time()),
         };
-        let errors = response
-            .as_ref()
-            .map(|response| leave_errors(response, row));
+        let errors = response.as_ref().map(|response| leave_errors(response, row));
         let errors = errors.unwrap_or_default();
         if !errors.is_empty() {
             builder.errors(group, exchange, member, &errors);
             return;
         }
         builder.leave(group, member, exchange);
-        let what = GroupEventKind::Left {
-            reason: non_empty(row.text("Reason")),
-            comes_back: false,
-        };
+        let what =
+            GroupEventKind::Left { reason: non_empty(row.text("Reason")), comes_back: false };
         builder.event(group, at, member, what);
     };
     if request.text("MemberId").is_some() {

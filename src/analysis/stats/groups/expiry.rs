@@ -20,9 +20,7 @@ pub(super) fn add_expired_members(group: &mut Group) {
         let member = event.member.and_then(|at| group.members.get(at));
         member.is_some_and(|member| !member.has_gaps)
     };
-    group
-        .events
-        .extend(expired.into_iter().filter(is_conclusive));
+    group.events.extend(expired.into_iter().filter(is_conclusive));
 }
 
 /// Finds members that are missing from the next generation's complete member list and did not
@@ -41,10 +39,7 @@ fn expired_classic(group: &Group) -> Vec<Event> {
         let instances: HashSet<&str> = (next.members.iter())
             .filter_map(|&at| group.members.get(at)?.instance_id.as_deref())
             .collect();
-        let missing = epoch
-            .members
-            .iter()
-            .filter(|member| !stays.contains(member));
+        let missing = epoch.members.iter().filter(|member| !stays.contains(member));
         for &at in missing {
             let Some(member) = group.members.get(at) else {
                 continue;
@@ -73,11 +68,7 @@ fn expired_classic(group: &Group) -> Vec<Event> {
 
 /// When the member was last seen before `next` began; it may reappear later.
 fn last_seen(next: &Epoch, at: usize, member: &Member) -> i64 {
-    let last = next
-        .last_seen_before
-        .get(&at)
-        .copied()
-        .unwrap_or(member.last);
+    let last = next.last_seen_before.get(&at).copied().unwrap_or(member.last);
     // A request that is rejected does not renew the session.
     let evicted = member.silence_before_eviction.as_ref();
     evicted.map_or(last, |(_, silence)| last.min(silence.start))
@@ -93,9 +84,7 @@ fn expired_heartbeat_based(group: &Group) -> Vec<Event> {
         .filter(|(_, member)| member.left.is_none() && end - member.last > timeout)
         .map(|(at, member)| Event {
             time: member.last + timeout,
-            n: (member.last_event)
-                .and_then(|idx| group.events.get(idx))
-                .map_or(0, |event| event.n),
+            n: (member.last_event).and_then(|idx| group.events.get(idx)).map_or(0, |event| event.n),
             member: Some(at),
             what: GroupEventKind::Gone {
                 since: member.last,

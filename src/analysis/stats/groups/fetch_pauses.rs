@@ -53,8 +53,7 @@ impl FetchPauses {
         let (fetches, time) = (self.clients.entry(client).or_default(), exchange.time());
         let is_same_consumer = exchange.connection <= fetches.newest_connection;
         let leave = fetches.leave.take();
-        self.outlived
-            .extend(leave.filter(|leave| is_same_consumer && time - leave.time > GRACE));
+        self.outlived.extend(leave.filter(|leave| is_same_consumer && time - leave.time > GRACE));
         fetches.last = time;
         fetches.newest_connection = fetches.newest_connection.max(exchange.connection);
         if exchange.records > 0 && fetches.first_with_records.len() < MAX_FIRST_FETCHES {
@@ -94,22 +93,15 @@ impl FetchPauses {
         let stays_open = |leave: &Leave| {
             end.saturating_sub(leave.time) > GRACE
                 && is_intact(index, leave.connection)
-                && index
-                    .connection(leave.connection)
-                    .is_some_and(|connection| {
-                        !connection.is_closed_by_client() && !connection.is_closed_by_server()
-                    })
+                && index.connection(leave.connection).is_some_and(|connection| {
+                    !connection.is_closed_by_client() && !connection.is_closed_by_server()
+                })
         };
-        let last = self
-            .clients
-            .into_values()
-            .filter_map(|fetches| fetches.leave);
+        let last = self.clients.into_values().filter_map(|fetches| fetches.leave);
         for leave in self.outlived.into_iter().chain(last.filter(stays_open)) {
             let group = groups.get_mut(leave.group);
             if let Some(member) = group.and_then(|group| group.members.get_mut(leave.member)) {
-                member
-                    .fetch_pauses
-                    .push(leave.time - leave.pause..leave.time);
+                member.fetch_pauses.push(leave.time - leave.pause..leave.time);
             }
         }
     }
@@ -121,7 +113,5 @@ fn client(index: &Index, exchange: &Exchange) -> Option<Client> {
 }
 
 fn is_intact(index: &Index, connection: u32) -> bool {
-    index
-        .connection(connection)
-        .is_some_and(|connection| connection.counts.a.lost == 0)
+    index.connection(connection).is_some_and(|connection| connection.counts.a.lost == 0)
 }

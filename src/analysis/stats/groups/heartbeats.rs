@@ -30,9 +30,7 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
     let response = fields(builder.session, exchange, Direction::Response);
     let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
     builder.set_kind(group, kind);
-    let given = response
-        .as_ref()
-        .and_then(|response| response.text("MemberId"));
+    let given = response.as_ref().and_then(|response| response.text("MemberId"));
     let given = given.filter(|id| !id.is_empty());
     let member_id = given.or_else(|| request.text("MemberId"));
     let member = builder.sender(group, member_id.unwrap_or_default(), exchange);
@@ -43,18 +41,12 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
     if let Some(group) = builder.group_mut(group) {
         group.heartbeats += 1;
         if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
-            previous_epoch = member
-                .epoch
-                .or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
+            previous_epoch = member.epoch.or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
             update_member(member, &request);
             if request_epoch >= JOIN_EPOCH {
                 record_join(member, exchange, request_epoch == JOIN_EPOCH);
             }
-            if request
-                .array("TopicPartitions")
-                .or(request.array("ActiveTasks"))
-                .is_some()
-            {
+            if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
                 (member.ownership_reports).push((exchange.time(), exchange.n));
             }
             if leaves {
@@ -62,19 +54,11 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
             }
         }
     }
-    let sent = HeartbeatRequest {
-        group,
-        kind,
-        member,
-        epoch: request_epoch,
-        previous_epoch,
-    };
+    let sent = HeartbeatRequest { group, kind, member, epoch: request_epoch, previous_epoch };
     if leaves {
         builder.leave(group, member, exchange);
-        let what = GroupEventKind::Left {
-            reason: None,
-            comes_back: request_epoch == STATIC_LEAVE_EPOCH,
-        };
+        let what =
+            GroupEventKind::Left { reason: None, comes_back: request_epoch == STATIC_LEAVE_EPOCH };
         builder.event(group, (exchange.time(), exchange.n), member, what);
     }
     let (Some(response), Some(message)) = (response, exchange.response) else {
@@ -92,13 +76,7 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         record_status(entry, member, &response, (message.time, exchange.n));
     }
     let waited = exchange.latency().unwrap_or(0);
-    handle_response(
-        builder,
-        &sent,
-        &response,
-        (message.time, exchange.n),
-        waited,
-    );
+    handle_response(builder, &sent, &response, (message.time, exchange.n), waited);
 }
 
 /// The parts of a heartbeat request needed to interpret its response.
@@ -120,12 +98,7 @@ fn handle_response(
     at: (i64, u32),
     waited: i64,
 ) {
-    let &HeartbeatRequest {
-        group,
-        member,
-        previous_epoch,
-        ..
-    } = sent;
+    let &HeartbeatRequest { group, member, previous_epoch, .. } = sent;
     let epoch = response.int("MemberEpoch").unwrap_or(0);
     if sent.epoch < JOIN_EPOCH || epoch < 0 {
         return;
@@ -145,18 +118,12 @@ fn handle_response(
         enter_epoch(builder, group, epoch, at, member);
     }
     let what = match (sent.epoch, previous_epoch) {
-        (JOIN_EPOCH, _) => GroupEventKind::Joined {
-            epoch,
-            is_leader: false,
-            waited,
-            reason: None,
-            assignment,
-        },
-        (_, from) if from != Some(epoch) || assignment.is_some() => GroupEventKind::Moved {
-            from,
-            to: epoch,
-            assignment,
-        },
+        (JOIN_EPOCH, _) => {
+            GroupEventKind::Joined { epoch, is_leader: false, waited, reason: None, assignment }
+        }
+        (_, from) if from != Some(epoch) || assignment.is_some() => {
+            GroupEventKind::Moved { from, to: epoch, assignment }
+        }
         _ => return,
     };
     builder.event(group, at, member, what);
@@ -181,9 +148,7 @@ fn update_member(member: &mut Member, request: &Fields) {
     if let Some(topology) = request.inner("Topology") {
         let sources = |name| {
             let rows = topology.rows("Subtopologies");
-            rows.flat_map(|row| row.texts(name))
-                .map(Into::into)
-                .collect()
+            rows.flat_map(|row| row.texts(name)).map(Into::into).collect()
         };
         member.topics = sources("SourceTopics");
         member.topic_patterns = sources("SourceTopicRegex");
@@ -196,10 +161,7 @@ fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
     let names = member.topics.iter().chain(&member.topic_patterns);
     let mut names: Vec<&str> = names.map(AsRef::as_ref).collect();
     names.sort_unstable();
-    let known = member
-        .joins
-        .last()
-        .and_then(|join| join.subscription.as_ref());
+    let known = member.joins.last().and_then(|join| join.subscription.as_ref());
     let known = known.into_iter().flatten().map(|name| &**name);
     if is_new || !known.eq(names.iter().copied()) {
         let subscription = (!names.is_empty()).then(|| names.into_iter().map(Into::into).collect());

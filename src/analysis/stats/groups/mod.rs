@@ -308,12 +308,10 @@ impl Group {
         let periods = self.events.chunk_by(move |_, next| !is_start(next));
         let starts = periods.clone().skip(1).filter_map(<[Event]>::first);
         let ends = starts.map(|event| event.time).chain([i64::MAX]);
-        periods
-            .zip(ends)
-            .filter_map(|(events, end)| match events.first()?.what {
-                GroupEventKind::Began { epoch } => Some((epoch, events, end)),
-                _ => None,
-            })
+        periods.zip(ends).filter_map(|(events, end)| match events.first()?.what {
+            GroupEventKind::Began { epoch } => Some((epoch, events, end)),
+            _ => None,
+        })
     }
 }
 

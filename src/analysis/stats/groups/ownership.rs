@@ -131,9 +131,7 @@ fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
 
 /// The rosters of a classic group, in time order.
 pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
-    let epochs = group
-        .epoch_events()
-        .filter(|_| group.kind == Some(GroupKind::Classic));
+    let epochs = group.epoch_events().filter(|_| group.kind == Some(GroupKind::Classic));
     let rosters = epochs.filter_map(|(epoch_idx, events, end)| {
         let epoch = group.epochs.get(epoch_idx)?;
         let assigned = events.iter().filter(|event| event.assignment().is_some());
@@ -151,11 +149,7 @@ pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
         }
         let has_left = |event: &&Event| matches!(event.what, GroupEventKind::Left { .. });
         let end = events.iter().find(has_left).map_or(end, |left| left.time);
-        Some(Roster {
-            period: epoch.settled?..end,
-            n: epoch.n,
-            subscribers,
-        })
+        Some(Roster { period: epoch.settled?..end, n: epoch.n, subscribers })
     });
     rosters.collect()
 }
@@ -222,8 +216,7 @@ impl<'g> Owners<'g> {
         let Some(assignment) = event.assignment() else {
             return;
         };
-        self.by_member
-            .extend(event.member.map(|at| (at, assignment)));
+        self.by_member.extend(event.member.map(|at| (at, assignment)));
         for (topic, partition) in partitions(assignment) {
             self.known.entry(topic).or_default().insert(partition);
         }
@@ -245,10 +238,7 @@ impl<'g> Owners<'g> {
             owned.extend(partitions(self.by_member.get(at)?));
             subscribed.extend(subscription(member, epoch));
         }
-        let topics = self
-            .known
-            .iter()
-            .filter(|(topic, _)| subscribed.contains(**topic));
+        let topics = self.known.iter().filter(|(topic, _)| subscribed.contains(**topic));
         let unowned = topics.filter_map(|(&topic, known)| {
             let free = known.iter().filter(|&&at| !owned.contains(&(topic, at)));
             let partitions: Vec<i32> = free.copied().collect();

@@ -81,10 +81,7 @@ impl<'g> Finder<'g> {
         let mut new_joins: HashMap<u32, Vec<_>> = HashMap::new();
         for member in &group.members {
             for join in member.joins.iter().filter(|join| join.is_new) {
-                new_joins
-                    .entry(join.connection)
-                    .or_default()
-                    .push((join, member));
+                new_joins.entry(join.connection).or_default().push((join, member));
             }
         }
         for joins in new_joins.values_mut() {
@@ -102,11 +99,7 @@ impl<'g> Finder<'g> {
                 (_, Some(at)) => rejected.remove(&at),
             };
         }
-        Finder {
-            group,
-            new_joins,
-            rejected,
-        }
+        Finder { group, new_joins, rejected }
     }
 
     /// `is_recurrent` says that the member's consumer has timed out before.
@@ -114,10 +107,7 @@ impl<'g> Finder<'g> {
         let at = event.member?;
         let member = self.group.members.get(at)?;
         let sign = match &event.what {
-            GroupEventKind::Left {
-                reason: Some(reason),
-                ..
-            } => {
+            GroupEventKind::Left { reason: Some(reason), .. } => {
                 let phrases = ["poll timeout", "poll interval", "max.poll"];
                 let is_stated = phrases.iter().any(|phrase| reason.contains(phrase));
                 is_stated.then_some(PollTimeoutSign::Stated)?
@@ -184,9 +174,7 @@ impl<'g> Finder<'g> {
         let Some((rejoin, successor)) = self.rejoin(member, time) else {
             return false;
         };
-        let interval = member
-            .rebalance_timeout_ms
-            .or(successor.rebalance_timeout_ms);
+        let interval = member.rebalance_timeout_ms.or(successor.rebalance_timeout_ms);
         let Some(interval) = interval.filter(|&ms| ms > 0).map(nanos) else {
             return false;
         };
@@ -195,9 +183,7 @@ impl<'g> Finder<'g> {
         let joined = earlier.rfind(|join| join.is_new).map(|join| join.time);
         let membership = time - joined.unwrap_or(member.first);
         let n_commits = member.progress.partition_point(|&at| at < time - TOLERANCE);
-        let progress = n_commits
-            .checked_sub(1)
-            .and_then(|at| member.progress.get(at));
+        let progress = n_commits.checked_sub(1).and_then(|at| member.progress.get(at));
         let is_idle =
             progress.is_none_or(|at| time - at + AUTO_COMMIT_INTERVAL + tolerance >= interval);
         // An application can commit while it works through the records of its first poll.
@@ -213,12 +199,9 @@ impl<'g> Finder<'g> {
     fn left_on_expiry(&self, member: &Member, time: i64) -> bool {
         let epochs = &self.group.epochs;
         let n_earlier = epochs.partition_point(|epoch| epoch.start <= time);
-        let assigned = n_earlier
-            .checked_sub(1)
-            .and_then(|at| epochs.get(at)?.settled);
-        let expiry = assigned
-            .zip(member.rebalance_timeout_ms)
-            .map(|(at, ms)| at.saturating_add(nanos(ms)));
+        let assigned = n_earlier.checked_sub(1).and_then(|at| epochs.get(at)?.settled);
+        let expiry =
+            assigned.zip(member.rebalance_timeout_ms).map(|(at, ms)| at.saturating_add(nanos(ms)));
         expiry.is_some_and(|expiry| (expiry..=expiry.saturating_add(TOLERANCE)).contains(&time))
     }
 
@@ -233,9 +216,7 @@ impl<'g> Finder<'g> {
         own.map(|join| (join, member)).or_else(|| {
             let (connection, _) = member.last_request?;
             let joins = self.new_joins.get(&connection)?;
-            joins
-                .get(joins.partition_point(|(join, _)| join.time <= time))
-                .copied()
+            joins.get(joins.partition_point(|(join, _)| join.time <= time)).copied()
         })
     }
 }
@@ -248,9 +229,7 @@ fn has_stopped_fetching(member: &Member, time: i64) -> bool {
     let pauses = &member.fetch_pauses;
     let pause = pauses.get(pauses.partition_point(|pause| pause.end < time));
     let n_commits = member.progress.partition_point(|&at| at < time - TOLERANCE);
-    let progress = n_commits
-        .checked_sub(1)
-        .and_then(|at| member.progress.get(at));
+    let progress = n_commits.checked_sub(1).and_then(|at| member.progress.get(at));
     pause.is_some_and(|pause| {
         pause.end == time
             && time - pause.start >= (interval - TOLERANCE).max(interval / 2)

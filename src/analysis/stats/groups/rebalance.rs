@@ -77,26 +77,18 @@ impl Trigger {
             Self::Joined => format!("{member} joined"),
             Self::Restarted => format!("{member} joined again"),
             Self::Left { reason: None } => format!("{member} left"),
-            Self::Left {
-                reason: Some(reason),
-            } => format!("{member} left ({reason})"),
+            Self::Left { reason: Some(reason) } => format!("{member} left ({reason})"),
             Self::PollTimeout => format!("{member} exceeded its poll interval"),
             Self::SessionExpired => format!("the session of {member} expired"),
             Self::Dropped => format!("{member} dropped out"),
             Self::Rejected { api, code } => {
-                format!(
-                    "{member} received {} from {}",
-                    ErrorCode(*code),
-                    ApiKey(*api)
-                )
+                format!("{member} received {} from {}", ErrorCode(*code), ApiKey(*api))
             }
             Self::SubscriptionChanged => format!("{member} changed its subscription"),
             Self::MetadataChanged => format!("{member} saw the topic metadata change"),
             Self::SecondRound => "second round of a cooperative rebalance".to_owned(),
             Self::Requested { reason: None } => format!("{member} rejoined without a reason"),
-            Self::Requested {
-                reason: Some(reason),
-            } => format!("{member} rejoined ({reason})"),
+            Self::Requested { reason: Some(reason) } => format!("{member} rejoined ({reason})"),
             Self::Unknown => "no trigger in the captured requests".to_owned(),
         }
     }

@@ -60,10 +60,7 @@ pub(super) fn rebalances(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Re
     let mut rebalances = Vec::new();
     for (at, epoch) in group.epochs.iter().enumerate() {
         let start = changes.partition_point(|change| change.epoch < at);
-        let own = changes
-            .iter()
-            .skip(start)
-            .take_while(|change| change.epoch == at);
+        let own = changes.iter().skip(start).take_while(|change| change.epoch == at);
         let mut own: Vec<&Change> = own.collect();
         if !is_classic {
             let earlier = deferred.filter(|_| own.is_empty());
@@ -121,32 +118,19 @@ fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
         let at = event.member?;
         let change = |trigger| departure(trigger, at, event.time, event.n);
         match &event.what {
-            GroupEventKind::Left {
-                reason,
-                comes_back: false,
-            } => Some(change(Trigger::Left {
-                reason: reason.clone(),
-            })),
-            GroupEventKind::Failed(failure) if EVICTIONS.contains(&failure.code) => {
-                Some(change(Trigger::Rejected {
-                    api: failure.api,
-                    code: failure.code,
-                }))
+            GroupEventKind::Left { reason, comes_back: false } => {
+                Some(change(Trigger::Left { reason: reason.clone() }))
             }
-            GroupEventKind::Gone {
-                since,
-                timeout_ms: Some(ms),
-            } => {
+            GroupEventKind::Failed(failure) if EVICTIONS.contains(&failure.code) => {
+                Some(change(Trigger::Rejected { api: failure.api, code: failure.code }))
+            }
+            GroupEventKind::Gone { since, timeout_ms: Some(ms) } => {
                 let expiry = since.saturating_add(ms.saturating_mul(1_000_000));
                 let has_expired = expiry <= event.time;
                 Some(Change {
                     kind: ChangeKind::Departure { last_seen: *since },
                     time: expiry.min(event.time),
-                    ..change(if has_expired {
-                        Trigger::SessionExpired
-                    } else {
-                        Trigger::Dropped
-                    })
+                    ..change(if has_expired { Trigger::SessionExpired } else { Trigger::Dropped })
                 })
             }
             GroupEventKind::Gone { .. } => Some(change(Trigger::Dropped)),
@@ -155,9 +139,7 @@ fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
     };
     let timeouts = poll_timeouts.iter();
     let timeouts = timeouts.map(|of| departure(Trigger::PollTimeout, of.member, of.time, of.n));
-    timeouts
-        .chain(group.events.iter().filter_map(of_event))
-        .collect()
+    timeouts.chain(group.events.iter().filter_map(of_event)).collect()
 }
 
 fn add_classic_joins(group: &Group, changes: &mut Vec<Change>) {
@@ -195,16 +177,10 @@ fn add_classic_joins(group: &Group, changes: &mut Vec<Change>) {
             let cause = match join {
                 _ if is_new => {
                     let place = join.map_or((epoch.start, epoch.n), |join| (join.time, join.n));
-                    Some((
-                        ChangeKind::Arrival { n_restarts: 0 },
-                        Trigger::Joined,
-                        place,
-                    ))
+                    Some((ChangeKind::Arrival { n_restarts: 0 }, Trigger::Joined, place))
                 }
                 Some(join) => {
-                    let earlier = join_idx
-                        .checked_sub(1)
-                        .and_then(|idx| member.joins.get(idx));
+                    let earlier = join_idx.checked_sub(1).and_then(|idx| member.joins.get(idx));
                     let responses = responses.get(&at).map_or(&[][..], Vec::as_slice);
                     let cause = rejoin_cause(member, join, earlier, responses);
                     cause.map(|(trigger, place)| (ChangeKind::Rejoin, trigger, place))
@@ -237,19 +213,13 @@ fn rejoin_cause(
     if let Some(event) = n_responses.checked_sub(1).and_then(|at| responses.get(at))
         && let GroupEventKind::Failed(failure) = event.what
     {
-        let trigger = Trigger::Rejected {
-            api: failure.api,
-            code: failure.code,
-        };
+        let trigger = Trigger::Rejected { api: failure.api, code: failure.code };
         return (failure.code != REBALANCE_IN_PROGRESS).then_some((trigger, (event.time, event.n)));
     }
     let reason = join.reason.as_deref().unwrap_or_default();
     let says = |phrases: &[&str]| phrases.iter().any(|phrase| reason.contains(phrase));
-    let trigger = if says(&[
-        "already rebalancing",
-        "REBALANCE_IN_PROGRESS",
-        "RebalanceInProgress",
-    ]) {
+    let trigger = if says(&["already rebalancing", "REBALANCE_IN_PROGRESS", "RebalanceInProgress"])
+    {
         return None;
     } else if says(&["revok", "cooperative", "followup rebalance"]) {
         Trigger::SecondRound
@@ -263,9 +233,7 @@ fn rejoin_cause(
         // The response that asked it to rejoin may be missing.
         return None;
     } else {
-        Trigger::Requested {
-            reason: join.reason.clone(),
-        }
+        Trigger::Requested { reason: join.reason.clone() }
     };
     Some((trigger, (join.time, join.n)))
 }
@@ -356,10 +324,7 @@ fn track_membership(group: &Group, changes: &mut Vec<Change>) {
                 if own.is_some() {
                     change.trigger = Trigger::Restarted;
                 }
-                states.insert(
-                    change.member,
-                    Some((change.time, change.epoch, *n_restarts)),
-                );
+                states.insert(change.member, Some((change.time, change.epoch, *n_restarts)));
             }
         }
         true
@@ -386,10 +351,8 @@ pub(super) fn mark_second_rounds(group: &Group, rebalances: &mut [Rebalance]) {
             Some(unowned) => !unowned.is_empty(),
             None => first.trigger != Trigger::SecondRound,
         };
-        let is_unexplained = matches!(
-            second.trigger,
-            Trigger::Unknown | Trigger::Requested { reason: None }
-        );
+        let is_unexplained =
+            matches!(second.trigger, Trigger::Unknown | Trigger::Requested { reason: None });
         if is_unexplained && has_revoked && is_cooperative(epoch) {
             second.trigger = Trigger::SecondRound;
         }

@@ -72,10 +72,7 @@ impl Blind {
         let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
         for link in &links {
             let [client, server] = ends(link);
-            let server = Endpoint {
-                addr: server,
-                ..link.connection.server
-            };
+            let server = Endpoint { addr: server, ..link.connection.server };
             let (own_unseen, own_verified) = (unseen(link, &hosts), verified(link));
             for client in [Some(client), None] {
                 for server in [Some(server), None] {
@@ -136,10 +133,8 @@ impl Blind {
     pub(crate) fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
         let period = self.period(absence);
         let client = absence.client.map(canonical);
-        let server = absence.server.map(|server| Endpoint {
-            addr: canonical(server.addr),
-            ..server
-        });
+        let server =
+            absence.server.map(|server| Endpoint { addr: canonical(server.addr), ..server });
         let sight = self.by_parties.get(&(client, server));
         let uncovered = outside(&period, self.covered((client, server)));
         // An unnamed client may have come and gone within a drop.
@@ -234,9 +229,7 @@ fn covered_hosts(
         Some(since.unwrap_or(i64::MIN)..=if has_vanished { last } else { i64::MAX })
     };
     let hosts = by_host.into_iter();
-    hosts
-        .filter_map(|(host, links)| Some((host, covered(&links)?)))
-        .collect()
+    hosts.filter_map(|(host, links)| Some((host, covered(&links)?))).collect()
 }
 
 /// When the capture is known to lack the messages of a connection.
@@ -249,9 +242,7 @@ fn unseen(link: &Link<'_>, hosts: &HashMap<IpAddr, Period>) -> Vec<Period> {
     }
     if link.connection.counts.a.lost > 0 {
         // Truncated records hide nothing that a Produce request does not show by being there.
-        let requests = link
-            .exchanges()
-            .filter(|it| it.api_key() != ApiKey::PRODUCE);
+        let requests = link.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
         let requests = requests.filter_map(|exchange| exchange.request);
         let truncated = requests.filter(|request| !request.is_fully_captured());
         unseen.extend(truncated.map(|request| request.time..=request.last_time));
@@ -288,12 +279,7 @@ fn drops(index: &Index, links: &[Link<'_>]) -> Periods {
 /// appear only to be closed by their client, as one does that was opened a moment earlier.
 fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
     let has_handshake = |link: &&Link<'_>| link.tcp.handshake == Handshake::Completed;
-    let Some(first_seen) = links
-        .iter()
-        .filter(has_handshake)
-        .map(|it| it.tcp.start)
-        .min()
-    else {
+    let Some(first_seen) = links.iter().filter(has_handshake).map(|it| it.tcp.start).min() else {
         return Vec::new();
     };
     let missed = links.iter().filter(|link| {

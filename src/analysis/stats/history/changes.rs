@@ -112,17 +112,13 @@ impl Changes {
             Subject::Partition(partition) => last_of(&Subject::Topic(partition.topic.clone())),
             _ => None,
         });
-        self.all
-            .get(subjects.iter().filter_map(last_of).chain(of_topics).max()?)
+        self.all.get(subjects.iter().filter_map(last_of).chain(of_topics).max()?)
     }
 
     /// Whether partitions were added to a topic.
     pub(crate) fn has_grown(&self, topic: &Topic) -> bool {
         let indexes = self.by_subject.get(&Subject::Topic(topic.clone()));
-        let mut changes = indexes
-            .into_iter()
-            .flatten()
-            .filter_map(|&idx| self.all.get(idx));
+        let mut changes = indexes.into_iter().flatten().filter_map(|&idx| self.all.get(idx));
         changes.any(|change| matches!(change.kind, ChangeKind::PartitionsAdded { .. }))
     }
 
@@ -133,13 +129,7 @@ impl Changes {
         subject: Subject,
         kind: ChangeKind,
     ) {
-        self.all.push(Change {
-            time,
-            n,
-            field,
-            subject,
-            kind,
-        });
+        self.all.push(Change { time, n, field, subject, kind });
     }
 
     fn add_brokers(&mut self, topology: &Topology) {
@@ -150,10 +140,7 @@ impl Changes {
                 continue;
             }
             let before = clusters.insert(view.cluster(), now.clone());
-            for &node in before
-                .iter()
-                .flat_map(|before| before.symmetric_difference(&now))
-            {
+            for &node in before.iter().flat_map(|before| before.symmetric_difference(&now)) {
                 let kind = match now.contains(&node) {
                     true => ChangeKind::BrokerJoined,
                     false => ChangeKind::BrokerLeft,

@@ -109,10 +109,7 @@ impl Declarations {
         limit: TopicLimit,
         time: i64,
     ) -> Option<i64> {
-        value_at(
-            self.topic_limits.get(&(cluster, topic.into(), limit))?,
-            time,
-        )
+        value_at(self.topic_limits.get(&(cluster, topic.into(), limit))?, time)
     }
 
     fn add_topic(&mut self, exchange: &Exchange, (cluster, topic): (usize, &str), row: &Fields) {
@@ -133,11 +130,7 @@ impl Declarations {
 
 impl Declared {
     fn new(exchange: &Exchange, value: i64) -> Declared {
-        Declared {
-            n: exchange.n,
-            time: exchange.time(),
-            value: Some(value),
-        }
+        Declared { n: exchange.n, time: exchange.time(), value: Some(value) }
     }
 }
 

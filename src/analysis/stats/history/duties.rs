@@ -177,10 +177,7 @@ impl<'h> Duties<'h> {
                 && let Some([assigned, ..]) = self.states(tenure, false).as_deref()
             {
                 let state = DutyState::Unassigned;
-                let vacancy = Duty {
-                    state,
-                    ..assigned.clone()
-                };
+                let vacancy = Duty { state, ..assigned.clone() };
                 self.outdated.entry(partition.topic).or_insert(vacancy);
             }
         }
@@ -212,12 +209,7 @@ impl<'h> Duties<'h> {
         let member = self.group.members.get(tenure.member)?;
         let request = self.last_request(tenure.member)?;
         let Range { start, end } = tenure.period;
-        let duty = |state, period, n| Duty {
-            state,
-            period,
-            member: tenure.member,
-            n,
-        };
+        let duty = |state, period, n| Duty { state, period, member: tenure.member, n };
         let n = tenure.n.unwrap_or(request.n);
         let mut duties = Vec::new();
         match (tenure.rejoin, self.silence(&request)) {
@@ -312,11 +304,7 @@ fn first_uses<'a>(
         *first = time.min(*first);
     };
     let mut topics = HashSet::default();
-    let clients = offsets
-        .groups
-        .get(id)
-        .into_iter()
-        .flat_map(|it| &it.clients);
+    let clients = offsets.groups.get(id).into_iter().flat_map(|it| &it.clients);
     for (&client, contact) in clients.filter(|(_, contact)| contact.has_commits) {
         for (&partition, &n) in &contact.partitions {
             topics.insert(partition.topic);

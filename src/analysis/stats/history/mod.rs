@@ -76,8 +76,7 @@ impl<'a> History<'a> {
     }
 
     pub(crate) fn ownership(&self) -> &Ownership<'a> {
-        self.ownership
-            .get_or_init(|| Ownership::new(&self.topology, self.offsets()))
+        self.ownership.get_or_init(|| Ownership::new(&self.topology, self.offsets()))
     }
 
     pub(crate) fn declarations(&self) -> &Declarations {
@@ -85,8 +84,7 @@ impl<'a> History<'a> {
     }
 
     pub(crate) fn blind(&self) -> &Blind {
-        self.blind
-            .get_or_init(|| Blind::of(self.session, self.index, self.endings))
+        self.blind.get_or_init(|| Blind::of(self.session, self.index, self.endings))
     }
 
     pub(crate) fn changes(&self) -> &Changes {

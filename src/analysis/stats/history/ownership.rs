@@ -179,23 +179,14 @@ impl<'a> Ownership<'a> {
     }
 
     fn follow_recreations(&mut self, offsets: &Offsets<'a>) {
-        let jumps = self
-            .flows
-            .iter()
-            .filter_map(|((consumer, partition), flow)| {
-                let mut instance = offsets.reader.instance(partition.topic);
-                instance.generation = instance.generation.checked_sub(1)?;
-                let topic = (offsets.reader).number(offsets.reader.topic(*partition), instance)?;
-                let old = (
-                    consumer.clone(),
-                    Partition {
-                        topic,
-                        ..*partition
-                    },
-                );
-                let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
-                Some(((consumer.clone(), *partition), jump))
-            });
+        let jumps = self.flows.iter().filter_map(|((consumer, partition), flow)| {
+            let mut instance = offsets.reader.instance(partition.topic);
+            instance.generation = instance.generation.checked_sub(1)?;
+            let topic = (offsets.reader).number(offsets.reader.topic(*partition), instance)?;
+            let old = (consumer.clone(), Partition { topic, ..*partition });
+            let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
+            Some(((consumer.clone(), *partition), jump))
+        });
         for (key, jump) in Vec::from_iter(jumps) {
             if let Some(flow) = self.flows.get_mut(&key) {
                 flow.jumps.insert(0, jump);
@@ -230,10 +221,7 @@ fn first_offsets<'o>(offsets: &'o Offsets<'_>) -> HashMap<(&'o str, usize), i64>
     for (id, group) in &offsets.groups {
         for (&partition, stored) in &group.stored {
             let resume = stored.resumes.iter().find(|resume| resume.offset >= 0);
-            for known in resume
-                .into_iter()
-                .chain(offsets.commits(id, partition).first())
-            {
+            for known in resume.into_iter().chain(offsets.commits(id, partition).first()) {
                 let first = times.entry((id, partition.topic)).or_insert(known.time);
                 *first = known.time.min(*first);
             }
@@ -251,10 +239,7 @@ fn added_partitions(topology: &Topology, offsets: &Offsets<'_>) -> HashMap<Parti
         let listed = |at: Partition| topology.partitions.get(&offsets.identity(at))?.first();
         let oldest = (logs.first()).and_then(|&(at, _)| listed(Partition { index: 0, ..at }));
         let starts = logs.iter().map(|(_, (low, _))| low.offset);
-        let n_old = starts
-            .clone()
-            .take_while(|&at| at >= MIN_HEAD_START)
-            .count();
+        let n_old = starts.clone().take_while(|&at| at >= MIN_HEAD_START).count();
         let has_new_tail = n_old > 0 && starts.skip(n_old).all(|offset| offset == 0);
         for (log_idx, &(partition, (low, _))) in logs.iter().enumerate() {
             match listed(partition).zip(oldest) {

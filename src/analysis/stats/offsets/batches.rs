@@ -44,10 +44,7 @@ pub(crate) fn count_records(bytes: &[u8]) -> i64 {
 fn count_wrapped(wrapper: &[u8]) -> i64 {
     let mut n_messages = 0;
     let mut count = |node: &Node, _: Value<'_>, _| n_messages += i64::from(node.name == "magic");
-    log(
-        wrapper,
-        &mut DynSink(&mut FieldSink(Scope::ALL, &mut count)),
-    );
+    log(wrapper, &mut DynSink(&mut FieldSink(Scope::ALL, &mut count)));
     (n_messages - 1).max(1)
 }
 
@@ -57,10 +54,7 @@ pub(crate) fn visit_records(
     n: u32,
     mut visit: impl FnMut(&Record<'_>),
 ) {
-    let scanner = Scanner {
-        history: &History::default(),
-        secrecy: Secrecy::Hide,
-    };
+    let scanner = Scanner { history: &History::default(), secrecy: Secrecy::Hide };
     if let Some(exchange) = index.exchange(n as usize) {
         let _ = scanner.exchange(session, index, &exchange, &mut |record: &Record<'_>| {
             if !record.marks.has(Mark::Control) {

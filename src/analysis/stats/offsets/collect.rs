@@ -22,11 +22,8 @@ use crate::protocol::schema::ApiKey;
 use crate::source::session::{Index, Message, Partition, PartitionReader, PartitionRules, Session};
 
 /// No conclusion rests on what follows a gap or an error in a message.
-const RULES: PartitionRules = PartitionRules {
-    stops_at_damage: true,
-    has_bare_indexes: true,
-    counts_records: false,
-};
+const RULES: PartitionRules =
+    PartitionRules { stops_at_damage: true, has_bare_indexes: true, counts_records: false };
 
 /// What the capture shows of logs, and of the clients that write and read them.
 pub(crate) struct Offsets<'a> {

@@ -75,10 +75,7 @@ type Commit = (String, Partition, Position);
 impl<'a> Offsets<'a> {
     /// The accepted commits of a group to a partition, in time order.
     pub(crate) fn commits(&self, group: &str, partition: Partition) -> &[Position] {
-        let commits = self
-            .committed
-            .get(group)
-            .and_then(|all| all.get(&partition));
+        let commits = self.committed.get(group).and_then(|all| all.get(&partition));
         commits.map_or(&[], Vec::as_slice)
     }
 
@@ -108,11 +105,8 @@ impl<'a> Offsets<'a> {
                 }
                 ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID if !open.is_empty() => {
                     if let Some((id, is_committed)) = transaction_end(session, index, &exchange) {
-                        commits.extend(
-                            open.remove(&id)
-                                .filter(|_| is_committed)
-                                .unwrap_or_default(),
-                        );
+                        commits
+                            .extend(open.remove(&id).filter(|_| is_committed).unwrap_or_default());
                     }
                 }
                 _ => {}
@@ -168,10 +162,7 @@ impl<'a> Offsets<'a> {
         let mut succeeded = HashSet::default();
         if !is_accepted {
             let rows = self.reader.read(exchange, Direction::Response).rows.iter();
-            succeeded.extend(
-                rows.filter(|row| row.error == Some(0))
-                    .map(|row| row.partition),
-            );
+            succeeded.extend(rows.filter(|row| row.error == Some(0)).map(|row| row.partition));
         }
         let body = self.reader.read(exchange, Direction::Request);
         let mut accepted = Vec::new();
@@ -201,10 +192,7 @@ impl<'a> Offsets<'a> {
                 }
             }
         }
-        (
-            body.transactional_id.as_deref().map(str::to_owned),
-            accepted,
-        )
+        (body.transactional_id.as_deref().map(str::to_owned), accepted)
     }
 }
 

@@ -19,11 +19,8 @@ use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, Session, Status};
 
 /// The errors that can follow an append.
-const AFTER_APPEND: [i16; 3] = [
-    NOT_LEADER_OR_FOLLOWER,
-    REQUEST_TIMED_OUT,
-    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-];
+const AFTER_APPEND: [i16; 3] =
+    [NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS_AFTER_APPEND];
 /// The requests that a producer leaves unanswered (`max.in.flight.requests.per.connection`), and so
 /// the batches of it that a broker remembers.
 pub(super) const MAX_IN_FLIGHT: usize = 5;
@@ -148,27 +145,16 @@ impl Retries {
         }
         all.retain(|attempt| attempt.repeated >= attempt.records.max(1));
         // Equal masks count only for a producer that is otherwise seen to repeat its records.
-        let producer = |attempt: &Duplicate| {
-            (
-                ClientKey::of(index, &attempt.first),
-                attempt.partition.topic,
-            )
-        };
-        let repeating = HashSet::from_iter(
-            all.iter()
-                .filter(|attempt| attempt.is_distinctive)
-                .map(producer),
-        );
+        let producer =
+            |attempt: &Duplicate| (ClientKey::of(index, &attempt.first), attempt.partition.topic);
+        let repeating =
+            HashSet::from_iter(all.iter().filter(|attempt| attempt.is_distinctive).map(producer));
         all.retain(|attempt| repeating.contains(&producer(attempt)));
         let mut by_crc: HashMap<_, Vec<usize>> = HashMap::default();
         for (at, it) in all.iter().enumerate().filter(|(_, it)| it.offset.is_none()) {
             by_crc.entry((it.partition, it.crc)).or_default().push(at);
         }
-        Retries {
-            all,
-            by_crc,
-            unsettled,
-        }
+        Retries { all, by_crc, unsettled }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -182,19 +168,14 @@ impl Retries {
                 continue;
             };
             // Identical attempts each need a copy of their own.
-            let is_taken = |&at: &usize| {
-                self.all
-                    .get(at)
-                    .is_some_and(|it| it.offset == batch.base_offset)
-            };
+            let is_taken =
+                |&at: &usize| self.all.get(at).is_some_and(|it| it.offset == batch.base_offset);
             let mut alike = waiting.iter().take(MAX_DISTANCE);
             if !alike.clone().any(is_taken)
                 && let Some(&at) =
                     alike.find(|&&at| self.all.get(at).is_some_and(|it| it.offset.is_none()))
                 && let Some(attempt) = self.all.get_mut(at)
-                && attempt
-                    .retry
-                    .is_some_and(|retry| batch.last_offset < retry.offset)
+                && attempt.retry.is_some_and(|retry| batch.last_offset < retry.offset)
             {
                 attempt.offset = batch.base_offset;
             }
@@ -211,9 +192,7 @@ impl Retries {
         let mut holes: HashMap<Partition, Vec<(Position, i64, i64)>> = HashMap::default();
         for (&partition, &unsettled) in &self.unsettled {
             let partition = linked(partition);
-            let acknowledged = writes
-                .get(&partition)
-                .map_or(&[][..], |it| &it.acknowledged);
+            let acknowledged = writes.get(&partition).map_or(&[][..], |it| &it.acknowledged);
             let pairs = acknowledged.iter().zip(acknowledged.iter().skip(1));
             let found =
                 pairs.map(|((at, n), (next, _))| (*next, at.offset.saturating_add(*n), at.time));
@@ -277,10 +256,7 @@ impl Pending {
             // All masks of a size are equal, so only timestamps or a mix of sizes tell them apart.
             let is_distinctive = !is_masked || contents.len() > 1;
             if attempt.first.n == exchange.n {
-                contents
-                    .entry(content)
-                    .or_default()
-                    .push_back(record.timestamp);
+                contents.entry(content).or_default().push_back(record.timestamp);
                 attempt.offset = attempt.offset.or(record.offset);
                 if let Some(Outcome::Failed(code)) = record.outcome {
                     attempt.error = Some(code);

@@ -170,12 +170,7 @@ impl<'a> Offsets<'a> {
             let log = self.logs.entry((broker, row.partition)).or_default();
             let is_idle = |last: &Watermarks| [last.high, last.stable, stable] == [high; 3];
             if !log.watermarks.last().is_some_and(is_idle) {
-                log.watermarks.push(Watermarks {
-                    n,
-                    time,
-                    high,
-                    stable,
-                });
+                log.watermarks.push(Watermarks { n, time, high, stable });
             }
         }
         self.reader.body.has_records

@@ -111,10 +111,7 @@ impl Flow {
             }
             if pass.bounds.is_some() && reached.is_none_or(|reached| reached.offset <= pass.end) {
                 let offset = pass.end;
-                reached = Some(Position {
-                    offset,
-                    ..pass.position
-                });
+                reached = Some(Position { offset, ..pass.position });
             }
             previous = Some(pass);
         }
@@ -156,10 +153,7 @@ impl Flow {
     pub(crate) fn jump_after_recreation(&self, old: &Flow) -> Option<Jump> {
         let (last, first) = (old.passes.last()?, self.passes.first()?);
         let ((offset, _), to) = (first.bounds?, first.start);
-        let from = Position {
-            offset,
-            ..last.position
-        };
+        let from = Position { offset, ..last.position };
         let cause = JumpCause::Recreated;
         let is_kept = (last.position.offset..=last.end).contains(&to.offset);
         (is_kept && offset < to.offset).then_some(Jump { from, to, cause })
@@ -196,9 +190,7 @@ fn jump(
             (reached, JumpCause::Uncommitted)
         }
         (None, Some(stored)) => {
-            let from = reached
-                .filter(|it| it.offset > stored.offset)
-                .unwrap_or(stored);
+            let from = reached.filter(|it| it.offset > stored.offset).unwrap_or(stored);
             match pass.bounds {
                 Some((start, high)) if from.offset < start || stored.offset > high => {
                     (from, JumpCause::OutOfRange)
@@ -218,17 +210,12 @@ fn jump(
 /// due. A consumer that reads on for longer has passed the offset, whether or not it commits.
 fn stall(passes: &[Pass], attempted: Option<i64>) -> Option<Range<usize>> {
     let mut end = passes.len();
-    for run in passes
-        .chunk_by(|a, b| a.start.offset == b.start.offset)
-        .rev()
-    {
+    for run in passes.chunk_by(|a, b| a.start.offset == b.start.offset).rev() {
         let range = end - run.len()..end;
         end = range.start;
         let (first, last) = run.first().zip(run.last())?;
         let is_brief = |pass: &Pass| pass.duration() < COMMIT_INTERVAL;
-        let attempts = run
-            .iter()
-            .filter(|it| it.delivery.is_some() && is_brief(it));
+        let attempts = run.iter().filter(|it| it.delivery.is_some() && is_brief(it));
         let attempts = attempts.count();
         let is_resolved =
             range.end < passes.len() || !is_brief(last) || attempted > Some(first.start.offset);

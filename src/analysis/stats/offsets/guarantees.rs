@@ -139,10 +139,7 @@ impl Audit {
         }
         let recent = self.recent.entry((partition, header.producer_id));
         let recent = recent.or_default();
-        if recent
-            .front()
-            .is_some_and(|last| last.1.offset >= start.offset)
-        {
+        if recent.front().is_some_and(|last| last.1.offset >= start.offset) {
             return;
         }
         let fingerprint = (header.base_sequence, crc(bytes));
@@ -182,12 +179,7 @@ impl Audit {
         at: Position,
         other: Position,
     ) {
-        self.breaches.push(Breach {
-            guarantee,
-            partition,
-            at,
-            other,
-        });
+        self.breaches.push(Breach { guarantee, partition, at, other });
     }
 }
 

@@ -36,10 +36,7 @@ pub(crate) struct Ends<'r, 'a> {
 
 impl<'r, 'a> Ends<'r, 'a> {
     pub(crate) fn new(offsets: &'r Offsets<'a>) -> Self {
-        Ends {
-            offsets,
-            timelines: HashMap::default(),
-        }
+        Ends { offsets, timelines: HashMap::default() }
     }
 
     pub(crate) fn sample(
@@ -51,8 +48,7 @@ impl<'r, 'a> Ends<'r, 'a> {
         let replica = (by.broker, partition);
         let log = self.offsets.logs.get(&replica)?;
         let ends = self.timelines.entry((replica, by.is_read_committed));
-        ends.or_insert_with(|| Timeline::of(&[log], by.is_read_committed))
-            .sample(at)
+        ends.or_insert_with(|| Timeline::of(&[log], by.is_read_committed)).sample(at)
     }
 
     /// The total lag of a group over `partitions` at its commits, at most one sample per second.
@@ -70,11 +66,7 @@ impl<'r, 'a> Ends<'r, 'a> {
         times.dedup_by(|later, earlier| later.time.saturating_sub(earlier.time) < SECOND);
         let totals = times.into_iter().filter_map(|at| {
             let at = Position { offset: 0, ..at };
-            let mut total = Sample {
-                at,
-                lag: 0,
-                delay: 0,
-            };
+            let mut total = Sample { at, lag: 0, delay: 0 };
             for (&partition, starts) in partitions {
                 let commits = commits.get(&partition).map_or(&[][..], Vec::as_slice);
                 let begun = starts.get(..starts.partition_point(|&(time, _)| time <= at.time))?;
@@ -113,11 +105,7 @@ impl Timeline {
         let mut ends = Vec::from_iter(watermarks.clone().map(|seen| Position {
             n: seen.n,
             time: seen.time,
-            offset: if is_read_committed {
-                seen.stable
-            } else {
-                seen.high
-            },
+            offset: if is_read_committed { seen.stable } else { seen.high },
         }));
         // A slow consumer fetches rarely, and producers show how far the log has grown since.
         if !is_read_committed || watermarks.clone().all(|seen| seen.stable == seen.high) {

@@ -81,10 +81,7 @@ impl Reading {
             Some(last) if !last.is_forgotten && last_full <= Some(last.named.end) => {
                 last.named.end = time;
             }
-            _ => self.listings.push(Listing {
-                named: time..time,
-                is_forgotten: false,
-            }),
+            _ => self.listings.push(Listing { named: time..time, is_forgotten: false }),
         }
     }
 

@@ -82,12 +82,7 @@ impl Offsets<'_> {
             let acks = log.appends.iter().map(|&at| Mark { at, is_ack: true });
             logs.entry(partition).or_default().extend(marks.chain(acks));
         }
-        let mut search = Search {
-            offsets: self,
-            index,
-            topology,
-            sent: HashMap::default(),
-        };
+        let mut search = Search { offsets: self, index, topology, sent: HashMap::default() };
         let mut found = Vec::new();
         for (partition, mut marks) in logs {
             marks.sort_by_key(|mark| (mark.at.time, mark.at.n, mark.is_ack));
@@ -166,10 +161,7 @@ impl Search<'_, '_> {
             && (self.states(partition, reached, mark.at))
                 .is_some_and(|[old, new]| old.row.leader != new.row.leader);
         let cut = self.truncation(partition, reached, mark.at, lowest)?;
-        (has_one_clock || has_moved).then_some(Truncation {
-            was_committed,
-            ..cut
-        })
+        (has_one_clock || has_moved).then_some(Truncation { was_committed, ..cut })
     }
 
     /// Whether an acknowledgement is not that of an idempotent retry, which gets its first offset.
@@ -189,9 +181,7 @@ impl Search<'_, '_> {
             let other = self.sent(partition, claim).map(|sent| sent.header);
             match claim.at.offset == mark.at.offset {
                 true => other.is_some_and(|other| other != Some(header)),
-                false => other
-                    .flatten()
-                    .is_some_and(|other| precedes(&other, &header)),
+                false => other.flatten().is_some_and(|other| precedes(&other, &header)),
             }
         };
         if claims.iter().filter(|claim| claim.is_ack).any(conflicts) {
@@ -233,9 +223,7 @@ impl Search<'_, '_> {
         let Some(high) = claims.iter().map(Mark::end).max() else {
             return false;
         };
-        let mut steps = later
-            .iter()
-            .filter(|next| !next.is_ack && next.end() != mark.end());
+        let mut steps = later.iter().filter(|next| !next.is_ack && next.end() != mark.end());
         let step = steps.find(|next| is_on_connection(next));
         step.is_some_and(|step| (mark.end()..high).contains(&step.end()))
     }

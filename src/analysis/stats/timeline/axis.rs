@@ -19,11 +19,7 @@ impl Axis {
     pub(crate) fn covering(period: &Period, n_cells: usize) -> Axis {
         let n_cells = n_cells.max(1);
         let length = period.end().saturating_sub(*period.start()).max(0);
-        Axis {
-            start: *period.start(),
-            step: (length / n_cells as i64).saturating_add(1),
-            n_cells,
-        }
+        Axis { start: *period.start(), step: (length / n_cells as i64).saturating_add(1), n_cells }
     }
 
     /// The time of the cells in `cells`, which is not empty.

@@ -50,14 +50,7 @@ impl Timeline {
                 is_adjacent
             });
         }
-        let mut builder = Builder {
-            history,
-            keep,
-            period,
-            slots,
-            spans,
-            drafts: BTreeMap::new(),
-        };
+        let mut builder = Builder { history, keep, period, slots, spans, drafts: BTreeMap::new() };
         for (id, link) in links {
             builder.add_link(id, link);
         }
@@ -156,9 +149,7 @@ impl Builder<'_, '_> {
             _ => return,
         };
         let period = link.tcp.start..=link.tcp.end.max(link.tcp.start);
-        self.mark(id, (period, None), MarkKind::Unreachable, || {
-            text.to_owned()
-        });
+        self.mark(id, (period, None), MarkKind::Unreachable, || text.to_owned());
     }
 
     fn add_groups(&mut self) {
@@ -234,12 +225,7 @@ impl Builder<'_, '_> {
         if is_within && n.is_none_or(|n| self.is_kept(n)) {
             let marks = &mut self.drafts.entry(id).or_default().marks;
             let slot = marks.entry((self.slots.cell_at(*period.start()), kind));
-            slot.or_insert_with(|| Mark {
-                period,
-                kind,
-                text: text(),
-                n,
-            });
+            slot.or_insert_with(|| Mark { period, kind, text: text(), n });
         }
     }
 
@@ -257,12 +243,7 @@ impl Builder<'_, '_> {
             let worst = lane.spans.first().copied().unwrap_or(usize::MAX);
             (worst, Reverse(peak / least_scale(&lane.id)))
         });
-        Timeline {
-            period: self.period,
-            resolution: self.slots.step,
-            spans: self.spans,
-            lanes,
-        }
+        Timeline { period: self.period, resolution: self.slots.step, spans: self.spans, lanes }
     }
 
     /// `None` if the lane has nothing to show.

@@ -41,12 +41,7 @@ impl<'h, 'a> Lags<'h, 'a> {
         for (&(_, partition), log) in &history.offsets().logs {
             logs.entry(partition).or_default().push(log);
         }
-        Lags {
-            history,
-            slots,
-            logs,
-            ends: HashMap::default(),
-        }
+        Lags { history, slots, logs, ends: HashMap::default() }
     }
 
     /// The lag of a group, in time order. A partition may pass to a member that is not captured, so
@@ -129,11 +124,7 @@ fn add_steps(
         if let Some(stated) = latest(positions, time)
             && let Some(sample) = ends.sample(Position { time, ..stated })
         {
-            let now_overdue = if sample.delay > OVERDUE {
-                sample.lag
-            } else {
-                0
-            };
+            let now_overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
             let step = steps.entry(slot).or_default();
             step.lag = step.lag.saturating_add(sample.lag - lag);
             step.overdue = step.overdue.saturating_add(now_overdue - overdue);

@@ -41,11 +41,7 @@ pub(super) fn measure(
         let is_answered = exchange.response.is_some();
         // A broker responds in order, so a later response shows that this one is merely missing.
         let is_skipped = !is_answered && last_answered.is_some_and(|last| last.n > exchange.n);
-        let end = if is_skipped {
-            sent
-        } else {
-            end_of(&exchange, given_up)
-        };
+        let end = if is_skipped { sent } else { end_of(&exchange, given_up) };
         let allowed = match exchange.request {
             Some(_) => allowed_wait(history.session, history.index, &exchange),
             // It may have been a long poll.

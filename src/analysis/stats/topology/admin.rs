@@ -80,9 +80,7 @@ pub(super) fn actions(
 fn decode(session: &Session, exchange: &Exchange) -> Option<(Fields, Fields)> {
     let usable = usable_exchange(session, exchange)?;
     let request = fields(session, &usable, Direction::Request)?;
-    let is_dry_run = request
-        .flag("ValidateOnly")
-        .or(request.flag("validateOnly"));
+    let is_dry_run = request.flag("ValidateOnly").or(request.flag("validateOnly"));
     // A CreateTopics response repeats every setting of the topic.
     let response = fields_except(session, &usable, Direction::Response, Some("Configs"))?;
     (is_dry_run != Some(true)).then_some((request, response))

@@ -34,10 +34,7 @@ impl Brokers {
         }
         for view in views.iter().filter(|view| !view.listeners().is_empty()) {
             let cluster = view.cluster();
-            let nodes = Node { cluster, id: 0 }..=Node {
-                cluster,
-                id: i64::MAX,
-            };
+            let nodes = Node { cluster, id: 0 }..=Node { cluster, id: i64::MAX };
             let listed = BTreeSet::from_iter(view.listeners().iter().map(|listener| listener.node));
             for (&node, _) in brokers.addresses.range(nodes) {
                 if !listed.contains(&node) {

@@ -149,13 +149,7 @@ impl Reader<'_> {
                 periods.push((time, body.cluster));
             }
         }
-        Some(View {
-            exchange,
-            time,
-            client: canonical(response.destination.addr),
-            is_repeat,
-            body,
-        })
+        Some(View { exchange, time, client: canonical(response.destination.addr), is_repeat, body })
     }
 
     fn number_of(&mut self, id: &str) -> usize {
@@ -174,16 +168,12 @@ impl Reader<'_> {
         let topics = response.rows("Topics").map(|topic| TopicRow {
             name: topic.text("Name").unwrap_or_default().into(),
             id: topic.id("TopicId").filter(|id| !id.is_nil()),
-            partitions: (topic.rows("Partitions"))
-                .filter_map(|row| self.partition(row))
-                .collect(),
+            partitions: (topic.rows("Partitions")).filter_map(|row| self.partition(row)).collect(),
         });
         Body {
             cluster,
             topics: topics.collect(),
-            listeners: listeners
-                .filter_map(|row| Listener::of(cluster, row))
-                .collect(),
+            listeners: listeners.filter_map(|row| Listener::of(cluster, row)).collect(),
         }
     }
 
@@ -235,9 +225,7 @@ impl View {
     pub(crate) fn listeners_at(&self, server: Endpoint) -> Vec<&Listener> {
         let with = |address: Option<IpAddr>| -> Vec<&Listener> {
             let listeners = self.listeners().iter();
-            listeners
-                .filter(|at| (at.address, at.port) == (address, server.port))
-                .collect()
+            listeners.filter(|at| (at.address, at.port) == (address, server.port)).collect()
         };
         let exact = with(Some(server.addr));
         if exact.is_empty() { with(None) } else { exact }

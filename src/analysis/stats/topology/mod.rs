@@ -79,10 +79,7 @@ impl Topology {
 
     /// The topic that had `name` in a cluster at `time`.
     pub(crate) fn topic(&self, cluster: usize, name: &str, time: i64) -> Topic {
-        Topic {
-            name: name.into(),
-            instance: self.instances.named(cluster, name, time),
-        }
+        Topic { name: name.into(), instance: self.instances.named(cluster, name, time) }
     }
 
     /// The views from `time` on.

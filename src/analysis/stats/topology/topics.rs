@@ -113,33 +113,21 @@ pub(super) fn add_generations(
         }
         let Some(view) = view else { break };
         let cluster = view.cluster();
-        for topic in view
-            .topics()
-            .iter()
-            .filter(|row| !row.partitions.is_empty())
-        {
+        for topic in view.topics().iter().filter(|row| !row.partitions.is_empty()) {
             let life = lives.entry((cluster, Arc::clone(&topic.name))).or_default();
-            if let Some(id) = topic
-                .id
-                .filter(|&id| !instances.by_id.contains_key(&(cluster, id)))
-            {
+            if let Some(id) = topic.id.filter(|&id| !instances.by_id.contains_key(&(cluster, id))) {
                 if life.id.is_some() {
                     life.begin_generation(time);
                 }
                 let generation = life.starts.len();
-                let instance = TopicInstance {
-                    cluster,
-                    generation,
-                };
+                let instance = TopicInstance { cluster, generation };
                 instances.by_id.insert((cluster, id), instance);
                 (life.id, life.awaits_creation) = (Some(id), false);
             }
             life.exists = true;
         }
     }
-    let replaced = lives
-        .into_iter()
-        .filter(|(_, life)| !life.starts.is_empty());
+    let replaced = lives.into_iter().filter(|(_, life)| !life.starts.is_empty());
     instances.generations = replaced.map(|(key, life)| (key, life.starts)).collect();
 }
 
@@ -147,10 +135,7 @@ pub(super) fn add_generations(
 pub(super) fn partitions(
     views: &[View],
     instances: &TopicInstances,
-) -> (
-    HashMap<TopicPartition, Vec<PartitionState>>,
-    Vec<LeaderMove>,
-) {
+) -> (HashMap<TopicPartition, Vec<PartitionState>>, Vec<LeaderMove>) {
     let mut partitions: HashMap<_, Vec<PartitionState>> = HashMap::default();
     let mut moves = Vec::new();
     for view in views.iter().filter(|view| !view.is_repeat) {
@@ -198,14 +183,8 @@ pub(super) fn partitions(
 impl View {
     /// The topic that one of its rows describes.
     pub(crate) fn topic(&self, row: &TopicRow, instances: &TopicInstances) -> Topic {
-        let by_id = row
-            .id
-            .and_then(|id| instances.by_id.get(&(self.cluster(), id)))
-            .copied();
+        let by_id = row.id.and_then(|id| instances.by_id.get(&(self.cluster(), id))).copied();
         let by_name = || instances.named(self.cluster(), &row.name, self.time);
-        Topic {
-            name: Arc::clone(&row.name),
-            instance: by_id.unwrap_or_else(by_name),
-        }
+        Topic { name: Arc::clone(&row.name), instance: by_id.unwrap_or_else(by_name) }
     }
 }

@@ -71,10 +71,7 @@ impl<'s> TransactionsBuilder<'s> {
         let at = match self.by_id.get(id) {
             Some(&at) => at,
             None => {
-                self.result.ids.push(Transactional {
-                    id: id.into(),
-                    ..Transactional::default()
-                });
+                self.result.ids.push(Transactional { id: id.into(), ..Transactional::default() });
                 self.by_id.insert(id.into(), self.result.ids.len() - 1);
                 self.result.ids.len() - 1
             }
@@ -100,10 +97,7 @@ impl<'s> TransactionsBuilder<'s> {
                 entry.coordinator = Some(exchange.connection);
             }
             if let Some(connection) = entry.coordinator {
-                self.by_coordinator
-                    .entry(connection)
-                    .or_default()
-                    .insert(at);
+                self.by_coordinator.entry(connection).or_default().insert(at);
             }
         }
         at
@@ -113,9 +107,8 @@ impl<'s> TransactionsBuilder<'s> {
     /// because an uncaptured request may have ended them.
     pub(super) fn abandon_open_on(&mut self, connection: u32) {
         for at in self.by_coordinator.remove(&connection).unwrap_or_default() {
-            if let Some(entry) = self
-                .transactional_mut(at)
-                .filter(|entry| entry.coordinator == Some(connection))
+            if let Some(entry) =
+                self.transactional_mut(at).filter(|entry| entry.coordinator == Some(connection))
             {
                 entry.abandon_open();
             }
@@ -134,10 +127,7 @@ impl<'s> TransactionsBuilder<'s> {
         if let Some(&at) = self.by_producer.get(&producer_id) {
             return Some(at);
         }
-        self.result.producers.push(Producer {
-            producer_id,
-            ..Producer::default()
-        });
+        self.result.producers.push(Producer { producer_id, ..Producer::default() });
         let at = self.result.producers.len() - 1;
         self.by_producer.insert(producer_id, at);
         Some(at)
@@ -247,12 +237,7 @@ impl<'s> TransactionsBuilder<'s> {
         what: TransactionEventKind,
     ) {
         if let Some(entry) = self.result.ids.get_mut(id) {
-            entry.events.push(Event {
-                time,
-                n,
-                transaction,
-                what,
-            });
+            entry.events.push(Event { time, n, transaction, what });
         }
     }
 

@@ -36,10 +36,7 @@ pub(super) fn write_txn_markers(builder: &mut TransactionsBuilder<'_>, exchange:
         let transaction = builder
             .transactional_mut(id)
             .and_then(|entry| ended_by(entry, producer_and_epoch, commits));
-        let what = TransactionEventKind::MarkersWritten {
-            commits,
-            partitions,
-        };
+        let what = TransactionEventKind::MarkersWritten { commits, partitions };
         builder.event(id, (exchange.time(), exchange.n), transaction, what);
     }
 }
@@ -71,11 +68,9 @@ fn marker(
     batch: &Fields,
 ) {
     let attributes = batch.int("attributes").unwrap_or(0);
-    let (Some(offset), Some(producer_id), Some(response)) = (
-        batch.int("base_offset"),
-        batch.int("producer_id"),
-        exchange.response,
-    ) else {
+    let (Some(offset), Some(producer_id), Some(response)) =
+        (batch.int("base_offset"), batch.int("producer_id"), exchange.response)
+    else {
         return;
     };
     let mut records = batch.rows("records");
@@ -98,12 +93,8 @@ fn marker(
         return;
     };
     let transaction = None;
-    let what = TransactionEventKind::MarkerFetched {
-        commits,
-        topic: topic.into(),
-        partition,
-        offset,
-    };
+    let what =
+        TransactionEventKind::MarkerFetched { commits, topic: topic.into(), partition, offset };
     builder.event(id, (response.time, exchange.n), transaction, what);
 }
 
@@ -123,12 +114,7 @@ fn ended_by(
         Outcome::Open | Outcome::Ending | Outcome::Unknown => true,
     };
     let latest = |epoch: i64, may_be_open: bool| {
-        let mut recent = id
-            .transactions
-            .iter()
-            .enumerate()
-            .rev()
-            .take(MAX_RECENT_TRANSACTIONS);
+        let mut recent = id.transactions.iter().enumerate().rev().take(MAX_RECENT_TRANSACTIONS);
         let entry = recent.find(|(_, transaction)| {
             (transaction.producer_id, transaction.epoch) == (producer_id, epoch)
                 && matches_outcome(transaction)

@@ -110,10 +110,7 @@ impl Transactional {
 
     /// Closes the open transaction with an unknown outcome, because its end was not captured.
     fn abandon_open(&mut self) {
-        let open = self
-            .open
-            .take()
-            .and_then(|open| self.transactions.get_mut(open));
+        let open = self.open.take().and_then(|open| self.transactions.get_mut(open));
         if let Some(transaction) = open.filter(|open| open.outcome == Outcome::Open) {
             transaction.outcome = Outcome::Unknown;
         }
@@ -158,10 +155,7 @@ pub enum TransactionEventKind {
     /// AddOffsetsToTxn added a group.
     Group(Box<str>),
     /// TxnOffsetCommit wrote offsets for a group.
-    Offsets {
-        group: Box<str>,
-        partitions: BTreeSet<(Box<str>, i32)>,
-    },
+    Offsets { group: Box<str>, partitions: BTreeSet<(Box<str>, i32)> },
     /// One or more consecutive Produce requests wrote batches.
     Produced {
         partitions: BTreeSet<(Box<str>, i32)>,
@@ -173,17 +167,9 @@ pub enum TransactionEventKind {
     /// EndTxn succeeded, or has no response in the capture.
     Ended { commits: bool, is_answered: bool },
     /// The coordinator sent WriteTxnMarkers.
-    MarkersWritten {
-        commits: bool,
-        partitions: BTreeSet<(Box<str>, i32)>,
-    },
+    MarkersWritten { commits: bool, partitions: BTreeSet<(Box<str>, i32)> },
     /// A consumer fetched the marker of a partition.
-    MarkerFetched {
-        commits: bool,
-        topic: Box<str>,
-        partition: i32,
-        offset: i64,
-    },
+    MarkerFetched { commits: bool, topic: Box<str>, partition: i32, offset: i64 },
     /// Consecutive responses with the same API and error code.
     Failed(Failure),
 }

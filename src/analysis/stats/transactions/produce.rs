@@ -86,18 +86,11 @@ fn add_produced(
         open.records += written.records;
     }
     let time = exchange.time();
-    let last = builder
-        .transactional_mut(id)
-        .and_then(|entry| entry.events.last_mut());
+    let last = builder.transactional_mut(id).and_then(|entry| entry.events.last_mut());
     if let Some(event) = last
         && event.transaction == transaction
-        && let TransactionEventKind::Produced {
-            partitions,
-            batches,
-            records,
-            requests,
-            last_time,
-        } = &mut event.what
+        && let TransactionEventKind::Produced { partitions, batches, records, requests, last_time } =
+            &mut event.what
     {
         partitions.extend(written.partitions);
         *batches += written.batches;
@@ -138,10 +131,7 @@ fn partition_errors(
     response: Option<&Fields>,
 ) -> HashMap<(Box<str>, i32), i16> {
     let mut entry = HashMap::new();
-    for topic_row in response
-        .iter()
-        .flat_map(|response| response.rows("Responses"))
-    {
+    for topic_row in response.iter().flat_map(|response| response.rows("Responses")) {
         let topic = builder.topic(topic_row, "Name");
         for row in topic_row.rows("PartitionResponses") {
             let code = row.int("ErrorCode").unwrap_or(0) as i16;

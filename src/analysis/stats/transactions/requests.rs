@@ -15,10 +15,7 @@ fn decode_exchange(
     exchange: &Exchange,
 ) -> Option<(Fields, Option<Fields>)> {
     let request = fields(builder.session, exchange, Direction::Request)?;
-    Some((
-        request,
-        fields(builder.session, exchange, Direction::Response),
-    ))
+    Some((request, fields(builder.session, exchange, Direction::Response)))
 }
 
 /// Reads a producer id and epoch from the named fields.
@@ -34,10 +31,7 @@ fn decode_accepted(
     exchange: &Exchange,
 ) -> Option<(Fields, Option<Fields>, usize, ProducerIdAndEpoch)> {
     let (request, response) = decode_exchange(builder, exchange)?;
-    let id = builder.id(
-        request.text("TransactionalId").unwrap_or_default(),
-        exchange,
-    );
+    let id = builder.id(request.text("TransactionalId").unwrap_or_default(), exchange);
     let producer_and_epoch = read_producer(&request, "ProducerId", "ProducerEpoch");
     builder.link_producer(producer_and_epoch.0, Some(id), exchange);
     let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
@@ -92,25 +86,15 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
             read_producer(&request, "V3AndBelowProducerId", "V3AndBelowProducerEpoch");
         let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
         let partitions = topic_partitions(builder, request.rows("V3AndBelowTopics"), "Partitions");
-        record_added_partitions(
-            builder,
-            exchange,
-            id,
-            producer_and_epoch,
-            &errors,
-            partitions,
-        );
+        record_added_partitions(builder, exchange, id, producer_and_epoch, &errors, partitions);
     }
     for row in request.rows("Transactions") {
         let id = row.text("TransactionalId").unwrap_or_default();
-        let mut results = response
-            .iter()
-            .flat_map(|response| response.rows("ResultsByTransaction"));
+        let mut results =
+            response.iter().flat_map(|response| response.rows("ResultsByTransaction"));
         let result = results.find(|result| result.text("TransactionalId") == Some(id));
         let mut errors = result.map(Fields::errors).unwrap_or_default();
-        let top_level = response
-            .as_ref()
-            .and_then(|response| response.int("ErrorCode"));
+        let top_level = response.as_ref().and_then(|response| response.int("ErrorCode"));
         errors.extend(top_level.filter(|&code| code != 0).map(|code| code as i16));
         // A verify-only request adds no partitions.
         if row.flag("VerifyOnly") == Some(true) && errors.is_empty() {
@@ -118,14 +102,7 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
         }
         let producer_and_epoch = read_producer(row, "ProducerId", "ProducerEpoch");
         let partitions = topic_partitions(builder, row.rows("Topics"), "Partitions");
-        record_added_partitions(
-            builder,
-            exchange,
-            id,
-            producer_and_epoch,
-            &errors,
-            partitions,
-        );
+        record_added_partitions(builder, exchange, id, producer_and_epoch, &errors, partitions);
     }
 }
 
@@ -164,12 +141,7 @@ pub(super) fn add_offsets(builder: &mut TransactionsBuilder<'_>, exchange: &Exch
     if let Some(open) = builder.open(id) {
         open.groups.insert(group.clone());
     }
-    builder.event(
-        id,
-        event_position(exchange),
-        transaction,
-        TransactionEventKind::Group(group),
-    );
+    builder.event(id, event_position(exchange), transaction, TransactionEventKind::Group(group));
 }
 
 pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
@@ -182,11 +154,7 @@ pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Ex
         let topic = builder.topic(row, "Name");
         for partition in row.rows("Partitions") {
             let partition = partition.int("PartitionIndex").unwrap_or(-1);
-            partitions.extend(
-                partition
-                    .try_into()
-                    .map(|partition| (topic.clone(), partition)),
-            );
+            partitions.extend(partition.try_into().map(|partition| (topic.clone(), partition)));
         }
     }
     let transaction = builder.begin(id, producer_and_epoch, exchange);
@@ -225,10 +193,7 @@ pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
     if let Some(producer_id) = response.and_then(|response| response.int("ProducerId")) {
         builder.link_producer(producer_id, Some(id), exchange);
     }
-    let what = TransactionEventKind::Ended {
-        commits,
-        is_answered,
-    };
+    let what = TransactionEventKind::Ended { commits, is_answered };
     builder.event(id, at, transaction, what);
 }
 

@@ -67,11 +67,7 @@ impl Wait {
         let timeline = index.timeline(exchange.connection);
         let acks = timeline.map(|timeline| timeline.acks.of(connection.client_end()));
         let acks = acks.filter(|acks| acks.is_measured || acks.has_bare);
-        let mut split = Splitter {
-            wait: Wait::default(),
-            now: request.time,
-            end,
-        };
+        let mut split = Splitter { wait: Wait::default(), now: request.time, end };
         split.until(WaitPart::Sending, request.last_time);
         if let Some(acks) = acks {
             let part = |is_known| match is_known {

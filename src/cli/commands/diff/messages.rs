@@ -88,9 +88,7 @@ fn has_decode_flags(args: &DiffArgs) -> bool {
 
 pub(super) fn reject_decode_flags(args: &DiffArgs) -> anyhow::Result<()> {
     match has_decode_flags(args) {
-        true => Err(anyhow!(
-            "--as, --api and --version apply only to hex text or raw bytes"
-        )),
+        true => Err(anyhow!("--as, --api and --version apply only to hex text or raw bytes")),
         false => Ok(()),
     }
 }
@@ -103,10 +101,9 @@ fn parse_operands(args: &DiffArgs) -> anyhow::Result<[Operand; 2]> {
         false => Operand::Capture(path(text), None),
     };
     match args.operands.as_slice() {
-        [file, n, m] if number(n).is_some() && number(m).is_some() => Ok([
-            Operand::Capture(path(file), number(n)),
-            Operand::Capture(path(file), number(m)),
-        ]),
+        [file, n, m] if number(n).is_some() && number(m).is_some() => {
+            Ok([Operand::Capture(path(file), number(n)), Operand::Capture(path(file), number(m))])
+        }
         [first, n, second, m] if number(n).is_some() && number(m).is_some() => Ok([
             Operand::Capture(path(first), number(n)),
             Operand::Capture(path(second), number(m)),
@@ -227,10 +224,7 @@ fn decode_paste(
         version: args.version,
         structure: args.structure.as_deref(),
     };
-    let options = PasteOptions {
-        mode: flags.mode()?,
-        show_secrets: args.show_secrets,
-    };
+    let options = PasteOptions { mode: flags.mode()?, show_secrets: args.show_secrets };
     let mut messages = Vec::new();
     let Some(input) = PasteInput::read(path, options, args.json, output)? else {
         return Ok(messages);
@@ -266,9 +260,7 @@ fn pair_captured_messages(
     output: &mut Output,
 ) -> anyhow::Result<Vec<[Option<NamedMessage>; 2]>> {
     let from = open(args, first.0, output)?;
-    let other = (second.0 != first.0)
-        .then(|| open(args, second.0, output))
-        .transpose()?;
+    let other = (second.0 != first.0).then(|| open(args, second.0, output)).transpose()?;
     let to = other.as_ref().unwrap_or(&from);
     let mut pairs = Vec::new();
     for [one, other] in pair_exchanges(&from, to, [first, second])? {
@@ -281,12 +273,7 @@ fn pair_captured_messages(
                     tree.set_secrecy(Secrecy::Show);
                 }
                 let row = ExchangeRow::new(&session.index(), &exchange);
-                let name = format!(
-                    "{}: {}, {}",
-                    input::name(path),
-                    row.title(),
-                    direction.name()
-                );
+                let name = format!("{}: {}, {}", input::name(path), row.title(), direction.name());
                 Some(NamedMessage { name, tree })
             };
             let pair = [named(&from, first.0, one), named(to, second.0, other)];
@@ -303,10 +290,7 @@ fn directions(args: &DiffArgs) -> &'static [Direction] {
 }
 
 fn open(args: &DiffArgs, path: &Path, output: &mut Output) -> anyhow::Result<Session> {
-    let input = InputArgs {
-        auxiliary: args.auxiliary.clone(),
-        ..InputArgs::default()
-    };
+    let input = InputArgs { auxiliary: args.auxiliary.clone(), ..InputArgs::default() };
     indexing::index(&[path.to_owned()], &input, output)
 }
 
@@ -320,22 +304,14 @@ fn pair_exchanges(
         let one = |session: &Session, path: &Path, n: usize| {
             session.index().exchange(n).ok_or_else(|| {
                 let len = session.index().len();
-                anyhow!(
-                    "{}: exchange {n} not found (valid range: 1 to {len})",
-                    input::name(path)
-                )
+                anyhow!("{}: exchange {n} not found (valid range: 1 to {len})", input::name(path))
             })
         };
-        return Ok(vec![[
-            Some(one(from, first.0, n)?),
-            Some(one(to, second.0, m)?),
-        ]]);
+        return Ok(vec![[Some(one(from, first.0, n)?), Some(one(to, second.0, m)?)]]);
     }
     let all = |session: &Session| -> Vec<Exchange> {
         let index = session.index();
-        (1..=index.len())
-            .filter_map(|n| index.exchange(n))
-            .collect()
+        (1..=index.len()).filter_map(|n| index.exchange(n)).collect()
     };
     let key = |exchange: &Exchange| exchange.api.map(|(key, _)| key);
     let mut rest: HashMap<_, Vec<Exchange>> = HashMap::new();

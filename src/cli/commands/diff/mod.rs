@@ -15,11 +15,8 @@ use crate::cli::{
 use crate::protocol::schema::{ApiKey, Catalogue, nearest};
 
 pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let texts: Vec<&str> = args
-        .operands
-        .iter()
-        .map(|text| text.to_str().unwrap_or_default())
-        .collect();
+    let texts: Vec<&str> =
+        args.operands.iter().map(|text| text.to_str().unwrap_or_default()).collect();
     let is_name = |text: &str| {
         let mut names = Catalogue::current().names();
         !Path::new(text).exists()

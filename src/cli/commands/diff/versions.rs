@@ -66,13 +66,9 @@ pub(super) fn run(
 /// Looks up a definition case-insensitively and returns its canonical name.
 fn canonical_name(name: &str) -> anyhow::Result<String> {
     let catalogue = Catalogue::current();
-    let found = catalogue
-        .names()
-        .find(|known| known.eq_ignore_ascii_case(name));
-    found
-        .map(str::to_owned)
-        .ok_or_else(|| match nearest(name, catalogue.names()) {
-            Some(near) => anyhow!("{name}: unknown definition; did you mean {near}?"),
-            None => anyhow!("{name}: unknown definition"),
-        })
+    let found = catalogue.names().find(|known| known.eq_ignore_ascii_case(name));
+    found.map(str::to_owned).ok_or_else(|| match nearest(name, catalogue.names()) {
+        Some(near) => anyhow!("{name}: unknown definition; did you mean {near}?"),
+        None => anyhow!("{name}: unknown definition"),
+    })
 }

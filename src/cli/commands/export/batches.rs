@@ -45,9 +45,8 @@ pub(super) fn run(
     let selected = || {
         let end = ranges.iter().map(|range| *range.end()).max();
         let batches = logs.batches().take(end.unwrap_or(usize::MAX));
-        let with_previous = batches.scan(None, |previous, stored| {
-            Some((stored, previous.replace(stored)))
-        });
+        let with_previous =
+            batches.scan(None, |previous, stored| Some((stored, previous.replace(stored))));
         with_previous.filter(|(stored, _)| {
             let n = stored.batch.n as usize;
             ranges.is_empty() || ranges.iter().any(|range| range.contains(&n))
@@ -81,10 +80,8 @@ pub(super) fn run(
         })?;
     } else {
         for (_, tree) in trees {
-            let line = JsonLine {
-                shows_tree: args.tree,
-                ..JsonLine::new(&tree, &DecodedAs::Records)
-            };
+            let line =
+                JsonLine { shows_tree: args.tree, ..JsonLine::new(&tree, &DecodedAs::Records) };
             write_json(&mut target, &line)?;
             target.write_all(b"\n")?;
         }

@@ -32,9 +32,7 @@ impl Contents {
             false => numbers.iter().copied().collect(),
         };
         let evidence = |entries| {
-            html::listed_exchanges(entries)
-                .map(|n| n as usize)
-                .filter(|n| selected.contains(n))
+            html::listed_exchanges(entries).map(|n| n as usize).filter(|n| selected.contains(n))
         };
         let mut included_set = HashSet::new();
         for n in evidence(preferred).chain(numbers.iter().copied()) {
@@ -45,9 +43,8 @@ impl Contents {
         }
         let charted = overview.into_iter().flat_map(Overview::charted);
         let first = numbers.iter().copied().take(max_rows);
-        let listed_set: HashSet<usize> = (first.chain(evidence(entries)))
-            .chain(charted.map(|n| n as usize))
-            .collect();
+        let listed_set: HashSet<usize> =
+            (first.chain(evidence(entries))).chain(charted.map(|n| n as usize)).collect();
         let in_order = |set: &HashSet<usize>| {
             let members = numbers.iter().copied().filter(|n| set.contains(n));
             members.take(set.len()).collect()
@@ -73,10 +70,8 @@ impl Contents {
     }
 }
 
-pub(super) const CHECK_OPTIONS: Options = Options {
-    extent: Extent::First(html::LISTED_EVIDENCE),
-    slow: None,
-};
+pub(super) const CHECK_OPTIONS: Options =
+    Options { extent: Extent::First(html::LISTED_EVIDENCE), slow: None };
 
 /// The activity of the exchanges with these numbers, and their findings unless `entries` are given.
 pub(super) fn overview(
@@ -106,7 +101,5 @@ pub(super) fn segments<'e>(
     let pieces = Vec::from_iter(listed.filter(|it| matches!(it.pointer, Pointer::Segment(_))));
     let places = places(session, index, &pieces);
     let pairs = pieces.into_iter().zip(places);
-    pairs
-        .filter_map(|(piece, place)| Some((piece, place?)))
-        .collect()
+    pairs.filter_map(|(piece, place)| Some((piece, place?))).collect()
 }

@@ -96,10 +96,7 @@ pub(super) fn run(
         return write_empty(output);
     }
     let mut outcome = Outcome::Success;
-    for missing in ranges
-        .iter()
-        .filter_map(|range| exchange_numbers::out_of_range(range, len))
-    {
+    for missing in ranges.iter().filter_map(|range| exchange_numbers::out_of_range(range, len)) {
         output.note(&missing);
         outcome = Outcome::Failure;
     }
@@ -336,30 +333,16 @@ impl SelectedExchanges<'_> {
     fn facts(&self, name: &str, index: &Index) -> Vec<Fact> {
         let mut facts = vec![
             Fact::new("From", name),
-            Fact::new(
-                "Exchanges",
-                format!("{} of {}", self.numbers.len(), index.len()),
-            ),
+            Fact::new("Exchanges", format!("{} of {}", self.numbers.len(), index.len())),
         ];
         let exchanges = self.numbers.iter().filter_map(|&n| index.exchange(n));
         let n_failed = exchanges.filter(|it| !index.errors(it).is_empty()).count();
         facts.extend((n_failed > 0).then(|| Fact::new("With errors", n_failed)));
         facts.extend(self.finding.iter().map(|it| it.fact(self.args)));
         // A filter may quote a record key or value.
-        let filter = self
-            .args
-            .filter
-            .filter
-            .as_ref()
-            .filter(|_| !self.args.redact);
+        let filter = self.args.filter.filter.as_ref().filter(|_| !self.args.redact);
         facts.extend(filter.map(|filter| Fact::new("Filter", filter)));
-        facts.extend(
-            self.args
-                .rows
-                .sort
-                .as_ref()
-                .map(|sort| Fact::new("Order", sort)),
-        );
+        facts.extend(self.args.rows.sort.as_ref().map(|sort| Fact::new("Order", sort)));
         facts
     }
 

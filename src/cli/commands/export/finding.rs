@@ -41,10 +41,7 @@ impl SelectedFinding {
     pub(super) fn ranges(&self, session: &Session) -> anyhow::Result<Vec<RangeInclusive<usize>>> {
         let numbers = cited_exchanges(&session.index(), &self.entry);
         if numbers.is_empty() {
-            return Err(anyhow!(
-                "{} cites no exchanges; export it as pcap",
-                self.headline()
-            ));
+            return Err(anyhow!("{} cites no exchanges; export it as pcap", self.headline()));
         }
         Ok(numbers.into_iter().map(|n| n..=n).collect())
     }
@@ -93,10 +90,7 @@ impl SelectedFinding {
                 pcap::write_excerpt(args, session, packets, &excerpt.exchanges, output)?;
             }
         }
-        let differences = Differences {
-            lost: Vec::new(),
-            added: excerpt.added,
-        };
+        let differences = Differences { lost: Vec::new(), added: excerpt.added };
         pcap::report_differences(&differences, output);
         Ok(())
     }

@@ -49,9 +49,7 @@ pub(super) fn run(
     }
     let logs = segment_input::open_logs(&inputs, &args.input.topic, output)?;
     let mut input_files = args.input.auxiliary.input_files(&inputs, schemas);
-    input_files
-        .auxiliary
-        .extend(logs.iter().flat_map(Logs::paths));
+    input_files.auxiliary.extend(logs.iter().flat_map(Logs::paths));
     match &args.output {
         Some(path) => input_files.check_output(path)?,
         None => input_files.check_stdout()?,
@@ -69,9 +67,7 @@ pub(super) fn run(
         _ => None,
     };
     if let Some(name) = binary.filter(|_| args.output.is_none() && output.is_terminal()) {
-        return Err(anyhow!(
-            "refusing to write {name} output to a terminal; use --output FILE"
-        ));
+        return Err(anyhow!("refusing to write {name} output to a terminal; use --output FILE"));
     }
     let paste = match inputs.as_slice() {
         [path] if Sniffed::of(path).is_paste() => Some(path),
@@ -85,9 +81,7 @@ pub(super) fn run(
             ("--version", args.version.is_some()),
         ];
         if let Some((flag, _)) = flags.iter().find(|(_, is_given)| *is_given) {
-            return Err(anyhow!(
-                "{flag} applies only to one file of hex text or raw bytes"
-            ));
+            return Err(anyhow!("{flag} applies only to one file of hex text or raw bytes"));
         }
         segment_input::accept(&logs, &args.exchange_options, output)?;
         return batches::run(args, &logs, &ranges, format, output);

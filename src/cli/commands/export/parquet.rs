@@ -31,13 +31,7 @@ pub(super) fn write(
         }
     };
     let mut file = ParquetFile::new(&mut target, columns)?;
-    write_in_order(
-        chunks.len(),
-        || (),
-        || columns.rows(),
-        fill,
-        |rows| file.append(rows),
-    )?;
+    write_in_order(chunks.len(), || (), || columns.rows(), fill, |rows| file.append(rows))?;
     file.finish()?;
     target.finish()
 }

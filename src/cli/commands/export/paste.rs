@@ -113,13 +113,7 @@ fn redact_item(
 fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let mut lines = Vec::new();
     let outcome = each_item(args, decode, output, &mut |item, _| {
-        write_json(
-            &mut lines,
-            &ItemLine {
-                item: &item,
-                shows_tree: args.tree,
-            },
-        )?;
+        write_json(&mut lines, &ItemLine { item: &item, shows_tree: args.tree })?;
         lines.push(b'\n');
         Ok(())
     })?;

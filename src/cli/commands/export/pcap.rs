@@ -143,19 +143,14 @@ pub(super) fn write_excerpt(
             "warning: the capture also contains data of {} ({} with records), \
              because packets are copied in full; --redact writes only the selected ones",
             counted(unselected.len(), "unselected exchange"),
-            unselected
-                .iter()
-                .filter(|exchange| exchange.records > 0)
-                .count(),
+            unselected.iter().filter(|exchange| exchange.records > 0).count(),
         ));
     }
     if args.show_secrets {
         return Ok(());
     }
     let written = selected.iter().chain(&unselected);
-    let exposed = written
-        .filter(|exchange| exposes_secrets(session, &index, exchange))
-        .count();
+    let exposed = written.filter(|exchange| exposes_secrets(session, &index, exchange)).count();
     if exposed > 0 {
         output.report(&format!(
             "warning: the capture contains credentials in {}; --redact removes them",
@@ -175,25 +170,16 @@ fn exchanges(session: &Session, numbers: &[usize]) -> Vec<Exchange> {
 
 /// Whether the packets of an exchange contain an unencrypted secret.
 fn exposes_secrets(session: &Session, index: &Index, exchange: &Exchange) -> bool {
-    if index
-        .connection(exchange.connection)
-        .is_some_and(|connection| connection.tls.is_some())
-    {
+    if index.connection(exchange.connection).is_some_and(|connection| connection.tls.is_some()) {
         return false;
     }
-    [Direction::Request, Direction::Response]
-        .into_iter()
-        .any(|direction| {
-            let is_candidate = exchange.kind == Kind::SaslToken
-                || exchange
-                    .api
-                    .is_some_and(|(key, _)| carries_secrets(ApiKey(key), direction))
-                || index
-                    .topics(exchange)
-                    .any(|topic| topic == "__cluster_metadata");
-            is_candidate
-                && session
-                    .decode_message(Catalogue::current(), exchange, direction)
-                    .is_some_and(|message| !message.tree.hidden().is_empty())
-        })
+    [Direction::Request, Direction::Response].into_iter().any(|direction| {
+        let is_candidate = exchange.kind == Kind::SaslToken
+            || exchange.api.is_some_and(|(key, _)| carries_secrets(ApiKey(key), direction))
+            || index.topics(exchange).any(|topic| topic == "__cluster_metadata");
+        is_candidate
+            && session
+                .decode_message(Catalogue::current(), exchange, direction)
+                .is_some_and(|message| !message.tree.hidden().is_empty())
+    })
 }

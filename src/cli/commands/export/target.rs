@@ -74,10 +74,7 @@ pub(super) fn confirm_replacing(path: &Path) -> anyhow::Result<()> {
     }
     let name = path.display().to_string();
     let shown = escape_user_input(&name);
-    write!(
-        stderr,
-        "kafscope: {shown} is a packet capture; replace it? [y/N] "
-    )?;
+    write!(stderr, "kafscope: {shown} is a packet capture; replace it? [y/N] ")?;
     let mut answer = String::new();
     stdin.lock().read_line(&mut answer)?;
     match answer.trim().to_lowercase().as_str() {

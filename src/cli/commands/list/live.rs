@@ -48,14 +48,7 @@ pub(super) fn print_rows(
             ended || exchange.is_complete() || is_overdue
         };
         let result = overdue.print(session, writer, output).and_then(|()| {
-            print_ready(
-                session,
-                writer,
-                output,
-                &mut printed,
-                &mut overdue,
-                is_ready,
-            )
+            print_ready(session, writer, output, &mut printed, &mut overdue, is_ready)
         });
         if ended || result.is_err() || writer.is_limit_reached() {
             session.stop();
@@ -203,9 +196,7 @@ impl ArrivalTimes {
 
     fn age(&self, n: usize) -> Duration {
         let idx = self.0.partition_point(|&(len, _)| len < n);
-        self.0
-            .get(idx)
-            .map_or(Duration::ZERO, |(_, at)| at.elapsed())
+        self.0.get(idx).map_or(Duration::ZERO, |(_, at)| at.elapsed())
     }
 
     fn forget(&mut self, printed: usize) {

@@ -25,9 +25,7 @@ use rows::RowWriter;
 const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
 
 pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    live_input::scope(&args.live, output, |input, output| {
-        list(args, input, output)
-    })
+    live_input::scope(&args.live, output, |input, output| list(args, input, output))
 }
 
 fn list(
@@ -54,10 +52,7 @@ fn list(
     input.announce(output)?;
     let chosen = args.columns.as_deref().and_then(|list| columns(list).ok());
     let needs_end = selection.sort.is_some()
-        || selection
-            .filter
-            .as_ref()
-            .is_some_and(Filter::is_provisional)
+        || selection.filter.as_ref().is_some_and(Filter::is_provisional)
         || chosen.iter().flatten().any(Column::is_provisional);
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {

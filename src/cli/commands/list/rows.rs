@@ -118,9 +118,7 @@ fn date_range(index: &Index, numbers: &RowNumbers) -> Option<(String, String)> {
     if numbers.len() == index.len() {
         return Some((date(first), date(last)));
     }
-    let times = numbers
-        .starting_at(0)
-        .filter_map(|n| Some(index.exchange(n)?.time()));
+    let times = numbers.starting_at(0).filter_map(|n| Some(index.exchange(n)?.time()));
     let ends = times.fold(None, |ends: Option<(i64, i64)>, time| match ends {
         Some((first, last)) => Some((first.min(time), last.max(time))),
         None => Some((time, time)),
@@ -197,10 +195,7 @@ impl<'a> RowWriter<'a> {
 
     /// Whether the filter refers to `topics`.
     pub(super) fn filters_topics(&self) -> bool {
-        self.selection
-            .filter
-            .as_ref()
-            .is_some_and(Filter::uses_topics)
+        self.selection.filter.as_ref().is_some_and(Filter::uses_topics)
     }
 
     /// Whether `--limit` has been reached.
@@ -253,10 +248,7 @@ impl<'a> RowWriter<'a> {
                     found.add(exchange);
                 }
             }
-            stalls
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .merge(found);
+            stalls.lock().unwrap_or_else(PoisonError::into_inner).merge(found);
         };
         write_in_order(
             numbers.len().div_ceil(CHUNK_ROWS),
@@ -284,10 +276,7 @@ impl<'a> RowWriter<'a> {
             .take(remaining)
             .collect();
         if self.n_written == 0 && !matching.is_empty() {
-            let numbers: Vec<usize> = matching
-                .iter()
-                .map(|exchange| exchange.n as usize)
-                .collect();
+            let numbers: Vec<usize> = matching.iter().map(|exchange| exchange.n as usize).collect();
             self.write_header(session, index, &RowNumbers::Selected(numbers), out)?;
         }
         self.has_started |= !exchanges.is_empty();

@@ -53,10 +53,7 @@ pub(super) fn print_rows(
         }
         let ready = Ready {
             session,
-            scanner: Scanner {
-                history: &history,
-                secrecy,
-            },
+            scanner: Scanner { history: &history, secrecy },
             exchanges: &exchanges,
         };
         let limit = selection.limit - totals.n_rows;

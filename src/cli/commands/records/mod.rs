@@ -79,9 +79,7 @@ fn write(
     };
     let mut inputs = args.input.auxiliary.input_files(&args.inputs, definitions);
     let segments = logs.into_iter().flat_map(Logs::files);
-    inputs
-        .auxiliary
-        .extend(segments.map(|file| file.path.clone()));
+    inputs.auxiliary.extend(segments.map(|file| file.path.clone()));
     match &args.parquet {
         Some(path) => {
             inputs.check_output(path)?;
@@ -174,10 +172,8 @@ fn write_capture(
     if args.parquet.is_some() && !args.follow && !args.live.has_source() {
         signals::keep_sigterm_fatal()?;
     }
-    let reading = Reading {
-        follows: args.follow,
-        window: args.window.for_rows().filter(|_| !needs_end),
-    };
+    let reading =
+        Reading { follows: args.follow, window: args.window.for_rows().filter(|_| !needs_end) };
     let session = match (live.open(&args.input, reading.window, output)?, input) {
         (Some(session), _) => session,
         (None, RecordInput::Text(session)) => *session,
@@ -187,10 +183,7 @@ fn write_capture(
     };
     // The file of `--write` exists only now.
     if let (Some(packets), Some(parquet)) = (&args.live.write, &args.parquet) {
-        let files = InputFiles {
-            auxiliary: vec![packets.clone()],
-            ..InputFiles::default()
-        };
+        let files = InputFiles { auxiliary: vec![packets.clone()], ..InputFiles::default() };
         files.check_output(parquet)?;
     }
     live.announce(output)?;

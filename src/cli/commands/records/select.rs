@@ -99,12 +99,8 @@ impl Selection<'_> {
         deliver: Deliver<'_, R>,
         totals: &mut Totals,
     ) -> io::Result<()> {
-        let new_part = || Part {
-            rows: empty.clone(),
-            chunk: 0,
-            totals: Totals::default(),
-            is_finished: true,
-        };
+        let new_part =
+            || Part { rows: empty.clone(), chunk: 0, totals: Totals::default(), is_finished: true };
         let fill = |(): &mut (), chunk: usize, part: &mut Part<R>| {
             let mut filler = Filler::new(self, &mut part.rows, None);
             part.is_finished = (window.visit)(chunk, &mut filler).is_continue();
@@ -150,11 +146,7 @@ impl Selection<'_> {
             all.truncate(self.limit);
         };
         let limit = self.sort.map_or(self.limit, |_| usize::MAX);
-        let empty = Copies {
-            sort: self.sort,
-            records: Vec::new(),
-            size: 0,
-        };
+        let empty = Copies { sort: self.sort, records: Vec::new(), size: 0 };
         let mut all = Vec::new();
         let mut totals = Selection { limit, ..self }.stream(source, &empty, &mut |copies| {
             all.append(&mut copies.records);
@@ -192,14 +184,7 @@ struct Filler<'a, R> {
 
 impl<'a, R> Filler<'a, R> {
     fn new(selection: Selection<'a>, rows: &'a mut R, deliver: Option<Deliver<'a, R>>) -> Self {
-        Filler {
-            selection,
-            rows,
-            deliver,
-            n_skipped: 0,
-            totals: Totals::default(),
-            result: Ok(()),
-        }
+        Filler { selection, rows, deliver, n_skipped: 0, totals: Totals::default(), result: Ok(()) }
     }
 }
 

@@ -79,20 +79,11 @@ impl<'s> CaptureSource<'s> {
             let n_bytes = messages.map(|message| message.captured as usize).sum();
             chunks.add(exchange.n as usize, exchange.records as usize, n_bytes);
         }
-        CaptureSource {
-            session,
-            index,
-            history: History::of(session, index),
-            secrecy,
-            chunks,
-        }
+        CaptureSource { session, index, history: History::of(session, index), secrecy, chunks }
     }
 
     fn visit(&self, exchange: &Exchange, visitor: &mut dyn Visitor) -> ControlFlow<()> {
-        let scanner = Scanner {
-            history: &self.history,
-            secrecy: self.secrecy,
-        };
+        let scanner = Scanner { history: &self.history, secrecy: self.secrecy };
         scanner.exchange(self.session, self.index, exchange, visitor)
     }
 }
@@ -137,19 +128,11 @@ impl<'l> LogSource<'l> {
                 last = Some(stored);
             }
         }
-        LogSource {
-            logs,
-            history,
-            secrecy,
-            last,
-        }
+        LogSource { logs, history, secrecy, last }
     }
 
     fn scanner(&self) -> Scanner<'_> {
-        Scanner {
-            history: &self.history,
-            secrecy: self.secrecy,
-        }
+        Scanner { history: &self.history, secrecy: self.secrecy }
     }
 }
 

@@ -73,10 +73,7 @@ impl ShowArgs {
     fn split(&self) -> anyhow::Result<(Vec<PathBuf>, Vec<RangeInclusive<usize>>)> {
         let (inputs, ranges) =
             exchange_numbers::split(&self.inputs_and_numbers, NumberPolicy::Optional)?;
-        if inputs
-            .iter()
-            .any(|path| index_input::recognise(path).is_some())
-        {
+        if inputs.iter().any(|path| index_input::recognise(path).is_some()) {
             return Ok((inputs, ranges));
         }
         if self.connection.is_some() {

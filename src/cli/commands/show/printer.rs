@@ -137,8 +137,7 @@ impl Printer<'_> {
     fn matching(&self, index: &Index, numbers: Range<usize>) -> impl Iterator<Item = Exchange> {
         let exchanges = numbers.filter_map(move |n| index.exchange(n));
         exchanges.filter(move |exchange| {
-            self.filter
-                .is_none_or(|filter| filter.matches(self.session, index, exchange))
+            self.filter.is_none_or(|filter| filter.matches(self.session, index, exchange))
         })
     }
 

@@ -80,10 +80,7 @@ const IGNORED: [(&[&str], &str); 4] = [
         ],
         "the proxy offers TLS 1.2 and 1.3 with its own algorithms",
     ),
-    (
-        &["ssl.ca.certificate.stores"],
-        "the proxy uses the system's roots or the given CA",
-    ),
+    (&["ssl.ca.certificate.stores"], "the proxy uses the system's roots or the given CA"),
 ];
 
 pub(super) struct ClientConfig {
@@ -103,16 +100,11 @@ impl ClientConfig {
     pub(super) fn read(path: &Path) -> Result<ClientConfig, String> {
         let name = path.display().to_string();
         let bytes = File::open(path).and_then(|file| read_limited(file, MAX_TEXT_BYTES));
-        let parsed = bytes
-            .map_err(|error| error.to_string())
-            .and_then(|bytes| properties::parse(&bytes));
+        let parsed =
+            bytes.map_err(|error| error.to_string()).and_then(|bytes| properties::parse(&bytes));
         let (syntax, properties) =
             parsed.map_err(|cause| format!("cannot read {name}: {cause}"))?;
-        Ok(ClientConfig {
-            name,
-            syntax,
-            properties,
-        })
+        Ok(ClientConfig { name, syntax, properties })
     }
 
     pub(super) fn name(&self) -> &str {
@@ -125,15 +117,12 @@ impl ClientConfig {
         let keys = ["metadata.broker.list", "bootstrap.servers"].into_iter();
         let key = keys.max_by_key(|key| self.line(key)).unwrap_or_default();
         let servers = self.value(key)?.unwrap_or_default().split([',', ' ', '\t']);
-        let servers = servers
-            .filter(|server| !server.is_empty())
-            .map(|server| self.server(server));
+        let servers = servers.filter(|server| !server.is_empty()).map(|server| self.server(server));
         match servers.collect::<Option<Vec<_>>>() {
             Some(servers) if !servers.is_empty() => Ok(servers),
-            Some(_) => Err(format!(
-                "{} has no bootstrap.servers; add --proxy HOST:PORT",
-                self.name
-            )),
+            Some(_) => {
+                Err(format!("{} has no bootstrap.servers; add --proxy HOST:PORT", self.name))
+            }
             None => Err(format!("{} is not a list of HOST:PORT", self.place(key))),
         }
     }
@@ -171,26 +160,17 @@ impl ClientConfig {
         if self.skips_verification() {
             return Ok(Some(self.place(VERIFICATION)));
         }
-        match self
-            .value(NAME_CHECK)?
-            .map(str::to_ascii_lowercase)
-            .as_deref()
-        {
+        match self.value(NAME_CHECK)?.map(str::to_ascii_lowercase).as_deref() {
             None if self.line(NAME_CHECK).is_none() => Ok(None),
             Some("https" | "ldaps") => Ok(None),
             None | Some("none") => Ok(Some(self.place(NAME_CHECK))),
-            Some(_) => Err(format!(
-                "{} is not https, none or empty",
-                self.place(NAME_CHECK)
-            )),
+            Some(_) => Err(format!("{} is not https, none or empty", self.place(NAME_CHECK))),
         }
     }
 
     fn skips_verification(&self) -> bool {
-        let value = self
-            .properties
-            .get(VERIFICATION)
-            .map(|property| property.value.to_ascii_lowercase());
+        let value =
+            self.properties.get(VERIFICATION).map(|property| property.value.to_ascii_lowercase());
         matches!(value.as_deref(), Some("false" | "f" | "0"))
     }
 
@@ -206,10 +186,7 @@ impl ClientConfig {
         };
         let name = self.place(key);
         if let Some(other) = keys.next() {
-            return Err(format!(
-                "{name} conflicts with {other}; remove one, or use {}",
-                role.flag
-            ));
+            return Err(format!("{name} conflicts with {other}; remove one, or use {}", role.flag));
         }
         let location = match self.value(key)?.unwrap_or_default() {
             "probe" if *key == "ssl.ca.location" => return Ok(None),
@@ -222,24 +199,15 @@ impl ClientConfig {
         if !self.has(KEY_PASSWORD) && self.has(role.password) {
             key_password.text.clone_from(&password.text);
         }
-        Ok(Some(Store {
-            name,
-            location,
-            password,
-            key_password,
-        }))
+        Ok(Some(Store { name, location, password, key_password }))
     }
 
     fn password(&self, key: &str, default: Password) -> Result<Password, String> {
         Ok(match self.value(key)? {
-            Some(text) => Password {
-                text: text.to_owned(),
-                setting: self.place(key),
-            },
-            None => Password {
-                text: default.text,
-                setting: format!("{key} or {}", default.setting),
-            },
+            Some(text) => Password { text: text.to_owned(), setting: self.place(key) },
+            None => {
+                Password { text: default.text, setting: format!("{key} or {}", default.setting) }
+            }
         })
     }
 
@@ -259,22 +227,13 @@ impl ClientConfig {
         let mut warnings = Vec::new();
         for (keys, why) in IGNORED {
             known.extend(keys);
-            warnings.extend(
-                keys.iter()
-                    .filter(|key| self.has(key))
-                    .map(|key| warning(key, why)),
-            );
+            warnings.extend(keys.iter().filter(|key| self.has(key)).map(|key| warning(key, why)));
         }
         for key in STORE_TYPES {
-            let kind = self
-                .properties
-                .get(key)
-                .map(|property| property.value.to_ascii_uppercase());
+            let kind = self.properties.get(key).map(|property| property.value.to_ascii_uppercase());
             if !matches!(kind.as_deref(), None | Some("" | "JKS" | "PKCS12" | "PEM")) {
-                warnings.push(warning(
-                    key,
-                    "the proxy reads only files in JKS, PKCS#12, PEM or DER",
-                ));
+                warnings
+                    .push(warning(key, "the proxy reads only files in JKS, PKCS#12, PEM or DER"));
             }
         }
         if self.skips_verification() {
@@ -296,16 +255,11 @@ impl ClientConfig {
 
     /// Both clients treat an empty value as absent.
     fn has(&self, key: &str) -> bool {
-        self.properties
-            .get(key)
-            .is_some_and(|property| !property.value.is_empty())
+        self.properties.get(key).is_some_and(|property| !property.value.is_empty())
     }
 
     fn value(&self, key: &str) -> Result<Option<&str>, String> {
-        let value = self
-            .properties
-            .get(key)
-            .map(|property| property.value.as_str());
+        let value = self.properties.get(key).map(|property| property.value.as_str());
         if self.has("config.providers") && value.is_some_and(|value| value.contains("${")) {
             return Err(format!(
                 "{} refers to a config provider, which kafscope cannot run; put the value in a copy of the file, or use flags",
@@ -320,10 +274,6 @@ impl ClientConfig {
     }
 
     fn place(&self, key: &str) -> String {
-        format!(
-            "{key} (line {} of {})",
-            self.line(key).unwrap_or(0),
-            self.name
-        )
+        format!("{key} (line {} of {})", self.line(key).unwrap_or(0), self.name)
     }
 }

@@ -48,15 +48,10 @@ pub(super) fn parse(bytes: &[u8]) -> Result<(Syntax, Properties), String> {
     let latin1 = String::from_iter(bytes.iter().copied().map(char::from));
     let latin1 = latin1.replace("\r\n", "\n").replace('\r', "\n");
     let has_any = |keys: &[&str]| {
-        latin1
-            .lines()
-            .any(|line| keys.iter().any(|key| line.trim_start().starts_with(key)))
+        latin1.lines().any(|line| keys.iter().any(|key| line.trim_start().starts_with(key)))
     };
     match has_any(&LIBRDKAFKA_KEYS) && !has_any(&JAVA_KEYS) {
-        true => Ok((
-            Syntax::Librdkafka,
-            librdkafka(str::from_utf8(bytes).unwrap_or(&latin1))?,
-        )),
+        true => Ok((Syntax::Librdkafka, librdkafka(str::from_utf8(bytes).unwrap_or(&latin1))?)),
         false => Ok((Syntax::Java, java(&latin1)?)),
     }
 }
@@ -70,9 +65,8 @@ fn librdkafka(text: &str) -> Result<Properties, String> {
             continue;
         }
         let text = text.replace("\\:", ":").replace("\\=", "=");
-        let (key, value) = text
-            .split_once('=')
-            .ok_or_else(|| format!("line {line} is not key=value"))?;
+        let (key, value) =
+            text.split_once('=').ok_or_else(|| format!("line {line} is not key=value"))?;
         let mut value = value.trim_ascii().to_owned();
         let mut is_open = key.trim_ascii().ends_with(".pem") && is_in_pem_section(&value);
         while let Some((_, more)) =
@@ -132,9 +126,8 @@ fn unescape(text: &str) -> Option<String> {
     while let Some(character) = characters.next() {
         let code = match character {
             '\\' => match characters.next()? {
-                'u' => (0..4).try_fold(0, |code, _| {
-                    Some(code * 16 + characters.next()?.to_digit(16)?)
-                })?,
+                'u' => (0..4)
+                    .try_fold(0, |code, _| Some(code * 16 + characters.next()?.to_digit(16)?))?,
                 't' => 0x09,
                 'n' => 0x0a,
                 'f' => 0x0c,

@@ -110,8 +110,7 @@ impl Tree {
     /// The name of a node. One that comes from the data is escaped.
     pub(crate) fn name(&self, id: NodeId) -> &str {
         let own = self.detail(id).and_then(|detail| detail.name.as_deref());
-        own.or(self.node(id).map(|node| node.name))
-            .unwrap_or_default()
+        own.or(self.node(id).map(|node| node.name)).unwrap_or_default()
     }
 
     /// Escaped text about this particular node, such as the reason why it was not decoded.
@@ -233,31 +232,18 @@ fn data_record(tree: &Tree, id: NodeId) -> Option<(NodeId, Payload)> {
     let span = tree.span(id);
     let is_secret = tree
         .secrets
-        .binary_search_by_key(&(span.buffer, span.end()), |secret| {
-            (secret.buffer, secret.end())
-        });
+        .binary_search_by_key(&(span.buffer, span.end()), |secret| (secret.buffer, secret.end()));
     let is_record = matches!(tree.node(record)?.role, Role::Record | Role::Message);
     // The keys of control records and internal topics have been decoded already.
-    let key = tree
-        .field(record, "key")
-        .filter(|&key| tree.value(key).is_some())?;
-    let payload = if key == id {
-        Payload::Key
-    } else {
-        Payload::Value
-    };
+    let key = tree.field(record, "key").filter(|&key| tree.value(key).is_some())?;
+    let payload = if key == id { Payload::Key } else { Payload::Value };
     (is_record && is_secret.is_err() && !tree.overlaps_gap(span)).then_some((record, payload))
 }
 
 fn headers(tree: &Tree, record: NodeId) -> impl Iterator<Item = Header<'_>> {
     let headers = tree.field(record, "headers").into_iter();
-    headers
-        .flat_map(move |array| tree.children(array))
-        .filter_map(move |header| {
-            let part = |name| {
-                tree.field(header, name)
-                    .and_then(|id| tree.text_or_bytes(id))
-            };
-            Some((part("key")?, part("value")))
-        })
+    headers.flat_map(move |array| tree.children(array)).filter_map(move |header| {
+        let part = |name| tree.field(header, name).and_then(|id| tree.text_or_bytes(id));
+        Some((part("key")?, part("value")))
+    })
 }

@@ -24,10 +24,7 @@ pub(super) struct Splicer {
 
 impl Splicer {
     pub(super) fn new(n_old_buffers: usize) -> Splicer {
-        Splicer {
-            n_old_buffers,
-            ..Splicer::default()
-        }
+        Splicer { n_old_buffers, ..Splicer::default() }
     }
 
     pub(super) fn record_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
@@ -41,9 +38,7 @@ impl Splicer {
             Stored::Bytes(Prefix::Varint, _) => ("varint", Value::Varint(len)),
             _ => ("int32", Value::Int32(len)),
         };
-        let role = Role::Size {
-            bytes: len.unsigned_abs(),
-        };
+        let role = Role::Size { bytes: len.unsigned_abs() };
         let length = Entry {
             span: Span::new(leaf.span.buffer, leaf.span.at, self.origin.1),
             ..self.entry(
@@ -67,11 +62,7 @@ impl Splicer {
         };
         let len = bytes.len() - from;
         let span = self.span(from..bytes.len());
-        let data = Entry {
-            span,
-            stored: Stored::Bytes(Prefix::None, len as u32),
-            ..leaf
-        };
+        let data = Entry { span, stored: Stored::Bytes(Prefix::None, len as u32), ..leaf };
         match &decoded.data {
             Ok(_) => {
                 let id = self.open_content(data, &decoded, len, bytes);
@@ -86,19 +77,9 @@ impl Splicer {
         self.origin = (leaf.span.buffer, leaf.span.end() - bytes.len());
         self.format = decoded.format;
         let ty = decoded.format.map_or("bytes", Format::name);
-        let node = Node {
-            shape: Shape::Content { ty, len },
-            ..leaf.node
-        };
+        let node = Node { shape: Shape::Content { ty, len }, ..leaf.node };
         let stored = Stored::Compound;
-        self.push(
-            Entry {
-                node,
-                stored,
-                ..leaf
-            },
-            remark(&decoded.describe()),
-        )
+        self.push(Entry { node, stored, ..leaf }, remark(&decoded.describe()))
     }
 
     /// Adds the uncompressed bytes before the data.
@@ -185,20 +166,12 @@ impl Splicer {
     ) {
         let (range, len) = (decoded.id_len..end, end - decoded.id_len);
         let source = self.span(range.clone());
-        let content = node(
-            "content",
-            Shape::Content { ty: "zlib", len },
-            Role::Compressed,
-            "",
-        );
+        let content = node("content", Shape::Content { ty: "zlib", len }, Role::Compressed, "");
         let content = self.entry(parent, content, Stored::Compound, range.clone());
         let content = self.push(content, Detail::default());
         let about = "the compressed bytes as sent on the wire";
         let leaf = node("compressed", BYTES, Role::Encoding, about);
-        self.push(
-            self.entry(content, leaf, raw(len), range),
-            Detail::default(),
-        );
+        self.push(self.entry(content, leaf, raw(len), range), Detail::default());
 
         let buffer = u16::try_from(self.n_old_buffers + self.buffers.len());
         self.origin = (BufferId(buffer.unwrap_or(u16::MAX)), 0);
@@ -278,14 +251,8 @@ impl Splicer {
             Slot::Element(idx) | Slot::Entry(idx) => u32::try_from(idx).ok(),
             Slot::Member | Slot::OneOf(_) | Slot::Packed => None,
         };
-        let node = Node {
-            index,
-            ..node(name, shape, Role::Plain, field.about)
-        };
-        let id = self.push(
-            self.entry(parent, node, stored, field.range.clone()),
-            detail,
-        );
+        let node = Node { index, ..node(name, shape, Role::Plain, field.about) };
+        let id = self.push(self.entry(parent, node, stored, field.range.clone()), detail);
         if let Some(children) = children {
             self.children(id, field, children);
             self.close(id, self.next_id());
@@ -308,31 +275,17 @@ impl Splicer {
         let (name, ty, about, stored) = match self.format {
             _ if len == 0 => return,
             Some(Format::Json) => (SYNTAX, "text", "", Stored::String(Prefix::None, len as u32)),
-            Some(Format::Protobuf) => (
-                "tag",
-                "bytes",
-                "field number, wire type and length",
-                raw(len),
-            ),
-            _ => (
-                "encoding",
-                "bytes",
-                "union branch, map key or block count",
-                raw(len),
-            ),
+            Some(Format::Protobuf) => {
+                ("tag", "bytes", "field number, wire type and length", raw(len))
+            }
+            _ => ("encoding", "bytes", "union branch, map key or block count", raw(len)),
         };
         let node = node(name, Shape::Leaf { ty }, Role::Encoding, about);
         self.push(self.entry(parent, node, stored, range), Detail::default());
     }
 
     fn entry(&self, parent: NodeId, node: Node, stored: Stored, range: Range<usize>) -> Entry {
-        Entry {
-            node,
-            stored,
-            span: self.span(range),
-            parent,
-            end: 0,
-        }
+        Entry { node, stored, span: self.span(range), parent, end: 0 }
     }
 
     fn span(&self, range: Range<usize>) -> Span {
@@ -342,10 +295,7 @@ impl Splicer {
 
     pub(super) fn push(&mut self, entry: Entry, detail: Detail) -> NodeId {
         let id = self.next_id();
-        self.entries.push(Entry {
-            end: id.0 + 1,
-            ..entry
-        });
+        self.entries.push(Entry { end: id.0 + 1, ..entry });
         if detail != Detail::default() {
             self.details.push((id, detail));
         }

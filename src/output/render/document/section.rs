@@ -25,10 +25,7 @@ pub struct Fact {
 impl Fact {
     /// Creates a fact, escaping the value.
     pub fn new(name: &'static str, value: impl fmt::Display) -> Fact {
-        Fact {
-            name,
-            value: escape_str(&value.to_string()),
-        }
+        Fact { name, value: escape_str(&value.to_string()) }
     }
 }
 
@@ -73,12 +70,9 @@ fn title(head: &DecodedAs<'_>) -> String {
         DecodedAs::Message(decoded) if decoded.api == ApiKey::UNKNOWN => {
             decoded.direction.name().to_owned()
         }
-        DecodedAs::Message(Decoded {
-            api,
-            version,
-            direction,
-            ..
-        }) => format!("{api} {version} {}", direction.name()),
+        DecodedAs::Message(Decoded { api, version, direction, .. }) => {
+            format!("{api} {version} {}", direction.name())
+        }
         DecodedAs::SaslToken => "SASL token".to_owned(),
         DecodedAs::Structure(plan) => format!("{} {}", plan.name, plan.version),
         DecodedAs::Records => "Record batches".to_owned(),
@@ -95,20 +89,13 @@ fn facts(tree: &Tree, head: &DecodedAs<'_>) -> Vec<Fact> {
             facts.push(Fact::new("Version", decoded.version));
         }
         facts.push(Fact::new("Header version", decoded.header_version));
-        facts.extend(
-            decoded
-                .correlation_id
-                .map(|id| Fact::new("Correlation id", id)),
-        );
+        facts.extend(decoded.correlation_id.map(|id| Fact::new("Correlation id", id)));
         if decoded.direction == Direction::Request {
             let client_id = decoded.client_id.as_deref();
             facts.push(Fact::new("Client id", client_id.unwrap_or("null")));
         }
     }
-    let size = tree
-        .buffers()
-        .first()
-        .map_or(0, |buffer| buffer.bytes.len());
+    let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
     facts.push(Fact::new("Size", n_bytes(size as u64)));
     facts
 }
@@ -120,10 +107,8 @@ pub fn message_facts(message: &Message) -> Vec<Fact> {
         Fact::new("Packet", message.packet),
     ];
     if !message.is_fully_captured() {
-        facts.push(Fact::new(
-            "Captured",
-            format!("{} of {} bytes", message.captured, message.size),
-        ));
+        facts
+            .push(Fact::new("Captured", format!("{} of {} bytes", message.captured, message.size)));
     }
     facts
 }
@@ -142,10 +127,7 @@ pub fn exchange_title(index: &Index, exchange: &Exchange) -> String {
 pub fn exchange_facts(index: &Index, exchange: &Exchange) -> Vec<Fact> {
     let row = ExchangeRow::new(index, exchange);
     // The cells of a row are already escaped.
-    let escaped = |name, value: &str| Fact {
-        name,
-        value: value.to_owned(),
-    };
+    let escaped = |name, value: &str| Fact { name, value: value.to_owned() };
     let mut facts = vec![
         Fact::new("Time", format!("{:.6}", timestamp(exchange.time()))),
         escaped("Client", row.text(F::Client)),
@@ -153,10 +135,7 @@ pub fn exchange_facts(index: &Index, exchange: &Exchange) -> Vec<Fact> {
         escaped("Connection", row.text(F::Connection)),
         escaped("Client id", row.text(F::ClientId)),
         escaped("Topics", row.text(F::Topics)),
-        escaped(
-            "Request / response",
-            &format!("{} bytes", row.text(F::Bytes)),
-        ),
+        escaped("Request / response", &format!("{} bytes", row.text(F::Bytes))),
         escaped("Latency", row.text(F::LatencyMs)),
     ];
     if let Some(ms) = index.throttle_ms(exchange).filter(|&ms| ms > 0) {

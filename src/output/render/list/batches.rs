@@ -31,11 +31,7 @@ pub fn batch_row(batch: &Batch) -> String {
 
 /// The cells of a batch, in the order of [`batch_head`].
 pub(crate) fn batch_cells(batch: &Batch) -> [String; 9] {
-    let (n, at, len) = (
-        batch.n.to_string(),
-        batch.at.to_string(),
-        batch.len.to_string(),
-    );
+    let (n, at, len) = (batch.n.to_string(), batch.at.to_string(), batch.len.to_string());
     let Some(overview) = batch.overview.as_ref().filter(|_| batch.is_batch()) else {
         let note = match (batch.ending, batch.extent) {
             (Some(Ending::NoBatch { .. }), _) | (None, Extent::Rest) => NOT_A_BATCH,
@@ -53,14 +49,11 @@ pub(crate) fn batch_cells(batch: &Batch) -> [String; 9] {
     };
     let times = [overview.base_timestamp, overview.max_timestamp];
     let time = times.into_iter().flatten().find_map(explain::time);
-    let records = overview
-        .count()
-        .map_or(String::new(), |count| count.to_string());
+    let records = overview.count().map_or(String::new(), |count| count.to_string());
     let producer = match overview.batch.filter(|batch| batch.producer_id >= 0) {
-        Some(batch) => format!(
-            "{}/{}/{}",
-            batch.producer_id, batch.producer_epoch, batch.base_sequence
-        ),
+        Some(batch) => {
+            format!("{}/{}/{}", batch.producer_id, batch.producer_epoch, batch.base_sequence)
+        }
         None => String::new(),
     };
     [

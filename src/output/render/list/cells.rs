@@ -25,9 +25,7 @@ pub struct ColumnCells {
 impl ColumnCells {
     /// A formatter for `columns`, or for the default columns.
     pub fn new(columns: Option<Vec<Column>>) -> ColumnCells {
-        ColumnCells {
-            columns: columns.unwrap_or_else(default_columns),
-        }
+        ColumnCells { columns: columns.unwrap_or_else(default_columns) }
     }
 
     /// The column headings.
@@ -63,16 +61,8 @@ impl<'a> RowCells<'a> {
         index: &'a Index,
         exchange: &'a Exchange,
     ) -> Self {
-        let fields = session.map(|session| ExchangeFields {
-            session,
-            index,
-            exchange,
-        });
-        RowCells {
-            index,
-            exchange,
-            bodies: fields.map(Bodies::new),
-        }
+        let fields = session.map(|session| ExchangeFields { session, index, exchange });
+        RowCells { index, exchange, bodies: fields.map(Bodies::new) }
     }
 
     /// Appends the unpadded cell for `column`.
@@ -140,17 +130,12 @@ pub(super) fn push_exchange_number(out: &mut Vec<u8>, exchange: &Exchange, width
 #[inline(always)]
 pub(super) fn push_sizes(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
     fn size<'b>(buffer: &'b mut itoa::Buffer, message: Option<&Message>) -> &'b [u8] {
-        message
-            .map_or("-", |message| buffer.format(message.size))
-            .as_bytes()
+        message.map_or("-", |message| buffer.format(message.size)).as_bytes()
     }
     let mut buffers = (itoa::Buffer::new(), itoa::Buffer::new());
     let request = size(&mut buffers.0, exchange.request.as_ref());
     let response = size(&mut buffers.1, exchange.response.as_ref());
-    push_spaces(
-        out,
-        width.saturating_sub(request.len() + 1 + response.len()),
-    );
+    push_spaces(out, width.saturating_sub(request.len() + 1 + response.len()));
     out.extend_from_slice(request);
     out.push(b'/');
     out.extend_from_slice(response);
@@ -242,9 +227,7 @@ fn push_value(out: &mut Vec<u8>, fields: ExchangeFields<'_>, value: FieldValue<'
             push_joined(out, texts, b',', |out, text| push_escaped(out, &text));
         }
         FieldValue::Group(members) => {
-            push_joined(out, members, b' ', |out, &member| {
-                push_field(out, fields, member)
-            });
+            push_joined(out, members, b' ', |out, &member| push_field(out, fields, member));
         }
     }
 }
@@ -278,17 +261,8 @@ mod tests {
 
     #[test]
     fn endpoints_match_their_display_form() {
-        for addr in [
-            "10.0.0.255",
-            "255.255.255.255",
-            "0.0.0.0",
-            "::1",
-            "2001:db8::7",
-        ] {
-            let endpoint = Endpoint {
-                addr: addr.parse().unwrap(),
-                port: 9092,
-            };
+        for addr in ["10.0.0.255", "255.255.255.255", "0.0.0.0", "::1", "2001:db8::7"] {
+            let endpoint = Endpoint { addr: addr.parse().unwrap(), port: 9092 };
             let mut text = Vec::new();
             push_endpoint(&mut text, endpoint);
             assert_eq!(String::from_utf8(text).unwrap(), endpoint.to_string());

@@ -26,11 +26,7 @@ impl ColumnCsv {
     /// A writer for `columns`, or for the default columns.
     pub fn new(columns: Option<Vec<Column>>) -> ColumnCsv {
         let columns = columns.unwrap_or_else(default_columns);
-        ColumnCsv {
-            groups: ColumnGroup::partition(&columns),
-            columns,
-            values: ValueWriter::new(),
-        }
+        ColumnCsv { groups: ColumnGroup::partition(&columns), columns, values: ValueWriter::new() }
     }
 
     /// The header line.
@@ -47,11 +43,7 @@ impl ColumnCsv {
         index: &Index,
         exchange: &Exchange,
     ) {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let mut bodies = Bodies::new(fields);
         let mut scratch = Vec::new();
         for group in &mut self.groups {
@@ -88,10 +80,8 @@ pub(super) fn cell(json: &Json) -> String {
         Json::Bool(_) | Json::Number(_) => json.to_string(),
         Json::String(text) => csv_text(text),
         Json::Array(list) => {
-            let texts: Option<Vec<&str>> = list
-                .iter()
-                .map(|item| item.as_str().filter(|text| is_word(text)))
-                .collect();
+            let texts: Option<Vec<&str>> =
+                list.iter().map(|item| item.as_str().filter(|text| is_word(text))).collect();
             match texts {
                 Some(texts) => csv_text(&texts.join(" ")),
                 None => csv_text(&json.to_string()),

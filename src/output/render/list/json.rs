@@ -67,17 +67,9 @@ impl ColumnLine {
         let members = columns.into_iter().enumerate().map(|(idx, column)| {
             let mut prefix = vec![if idx == 0 { b'{' } else { b',' }];
             push_name(&mut prefix, &column.member);
-            Member {
-                prefix,
-                source: column.source,
-                is_optional: false,
-            }
+            Member { prefix, source: column.source, is_optional: false }
         });
-        ColumnLine {
-            members: members.collect(),
-            groups,
-            values: ValueWriter::new(),
-        }
+        ColumnLine { members: members.collect(), groups, values: ValueWriter::new() }
     }
 
     /// Appends the line of `exchange`, including the newline.
@@ -88,11 +80,7 @@ impl ColumnLine {
         index: &Index,
         exchange: &Exchange,
     ) {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let mut bodies = Bodies::new(fields);
         for group in &mut self.groups {
             let key = value_key(group.decided_by, index, exchange);
@@ -160,11 +148,7 @@ impl ExchangeJson {
         index: &Index,
         exchange: &Exchange,
     ) {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         self.0.values.push(out, fields, fields.value(field));
     }
 }
@@ -185,10 +169,7 @@ impl ValueWriter {
             push_name(&mut name, field.part());
             name
         });
-        ValueWriter {
-            nested_names: names.collect(),
-            day: None,
-        }
+        ValueWriter { nested_names: names.collect(), day: None }
     }
 
     /// Appends `value`, which is one of `fields`.
@@ -250,14 +231,8 @@ mod tests {
     #[test]
     fn times_match_the_calendar() {
         let mut writer = ValueWriter::new();
-        let mut nanos = vec![
-            0,
-            -1,
-            i64::MIN,
-            i64::MAX,
-            951_782_399_999_999_999,
-            951_782_400_000_000_000,
-        ];
+        let mut nanos =
+            vec![0, -1, i64::MIN, i64::MAX, 951_782_399_999_999_999, 951_782_400_000_000_000];
         nanos.extend((-1_000..1_000).map(|n| n * 7_777_777_777_777_777));
         for nanos in nanos {
             let mut text = Vec::new();
@@ -270,12 +245,7 @@ mod tests {
 
     #[test]
     fn cached_members_match_uncached_values() {
-        for sample in [
-            "topics.pcap",
-            "malformed.pcap",
-            "workload.pcap.zst",
-            "tls.pcapng",
-        ] {
+        for sample in ["topics.pcap", "malformed.pcap", "workload.pcap.zst", "tls.pcapng"] {
             let file = format!("{}/samples/{sample}", env!("CARGO_MANIFEST_DIR"));
             let session = Session::open(&[Input::named(file)], Options::default()).unwrap();
             session.run(&mut SchemaSummariser::new(Catalogue::current()));
@@ -297,10 +267,7 @@ mod tests {
 
     #[test]
     fn default_members_agree_with_the_field_table() {
-        let always: Vec<_> = F::ALL
-            .iter()
-            .filter(|f| f.presence() == Presence::Line)
-            .collect();
+        let always: Vec<_> = F::ALL.iter().filter(|f| f.presence() == Presence::Line).collect();
         assert_eq!(always.len(), DEFAULT_MEMBERS.len());
         for field in always {
             assert!(DEFAULT_MEMBERS.contains(field), "{}", field.name());
@@ -310,11 +277,7 @@ mod tests {
                 let name = format!("{}.{}", field.name(), member.part());
                 member.presence() == Presence::Inside && member.name() == name
             };
-            assert!(
-                field.ty().members().iter().all(is_nested),
-                "{}",
-                field.name()
-            );
+            assert!(field.ty().members().iter().all(is_nested), "{}", field.name());
             assert_eq!(F::named(field.name()), Some(field));
             assert_eq!(field as usize, idx);
         }

@@ -47,11 +47,7 @@ impl ExchangeRow {
 
     /// The row of a batch of a log segment.
     pub(crate) fn of_batch(batch_cells: Vec<String>) -> ExchangeRow {
-        ExchangeRow {
-            batch_cells,
-            has_request: true,
-            ..ExchangeRow::default()
-        }
+        ExchangeRow { batch_cells, has_request: true, ..ExchangeRow::default() }
     }
 
     /// Whether the response has a non-zero error code.
@@ -94,8 +90,7 @@ impl ExchangeRow {
     /// The cell of a default column; empty for any other field.
     pub fn text(&self, field: ExchangeField) -> &str {
         let idx = DEFAULT_COLUMNS.iter().position(|column| *column == field);
-        idx.and_then(|idx| self.cells.get(idx))
-            .map_or("", String::as_str)
+        idx.and_then(|idx| self.cells.get(idx)).map_or("", String::as_str)
     }
 
     /// Replaces the cell of a default column.

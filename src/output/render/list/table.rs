@@ -35,15 +35,8 @@ const LEGIBLE_WIDTH: usize = 12;
 
 /// Default columns to drop, in this order, when the table does not fit. Their content can mostly be
 /// inferred from the rest of the row, or seen with `show`.
-const DROPPABLE_COLUMNS: [F; 7] = [
-    F::Client,
-    F::Server,
-    F::Connection,
-    F::Bytes,
-    F::ClientId,
-    F::Date,
-    F::Time,
-];
+const DROPPABLE_COLUMNS: [F; 7] =
+    [F::Client, F::Server, F::Connection, F::Bytes, F::ClientId, F::Date, F::Time];
 
 /// Spaces between columns, normally and when the table does not fit otherwise.
 pub(super) const GAP: usize = 2;
@@ -73,10 +66,7 @@ impl ColumnTable {
             widths: columns.iter().map(|c| c.heading.width()).collect(),
             groups: ColumnGroup::partition(&columns),
             columns,
-            spacing: Spacing {
-                max_width,
-                gap: GAP,
-            },
+            spacing: Spacing { max_width, gap: GAP },
             is_chosen,
             omitted: Vec::new(),
         }
@@ -84,10 +74,7 @@ impl ColumnTable {
 
     /// A table of the default columns with the date before the time.
     pub fn dated(max_width: Option<usize>) -> ColumnTable {
-        ColumnTable {
-            is_chosen: false,
-            ..ColumnTable::new(Some(dated_columns()), max_width)
-        }
+        ColumnTable { is_chosen: false, ..ColumnTable::new(Some(dated_columns()), max_width) }
     }
 
     /// The headings of the columns that were dropped to fit the width, in table order.
@@ -143,10 +130,7 @@ impl ColumnTable {
             true => MAX_DECODED_ROWS,
             false => MAX_SAMPLED_ROWS,
         };
-        let widest = self
-            .spacing
-            .max_width
-            .map_or(MAX_COLUMN_WIDTH, |_| usize::MAX);
+        let widest = self.spacing.max_width.map_or(MAX_COLUMN_WIDTH, |_| usize::MAX);
         let mut cell = Vec::new();
         for exchange in (0..len).step_by(len / max_rows + 1).filter_map(nth) {
             let mut row = RowCells::new(session, index, &exchange);
@@ -159,13 +143,8 @@ impl ColumnTable {
         let droppable = DROPPABLE_COLUMNS.map(F::name);
         let droppable = if self.is_chosen { &[][..] } else { &droppable };
         let (columns, omitted) = (&mut self.columns, &mut self.omitted);
-        self.widths = self.spacing.fit(
-            columns,
-            &mut self.widths,
-            droppable,
-            omitted,
-            Column::is_time,
-        );
+        self.widths =
+            self.spacing.fit(columns, &mut self.widths, droppable, omitted, Column::is_time);
         // Cached cells are padded to the old widths.
         self.groups = ColumnGroup::partition(&self.columns);
     }
@@ -314,11 +293,7 @@ impl Spacing {
             }
         }
         let legible: usize = wanted.iter().map(|column| column.preferred + GAP).sum();
-        self.gap = if legible <= max_width + GAP {
-            GAP
-        } else {
-            NARROW_GAP
-        };
+        self.gap = if legible <= max_width + GAP { GAP } else { NARROW_GAP };
         let shown = fit_columns(&wanted, self.gap, max_width);
         shown.into_iter().map(|(_, width)| width).collect()
     }

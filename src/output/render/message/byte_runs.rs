@@ -109,18 +109,13 @@ fn styles(tree: &Tree, buffer: BufferId, len: usize) -> Vec<ByteStyle> {
     let mut styles = vec![ByteStyle::default(); len];
     for id in tree.nodes_in(buffer) {
         let span = tree.span(id);
-        let (Some(node), Some(run)) = (
-            tree.node(id),
-            styles.get_mut(span.at.min(len)..span.end().min(len)),
-        ) else {
+        let (Some(node), Some(run)) =
+            (tree.node(id), styles.get_mut(span.at.min(len)..span.end().min(len)))
+        else {
             continue;
         };
         // Children follow their parents, so the innermost node wins.
-        run.fill(ByteStyle {
-            node: Some(id),
-            section: node.section,
-            problem: None,
-        });
+        run.fill(ByteStyle { node: Some(id), section: node.section, problem: None });
     }
     for found in tree.problems() {
         let span = found.problem.span;
@@ -151,9 +146,7 @@ mod tests {
     use crate::protocol::wire::Span;
 
     fn heartbeat() -> Tree {
-        let bytes = [
-            0, 0, 0, 19, 0, 12, 0, 4, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 1, 0, 0,
-        ];
+        let bytes = [0, 0, 0, 19, 0, 12, 0, 4, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 1, 0, 0];
         let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
             request(Catalogue::current(), Framing::Sized, bytes, sink)
         });
@@ -175,10 +168,7 @@ mod tests {
         let GridRow::Bytes { runs, .. } = &rows[0] else {
             panic!("{rows:?}");
         };
-        assert_eq!(
-            (runs[0].hex.as_str(), runs[0].text.as_str()),
-            ("00 00 00 13", "....")
-        );
+        assert_eq!((runs[0].hex.as_str(), runs[0].text.as_str()), ("00 00 00 13", "...."));
     }
 
     #[test]

@@ -68,9 +68,7 @@ mod tests {
 
     #[test]
     fn counts_repeated_error_codes() {
-        let plan = Catalogue::current()
-            .plan("DeleteTopicsResponse", 0)
-            .unwrap();
+        let plan = Catalogue::current().plan("DeleteTopicsResponse", 0).unwrap();
         let mut bytes = vec![0, 0, 0, 3];
         for _ in 0..3 {
             bytes.extend([0, 1, b't', 0, 73]);
@@ -83,9 +81,6 @@ mod tests {
         assert_eq!((found[0].code, found[0].count), (ErrorCode(73), 3));
         // Each one is also a problem, because version 0 cannot return this code.
         assert_eq!(tree.problems().len(), 3);
-        assert_eq!(
-            tree.problem_path(&tree.problems()[1]),
-            "Responses[1].ErrorCode"
-        );
+        assert_eq!(tree.problem_path(&tree.problems()[1]), "Responses[1].ErrorCode");
     }
 }

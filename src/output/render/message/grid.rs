@@ -132,9 +132,7 @@ pub const UNCAPTURED_BYTE: &str = "--";
 /// The section of every byte of one buffer.
 pub fn sections(tree: &Tree, buffer: BufferId) -> Vec<Section> {
     let buffers = tree.buffers();
-    let len = buffers
-        .get(usize::from(buffer.0))
-        .map_or(0, |buffer| buffer.bytes.len());
+    let len = buffers.get(usize::from(buffer.0)).map_or(0, |buffer| buffer.bytes.len());
     sections_up_to(tree, buffer, len)
 }
 

@@ -93,15 +93,9 @@ fn decompressed(
         };
         let (id, size) = (BufferId(number), buffer.bytes.len());
         let source = range(source);
-        writeln!(
-            out,
-            "\nbuffer {number}: {size} bytes, decompressed from {source}"
-        )?;
+        writeln!(out, "\nbuffer {number}: {size} bytes, decompressed from {source}")?;
         if size > MAX_GRID_BYTES && truncation != Truncation::Wide {
-            writeln!(
-                out,
-                "more than {MAX_GRID_BYTES} bytes; use --wide to show them"
-            )?;
+            writeln!(out, "more than {MAX_GRID_BYTES} bytes; use --wide to show them")?;
             continue;
         }
         let shown = size.min(budget);

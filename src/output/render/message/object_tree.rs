@@ -24,15 +24,8 @@ pub fn object_tree(
     if tree.is_empty() {
         return Ok(());
     }
-    let mut rows = TreeWriter {
-        tree,
-        wording,
-        truncation,
-        palette,
-        out,
-        buffered: Vec::new(),
-        widths: None,
-    };
+    let mut rows =
+        TreeWriter { tree, wording, truncation, palette, out, buffered: Vec::new(), widths: None };
     rows.visit(NodeId::ROOT, "", None)?;
     let shown = rows.buffered.len();
     match rows.widths {
@@ -135,10 +128,7 @@ struct LineWriter<'o, W> {
 
 impl<'o, W: fmt::Write> LineWriter<'o, W> {
     fn new(out: &'o mut W) -> Self {
-        LineWriter {
-            out,
-            pending_spaces: 0,
-        }
+        LineWriter { out, pending_spaces: 0 }
     }
 
     fn pad(&mut self, columns: usize) {
@@ -147,8 +137,7 @@ impl<'o, W: fmt::Write> LineWriter<'o, W> {
 
     fn text(&mut self, text: &str, width: usize, style: anstyle::Style) -> fmt::Result {
         if !text.is_empty() {
-            self.out
-                .write_str(&iter::repeat_n(' ', self.pending_spaces).collect::<String>())?;
+            self.out.write_str(&iter::repeat_n(' ', self.pending_spaces).collect::<String>())?;
             write!(self.out, "{style}{text}{style:#}")?;
             self.pending_spaces = 0;
         }
@@ -171,23 +160,13 @@ mod tests {
         let (tree, ()) = Builder::build(vec![1], |_, sink| {
             sink.enter(&node("all"), BufferId::FRAME, 0);
             let span = Span::new(BufferId::FRAME, 0, 1);
-            let node = Node {
-                about,
-                ..node("one")
-            };
+            let node = Node { about, ..node("one") };
             sink.value(&node, Value::Int8(1), span);
             sink.leave(1);
         });
         let line = |truncation| {
             let mut text = String::new();
-            object_tree(
-                &mut text,
-                &tree,
-                Wording::Counted,
-                truncation,
-                Palette::Plain,
-            )
-            .unwrap();
+            object_tree(&mut text, &tree, Wording::Counted, truncation, Palette::Plain).unwrap();
             text.lines().last().unwrap().to_owned()
         };
         let (short, wide) = (line(Truncation::Short), line(Truncation::Wide));
@@ -229,14 +208,7 @@ mod tests {
         });
         let text = |truncation| {
             let mut text = String::new();
-            object_tree(
-                &mut text,
-                &tree,
-                Wording::Counted,
-                truncation,
-                Palette::Plain,
-            )
-            .unwrap();
+            object_tree(&mut text, &tree, Wording::Counted, truncation, Palette::Plain).unwrap();
             text
         };
         let wide = text(Truncation::Wide);

@@ -66,9 +66,7 @@ fn caret(out: &mut impl Write, tree: &Tree, span: Span, columns: Option<usize>) 
     let Some(buffer) = tree.buffers().get(usize::from(span.buffer.0)) else {
         return Ok(());
     };
-    let n_fitting = columns.map_or(usize::MAX, |columns| {
-        columns.saturating_sub(LABEL_WIDTH) / 3
-    });
+    let n_fitting = columns.map_or(usize::MAX, |columns| columns.saturating_sub(LABEL_WIDTH) / 3);
     let context = CONTEXT_BYTES.min(n_fitting / 4);
     let from = span.at.saturating_sub(context);
     let marked = span.len.min(MAX_MARKED_BYTES).min(n_fitting - 2 * context);

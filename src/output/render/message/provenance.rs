@@ -14,16 +14,10 @@ use crate::source::session::{Origin, ReassembledMessage, Session};
 pub fn text(out: &mut impl Write, session: &Session, message: &ReassembledMessage) -> fmt::Result {
     let has_several_files = session.capture().names().nth(1).is_some();
     let in_file = if has_several_files { "in file   " } else { "" };
-    writeln!(
-        out,
-        "\nbytes        packet    {in_file}time                         offset in file"
-    )?;
+    writeln!(out, "\nbytes        packet    {in_file}time                         offset in file")?;
     for origin in &message.origins {
-        let range = format!(
-            "{:04x}-{:04x}",
-            origin.range.start,
-            origin.range.end.saturating_sub(1)
-        );
+        let range =
+            format!("{:04x}-{:04x}", origin.range.start, origin.range.end.saturating_sub(1));
         write!(out, "{range:<11}  {:<8}  ", origin.packet)?;
         if has_several_files {
             write!(out, "{:<8}  ", origin.packet_in_file)?;
@@ -42,12 +36,7 @@ pub fn text(out: &mut impl Write, session: &Session, message: &ReassembledMessag
         }
     }
     for gap in &message.missing {
-        writeln!(
-            out,
-            "{:04x}-{:04x}    not captured",
-            gap.start,
-            gap.end.saturating_sub(1)
-        )?;
+        writeln!(out, "{:04x}-{:04x}    not captured", gap.start, gap.end.saturating_sub(1))?;
     }
     for comment in comments(session, message) {
         let text = escape_str(&comment.text);
@@ -145,10 +134,12 @@ fn comments(session: &Session, message: &ReassembledMessage) -> Vec<Comment> {
         }
         last = origin.packet;
         let annotation = session.capture().annotation(origin.header);
-        on_packets.extend(annotation.packet.into_iter().map(|text| Comment {
-            subject: Subject::Packet(origin.packet),
-            text,
-        }));
+        on_packets.extend(
+            annotation
+                .packet
+                .into_iter()
+                .map(|text| Comment { subject: Subject::Packet(origin.packet), text }),
+        );
         let interface = annotation.interface.into_iter();
         let section = annotation.section.into_iter();
         let others = interface

@@ -119,10 +119,7 @@ impl Widths {
         };
         let text = &row.columns;
         let mut cells = Cells {
-            name: (
-                text.name.as_str().into(),
-                self.name.saturating_sub(branch.len()),
-            ),
+            name: (text.name.as_str().into(), self.name.saturating_sub(branch.len())),
             branch,
             ty: self.ty.map_or(("", 0), |width| (text.ty.as_ref(), width)),
             value: (value_text(row, self.ty.is_some()), self.value),
@@ -153,9 +150,7 @@ impl Cells<'_> {
     /// needs the space before that.
     fn squeeze(&mut self, room: usize, aligned: usize, length_note_len: usize) {
         // The same limit for every row, so that a deeper row never starts further left.
-        let for_branch = room
-            .saturating_sub(MIN_VALUE_WIDTH + MIN_NAME_WIDTH)
-            .max(room / 5);
+        let for_branch = room.saturating_sub(MIN_VALUE_WIDTH + MIN_NAME_WIDTH).max(room / 5);
         let excess = self.branch.len().saturating_sub(for_branch);
         self.branch.to_mut().drain(..excess);
         let for_name = room.saturating_sub(self.value.0.width().min(MIN_VALUE_WIDTH));

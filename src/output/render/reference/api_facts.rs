@@ -13,11 +13,7 @@ const LINE_WIDTH: usize = 96;
 /// Describes a version's change, followed by the source of that information.
 pub fn version_fact(fact: &VersionFact) -> String {
     let source = fact.source();
-    if source.is_empty() {
-        fact.what.clone()
-    } else {
-        format!("{} ({source})", fact.what)
-    }
+    if source.is_empty() { fact.what.clone() } else { format!("{} ({source})", fact.what) }
 }
 
 /// Writes the sections for a given terminal.
@@ -29,10 +25,7 @@ pub(crate) struct Prose {
 
 impl Prose {
     pub(crate) fn new(truncation: Truncation, palette: Palette) -> Prose {
-        Prose {
-            columns: fitted_width(truncation),
-            palette,
-        }
+        Prose { columns: fitted_width(truncation), palette }
     }
 
     /// Writes the purpose of an API, its callers and the releases that added or removed it.
@@ -44,18 +37,8 @@ impl Prose {
         writeln!(out, "{title}What is {api}?{title:#}\n")?;
         self.paragraph(out, &facts.purpose)?;
         let mut rows = vec![("Called by", facts.callers.join(", "))];
-        rows.extend(
-            facts
-                .since
-                .clone()
-                .map(|release| ("Since", format!("Kafka {release}"))),
-        );
-        rows.extend(
-            facts
-                .removed
-                .clone()
-                .map(|release| ("Removed", format!("Kafka {release}"))),
-        );
+        rows.extend(facts.since.clone().map(|release| ("Since", format!("Kafka {release}"))));
+        rows.extend(facts.removed.clone().map(|release| ("Removed", format!("Kafka {release}"))));
         let kips = facts.kips.iter();
         rows.extend(kips.map(|fact| ("", format!("KIP-{} {}", fact.kip, fact.what))));
         if !facts.kips.is_empty()

@@ -32,12 +32,7 @@ fn list(items: &[Json], indent: usize) -> String {
         .filter_map(Json::as_object)
         .map(|object| format!("{:indent$}{}", "", field(object, indent)))
         .collect();
-    format!(
-        "[\n{}\n{:close$}]",
-        items.join(",\n"),
-        "",
-        close = indent - 2
-    )
+    format!("[\n{}\n{:close$}]", items.join(",\n"), "", close = indent - 2)
 }
 
 /// One field: layout attributes on the first line, then its description and nested fields.

@@ -101,10 +101,7 @@ fn write_page(
             Direction::Request => (request, request_header_version(request, page.version)),
             Direction::Response => (response, response_header_version(response, page.version)),
         };
-        let size = tree
-            .buffers()
-            .first()
-            .map_or(0, |buffer| buffer.bytes.len());
+        let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
         let name = match direction {
             Direction::Request => "Request",
             Direction::Response => "Response",
@@ -139,12 +136,7 @@ fn write_appendix(out: &mut String, page: &Page, prose: Prose, palette: Palette)
     for (direction, _) in &page.trees {
         writeln!(out)?;
         let diagram = WireDiagram::of_message(page.catalogue, page.api, *direction, page.version);
-        wire_text(
-            out,
-            &diagram.unwrap_or_default(),
-            Nesting::Labelled,
-            palette,
-        )?;
+        wire_text(out, &diagram.unwrap_or_default(), Nesting::Labelled, palette)?;
     }
     writeln!(out, "\n{title}Schema & Example{title:#}")?;
     for (direction, _) in &page.trees {

@@ -39,18 +39,12 @@ struct Indent {
     close: usize,
 }
 
-const TOP: Indent = Indent {
-    fields: 2,
-    close: 0,
-};
+const TOP: Indent = Indent { fields: 2, close: 0 };
 
 impl Indent {
     /// The indentation of a nested struct.
     fn inner(self) -> Indent {
-        Indent {
-            fields: self.fields + 4,
-            close: self.fields,
-        }
+        Indent { fields: self.fields + 4, close: self.fields }
     }
 }
 
@@ -135,11 +129,7 @@ mod tests {
                 let value = example(plan);
                 let mut text = String::new();
                 value_notation(&mut text, plan, &value).unwrap();
-                assert_eq!(
-                    serde_json::from_str::<Json>(&text).unwrap(),
-                    value,
-                    "{text}"
-                );
+                assert_eq!(serde_json::from_str::<Json>(&text).unwrap(), value, "{text}");
             }
         }
     }
@@ -147,9 +137,7 @@ mod tests {
     #[test]
     fn marks_nullable_fields() {
         let api = ApiKey::parse("CreatePartitions").unwrap();
-        let plan = Catalogue::current()
-            .api_plan(api, Direction::Request, 3)
-            .unwrap();
+        let plan = Catalogue::current().api_plan(api, Direction::Request, 3).unwrap();
         let mut text = String::new();
         schema_notation(&mut text, plan).unwrap();
         assert_eq!(

@@ -39,9 +39,7 @@ pub struct PlanPair {
 impl PlanPair {
     /// The encodings of the two versions.
     pub fn encodings(&self) -> [Encoding; 2] {
-        let definition = Catalogue::current()
-            .definition(self.to.name)
-            .and_then(Result::ok);
+        let definition = Catalogue::current().definition(self.to.name).and_then(Result::ok);
         [self.from, self.to].map(|plan| Encoding {
             header: definition.and_then(|definition| {
                 Some(match self.direction? {
@@ -89,13 +87,7 @@ impl VersionDiff {
                 })
             })
             .collect();
-        VersionDiff {
-            api: ApiKey::parse(&title),
-            title,
-            from,
-            to,
-            sides,
-        }
+        VersionDiff { api: ApiKey::parse(&title), title, from, to, sides }
     }
 
     /// The difference between two versions of an API.
@@ -136,11 +128,7 @@ impl VersionDiff {
     ) -> fmt::Result {
         let bold = palette.title();
         let shows = |part| only.is_none_or(|only| only == part);
-        writeln!(
-            out,
-            "{bold}{} v{} -> v{}{bold:#}",
-            self.title, self.from, self.to
-        )?;
+        writeln!(out, "{bold}{} v{} -> v{}{bold:#}", self.title, self.from, self.to)?;
         for side in self.sides.iter().filter(|_| shows(VersionDiffPart::Fields)) {
             let [from, to] = side.encodings();
             writeln!(out, "\n{bold}{}{bold:#}", side.to.name)?;
@@ -194,16 +182,9 @@ impl VersionDiff {
             return Ok(());
         };
         let bold = palette.title();
-        writeln!(
-            out,
-            "\n{bold}Byte layout of the smallest {}{bold:#}",
-            side.to.name
-        )?;
+        writeln!(out, "\n{bold}Byte layout of the smallest {}{bold:#}", side.to.name)?;
         let title = |version: i16, tree: &Tree| {
-            let size = tree
-                .buffers()
-                .first()
-                .map_or(0, |buffer| buffer.bytes.len());
+            let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());
             format!("v{version}, {size} bytes")
         };
         fitted_side_by_side_text(
@@ -271,10 +252,7 @@ impl VersionDiff {
 
     /// The error codes whose meaning changed in those versions.
     pub fn notes(&self) -> impl Iterator<Item = &'static VersionNote> {
-        self.api
-            .into_iter()
-            .flat_map(version_notes_of)
-            .filter(|note| self.spans(note.since))
+        self.api.into_iter().flat_map(version_notes_of).filter(|note| self.spans(note.since))
     }
 
     fn spans(&self, version: i16) -> bool {
@@ -306,10 +284,7 @@ fn put_pair(line: &mut Map<String, Json>, pair: &LocationPair) {
         Some(placed) => json!({ "offset": placed.span.at, "size": placed.span.len }),
         None => Json::Null,
     };
-    line.insert(
-        "path".into(),
-        path.map(|placed| placed.path.as_str()).into(),
-    );
+    line.insert("path".into(), path.map(|placed| placed.path.as_str()).into());
     line.insert("from".into(), place(&pair.from));
     line.insert("to".into(), place(&pair.to));
 }

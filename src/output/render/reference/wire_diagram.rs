@@ -165,12 +165,7 @@ impl WireDiagram {
         if plan.flexible {
             fields.push(WireField::tagged());
         }
-        self.groups.push(WireGroup {
-            title,
-            name: plan.name,
-            depth,
-            fields,
-        });
+        self.groups.push(WireGroup { title, name: plan.name, depth, fields });
         for (plan, section) in inner {
             self.structure(plan, section, depth + 1, None);
         }
@@ -179,11 +174,7 @@ impl WireDiagram {
 
 impl WireField {
     fn new(section: Section, name: &str, ty: &str) -> WireField {
-        WireField {
-            section,
-            name: name.to_owned(),
-            ty: ty.to_owned(),
-        }
+        WireField { section, name: name.to_owned(), ty: ty.to_owned() }
     }
 
     /// The words that introduce the struct inside this field, if it has one.

@@ -55,11 +55,7 @@ pub fn changes_text(out: &mut impl Write, changes: &[Change], palette: Palette) 
             (None, None) => continue,
         };
         let style = mark_style(mark, palette);
-        writeln!(
-            out,
-            "  {style}{mark} {:<width$}{style:#}  {type_text}",
-            change.path
-        )?;
+        writeln!(out, "  {style}{mark} {:<width$}{style:#}  {type_text}", change.path)?;
     }
     Ok(())
 }
@@ -136,13 +132,7 @@ pub(crate) fn fitted_side_by_side_text(
     const N_BYTES: usize = 4;
     const WIDTH: usize = 5 + 2 * N_BYTES + 2;
     let mut full = String::new();
-    side_by_side_text(
-        &mut full,
-        [from, to],
-        [first, second],
-        pairs,
-        Palette::Plain,
-    )?;
+    side_by_side_text(&mut full, [from, to], [first, second], pairs, Palette::Plain)?;
     let overflows = |columns: &usize| full.lines().any(|line| line.len() > *columns);
     let Some(columns) = columns.filter(overflows) else {
         return side_by_side_text(out, [from, to], [first, second], pairs, palette);
@@ -185,11 +175,7 @@ fn mark_of(pair: &LocationPair) -> char {
 /// The offset and first bytes of a leaf.
 fn offset_and_hex(tree: &Tree, placed: &FieldLocation, n_bytes: usize) -> String {
     let bytes = tree.masked(placed.span);
-    let mut hex: String = bytes
-        .iter()
-        .take(n_bytes)
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
+    let mut hex: String = bytes.iter().take(n_bytes).map(|byte| format!("{byte:02x}")).collect();
     if bytes.len() > n_bytes {
         hex.push_str("..");
     }
@@ -206,12 +192,8 @@ pub fn differences_text(
     palette: Palette,
 ) -> fmt::Result {
     for difference in list {
-        let DifferenceText {
-            path,
-            was,
-            is,
-            range,
-        } = DifferenceText::new([from, to], difference, truncation);
+        let DifferenceText { path, was, is, range } =
+            DifferenceText::new([from, to], difference, truncation);
         let (mark, text) = match (was, is) {
             (Some(was), Some(is)) => ('~', format!("{was} -> {is}")),
             (Some(was), None) => ('-', was),
@@ -219,10 +201,7 @@ pub fn differences_text(
             (None, None) => continue,
         };
         let (style, dim) = (mark_style(mark, palette), palette.dim());
-        writeln!(
-            out,
-            "{style}{mark} {path}{style:#}  {text}  {dim}{range}{dim:#}"
-        )?;
+        writeln!(out, "{style}{mark} {path}{style:#}  {text}  {dim}{range}{dim:#}")?;
     }
     Ok(())
 }
@@ -253,12 +232,7 @@ impl DifferenceText {
             (None, None) => Default::default(),
         };
         let [was, is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
-        DifferenceText {
-            path,
-            was,
-            is,
-            range,
-        }
+        DifferenceText { path, was, is, range }
     }
 }
 
@@ -270,11 +244,7 @@ fn described(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<(String,
         let first = tree.children(id).find(|&child| tree.value(child).is_some());
         let first = first.and_then(|child| node_text(tree, child, Wording::Counted, truncation));
         if let Some(first) = first {
-            described.value = Some(format!(
-                "{} {}",
-                first.name,
-                first.value.unwrap_or_default()
-            ));
+            described.value = Some(format!("{} {}", first.name, first.value.unwrap_or_default()));
         }
     }
     let path = match tree.path(id) {
@@ -302,9 +272,7 @@ pub(crate) fn fitted_facts_text(
 ) -> fmt::Result {
     const LABEL_WIDTH: usize = 5;
     const LINE_WIDTH: usize = 90;
-    let available = columns.map_or(LINE_WIDTH, |columns| {
-        columns.saturating_sub(LABEL_WIDTH + 2)
-    });
+    let available = columns.map_or(LINE_WIDTH, |columns| columns.saturating_sub(LABEL_WIDTH + 2));
     for (label, text) in facts {
         let mut label = label.as_str();
         for line in wrap(text, available.min(LINE_WIDTH)) {

@@ -45,9 +45,7 @@ fn limits(coverage: &Coverage) -> Vec<String> {
         let ids = Vec::from_iter(coverage.unseen_brokers.iter().take(5).map(i32::to_string));
         let ids = (ids.len() == n_unseen).then(|| format!(" ({})", ids.join(", ")));
         let brokers = counted(n_unseen, "broker") + &ids.unwrap_or_default();
-        limits.push(format!(
-            "the partitions and groups of {brokers} without traffic"
-        ));
+        limits.push(format!("the partitions and groups of {brokers} without traffic"));
     } else if coverage.n_listed_brokers == 0 {
         limits.push("leader changes, and whether other brokers exist".to_owned());
     }
@@ -57,17 +55,12 @@ fn limits(coverage: &Coverage) -> Vec<String> {
     }
     if coverage.n_one_sided_connections > 0 {
         let connections = counted(coverage.n_one_sided_connections, "connection");
-        limits.push(format!(
-            "waits and errors on {connections} captured in one direction"
-        ));
+        limits.push(format!("waits and errors on {connections} captured in one direction"));
     }
     if coverage.n_missing_bytes > 0 {
         limits.push("the messages in the missing bytes".to_owned());
     }
-    if coverage
-        .period
-        .is_some_and(|(start, end)| end.saturating_sub(start) < LONGEST_RULE)
-    {
+    if coverage.period.is_some_and(|(start, end)| end.saturating_sub(start) < LONGEST_RULE) {
         limits.push("timeouts that are longer than the capture".to_owned());
     }
     limits

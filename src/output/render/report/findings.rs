@@ -43,12 +43,7 @@ pub fn findings_text(
 
 fn line(out: &mut impl Write, finding: &Finding, palette: Palette, text: &str) -> fmt::Result {
     let style = palette.severity(finding.severity);
-    writeln!(
-        out,
-        "{style}{}{style:#} [{}] {text}",
-        finding.severity.name(),
-        finding.kind.name()
-    )
+    writeln!(out, "{style}{}{style:#} [{}] {text}", finding.severity.name(), finding.kind.name())
 }
 
 /// Describes one occurrence, with `detail` if it has none of its own.
@@ -91,20 +86,10 @@ pub(super) fn locations(occurrences: &[Occurrence], count: u64) -> String {
     };
     let by_kind = [
         ("batch", "batches", numbers(|seen| seen.batch)),
-        (
-            "exchange",
-            "exchanges",
-            numbers(|seen| seen.n.map(u64::from)),
-        ),
-        (
-            "connection",
-            "connections",
-            numbers(|seen| seen.connection.map(u64::from)),
-        ),
+        ("exchange", "exchanges", numbers(|seen| seen.n.map(u64::from))),
+        ("connection", "connections", numbers(|seen| seen.connection.map(u64::from))),
     ];
-    let first_nonempty = by_kind
-        .into_iter()
-        .find(|(.., numbers)| !numbers.is_empty());
+    let first_nonempty = by_kind.into_iter().find(|(.., numbers)| !numbers.is_empty());
     let (singular, plural, numbers) = first_nonempty.unwrap_or_default();
     let texts: Vec<String> = numbers.iter().map(u64::to_string).collect();
     let is_truncated = count > occurrences.len() as u64;
@@ -132,11 +117,8 @@ pub(super) fn severity_counts(severities: impl Iterator<Item = Severity> + Clone
         let of = severities.clone().filter(|&other| other == severity);
         (of.count(), severity.name())
     });
-    let texts: Vec<String> = counts
-        .into_iter()
-        .filter(|&(n, _)| n > 0)
-        .map(|(n, name)| counted(n, name))
-        .collect();
+    let texts: Vec<String> =
+        counts.into_iter().filter(|&(n, _)| n > 0).map(|(n, name)| counted(n, name)).collect();
     texts.join(", ")
 }
 

@@ -56,9 +56,8 @@ pub(crate) fn entries_text<'e>(
         let place = telling.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
         for (label, text) in entry_details(entry) {
             let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
-            for (name, text) in [(label.name(), &text)]
-                .into_iter()
-                .chain(see.map(|place| ("see", place)))
+            for (name, text) in
+                [(label.name(), &text)].into_iter().chain(see.map(|place| ("see", place)))
             {
                 let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
                 paragraph(out, &label, 12, text, width)?;
@@ -84,13 +83,7 @@ pub(crate) fn entries_text<'e>(
             let notes = counted(entries.iter().filter(is_folded).count(), "note");
             let text = format!("[routine] {parts} ({notes}, listed by --all)");
             let (name, style) = (Severity::Note.name(), palette.severity(Severity::Note));
-            paragraph(
-                out,
-                &format!("{style}{name}{style:#} "),
-                name.len() + 1,
-                &text,
-                width,
-            )
+            paragraph(out, &format!("{style}{name}{style:#} "), name.len() + 1, &text, width)
         }
         None => Ok(()),
     }
@@ -100,11 +93,9 @@ pub(crate) fn entries_text<'e>(
 fn place_text(piece: &Evidence, place: &Place) -> String {
     let numbered = |noun, n: Option<u32>| n.map(|n| format!("{noun} {n}"));
     let parts = match place {
-        Place::Field { side, path } => [
-            numbered("exchange", piece.n),
-            Some(side.name().to_owned()),
-            Some(path.clone()),
-        ],
+        Place::Field { side, path } => {
+            [numbered("exchange", piece.n), Some(side.name().to_owned()), Some(path.clone())]
+        }
         Place::Segment { packet } => [
             Some(format!("packet {packet}")),
             numbered("connection", piece.connection),
@@ -144,10 +135,7 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
         // The description of an error code is long and adds nothing to its cause.
         let text = match finding.kind {
             Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
-            _ => format!(
-                "[{kind}] {subject}: {}{locations}",
-                escape_unquoted(&finding.detail)
-            ),
+            _ => format!("[{kind}] {subject}: {}{locations}", escape_unquoted(&finding.detail)),
         };
         (DetailLabel::Symptom, text)
     });
@@ -162,22 +150,16 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
         details.push((DetailLabel::Symptom, text));
     }
     details.extend(findings);
-    details.push((
-        DetailLabel::Fix,
-        escape_unquoted(&incident.advice).to_string(),
-    ));
+    details.push((DetailLabel::Fix, escape_unquoted(&incident.advice).to_string()));
     details
 }
 
 /// Lists the first periods, e.g. `08:13:24.102 to 08:13:30.311, 08:13:41.007 to 08:13:47.120`.
 fn periods_text(periods: &[(i64, i64)]) -> Option<String> {
-    let listed = periods
-        .iter()
-        .take(LISTED_PERIODS)
-        .map(|&(start, end)| match start == end {
-            true => time_of_day(start),
-            false => format!("{} to {}", time_of_day(start), time_of_day(end)),
-        });
+    let listed = periods.iter().take(LISTED_PERIODS).map(|&(start, end)| match start == end {
+        true => time_of_day(start),
+        false => format!("{} to {}", time_of_day(start), time_of_day(end)),
+    });
     let listed = Vec::from_iter(listed).join(", ");
     let &(_, end) = periods.last()?;
     Some(match periods.len().saturating_sub(LISTED_PERIODS) {
@@ -242,21 +224,12 @@ fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent
         evidence.len() as u64,
         &kept,
     );
-    let Scope {
-        client_ids,
-        topics,
-        groups,
-        transactional_ids,
-        brokers,
-    } = &incident.scope;
+    let Scope { client_ids, topics, groups, transactional_ids, brokers } = &incident.scope;
     let figures = incident.figures.iter();
-    let figures: Map<String, Json> = figures
-        .map(|&(name, value)| (name.to_owned(), value.into()))
-        .collect();
+    let figures: Map<String, Json> =
+        figures.map(|&(name, value)| (name.to_owned(), value.into())).collect();
     let symptoms = incident.symptoms.iter();
-    let symptoms: Vec<Json> = symptoms
-        .map(|seen| incident_json(seen, places, extent))
-        .collect();
+    let symptoms: Vec<Json> = symptoms.map(|seen| incident_json(seen, places, extent)).collect();
     let periods = incident
         .periods()
         .into_iter()

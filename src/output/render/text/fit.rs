@@ -31,9 +31,7 @@ pub(crate) fn fit_columns(
         });
         widths.sum::<usize>().saturating_sub(gap)
     };
-    while let Some(&(idx, next)) = shown
-        .iter()
-        .max_by_key(|(_, it)| (it.hide_rank, it.is_optional))
+    while let Some(&(idx, next)) = shown.iter().max_by_key(|(_, it)| (it.hide_rank, it.is_optional))
         && next.hide_rank > 0
         && shown.len() > 1
         && total(&shown, next.is_optional) > available

@@ -94,10 +94,7 @@ mod tests {
         let mut line = Vec::new();
         write_json(&mut line, &text).unwrap();
         let line = String::from_utf8(line).unwrap();
-        assert_eq!(
-            line,
-            "\"a\\u001b\\u007f\\u009b\\u202e\\udb40\\udc01日本\\\"\\\\\""
-        );
+        assert_eq!(line, "\"a\\u001b\\u007f\\u009b\\u202e\\udb40\\udc01日本\\\"\\\\\"");
         assert_eq!(serde_json::from_str::<String>(&line).unwrap(), text);
     }
 }

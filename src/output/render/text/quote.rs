@@ -62,11 +62,7 @@ pub(in crate::output::render) fn markdown_code(text: &str) -> String {
 /// Writes `text` as a fenced code block, with a fence longer than any backtick run in it.
 pub(in crate::output::render) fn markdown_block(out: &mut dyn Write, text: &str) -> fmt::Result {
     let fence = "`".repeat((longest_run(text, '`') + 1).max(3));
-    let end = if text.is_empty() || text.ends_with('\n') {
-        ""
-    } else {
-        "\n"
-    };
+    let end = if text.is_empty() || text.ends_with('\n') { "" } else { "\n" };
     writeln!(out, "{fence}text\n{text}{end}{fence}")
 }
 
@@ -75,9 +71,7 @@ pub(in crate::output::render) fn markdown_block(out: &mut dyn Write, text: &str)
 pub fn csv_text(text: &str) -> String {
     let text = visible(text).replace('\n', "\\n");
     // Some spreadsheets also accept the full-width forms.
-    let signs = [
-        '=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}',
-    ];
+    let signs = ['=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}'];
     // Where the list separator is a semicolon, a cell starts after each one, despite the quotes.
     let cells = text.split(';').enumerate().map(|(idx, cell)| {
         let start = match idx {
@@ -139,10 +133,7 @@ mod tests {
     #[test]
     fn markup_cannot_end_an_element_or_attribute() {
         for (text, html) in [
-            (
-                "<script>alert(1)</script>",
-                "&lt;script&gt;alert(1)&lt;/script&gt;",
-            ),
+            ("<script>alert(1)</script>", "&lt;script&gt;alert(1)&lt;/script&gt;"),
             ("\" onload=\"x", "&quot; onload=&quot;x"),
             ("' onload='x", "&#39; onload=&#39;x"),
             ("]]>&lt;!--", "]]&gt;&amp;lt;!--"),

@@ -16,11 +16,7 @@ pub(crate) fn reflowed<W: Write>(
     truncation: Truncation,
     write: impl FnOnce(&mut Reflow<'_, W>) -> fmt::Result,
 ) -> fmt::Result {
-    let mut reflow = Reflow {
-        out,
-        columns: fitted_width(truncation),
-        line: String::new(),
-    };
+    let mut reflow = Reflow { out, columns: fitted_width(truncation), line: String::new() };
     write(&mut reflow)?;
     reflow.flush()
 }

@@ -13,11 +13,7 @@ use crate::protocol::schema::{
 const HEADERS: [(Direction, i16, &str); 5] = [
     (Direction::Request, 2, "the request is flexible"),
     (Direction::Request, 1, "the request is not flexible"),
-    (
-        Direction::Request,
-        0,
-        "only ControlledShutdown v0, which predates client ids",
-    ),
+    (Direction::Request, 0, "only ControlledShutdown v0, which predates client ids"),
     (Direction::Response, 1, "the response is flexible"),
     (
         Direction::Response,
@@ -38,12 +34,7 @@ pub(super) fn section(out: &mut String, map: &SiteMap) -> fmt::Result {
     open_table(
         out,
         "Header versions",
-        &[
-            "Message",
-            "Header",
-            "When",
-            "APIs using it in their latest version",
-        ],
+        &["Message", "Header", "When", "APIs using it in their latest version"],
     )?;
     for (direction, version, when) in HEADERS {
         let name = format!("{}Header", direction.suffix());
@@ -92,13 +83,7 @@ fn diagrams(out: &mut String, map: &SiteMap) -> fmt::Result {
         };
         // Only the header; bodies have their own pages.
         let groups = diagram.groups.into_iter().take(1).collect();
-        wire(
-            out,
-            &WireDiagram {
-                groups,
-                remarks: Vec::new(),
-            },
-        )?;
+        wire(out, &WireDiagram { groups, remarks: Vec::new() })?;
     }
     Ok(())
 }

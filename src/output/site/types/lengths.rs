@@ -45,10 +45,7 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
             if idx > 0 {
                 write!(out, "</td><td>")?;
             }
-            hex(
-                out,
-                &[(Section::Frame, length), (Section::Request, content)],
-            )?;
+            hex(out, &[(Section::Frame, length), (Section::Request, content)])?;
         }
         writeln!(out, "</td></tr>")?;
     }
@@ -64,21 +61,11 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
 }
 
 fn rows() -> Vec<Example> {
-    let row = |ty, value, width, content| Example {
-        ty,
-        value,
-        width,
-        content,
-    };
+    let row = |ty, value, width, content| Example { ty, value, width, content };
     let numbers = [1i32, 2].map(i32::to_be_bytes).concat();
     let text = b"orders".to_vec();
     vec![
-        row(
-            "string",
-            "\"orders\"",
-            2,
-            Content::Counted(text.len(), text),
-        ),
+        row("string", "\"orders\"", 2, Content::Counted(text.len(), text)),
         row("string", "\"\"", 2, Content::Counted(0, Vec::new())),
         row("string", "null", 2, Content::Null),
         row("bytes", "ca fe", 4, Content::Counted(2, vec![0xca, 0xfe])),
@@ -96,9 +83,7 @@ fn lengths(row: &Example) -> (Vec<u8>, Vec<u8>, &[u8]) {
         Content::Counted(count, bytes) => (Some(*count), bytes),
     };
     let mut classic = Writer::default();
-    let number = count
-        .and_then(|count| i16::try_from(count).ok())
-        .unwrap_or(-1);
+    let number = count.and_then(|count| i16::try_from(count).ok()).unwrap_or(-1);
     match row.width {
         2 => classic.i16(number),
         _ => classic.i32(i32::from(number)),

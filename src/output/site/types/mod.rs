@@ -16,19 +16,11 @@ use super::{
 use crate::output::render::{Markup, html::page::PageAssets};
 
 /// A section's anchor, title and rendering function.
-type Section = (
-    &'static str,
-    &'static str,
-    fn(&mut String, &SiteMap) -> fmt::Result,
-);
+type Section = (&'static str, &'static str, fn(&mut String, &SiteMap) -> fmt::Result);
 
 const SECTIONS: [Section; 6] = [
     ("numbers", "Fixed-size types", numbers::section),
-    (
-        "lengths",
-        "Strings, bytes, arrays, structs",
-        lengths::section,
-    ),
+    ("lengths", "Strings, bytes, arrays, structs", lengths::section),
     ("varints", "Varints", varints::section),
     ("tagged", "Tagged fields", tags::section),
     ("headers", "Messages and their headers", headers::section),

@@ -18,11 +18,7 @@ struct Example {
 }
 
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
-    open_table(
-        out,
-        "Fixed-size types",
-        &["Type", "Bytes", "Description", "Example", "Encoding"],
-    )?;
+    open_table(out, "Fixed-size types", &["Type", "Bytes", "Description", "Example", "Encoding"])?;
     for row in rows() {
         write!(
             out,
@@ -61,36 +57,21 @@ fn rows() -> Vec<Example> {
             &20i16,
             &20i16.to_be_bytes(),
         ),
-        row(
-            "uint16",
-            "An unsigned integer: ports.",
-            &9092u16,
-            &9092u16.to_be_bytes(),
-        ),
+        row("uint16", "An unsigned integer: ports.", &9092u16, &9092u16.to_be_bytes()),
         row(
             "int32",
             "A signed integer: node ids, partitions, sizes.",
             &65_536i32,
             &65_536i32.to_be_bytes(),
         ),
-        row(
-            "uint32",
-            "An unsigned integer.",
-            &4_294_967_295u32,
-            &u32::MAX.to_be_bytes(),
-        ),
+        row("uint32", "An unsigned integer.", &4_294_967_295u32, &u32::MAX.to_be_bytes()),
         row(
             "int64",
             "A signed integer: offsets, milliseconds since 1970.",
             &1_790_000_000_000i64,
             &1_790_000_000_000i64.to_be_bytes(),
         ),
-        row(
-            "float64",
-            "An IEEE 754 double-precision number.",
-            &0.5f64,
-            &0.5f64.to_be_bytes(),
-        ),
+        row("float64", "An IEEE 754 double-precision number.", &0.5f64, &0.5f64.to_be_bytes()),
         row(
             "uuid",
             "16 raw bytes; all zeros means no id. Kafka prints it as URL-safe base64 without \

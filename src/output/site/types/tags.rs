@@ -12,11 +12,7 @@ const PARTS: [(Section, &[u8], &str); 7] = [
     (Section::Frame, &[0x02], "two fields follow"),
     (Section::TaggedFields, &[0x00], "tag 0"),
     (Section::Frame, &[0x05], "size: 5 bytes"),
-    (
-        Section::Request,
-        &[0x05, b'e', b'u', b'-', b'1'],
-        "a compact string: \"eu-1\"",
-    ),
+    (Section::Request, &[0x05, b'e', b'u', b'-', b'1'], "a compact string: \"eu-1\""),
     (Section::TaggedFields, &[0x03], "tag 3"),
     (Section::Frame, &[0x08], "size: 8 bytes"),
     (
@@ -36,10 +32,8 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
          without a new version. A struct with no tagged fields ends with the single byte 00.",
     )?;
     write!(out, "<p>")?;
-    let runs: Vec<(Section, &[u8])> = PARTS
-        .iter()
-        .map(|&(section, bytes, _)| (section, bytes))
-        .collect();
+    let runs: Vec<(Section, &[u8])> =
+        PARTS.iter().map(|&(section, bytes, _)| (section, bytes)).collect();
     hex(out, &runs)?;
     writeln!(out, "</p>")?;
     open_table(out, "Parts of the example", &["Bytes", "Meaning"])?;

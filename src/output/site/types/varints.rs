@@ -8,33 +8,11 @@ use crate::protocol::encode::Writer;
 use crate::protocol::event::Section;
 
 /// Example values, mostly at the boundaries where the encoding grows by a byte.
-const UNSIGNED: [u64; 10] = [
-    0,
-    1,
-    127,
-    128,
-    300,
-    16_383,
-    16_384,
-    2_097_151,
-    2_097_152,
-    u32::MAX as u64,
-];
+const UNSIGNED: [u64; 10] =
+    [0, 1, 127, 128, 300, 16_383, 16_384, 2_097_151, 2_097_152, u32::MAX as u64];
 
-const SIGNED: [i64; 12] = [
-    0,
-    -1,
-    1,
-    -2,
-    63,
-    -64,
-    64,
-    -65,
-    150,
-    8_192,
-    i32::MAX as i64,
-    i32::MIN as i64,
-];
+const SIGNED: [i64; 12] =
+    [0, -1, 1, -2, 63, -64, 64, -65, 150, 8_192, i32::MAX as i64, i32::MIN as i64];
 
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
@@ -81,9 +59,7 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
 
 /// Formats a number in groups of seven bits, most significant first.
 fn seven_bit_groups(number: u64, n_groups: usize) -> String {
-    let groups: Vec<String> = (0..n_groups)
-        .rev()
-        .map(|group| format!("{:07b}", number >> (7 * group) & 0x7f))
-        .collect();
+    let groups: Vec<String> =
+        (0..n_groups).rev().map(|group| format!("{:07b}", number >> (7 * group) & 0x7f)).collect();
     groups.join(" ")
 }

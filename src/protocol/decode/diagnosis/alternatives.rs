@@ -97,9 +97,7 @@ impl Case<'_> {
             }
             DecodeAs::Responses { api, version } => self.interpretation(api, version, HEADER_AT),
         };
-        let outcome = interpretation
-            .filter(|_| inner == correct)?
-            .walk(self.bytes, &[]);
+        let outcome = interpretation.filter(|_| inner == correct)?.walk(self.bytes, &[]);
         (outcome.ending == Ending::Exact).then(|| Repair {
             span: Span::new(BufferId::FRAME, 0, 4),
             message: format!(
@@ -125,14 +123,8 @@ impl Case<'_> {
     /// Checks for a response body of any version without its header, and possibly without its size
     /// prefix.
     fn missing_header(&self) -> Option<Repair> {
-        let expected = self
-            .expected
-            .filter(|_| self.direction == Direction::Response)?;
-        let starts = if self.start > 0 {
-            &[4, 0][..]
-        } else {
-            &[0][..]
-        };
+        let expected = self.expected.filter(|_| self.direction == Direction::Response)?;
+        let starts = if self.start > 0 { &[4, 0][..] } else { &[0][..] };
         starts.iter().find_map(|&start| {
             let mut fitting = self.bodies(start);
             let version_mismatch = |version: i16| u32::from(version != expected.body.version);
@@ -217,9 +209,7 @@ impl Case<'_> {
             .iter()
             .filter(|&version| version != self.version)
             .filter_map(|version| {
-                let outcome = self
-                    .version(definition, version, start)?
-                    .walk(self.bytes, &[]);
+                let outcome = self.version(definition, version, start)?.walk(self.bytes, &[]);
                 let is_exact = outcome.ending == Ending::Exact;
                 is_exact.then_some((outcome.penalty(), version, outcome))
             })
@@ -237,14 +227,10 @@ impl Case<'_> {
         versions.sort_unstable();
         // Only a request states its version.
         let (span, fixes) = match (self.direction, self.subject) {
-            (Direction::Request, Subject::Message(..)) => (
-                (self.start + 2, self.start + 4),
-                self.int16_fixes(self.start + 2, &versions),
-            ),
-            _ => (
-                (outcome.body.unwrap_or(self.start), self.bytes.len()),
-                Vec::new(),
-            ),
+            (Direction::Request, Subject::Message(..)) => {
+                ((self.start + 2, self.start + 4), self.int16_fixes(self.start + 2, &versions))
+            }
+            _ => ((outcome.body.unwrap_or(self.start), self.bytes.len()), Vec::new()),
         };
         vec![Repair {
             fixes,
@@ -296,10 +282,7 @@ impl Case<'_> {
                 };
                 let text_rank = usize::MAX - outcome.text;
                 let key = (cost, text_rank, interpretation.body.name.to_owned());
-                found
-                    .entry(key)
-                    .or_default()
-                    .push(interpretation.body.version);
+                found.entry(key).or_default().push(interpretation.body.version);
             }
         };
         match self.subject {
@@ -452,11 +435,7 @@ impl Case<'_> {
         let (api, version, _) = request_body(self.catalogue, self.bytes.get(at..)?)?;
         let interpretation =
             Interpretation::for_api(self.catalogue, Direction::Request, api, version, at)?;
-        let Fitness {
-            implausibility,
-            text,
-            ..
-        } = interpretation.fitness(self.bytes)?;
+        let Fitness { implausibility, text, .. } = interpretation.fitness(self.bytes)?;
         let is_likely = implausibility == 0 && text >= limits::MIN_TEXT_EVIDENCE;
         is_likely.then(|| format!("{} version {version}", interpretation.body.name))
     }

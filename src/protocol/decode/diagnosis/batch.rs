@@ -136,9 +136,7 @@ impl<'a> Batch<'a> {
     fn has_consecutive_offsets(&self, end: usize, layout: RecordLayout) -> bool {
         let offset_deltas = self.offset_deltas(end, layout);
         offset_deltas.is_some_and(|offset_deltas| {
-            (0..)
-                .zip(offset_deltas)
-                .all(|(expected, number)| number == expected)
+            (0..).zip(offset_deltas).all(|(expected, number)| number == expected)
         })
     }
 
@@ -152,9 +150,8 @@ impl<'a> Batch<'a> {
             return None;
         }
         let mut cursor = Cursor::new(records, BufferId::FRAME);
-        let offset_deltas: Option<Vec<i64>> = (0..count)
-            .map(|_| Some(layout.record(&mut cursor)?.offset_delta))
-            .collect();
+        let offset_deltas: Option<Vec<i64>> =
+            (0..count).map(|_| Some(layout.record(&mut cursor)?.offset_delta)).collect();
         offset_deltas.filter(|_| cursor.left() == 0)
     }
 }
@@ -213,10 +210,7 @@ const WRONG_LAYOUTS: [(RecordLayout, &str); 11] = [
         "the records use plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
-        RecordLayout {
-            length: IntEncoding::Plain,
-            ..CORRECT
-        },
+        RecordLayout { length: IntEncoding::Plain, ..CORRECT },
         "the record lengths are plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
@@ -230,62 +224,37 @@ const WRONG_LAYOUTS: [(RecordLayout, &str); 11] = [
          zig-zag (n is written as 2n)",
     ),
     (
-        RecordLayout {
-            parts: IntEncoding::Plain,
-            ..CORRECT
-        },
+        RecordLayout { parts: IntEncoding::Plain, ..CORRECT },
         "the key and value lengths are plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
-        RecordLayout {
-            deltas: IntEncoding::Plain,
-            ..CORRECT
-        },
+        RecordLayout { deltas: IntEncoding::Plain, ..CORRECT },
         "the timestamp and offset deltas are plain varints, expected zig-zag (n is written as \
          2n); read as plain varints, the offsets are consecutive",
     ),
     (
-        RecordLayout {
-            length: IntEncoding::Int32,
-            ..CORRECT
-        },
+        RecordLayout { length: IntEncoding::Int32, ..CORRECT },
         "the record lengths are int32, expected zig-zag varints",
     ),
     (
-        RecordLayout {
-            length: IntEncoding::Int32,
-            parts: IntEncoding::Int32,
-            ..CORRECT
-        },
+        RecordLayout { length: IntEncoding::Int32, parts: IntEncoding::Int32, ..CORRECT },
         "the record lengths and the lengths inside the records are int32, expected zig-zag varints",
     ),
     (
-        RecordLayout {
-            length_covers: LengthCovers::Itself,
-            ..CORRECT
-        },
+        RecordLayout { length_covers: LengthCovers::Itself, ..CORRECT },
         "the record lengths include the length field itself, but should count only the bytes \
          after it",
     ),
     (
-        RecordLayout {
-            headers: None,
-            ..CORRECT
-        },
+        RecordLayout { headers: None, ..CORRECT },
         "the records are missing their header count (00 for no headers)",
     ),
     (
-        RecordLayout {
-            headers: Some(IntEncoding::Int32),
-            ..CORRECT
-        },
+        RecordLayout { headers: Some(IntEncoding::Int32), ..CORRECT },
         "the header counts are int32, expected zig-zag varints (00 for no headers)",
     ),
     (
-        RecordLayout {
-            attributes: false,
-            ..CORRECT
-        },
+        RecordLayout { attributes: false, ..CORRECT },
         "the records are missing the attributes byte (00) after their length",
     ),
 ];

@@ -61,21 +61,15 @@ impl Case<'_> {
         if baseline.is_truncated(len) && baseline.implausibility == 0 {
             return None;
         }
-        let truncated = || {
-            self.truncated_without_header()
-                .or_else(|| self.truncated(partial))
-        };
-        self.may_be_truncated()
-            .then(truncated)
-            .flatten()
-            .or_else(|| {
-                match (self.closest_version(), self.furthest(partial)) {
-                    // Prefer another version to a mistake if it decodes at least as far.
-                    (Some((end, version)), Some((at, _))) if end >= at => Some(version),
-                    (_, Some((_, mistake))) => Some(mistake),
-                    (version, None) => version.map(|(_, version)| version),
-                }
-            })
+        let truncated = || self.truncated_without_header().or_else(|| self.truncated(partial));
+        self.may_be_truncated().then(truncated).flatten().or_else(|| {
+            match (self.closest_version(), self.furthest(partial)) {
+                // Prefer another version to a mistake if it decodes at least as far.
+                (Some((end, version)), Some((at, _))) if end >= at => Some(version),
+                (_, Some((_, mistake))) => Some(mistake),
+                (version, None) => version.map(|(_, version)| version),
+            }
+        })
     }
 
     /// Whether the message may be incomplete, given its size prefix.
@@ -86,14 +80,8 @@ impl Case<'_> {
 
     /// Checks for a truncated response body without a header.
     fn truncated_without_header(&self) -> Option<Repair> {
-        let expected = self
-            .expected
-            .filter(|_| self.direction == Direction::Response)?;
-        let interpretation = Interpretation {
-            start: 0,
-            header: None,
-            ..expected
-        };
+        let expected = self.expected.filter(|_| self.direction == Direction::Response)?;
+        let interpretation = Interpretation { start: 0, header: None, ..expected };
         let outcome = interpretation.walk(self.bytes, &[]);
         let valid_end = self.baseline.as_ref()?.valid_end();
         let is_truncated = outcome.ending == Ending::Truncated && outcome.implausibility == 0;
@@ -149,12 +137,7 @@ impl Case<'_> {
                     && is_far(outcome.valid_end())
                     && outcome.text > baseline.text
             })
-            .max_by_key(|attempt| {
-                (
-                    attempt.outcome.valid_end(),
-                    std::cmp::Reverse(attempt.cost()),
-                )
-            })
+            .max_by_key(|attempt| (attempt.outcome.valid_end(), std::cmp::Reverse(attempt.cost())))
             .map(|attempt| {
                 let at = attempt.outcome.valid_end();
                 let then = match attempt.outcome.ending {
@@ -191,11 +174,7 @@ impl Case<'_> {
             .iter()
             .filter_map(|version| {
                 let plan = self.catalogue.plan(expected.body.name, version)?;
-                let interpretation = Interpretation {
-                    start: body,
-                    header: None,
-                    body: plan,
-                };
+                let interpretation = Interpretation { start: body, header: None, body: plan };
                 let outcome = interpretation.walk(self.bytes, &[]);
                 (outcome.ending == Ending::Trailing).then_some((
                     self.bytes.len() - outcome.at,

@@ -22,11 +22,7 @@ impl Case<'_> {
         let contents = self.baseline.iter().flat_map(|baseline| &baseline.contents);
         let problem_spans = self.problem_spans();
         contents
-            .filter(|content| {
-                problem_spans
-                    .iter()
-                    .any(|span| overlap(*span, content.span))
-            })
+            .filter(|content| problem_spans.iter().any(|span| overlap(*span, content.span)))
             .map_while(|content| {
                 let has_remaining = budget.has_remaining();
                 has_remaining.then(|| self.diagnose_content(*content, budget))
@@ -148,10 +144,7 @@ impl Case<'_> {
             return Vec::new();
         };
         let repairs = diagnose_within(self.catalogue, Subject::Structure(plan), body, budget);
-        repairs
-            .into_iter()
-            .map(|repair| repair.shifted(VERSION_LEN))
-            .collect()
+        repairs.into_iter().map(|repair| repair.shifted(VERSION_LEN)).collect()
     }
 }
 
@@ -177,9 +170,7 @@ mod tests {
     fn all_embedded_content_shares_one_budget() {
         let catalogue = Catalogue::current();
         let join_group = ApiKey(11);
-        let plan = catalogue
-            .api_plan(join_group, Direction::Request, 7)
-            .unwrap();
+        let plan = catalogue.api_plan(join_group, Direction::Request, 7).unwrap();
         let mut value = example(plan);
         value["Protocols"] = json!([
             { "Name": "one", "Metadata": "0001ffff07ffff0505ff0003000000fefefe" },
@@ -191,11 +182,7 @@ mod tests {
         let case = Case::new(catalogue, subject, &bytes);
         assert!(case.fits());
         let found = case.embedded_repairs(&mut Budget::of(limits::MAX_TRIAL_BYTES));
-        assert!(
-            found[0]
-                .message
-                .starts_with("in Metadata: the length of Topics")
-        );
+        assert!(found[0].message.starts_with("in Metadata: the length of Topics"));
         assert_eq!(case.embedded_repairs(&mut Budget::of(1)), []);
         assert_eq!(case.embedded_repairs(&mut Budget::of(0)), []);
     }

@@ -21,18 +21,12 @@ impl Case<'_> {
         };
         let width = width(&first.ty)?;
         let body = interpretation.start
-            + header_len(
-                interpretation.header,
-                self.bytes.get(interpretation.start..)?,
-            )?;
+            + header_len(interpretation.header, self.bytes.get(interpretation.start..)?)?;
         // Tagged fields stay at the end, whatever the field order.
         let n_tags = usize::from(interpretation.body.body.flexible);
         let end = self.bytes.len().checked_sub(n_tags)?;
         let at = end.checked_sub(width).filter(|&at| at > body)?;
-        let edits = [
-            Edit::new(body..body, self.bytes.get(at..end)?),
-            Edit::new(at..end, []),
-        ];
+        let edits = [Edit::new(body..body, self.bytes.get(at..end)?), Edit::new(at..end, [])];
         let bytes = Edit::apply(&edits, self.bytes)?;
         let outcome = interpretation.walk(&bytes, &[]);
         (outcome.ending == Ending::Exact).then(|| Repair {

@@ -14,10 +14,7 @@ pub(crate) struct Fix {
 
 impl Fix {
     pub(crate) fn of(edits: impl Into<Vec<Edit>>) -> Fix {
-        Fix {
-            edits: edits.into(),
-            is_several: false,
-        }
+        Fix { edits: edits.into(), is_several: false }
     }
 
     /// Replaces the first `len` of `total` bytes with the size prefix of the rest.
@@ -84,10 +81,7 @@ impl Case<'_> {
     /// The fix that gives a size prefix to the message that ends at `end`, before other messages.
     pub(super) fn separation(&self, end: usize, later: Option<Edit>) -> Fix {
         let size = size_edit(0..self.start, end.saturating_sub(self.start));
-        Fix {
-            edits: [size].into_iter().chain(later).collect(),
-            is_several: true,
-        }
+        Fix { edits: [size].into_iter().chain(later).collect(), is_several: true }
     }
 
     /// One fix for each of `values` as the int16 at `at`.

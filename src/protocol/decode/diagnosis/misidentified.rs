@@ -66,10 +66,7 @@ impl Case<'_> {
         let key = self.int16(start)?.swap_bytes();
         let version = self.int16(start + 2)?.swap_bytes();
         let interpretation = self.interpretation(ApiKey(key), version, start)?;
-        let everywhere = Tolerance {
-            mistake: Mistake::Reversed,
-            scope: Scope::Everywhere,
-        };
+        let everywhere = Tolerance { mistake: Mistake::Reversed, scope: Scope::Everywhere };
         let outcome = interpretation.walk(self.bytes, &[everywhere]);
         // A correct size prefix is not part of the mistake.
         let from = match i64::from(size) == actual as i64 {
@@ -100,11 +97,7 @@ impl Case<'_> {
             let (api, version, _) = request_body(self.catalogue, content)?;
             let interpretation =
                 Interpretation::for_api(self.catalogue, Direction::Request, api, version, start)?;
-            let Fitness {
-                implausibility,
-                text,
-                ..
-            } = interpretation.fitness(self.bytes)?;
+            let Fitness { implausibility, text, .. } = interpretation.fitness(self.bytes)?;
             (text >= limits::MIN_TEXT_EVIDENCE).then(|| Repair {
                 span: Span::new(BufferId::FRAME, start, start + 4),
                 message: format!(

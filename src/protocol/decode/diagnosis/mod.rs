@@ -129,10 +129,7 @@ impl Premises {
         for _ in 0..n_varints {
             cursor.uvarint().ok()?;
         }
-        Some(Premises {
-            prefix_len: cursor.at(),
-            ..Premises::default()
-        })
+        Some(Premises { prefix_len: cursor.at(), ..Premises::default() })
     }
 }
 
@@ -165,10 +162,7 @@ pub(crate) fn diagnose_fully(
         let valid_end = repairs.first().map_or(bytes.len(), |best| best.span.at);
         content_repairs.retain(|repair| repair.span.end() <= valid_end);
     }
-    Diagnosis {
-        repairs,
-        content_repairs,
-    }
+    Diagnosis { repairs, content_repairs }
 }
 
 /// Like [`diagnose`], with a budget that embedded messages share with the enclosing one.
@@ -218,10 +212,12 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
         repairs.extend(case.is_response());
     }
     if repairs.is_empty() {
-        repairs.extend(case.closest(&found.partial).map(|closest| Repair {
-            cost: closest.cost + limits::PARTIAL_MATCH_COST,
-            ..closest
-        }));
+        repairs.extend(
+            case.closest(&found.partial).map(|closest| Repair {
+                cost: closest.cost + limits::PARTIAL_MATCH_COST,
+                ..closest
+            }),
+        );
     }
     repairs.sort_by_key(|repair| repair.cost);
     repairs.dedup_by(|later, kept| {
@@ -333,16 +329,10 @@ impl<'a> Case<'a> {
             }
             Subject::Structure(plan) => {
                 case.version = plan.version;
-                case.expected = Some(Interpretation {
-                    start,
-                    header: None,
-                    body: plan,
-                });
+                case.expected = Some(Interpretation { start, header: None, body: plan });
             }
         }
-        case.baseline = case
-            .expected
-            .map(|interpretation| interpretation.trace(bytes, &[]));
+        case.baseline = case.expected.map(|interpretation| interpretation.trace(bytes, &[]));
         case
     }
 

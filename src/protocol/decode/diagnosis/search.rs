@@ -51,11 +51,7 @@ pub(super) fn search(
     baseline: &Outcome,
     budget: &mut Budget,
 ) -> SearchResult {
-    let trials = Trials {
-        interpretation,
-        bytes,
-        baseline,
-    };
+    let trials = Trials { interpretation, bytes, baseline };
     let mut mistakes = single_mistakes(baseline, bytes.len());
     // Decoding usually fails soon after the mistake, so try the latest decisions first in case the
     // budget runs out.
@@ -70,18 +66,12 @@ pub(super) fn search(
         .collect();
     let headers: Vec<(Tolerance, u32)> = singles
         .iter()
-        .flat_map(|single| {
-            single
-                .tolerances
-                .first()
-                .map(|&tolerance| (tolerance, single.cost))
-        })
+        .flat_map(|single| single.tolerances.first().map(|&tolerance| (tolerance, single.cost)))
         .filter(|(tolerance, _)| tolerance.is_in_header())
         .collect();
     for pattern in &PATTERNS {
-        let with_header_mistakes = headers
-            .iter()
-            .map(|&(tolerance, cost)| (vec![tolerance], cost + pattern.cost));
+        let with_header_mistakes =
+            headers.iter().map(|&(tolerance, cost)| (vec![tolerance], cost + pattern.cost));
         for (mut tolerances, cost) in
             std::iter::once((Vec::new(), pattern.cost)).chain(with_header_mistakes)
         {
@@ -100,10 +90,7 @@ pub(super) fn search(
         if !found.exact.is_empty() {
             break;
         }
-        let next = kept
-            .iter()
-            .flat_map(|parent| trials.children(parent, budget))
-            .collect();
+        let next = kept.iter().flat_map(|parent| trials.children(parent, budget)).collect();
         let (exact, partial) = split(next);
         found.exact = exact;
         kept = furthest(partial.into_iter());
@@ -120,28 +107,17 @@ pub(super) fn search(
 
 /// Separates the attempts that explain every byte from the rest.
 fn split(attempts: Vec<Attempt>) -> (Vec<Attempt>, Vec<Attempt>) {
-    attempts
-        .into_iter()
-        .partition(|attempt| attempt.outcome.explains())
+    attempts.into_iter().partition(|attempt| attempt.outcome.explains())
 }
 
 /// Selects the most promising attempts to extend with another mistake.
 fn furthest(attempts: impl Iterator<Item = Attempt>) -> Vec<Attempt> {
     let mut kept: Vec<Attempt> = attempts
-        .filter(|attempt| {
-            attempt
-                .tolerances
-                .iter()
-                .all(|tolerance| tolerance.combines())
-        })
+        .filter(|attempt| attempt.tolerances.iter().all(|tolerance| tolerance.combines()))
         .collect();
     kept.sort_by_key(|attempt| {
         let outcome = &attempt.outcome;
-        (
-            Reverse(outcome.valid_end()),
-            outcome.penalty(),
-            attempt.cost,
-        )
+        (Reverse(outcome.valid_end()), outcome.penalty(), attempt.cost)
     });
     kept.truncate(limits::BEAM_WIDTH);
     kept
@@ -151,31 +127,17 @@ fn furthest(attempts: impl Iterator<Item = Attempt>) -> Vec<Attempt> {
 /// site.
 fn single_mistakes(baseline: &Outcome, len: usize) -> Vec<Tolerance> {
     let mut tolerances = Vec::new();
-    let last_step = baseline
-        .decisions
-        .iter()
-        .map(|decision| decision.step)
-        .max()
-        .unwrap_or(0);
+    let last_step = baseline.decisions.iter().map(|decision| decision.step).max().unwrap_or(0);
     for (idx, decision) in baseline.decisions.iter().enumerate() {
         let is_late = decision.step + limits::MAX_UNSPECIFIC_STEPS > last_step;
-        let is_first = !baseline
-            .decisions
-            .iter()
-            .take(idx)
-            .any(|other| other.site == decision.site);
+        let is_first =
+            !baseline.decisions.iter().take(idx).any(|other| other.site == decision.site);
         for mistake in Mistake::at(decision.site) {
             if is_first && !matches!(mistake, Mistake::Off(_)) {
-                tolerances.push(Tolerance {
-                    mistake,
-                    scope: Scope::Site(decision.site),
-                });
+                tolerances.push(Tolerance { mistake, scope: Scope::Site(decision.site) });
             }
             if is_late || mistake.combines() {
-                tolerances.push(Tolerance {
-                    mistake,
-                    scope: Scope::Step(decision.step),
-                });
+                tolerances.push(Tolerance { mistake, scope: Scope::Step(decision.step) });
             }
         }
         // All trailing bytes may belong to a single string or bytes field.
@@ -188,12 +150,7 @@ fn single_mistakes(baseline: &Outcome, len: usize) -> Vec<Tolerance> {
             });
         }
     }
-    tolerances.extend(
-        baseline
-            .suspect_lengths
-            .iter()
-            .flat_map(|length| length.mistakes(len)),
-    );
+    tolerances.extend(baseline.suspect_lengths.iter().flat_map(|length| length.mistakes(len)));
     tolerances
 }
 
@@ -201,23 +158,14 @@ impl SuspectLength {
     /// Lists corrections of the length: other values if it is out of range, and single-byte
     /// encodings if it is overlong.
     fn mistakes(&self, len: usize) -> impl Iterator<Item = Tolerance> + use<> {
-        let SuspectLength {
-            step,
-            declared,
-            is_overlong,
-            is_out_of_range,
-            ..
-        } = *self;
+        let SuspectLength { step, declared, is_overlong, is_out_of_range, .. } = *self;
         let left = (len - self.at).min(limits::MAX_LENGTHS_TRIED);
         let others = (0..=left as i64)
             .map(move |correct| correct - declared)
             .filter(move |by| is_out_of_range && by.abs() > 4)
             .map(Mistake::Off);
         let bytes = (0..0x80).filter(move |_| is_overlong).map(Mistake::Byte);
-        others.chain(bytes).map(move |mistake| Tolerance {
-            mistake,
-            scope: Scope::Step(step),
-        })
+        others.chain(bytes).map(move |mistake| Tolerance { mistake, scope: Scope::Step(step) })
     }
 }
 
@@ -240,16 +188,9 @@ impl Trials<'_> {
             return None;
         }
         let checkpoints = &self.baseline.checkpoints;
-        let outcome = self
-            .interpretation
-            .run(self.bytes, &tolerances, checkpoints, None);
+        let outcome = self.interpretation.run(self.bytes, &tolerances, checkpoints, None);
         budget.spend(outcome.n_read);
-        Some(Attempt {
-            tolerances,
-            pattern,
-            cost,
-            outcome,
-        })
+        Some(Attempt { tolerances, pattern, cost, outcome })
     }
 
     /// Finds a run of unexpected bytes of any length before one of the last fields reached. Skipping
@@ -279,19 +220,9 @@ impl Trials<'_> {
     /// Extends `parent` with each possible further mistake.
     fn children(&self, parent: &Attempt, budget: &mut Budget) -> Vec<Attempt> {
         let mut traced = self.interpretation.trace(self.bytes, &parent.tolerances);
-        let last = traced
-            .decisions
-            .iter()
-            .map(|decision| decision.step)
-            .max()
-            .unwrap_or(0);
+        let last = traced.decisions.iter().map(|decision| decision.step).max().unwrap_or(0);
         let first = |decision: &Decision| {
-            !parent
-                .outcome
-                .applied
-                .iter()
-                .flatten()
-                .any(|applied| applied.site == decision.site)
+            !parent.outcome.applied.iter().flatten().any(|applied| applied.site == decision.site)
         };
         traced.decisions.retain(|decision| {
             first(decision) && decision.step + limits::MAX_FOLLOW_UP_STEPS > last
@@ -302,12 +233,7 @@ impl Trials<'_> {
             .map_while(|tolerance| {
                 let mut tolerances = parent.tolerances.clone();
                 tolerances.push(tolerance);
-                self.attempt(
-                    tolerances,
-                    parent.pattern,
-                    parent.cost + tolerance.cost(),
-                    budget,
-                )
+                self.attempt(tolerances, parent.pattern, parent.cost + tolerance.cost(), budget)
             })
             .filter(|attempt| attempt.outcome.all_applied())
             .collect()
@@ -320,11 +246,7 @@ impl Attempt {
         let applied = self.outcome.applied.iter().flatten();
         let pattern = self.pattern.map_or(0, |pattern| pattern.tolerances.len());
         let n_before = self.tolerances.len() - pattern;
-        applied
-            .skip(n_before)
-            .map(|applied| applied.n_occurrences)
-            .sum::<usize>()
-            > 1
+        applied.skip(n_before).map(|applied| applied.n_occurrences).sum::<usize>() > 1
     }
 
     /// Whether the attempt adjusts a length or an order, or skips bytes, just to make the message
@@ -375,9 +297,7 @@ impl Attempt {
     /// The span of the first mistake.
     pub(super) fn span(&self) -> Span {
         let mut applied = self.outcome.applied.iter().flatten();
-        applied
-            .next()
-            .map_or(Span::new(BufferId::FRAME, 0, 0), |applied| applied.span)
+        applied.next().map_or(Span::new(BufferId::FRAME, 0, 0), |applied| applied.span)
     }
 
     /// Describes all the mistakes in one sentence.
@@ -408,10 +328,7 @@ impl Attempt {
             .iter()
             .zip(applied)
             .map(|(tolerance, applied)| {
-                (
-                    tolerance.mistake,
-                    applied.as_ref().map(|applied| applied.site),
-                )
+                (tolerance.mistake, applied.as_ref().map(|applied| applied.site))
             })
             .collect()
     }
@@ -453,10 +370,9 @@ impl Tolerance {
 impl Site {
     fn is_string_or_bytes(self) -> bool {
         match self {
-            Site::Field(field) => matches!(
-                field.ty,
-                TypePlan::String | TypePlan::Bytes | TypePlan::Records
-            ),
+            Site::Field(field) => {
+                matches!(field.ty, TypePlan::String | TypePlan::Bytes | TypePlan::Records)
+            }
             Site::End(_) => false,
         }
     }

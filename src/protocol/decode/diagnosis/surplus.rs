@@ -63,12 +63,7 @@ impl Case<'_> {
             message += &format!(", probably {name}, which only versions {versions} have");
             cost = cost.saturating_sub(KNOWN_FIELD_DISCOUNT);
         }
-        Repair {
-            span: attempt.span(),
-            message,
-            cost,
-            fixes: Vec::new(),
-        }
+        Repair { span: attempt.span(), message, cost, fixes: Vec::new() }
     }
 
     /// A field of `len` bytes that this version lacks and others have directly before `next`.
@@ -90,9 +85,7 @@ impl Case<'_> {
 fn preceding<'f>(fields: &'f [Field], wanted: &Field) -> Option<&'f [Field]> {
     match fields.iter().position(|field| std::ptr::eq(field, wanted)) {
         Some(idx) => fields.get(..idx),
-        None => fields
-            .iter()
-            .find_map(|field| preceding(&field.fields, wanted)),
+        None => fields.iter().find_map(|field| preceding(&field.fields, wanted)),
     }
 }
 

@@ -198,9 +198,8 @@ fn latin_1(bytes: &[u8]) -> Option<Damage> {
 
 /// Undoes the replacement of invalid UTF-8 with U+FFFD.
 fn replaced(bytes: &[u8]) -> Option<Damage> {
-    let (offsets, restored) = restore(bytes, REPLACEMENT.len(), |rest| {
-        rest.starts_with(REPLACEMENT).then_some(LOST)
-    })?;
+    let (offsets, restored) =
+        restore(bytes, REPLACEMENT.len(), |rest| rest.starts_with(REPLACEMENT).then_some(LOST))?;
     Some(Damage {
         len: REPLACEMENT.len(),
         offsets,

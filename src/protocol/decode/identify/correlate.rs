@@ -100,9 +100,7 @@ impl PasteCorrelator {
         let n_requests = self.requests.len();
         let messages = self.identify(bytes);
         self.requests.truncate(n_requests);
-        messages
-            .iter()
-            .any(|message| message.known != Identification::Header)
+        messages.iter().any(|message| message.known != Identification::Header)
     }
 
     /// Finds the first offset after a gap from which identifiable messages fill the rest of `bytes`
@@ -113,9 +111,7 @@ impl PasteCorrelator {
             let rest = bytes.get(at..).unwrap_or_default();
             let messages = self.frames(rest).unwrap_or_default();
             self.requests.truncate(n_requests);
-            let last = messages
-                .last()
-                .and_then(|message| rest.get(message.range.clone()));
+            let last = messages.last().and_then(|message| rest.get(message.range.clone()));
             last.is_some_and(|frame| size(frame) == frame.len().checked_sub(4))
         })
     }
@@ -125,9 +121,7 @@ impl PasteCorrelator {
         let n_requests = self.requests.len();
         let messages = self.frames(bytes).filter(|messages| {
             (messages.len() > 1 || self.endpoints.is_some())
-                && messages
-                    .iter()
-                    .any(|message| message.known == Identification::Paired)
+                && messages.iter().any(|message| message.known == Identification::Paired)
         });
         if messages.is_none() {
             self.requests.truncate(n_requests);
@@ -198,10 +192,7 @@ impl PasteCorrelator {
         let is_match =
             |seen: &&SeenRequest| seen.correlation_id == correlation_id && self.is_reply_to(seen);
         let mut seen = self.requests.iter().rev();
-        seen.find(is_match).map(|seen| DecodeAs::Responses {
-            api: seen.api,
-            version: seen.version,
-        })
+        seen.find(is_match).map(|seen| DecodeAs::Responses { api: seen.api, version: seen.version })
     }
 
     /// The response expected for the correlation id after a size prefix, however wrong that is.
@@ -280,11 +271,7 @@ impl PasteCorrelator {
             known,
         };
         if frame == [0; 4] && self.has_raw_tokens() {
-            return message(
-                Framing::Sized,
-                DecodeAs::Requests,
-                Identification::EmptyToken,
-            );
+            return message(Framing::Sized, DecodeAs::Requests, Identification::EmptyToken);
         }
         let content = strip_size_prefix(frame_range.framing, frame).unwrap_or_default();
         // Prefer an expected response to a request that the bytes may match by chance.
@@ -292,11 +279,7 @@ impl PasteCorrelator {
             return message(frame_range.framing, decode_as, Identification::Paired);
         }
         if self.record_request(content, false) {
-            return message(
-                frame_range.framing,
-                DecodeAs::Requests,
-                Identification::Header,
-            );
+            return message(frame_range.framing, DecodeAs::Requests, Identification::Header);
         }
         // A size prefix much smaller than the frame is not a size prefix of this message.
         let sized = size(frame).filter(|&size| size >= 4 && size + 8 >= frame.len());
@@ -337,11 +320,7 @@ impl PasteCorrelator {
         }
         // A request with a malformed body can still receive a response.
         self.record_request(content, true);
-        message(
-            frame_range.framing,
-            DecodeAs::Requests,
-            Identification::Header,
-        )
+        message(frame_range.framing, DecodeAs::Requests, Identification::Header)
     }
 }
 
@@ -391,24 +370,14 @@ mod tests {
         let catalogue = Catalogue::current();
         for api in ApiKey::all() {
             let ever = catalogue.api(api, Direction::Response).unwrap().ever;
-            for (version, id) in ever
-                .iter()
-                .flat_map(|version| [(version, 3), (version, 1 << 30)])
+            for (version, id) in ever.iter().flat_map(|version| [(version, 3), (version, 1 << 30)])
             {
                 let (request, response) = frames(api, version, id);
                 let decode_as = DecodeAs::Responses { api, version };
                 let both = [(DecodeAs::Requests, false), (decode_as, true)];
                 let mut correlator = PasteCorrelator::new(catalogue);
-                assert_eq!(
-                    known(&mut correlator, &request),
-                    both[..1],
-                    "{api} {version}"
-                );
-                assert_eq!(
-                    known(&mut correlator, &response),
-                    both[1..],
-                    "{api} {version}"
-                );
+                assert_eq!(known(&mut correlator, &request), both[..1], "{api} {version}");
+                assert_eq!(known(&mut correlator, &response), both[1..], "{api} {version}");
                 let mut correlator = PasteCorrelator::new(catalogue);
                 let together = [request, response].concat();
                 assert_eq!(known(&mut correlator, &together), both, "{api} {version}");
@@ -433,10 +402,7 @@ mod tests {
         let reversed = |port: u16| Some((server, client(port)));
         feed(&mut correlator, outbound(1000), &first);
         feed(&mut correlator, outbound(1001), &second);
-        let decode_as = DecodeAs::Responses {
-            api: ApiKey(3),
-            version: 1,
-        };
+        let decode_as = DecodeAs::Responses { api: ApiKey(3), version: 1 };
         let paired = [(decode_as, true)];
         assert_eq!(feed(&mut correlator, reversed(1000), &reply), paired);
         assert_ne!(feed(&mut correlator, reversed(1001), &reply), paired);
@@ -454,10 +420,7 @@ mod tests {
         let candidates = response_candidates(Catalogue::current(), Framing::Bare, request);
         assert!(candidates.iter().any(|candidate| candidate.is_likely()));
         let mut correlator = PasteCorrelator::new(Catalogue::current());
-        assert_eq!(
-            known(&mut correlator, request),
-            [(DecodeAs::Requests, false)]
-        );
+        assert_eq!(known(&mut correlator, request), [(DecodeAs::Requests, false)]);
     }
 
     #[test]
@@ -466,20 +429,15 @@ mod tests {
         // ListGroups 0: no error, one group.
         let response = b"\0\0\0\x14\0\x77\0\x07\0\0\0\0\0\x01\0\x02g1\0\x04type";
         let messages = correlator.identify(response);
-        let Some(IdentifiedMessage {
-            known: Identification::Guessed(candidates),
-            ..
-        }) = messages.first()
+        let Some(IdentifiedMessage { known: Identification::Guessed(candidates), .. }) =
+            messages.first()
         else {
             panic!("{messages:?}");
         };
         assert_eq!(candidates.first().unwrap().api, ApiKey(16));
         assert_eq!(
             messages.first().unwrap().claim,
-            DecodeAs::Responses {
-                api: ApiKey(16),
-                version: 0
-            }
+            DecodeAs::Responses { api: ApiKey(16), version: 0 }
         );
     }
 
@@ -492,12 +450,7 @@ mod tests {
         malformed[3] += 3;
         let decode_as = |api, version| (DecodeAs::Responses { api, version }, true);
         let seen = (DecodeAs::Requests, false);
-        let all = [
-            seen,
-            decode_as(ApiKey::API_VERSIONS, 3),
-            seen,
-            decode_as(ApiKey(12), 4),
-        ];
+        let all = [seen, decode_as(ApiKey::API_VERSIONS, 3), seen, decode_as(ApiKey(12), 4)];
         let bytes = [request, malformed, next, reply];
         for n in 2..=all.len() {
             let mut correlator = PasteCorrelator::new(catalogue);
@@ -516,10 +469,7 @@ mod tests {
             unknown[at..at + 2].copy_from_slice(&i16::to_be_bytes(number));
             let bytes = [unknown.as_slice(), &request, &unknown, &response].concat();
             let found = known(&mut PasteCorrelator::new(catalogue), &bytes);
-            let decode_as = DecodeAs::Responses {
-                api: ApiKey(3),
-                version: 1,
-            };
+            let decode_as = DecodeAs::Responses { api: ApiKey(3), version: 1 };
             let seen = (DecodeAs::Requests, false);
             assert_eq!(found, [seen, seen, seen, (decode_as, true)]);
         }
@@ -531,19 +481,13 @@ mod tests {
         let (request, response) = frames(ApiKey(3), 1, 7);
         let rest = b"the rest of a message\0\0\0\x10\0\x03";
         let mut correlator = PasteCorrelator::new(catalogue);
-        for messages in [
-            request.clone(),
-            [request.clone(), response.clone()].concat(),
-        ] {
+        for messages in [request.clone(), [request.clone(), response.clone()].concat()] {
             let bytes = [rest, messages.as_slice()].concat();
             assert_eq!(correlator.find_resume_offset(&bytes), Some(rest.len()));
         }
         // No message, a truncated message, and a response without a request.
         assert_eq!(correlator.find_resume_offset(rest), None);
-        assert_eq!(
-            correlator.find_resume_offset(&request[..request.len() - 1]),
-            None
-        );
+        assert_eq!(correlator.find_resume_offset(&request[..request.len() - 1]), None);
         assert_eq!(correlator.find_resume_offset(&response), None);
     }
 }

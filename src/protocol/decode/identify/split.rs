@@ -62,10 +62,7 @@ fn split(
     {
         return frames;
     }
-    vec![single_frame(
-        bytes,
-        likelier_framing(catalogue, decode_as, bytes),
-    )]
+    vec![single_frame(bytes, likelier_framing(catalogue, decode_as, bytes))]
 }
 
 /// Guesses whether a malformed message has a size prefix. The framing that decodes more bytes wins,
@@ -99,11 +96,7 @@ fn likelier_framing(
     let unread = |framing| {
         let mut n_bytes = 0;
         let mut count = |node: &Node, _: Value<'_>, span: Span| {
-            n_bytes += if node.role == Role::Undecoded {
-                span.len
-            } else {
-                0
-            };
+            n_bytes += if node.role == Role::Undecoded { span.len } else { 0 };
         };
         let sink = &mut DynSink(&mut FieldSink(Scope::OUTER, &mut count));
         match decode_as {
@@ -114,18 +107,11 @@ fn likelier_framing(
         };
         n_bytes
     };
-    if unread(Framing::Bare) < unread(Framing::Sized) {
-        Framing::Bare
-    } else {
-        Framing::Sized
-    }
+    if unread(Framing::Bare) < unread(Framing::Sized) { Framing::Bare } else { Framing::Sized }
 }
 
 fn single_frame(bytes: &[u8], framing: Framing<'static>) -> FrameRange {
-    FrameRange {
-        range: 0..bytes.len(),
-        framing,
-    }
+    FrameRange { range: 0..bytes.len(), framing }
 }
 
 /// Splits by size prefixes alone, if they chain exactly to the end of the input.
@@ -137,10 +123,7 @@ fn split_by_size(bytes: &[u8]) -> Option<Vec<FrameRange>> {
         let range = at..at.checked_add(4 + size)?;
         bytes.get(range.clone())?;
         at = range.end;
-        found.push(FrameRange {
-            range,
-            framing: Framing::Sized,
-        });
+        found.push(FrameRange { range, framing: Framing::Sized });
     }
     (found.len() > 1).then_some(found)
 }
@@ -176,10 +159,7 @@ fn resynchronise(
         .find(|&at| at != FRAMED_TWICE_AT && is_valid(at))?;
     let mut frames = split(catalogue, decode_as, bytes.get(..at)?, n_resyncs);
     while let Some(end) = frame_end(at) {
-        frames.push(FrameRange {
-            range: at..end,
-            framing: Framing::Sized,
-        });
+        frames.push(FrameRange { range: at..end, framing: Framing::Sized });
         at = end;
     }
     Some(frames)
@@ -210,10 +190,7 @@ fn split_by_content(
             }
             _ => return None,
         };
-        frames.push(FrameRange {
-            range: at..end,
-            framing: Framing::Sized,
-        });
+        frames.push(FrameRange { range: at..end, framing: Framing::Sized });
         at = end;
     }
     Some(frames)
@@ -249,9 +226,7 @@ mod tests {
 
     fn frame(api: ApiKey, version: i16) -> Vec<u8> {
         let catalogue = Catalogue::current();
-        let plan = catalogue
-            .api_plan(api, Direction::Request, version)
-            .unwrap();
+        let plan = catalogue.api_plan(api, Direction::Request, version).unwrap();
         request_frame(catalogue, api, version, 7, Some("c"), &smallest(plan))
     }
 
@@ -270,11 +245,7 @@ mod tests {
                 let bytes = frame(api, version);
                 assert_eq!(framings(&bytes), [(0..bytes.len(), Framing::Sized)]);
                 let bare = &bytes[4..];
-                assert_eq!(
-                    framings(bare),
-                    [(0..bare.len(), Framing::Bare)],
-                    "{api} {version}"
-                );
+                assert_eq!(framings(bare), [(0..bare.len(), Framing::Bare)], "{api} {version}");
             }
         }
     }
@@ -288,10 +259,7 @@ mod tests {
         for bytes in [&both, truncated] {
             assert_eq!(
                 framings(bytes),
-                [
-                    (0..first.len(), Framing::Sized),
-                    (first.len()..bytes.len(), Framing::Sized)
-                ]
+                [(0..first.len(), Framing::Sized), (first.len()..bytes.len(), Framing::Sized)]
             );
         }
     }
@@ -305,11 +273,9 @@ mod tests {
         unknown_api[4..6].copy_from_slice(&[3, 231]);
         let no_request = b"\0\0\0\x08\0\0\0\x07\0\x23\x01\0".to_vec();
         for other in [unknown_version, unknown_api, no_request] {
-            for frames in [
-                [&known, &other, &known],
-                [&known, &known, &other],
-                [&other, &known, &other],
-            ] {
+            for frames in
+                [[&known, &other, &known], [&known, &known, &other], [&other, &known, &other]]
+            {
                 let mut at = 0;
                 let expected = frames.map(|frame| {
                     at += frame.len();

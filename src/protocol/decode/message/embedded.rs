@@ -41,14 +41,12 @@ pub(super) fn identify(
     let found = match content_format {
         ContentFormat::Opaque => return Err(None),
         ContentFormat::Doubtful(why) => return Err(Some(why)),
-        ContentFormat::Structure(structure) => IdentifiedContent {
-            ty: structure.plan.name,
-            body: ContentBody::Structure(structure),
-        },
-        ContentFormat::Sasl(token) => IdentifiedContent {
-            ty: token.name(),
-            body: ContentBody::Token(token),
-        },
+        ContentFormat::Structure(structure) => {
+            IdentifiedContent { ty: structure.plan.name, body: ContentBody::Structure(structure) }
+        }
+        ContentFormat::Sasl(token) => {
+            IdentifiedContent { ty: token.name(), body: ContentBody::Token(token) }
+        }
         ContentFormat::Request => message(wrapped_request(bytes)?),
         ContentFormat::Response => message(wrapped_response(context.wrapped, bytes)?),
         ContentFormat::Telemetry => IdentifiedContent {
@@ -198,10 +196,7 @@ impl IdentifiedContent {
             }
             ContentBody::Metrics(Some(codec)) => {
                 let inner = Node {
-                    shape: Shape::Struct {
-                        ty: payload::METRICS,
-                        present: true,
-                    },
+                    shape: Shape::Struct { ty: payload::METRICS, present: true },
                     ..plain_node(payload::METRICS, section)
                 };
                 compressed(walker, *codec, inner, cursor, |walker, cursor| {
@@ -291,12 +286,8 @@ impl<S: Sink> Walker<'_, S> {
             self.problem(Severity::Note, Code::Embedded, place, span, remark.clone());
         }
         self.prefix_numbers(structure.lead, section, cursor)?;
-        let body = Node {
-            shape: Shape::Body {
-                version: plan.version,
-            },
-            ..plain_node(plan.name, section)
-        };
+        let body =
+            Node { shape: Shape::Body { version: plan.version }, ..plain_node(plan.name, section) };
         self.compound(&body, cursor, |walker, cursor| {
             if structure.is_complete() {
                 return walker.structure(&plan.body, cursor);
@@ -322,11 +313,8 @@ impl<S: Sink> Walker<'_, S> {
                 let number = cursor
                     .i16()
                     .map_err(|fault| self.fault(fault, FieldRef::Field(name), "int16", cursor))?;
-                let node = Node {
-                    shape: Shape::Leaf { ty: "int16" },
-                    about,
-                    ..plain_node(name, section)
-                };
+                let node =
+                    Node { shape: Shape::Leaf { ty: "int16" }, about, ..plain_node(name, section) };
                 self.value(&node, Value::Int16(number), cursor.since(from));
                 &[]
             }
@@ -335,21 +323,17 @@ impl<S: Sink> Walker<'_, S> {
                 ("type", "record type id"),
                 ("version", "version of the structure that follows"),
             ],
-            StructurePrefix::TypeAndVersion => &[
-                ("type", "record type id"),
-                ("version", "version of the structure that follows"),
-            ],
+            StructurePrefix::TypeAndVersion => {
+                &[("type", "record type id"), ("version", "version of the structure that follows")]
+            }
         };
         for &(name, about) in varints {
             let from = cursor.at();
             let number = cursor
                 .uvarint()
                 .map_err(|fault| self.fault(fault, FieldRef::Field(name), "uvarint", cursor))?;
-            let node = Node {
-                shape: Shape::Leaf { ty: "uvarint" },
-                about,
-                ..plain_node(name, section)
-            };
+            let node =
+                Node { shape: Shape::Leaf { ty: "uvarint" }, about, ..plain_node(name, section) };
             self.value(&node, Value::Uvarint(number), cursor.since(from));
         }
         Ok(())
@@ -360,13 +344,7 @@ impl<S: Sink> Walker<'_, S> {
         if cursor.left() > 0 {
             let span = Span::new(cursor.buffer(), cursor.at(), cursor.end());
             let message = format!("{} after the last field", n_trailing_bytes(cursor.left()));
-            self.problem(
-                Severity::Error,
-                Code::TrailingBytes,
-                FieldRef::Here,
-                span,
-                message,
-            );
+            self.problem(Severity::Error, Code::TrailingBytes, FieldRef::Here, span, message);
         }
     }
 }
@@ -437,16 +415,10 @@ pub fn undecoded<S: Sink>(name: &'static str, bytes: &[u8], sink: &mut S) {
 pub(super) fn raw_token<S: Sink>(walker: &mut Walker<'_, S>, node: Node, cursor: &mut Cursor<'_>) {
     let (from, bytes) = (cursor.at(), cursor.rest());
     let context = walker.context();
-    let Ok(found) = identify(
-        content_format(FieldContent::Sasl, context, bytes),
-        context,
-        bytes,
-    ) else {
+    let Ok(found) = identify(content_format(FieldContent::Sasl, context, bytes), context, bytes)
+    else {
         cursor.finish();
-        let node = Node {
-            role: Role::Secret,
-            ..node
-        };
+        let node = Node { role: Role::Secret, ..node };
         walker.value(&node, Value::Bytes(bytes, Prefix::None), cursor.since(from));
         return;
     };

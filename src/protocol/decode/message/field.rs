@@ -82,9 +82,7 @@ impl<S: Sink> Walker<'_, S> {
             let name = self.topic_name(id).map(|name| topic(name.as_bytes()));
             update_context_from_uuid(tells, id, name, self.context_mut());
         }
-        self.leaf(node, cursor, Cursor::array, |bytes| {
-            Value::Uuid(Uuid::from_bytes(bytes))
-        })
+        self.leaf(node, cursor, Cursor::array, |bytes| Value::Uuid(Uuid::from_bytes(bytes)))
     }
 
     #[inline(always)]
@@ -107,9 +105,7 @@ impl<S: Sink> Walker<'_, S> {
 
     fn boolean(&mut self, node: &Node, cursor: &mut Cursor<'_>) -> Result<(), Stop> {
         let from = cursor.at();
-        let byte = cursor
-            .u8()
-            .map_err(|fault| self.fault(fault, node, "bool", cursor))?;
+        let byte = cursor.u8().map_err(|fault| self.fault(fault, node, "bool", cursor))?;
         let span = cursor.since(from);
         if byte > 1 {
             let message = format!("bool is 0x{byte:02x}, expected 0 or 1; treated as true");
@@ -126,11 +122,7 @@ impl<S: Sink> Walker<'_, S> {
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let from = cursor.at();
-        let prefix = if plan.compact {
-            Prefix::Compact
-        } else {
-            Prefix::Int16
-        };
+        let prefix = if plan.compact { Prefix::Compact } else { Prefix::Int16 };
         let Some(length) = self.length(plan, node, prefix, cursor)? else {
             if let Some(tells) = plan.tells {
                 update_context_from_string(tells, None, self.context_mut());
@@ -184,24 +176,13 @@ impl<S: Sink> Walker<'_, S> {
     ) -> Result<(), Stop> {
         let from = cursor.at();
         if !plan.nullable {
-            return self.compound(node, cursor, |walker, cursor| {
-                walker.structure(structure, cursor)
-            });
+            return self
+                .compound(node, cursor, |walker, cursor| walker.structure(structure, cursor));
         }
         let (ty, read) = if plan.compact {
-            (
-                "uvarint",
-                cursor
-                    .uvarint()
-                    .map(|marker| (Value::Uvarint(marker), i64::from(marker))),
-            )
+            ("uvarint", cursor.uvarint().map(|marker| (Value::Uvarint(marker), i64::from(marker))))
         } else {
-            (
-                "int8",
-                cursor
-                    .i8()
-                    .map(|marker| (Value::Int8(marker), i64::from(marker))),
-            )
+            ("int8", cursor.i8().map(|marker| (Value::Int8(marker), i64::from(marker))))
         };
         let (value, marker) =
             read.map_err(|fault| self.fault(fault, node, "presence byte", cursor))?;
@@ -212,17 +193,10 @@ impl<S: Sink> Walker<'_, S> {
             let message = format!("presence byte is {marker}, expected 1 or {null}");
             self.problem(Severity::Warning, Code::InvalidByte, node, span, message);
         }
-        let shape = Shape::Struct {
-            ty: structure.name,
-            present,
-        };
+        let shape = Shape::Struct { ty: structure.name, present };
         self.compound_from(&Node { shape, ..*node }, from, cursor, |walker, cursor| {
             walker.encoding("present", ty, Role::Encoding, node.section, value, span);
-            if present {
-                walker.structure(structure, cursor)
-            } else {
-                Ok(())
-            }
+            if present { walker.structure(structure, cursor) } else { Ok(()) }
         })
     }
 
@@ -237,20 +211,16 @@ impl<S: Sink> Walker<'_, S> {
         let prefix = int32_or_compact(plan);
         let length = self.length(plan, node, prefix, cursor)?;
         let count = length.map(|length| u32::try_from(length).unwrap_or(u32::MAX));
-        let shape = Shape::Array {
-            of: element.node.name,
-            len: count,
-        };
+        let shape = Shape::Array { of: element.node.name, len: count };
         let node = Node { shape, ..*node };
         self.compound_from(&node, from, cursor, |walker, cursor| {
             let span = cursor.since(from);
             let stored = count.unwrap_or_default();
             // A compact count is stored as count + 1, so that 0 means null.
             let (ty, value) = match (prefix, count) {
-                (Prefix::Compact, count) => (
-                    "uvarint",
-                    Value::Uvarint(count.map_or(0, |count| count.wrapping_add(1))),
-                ),
+                (Prefix::Compact, count) => {
+                    ("uvarint", Value::Uvarint(count.map_or(0, |count| count.wrapping_add(1))))
+                }
                 (_, None) => ("int32", Value::Int32(-1)),
                 (_, Some(count)) => ("int32", Value::Int32(count.cast_signed())),
             };
@@ -360,9 +330,7 @@ impl<S: Sink> Walker<'_, S> {
         length: usize,
         cursor: &mut Cursor<'a>,
     ) -> Result<Cursor<'a>, Stop> {
-        cursor
-            .window(length)
-            .map_err(|_| self.truncated_content(node, from, length, cursor))
+        cursor.window(length).map_err(|_| self.truncated_content(node, from, length, cursor))
     }
 
     #[cold]
@@ -386,11 +354,7 @@ impl<S: Sink> Walker<'_, S> {
 }
 
 pub(super) fn int32_or_compact(plan: &FieldPlan) -> Prefix {
-    if plan.compact {
-        Prefix::Compact
-    } else {
-        Prefix::Int32
-    }
+    if plan.compact { Prefix::Compact } else { Prefix::Int32 }
 }
 
 fn kind_name(plan: &FieldPlan) -> &'static str {

@@ -144,9 +144,8 @@ impl<S: Sink> Walker<'_, S> {
         );
         let from = cursor.at();
         let mut ahead = *cursor;
-        let length = ahead
-            .i16()
-            .map_err(|fault| self.fault(fault, &node, "int16 length", cursor))?;
+        let length =
+            ahead.i16().map_err(|fault| self.fault(fault, &node, "int16 length", cursor))?;
         if length == -1 {
             *cursor = ahead;
             self.value(&node, Value::Null(Prefix::Int16), cursor.since(from));
@@ -167,11 +166,7 @@ impl<S: Sink> Walker<'_, S> {
             return Err(self.error(Code::Short, &node, span, message));
         };
         *cursor = ahead;
-        self.value(
-            &node,
-            Value::String(text, Prefix::Int16),
-            cursor.since(from),
-        );
+        self.value(&node, Value::String(text, Prefix::Int16), cursor.since(from));
         Ok(Some(String::from_utf8_lossy(text).into_owned()))
     }
 

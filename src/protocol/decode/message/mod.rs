@@ -142,12 +142,7 @@ pub fn wrapped_request(
         (_, Role::ApiKey, Value::Int16(found)) if headers.len() < 2 => key = Some(found),
         _ => {}
     };
-    request(
-        catalogue,
-        framing,
-        bytes,
-        &mut DynSink(&mut FieldSink(Scope::ALL, &mut read)),
-    );
+    request(catalogue, framing, bytes, &mut DynSink(&mut FieldSink(Scope::ALL, &mut read)));
     headers.get(1).copied()
 }
 
@@ -218,9 +213,7 @@ fn message<S: Sink>(
             None => decoded.direction.suffix(),
         },
         index: None,
-        shape: Shape::Message {
-            version: decoded.version,
-        },
+        shape: Shape::Message { version: decoded.version },
         role: Role::Plain,
         meaning: Meaning::Plain,
         section,
@@ -251,9 +244,8 @@ fn frame_and_body<S: Sink>(
     if decoded.plan.is_none() && carries_secrets(decoded.api, decoded.direction) {
         walker.mark_undecoded_secret();
     }
-    let header = walker.until_gap(cursor, |walker, front| {
-        frame_and_header(framing, walker, front, decoded)
-    });
+    let header =
+        walker.until_gap(cursor, |walker, front| frame_and_header(framing, walker, front, decoded));
     // A header truncated before its version is not reported as an unknown API or version.
     let is_truncated = decoded.direction == Direction::Request && decoded.version < 0;
     if decoded.plan.is_none() && !(header.is_err() && is_truncated) {
@@ -279,10 +271,7 @@ fn claimed_end(framing: Framing<'_>, bytes: &[u8], decoded: &Decoded) -> usize {
     };
     let decode_as = match decoded.direction {
         Direction::Request => DecodeAs::Requests,
-        Direction::Response => DecodeAs::Responses {
-            api: decoded.api,
-            version: decoded.version,
-        },
+        Direction::Response => DecodeAs::Responses { api: decoded.api, version: decoded.version },
     };
     let fits = bytes
         .get(4..end)
@@ -321,10 +310,7 @@ impl<S: Sink> Walker<'_, S> {
             return Stop;
         }
         let (code, message) = match decoded.api.name() {
-            None => (
-                Code::UnknownApi,
-                format!("unknown API key {}", decoded.api.0),
-            ),
+            None => (Code::UnknownApi, format!("unknown API key {}", decoded.api.0)),
             Some(name) => (
                 Code::UnknownVersion,
                 match Catalogue::current().api(decoded.api, decoded.direction) {
@@ -360,18 +346,10 @@ impl<S: Sink> Walker<'_, S> {
                 "the broker does not support the requested version and responded with version {}",
                 plan.version
             );
-            self.problem(
-                Severity::Note,
-                Code::VersionFallback,
-                FieldRef::Here,
-                span,
-                message,
-            );
+            self.problem(Severity::Note, Code::VersionFallback, FieldRef::Here, span, message);
         }
         self.context_mut().records_format = required_format(plan);
         let node = structure::body(plan, section);
-        self.compound(&node, cursor, |walker, cursor| {
-            walker.structure(&plan.body, cursor)
-        })
+        self.compound(&node, cursor, |walker, cursor| walker.structure(&plan.body, cursor))
     }
 }

@@ -83,10 +83,7 @@ fn read<S: Sink>(source: Source, topic: Topic, bytes: &[u8], sink: &mut S) {
     let node = Node {
         name: "records",
         index: None,
-        shape: Shape::Content {
-            ty: "records",
-            len: bytes.len(),
-        },
+        shape: Shape::Content { ty: "records", len: bytes.len() },
         role: Role::Records,
         section: Section::RecordBatch,
         meaning: Meaning::Plain,
@@ -169,10 +166,7 @@ impl<S: Sink> Walker<'_, S> {
             _ => self.context().topic,
         };
         let compound = Node {
-            shape: Shape::Content {
-                ty: "records",
-                len: length,
-            },
+            shape: Shape::Content { ty: "records", len: length },
             role: Role::Records,
             ..*node
         };
@@ -204,13 +198,7 @@ impl<S: Sink> Walker<'_, S> {
         };
         let at = content.at() + from;
         let span = Span::new(content.buffer(), at, at + len);
-        self.problem(
-            Severity::Error,
-            Code::Inconsistent,
-            FieldRef::Here,
-            span,
-            message,
-        );
+        self.problem(Severity::Error, Code::Inconsistent, FieldRef::Here, span, message);
     }
 }
 

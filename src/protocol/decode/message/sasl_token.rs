@@ -12,10 +12,7 @@ pub fn sasl_token<S: Sink>(framing: Framing<'_>, bytes: &[u8], sink: &mut S) {
     let root = Node {
         name: "SaslToken",
         index: None,
-        shape: Shape::Struct {
-            ty: "raw token",
-            present: true,
-        },
+        shape: Shape::Struct { ty: "raw token", present: true },
         role: Role::Plain,
         meaning: Meaning::Plain,
         section: Section::Request,

@@ -13,12 +13,7 @@ pub fn structure_from<S: Sink>(plan: &'static Plan, at: usize, bytes: &[u8], sin
     let mut walker = Walker::new(sink);
     let section = section(plan);
     let body = body(plan, section);
-    let root = Node {
-        shape: Shape::Message {
-            version: plan.version,
-        },
-        ..body
-    };
+    let root = Node { shape: Shape::Message { version: plan.version }, ..body };
     let before = Node {
         name: "before",
         shape: Shape::Leaf { ty: "bytes" },
@@ -30,15 +25,10 @@ pub fn structure_from<S: Sink>(plan: &'static Plan, at: usize, bytes: &[u8], sin
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
         let from = cursor.at();
         if let Ok(skipped) = cursor.take(at.min(bytes.len())) {
-            walker.value(
-                &before,
-                Value::Bytes(skipped, Prefix::None),
-                cursor.since(from),
-            );
+            walker.value(&before, Value::Bytes(skipped, Prefix::None), cursor.since(from));
         }
-        walker.compound(&body, cursor, |walker, cursor| {
-            decode_to_end(plan, section, walker, cursor)
-        })
+        walker
+            .compound(&body, cursor, |walker, cursor| decode_to_end(plan, section, walker, cursor))
     });
 }
 
@@ -68,9 +58,7 @@ pub(super) fn body(plan: &'static Plan, section: Section) -> Node {
     Node {
         name: plan.name,
         index: None,
-        shape: Shape::Body {
-            version: plan.version,
-        },
+        shape: Shape::Body { version: plan.version },
         role: Role::Plain,
         meaning: Meaning::Plain,
         section,
@@ -91,12 +79,7 @@ pub fn structure<S: Sink>(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
         let _ = walker.compound(&body, &mut cursor, content);
         return;
     }
-    let root = Node {
-        shape: Shape::Message {
-            version: plan.version,
-        },
-        ..body
-    };
+    let root = Node { shape: Shape::Message { version: plan.version }, ..body };
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
         walker.prefix_numbers(lead, Section::Header, cursor)?;
         walker.compound(&body, cursor, content)

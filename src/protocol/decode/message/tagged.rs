@@ -35,29 +35,17 @@ impl<S: Sink> Walker<'_, S> {
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let from = cursor.at();
-        let count = cursor
-            .uvarint()
-            .map_err(|fault| self.fault(fault, count_node, "uvarint", cursor))?;
+        let count =
+            cursor.uvarint().map_err(|fault| self.fault(fault, count_node, "uvarint", cursor))?;
         let span = cursor.since(from);
         if count == 0 {
             self.value(count_node, Value::Uvarint(count), span);
             return Ok(());
         }
-        let node = Node {
-            shape: Shape::TaggedFields { count },
-            role: Role::Plain,
-            ..*count_node
-        };
+        let node = Node { shape: Shape::TaggedFields { count }, role: Role::Plain, ..*count_node };
         self.compound_from(&node, from, cursor, |walker, cursor| {
             let value = Value::Uvarint(count);
-            walker.encoding(
-                "count",
-                "uvarint",
-                Role::TaggedCount,
-                node.section,
-                value,
-                span,
-            );
+            walker.encoding("count", "uvarint", Role::TaggedCount, node.section, value, span);
             let mut lowest = 0;
             for _ in 0..count {
                 walker.tagged_field(known, &mut lowest, cursor)?;
@@ -79,10 +67,8 @@ impl<S: Sink> Walker<'_, S> {
             .map_err(|fault| self.fault(fault, FieldRef::Field("tag"), "uvarint", cursor))?;
         let tag_span = ahead.since(from);
         if tag < *lowest {
-            let message = format!(
-                "tag {tag} follows tag {}; tags must be strictly increasing",
-                *lowest - 1
-            );
+            let message =
+                format!("tag {tag} follows tag {}; tags must be strictly increasing", *lowest - 1);
             self.problem(
                 Severity::Error,
                 Code::TagOrder,
@@ -92,17 +78,11 @@ impl<S: Sink> Walker<'_, S> {
             );
         }
         *lowest = (*lowest).max(tag.saturating_add(1));
-        let field = known
-            .iter()
-            .find(|&&(known, _)| known == tag)
-            .map(|(_, field)| field);
+        let field = known.iter().find(|&&(known, _)| known == tag).map(|(_, field)| field);
         let node = Node {
             name: field.map_or("unknown_tag", |field| field.node.name),
             index: None,
-            shape: Shape::TaggedField {
-                tag,
-                known: field.is_some(),
-            },
+            shape: Shape::TaggedField { tag, known: field.is_some() },
             role: Role::Plain,
             meaning: Meaning::Plain,
             section: Section::TaggedFields,

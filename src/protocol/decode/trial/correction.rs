@@ -22,7 +22,5 @@ pub(super) fn integer(value: i64, size: usize) -> Option<Vec<u8>> {
     let n_values = 1i128 << (8 * size);
     let bytes = value.to_be_bytes();
     let low = bytes.get(bytes.len().checked_sub(size)?..)?;
-    (-n_values / 2..n_values)
-        .contains(&value.into())
-        .then(|| low.to_vec())
+    (-n_values / 2..n_values).contains(&value.into()).then(|| low.to_vec())
 }

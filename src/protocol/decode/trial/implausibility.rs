@@ -46,10 +46,9 @@ pub(super) fn number(node: &Node, size: usize, value: i64) -> u32 {
         Meaning::Time(_) => unless((-10..YEAR_2200).contains(&value), IMPLAUSIBLE),
         Meaning::Bits(_) => 0,
         _ if size == 8 => unless((-10..1 << 52).contains(&value), RARE),
-        _ if size == 4 => unless(
-            (-10..1 << 30).contains(&value) || value == i64::from(i32::MAX),
-            RARE,
-        ),
+        _ if size == 4 => {
+            unless((-10..1 << 30).contains(&value) || value == i64::from(i32::MAX), RARE)
+        }
         _ => unless(value >= -10, RARE),
     }
 }
@@ -142,10 +141,7 @@ pub(super) fn content(inside: FieldContent, bytes: &[u8]) -> u32 {
     match inside {
         FieldContent::Subscription | FieldContent::Assignment if !bytes.is_empty() => {
             let version = bytes.first_chunk().copied().map(i16::from_be_bytes);
-            unless(
-                version.is_some_and(|version| (0..16).contains(&version)),
-                UNUSUAL,
-            )
+            unless(version.is_some_and(|version| (0..16).contains(&version)), UNUSUAL)
         }
         _ => 0,
     }

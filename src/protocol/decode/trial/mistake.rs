@@ -110,35 +110,22 @@ pub(in crate::protocol::decode) struct Pattern {
 }
 
 const fn all(mistake: Mistake, class: Class) -> Tolerance {
-    Tolerance {
-        mistake,
-        scope: Scope::All(class),
-    }
+    Tolerance { mistake, scope: Scope::All(class) }
 }
 
 const fn pattern(tolerances: &'static [Tolerance], cost: u32, text: &'static str) -> Pattern {
-    Pattern {
-        tolerances,
-        cost,
-        text,
-    }
+    Pattern { tolerances, cost, text }
 }
 
 pub(in crate::protocol::decode) const PATTERNS: [Pattern; 20] = [
     pattern(
-        &[
-            all(Mistake::Fixed(0), Class::Anything),
-            all(Mistake::TagsMissing, Class::Anything),
-        ],
+        &[all(Mistake::Fixed(0), Class::Anything), all(Mistake::TagsMissing, Class::Anything)],
         4,
         "the body uses the non-flexible encoding (int16 and int32 lengths, no tagged fields), \
          but this version is flexible",
     ),
     pattern(
-        &[
-            all(Mistake::Compact, Class::Anything),
-            all(Mistake::TagsExtra, Class::Anything),
-        ],
+        &[all(Mistake::Compact, Class::Anything), all(Mistake::TagsExtra, Class::Anything)],
         4,
         "the body uses the flexible encoding (compact lengths and tagged fields), but this \
          version is not flexible",

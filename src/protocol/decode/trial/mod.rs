@@ -54,16 +54,9 @@ impl Interpretation {
         let body = catalogue.api_plan(api, direction, version)?;
         let (name, header_version) = match direction {
             Direction::Request => ("RequestHeader", request_header_version(definition, version)),
-            Direction::Response => (
-                "ResponseHeader",
-                response_header_version(definition, version),
-            ),
+            Direction::Response => ("ResponseHeader", response_header_version(definition, version)),
         };
-        Some(Interpretation {
-            start,
-            header: catalogue.plan(name, header_version),
-            body,
-        })
+        Some(Interpretation { start, header: catalogue.plan(name, header_version), body })
     }
 
     /// The offset up to which `bytes` are valid.

@@ -126,12 +126,8 @@ impl Trace {
     pub(in crate::protocol::decode) fn end(self) -> TraceSummary {
         let (suspects, mut checkpoints) = self.suspects.unwrap_or_default();
         let mut decisions = self.firsts;
-        let is_evicted = |decision: &Decision| {
-            !self
-                .recent
-                .iter()
-                .any(|recent| recent.step == decision.step)
-        };
+        let is_evicted =
+            |decision: &Decision| !self.recent.iter().any(|recent| recent.step == decision.step);
         decisions.extend(suspects.into_iter().filter(is_evicted));
         decisions.extend(self.recent);
         checkpoints.extend(self.checkpoints);

@@ -64,35 +64,19 @@ pub(super) fn presence_missing(plan: &FieldPlan) -> String {
 }
 
 pub(super) fn extra(plan: &FieldPlan, len: usize) -> String {
-    format!(
-        "{} of unexpected data before {}",
-        n_bytes(len as u64),
-        name(plan)
-    )
+    format!("{} of unexpected data before {}", n_bytes(len as u64), name(plan))
 }
 
 pub(super) fn width(plan: &FieldPlan, width: usize, size: usize) -> String {
-    format!(
-        "{} is written as {}, expected an int{}",
-        name(plan),
-        n_bytes(width as u64),
-        8 * size
-    )
+    format!("{} is written as {}, expected an int{}", name(plan), n_bytes(width as u64), 8 * size)
 }
 
 pub(super) fn wide_bool(plan: &FieldPlan, width: usize) -> String {
-    format!(
-        "{} is an int{}, expected a 1-byte bool",
-        name(plan),
-        8 * width
-    )
+    format!("{} is an int{}, expected a 1-byte bool", name(plan), 8 * width)
 }
 
 pub(super) fn uuid_as_text(plan: &FieldPlan) -> String {
-    format!(
-        "{} is a 36-character string, expected a 16-byte UUID",
-        name(plan)
-    )
+    format!("{} is a 36-character string, expected a 16-byte UUID", name(plan))
 }
 
 pub(super) fn length_missing(plan: &FieldPlan, len: usize) -> String {
@@ -133,10 +117,7 @@ fn correct_length(plan: &FieldPlan, fixed: &str, len: usize) -> String {
 }
 
 pub(super) fn reversed(plan: &FieldPlan, correct: i64) -> String {
-    format!(
-        "{} is little-endian, expected {correct} in big-endian",
-        name(plan)
-    )
+    format!("{} is little-endian, expected {correct} in big-endian", name(plan))
 }
 
 pub(super) fn null(plan: &FieldPlan, is_compact: bool, fixed_width: usize) -> String {
@@ -182,24 +163,20 @@ pub(super) fn length(
             "the length of client_id is 1 byte wide, but it is an int16 in every header version"
                 .to_owned()
         }
-        Mistake::Fixed(width) => format!(
-            "{of} is an int{}, expected an int{}",
-            8 * width,
-            8 * fixed_width
-        ),
+        Mistake::Fixed(width) => {
+            format!("{of} is an int{}, expected an int{}", 8 * width, 8 * fixed_width)
+        }
         Mistake::Compact if plan.node.section == Section::Header => {
             "the length of client_id is compact, but it is an int16 in every header version"
                 .to_owned()
         }
-        Mistake::Compact => format!(
-            "{of} is an unsigned varint, but this version uses an int{}",
-            8 * fixed_width
-        ),
+        Mistake::Compact => {
+            format!("{of} is an unsigned varint, but this version uses an int{}", 8 * fixed_width)
+        }
         Mistake::Reversed => format!("{of} is little-endian, expected {stored} in big-endian"),
-        Mistake::PlusOne if plan.compact => format!(
-            "{of} is written as {stored}, expected {}: compact lengths are n+1",
-            stored + 1
-        ),
+        Mistake::PlusOne if plan.compact => {
+            format!("{of} is written as {stored}, expected {}: compact lengths are n+1", stored + 1)
+        }
         Mistake::PlusOne => {
             format!("{of} is {stored}, one too high: only compact lengths are n+1")
         }

@@ -9,10 +9,8 @@ use crate::protocol::schema::{Catalogue, Plan, record_format};
 const TIME: i64 = 1_790_000_000_000;
 
 /// Key and value of each record.
-const RECORDS: [(&str, &str); 2] = [
-    ("4711", r#"{"order":4711,"total":"19.90"}"#),
-    ("4712", r#"{"order":4712,"total":"7.25"}"#),
-];
+const RECORDS: [(&str, &str); 2] =
+    [("4711", r#"{"order":4711,"total":"19.90"}"#), ("4712", r#"{"order":4712,"total":"7.25"}"#)];
 
 /// The content of a `records` field of `plan`, starting at `offset`.
 pub(super) fn records(plan: &Plan, offset: i64) -> Json {
@@ -46,10 +44,8 @@ pub(super) fn records(plan: &Plan, offset: i64) -> Json {
 /// A batch with one metadata log record, prefixed with its frame version, type and version.
 pub(super) fn metadata(catalogue: &'static Catalogue, name: &str) -> Json {
     const FRAME_VERSION: u64 = 1;
-    let newest = catalogue
-        .definition(name)
-        .and_then(Result::ok)
-        .map_or(0, |definition| definition.newest());
+    let newest =
+        catalogue.definition(name).and_then(Result::ok).map_or(0, |definition| definition.newest());
     let Some(plan) = catalogue.plan(name, newest) else {
         return json!([]);
     };

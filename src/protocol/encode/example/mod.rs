@@ -81,9 +81,7 @@ impl ExampleBuilder {
                         Some(count) => count.as_u64().unwrap_or(1) as usize,
                         None => 1,
                     };
-                    (0..count)
-                        .map(|idx| self.structure(structure, name, idx))
-                        .collect()
+                    (0..count).map(|idx| self.structure(structure, name, idx)).collect()
                 }
                 _ => match spec {
                     Some(Json::Array(lists)) if lists.iter().all(Json::is_array) => {
@@ -142,10 +140,8 @@ fn cycle(values: &[Json], idx: usize) -> Option<Json> {
 
 /// An example of the newest version of a structure, with its version prefix.
 fn versioned(catalogue: &'static Catalogue, name: &str) -> Vec<u8> {
-    let newest = catalogue
-        .definition(name)
-        .and_then(Result::ok)
-        .map_or(0, |definition| definition.newest());
+    let newest =
+        catalogue.definition(name).and_then(Result::ok).map_or(0, |definition| definition.newest());
     let Some(plan) = catalogue.plan(name, newest) else {
         return Vec::new();
     };

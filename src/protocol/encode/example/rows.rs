@@ -23,12 +23,7 @@ impl ExampleRow {
             Some((parent, field)) => (Some(parent), field),
             None => (None, field),
         };
-        Some(ExampleRow {
-            message,
-            parent,
-            field,
-            value: serde_json::from_str(value.trim()).ok()?,
-        })
+        Some(ExampleRow { message, parent, field, value: serde_json::from_str(value.trim()).ok()? })
     }
 
     pub(super) fn fits(&self, message: &str, parent: &str, field: &str) -> bool {
@@ -55,16 +50,11 @@ pub(super) fn rows() -> &'static [ExampleRow] {
 }
 
 fn lines() -> impl Iterator<Item = &'static str> {
-    include_str!("values.txt")
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+    include_str!("values.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
 fn matches(pattern: &str, name: &str) -> bool {
-    if let Some(middle) = pattern
-        .strip_prefix('*')
-        .and_then(|rest| rest.strip_suffix('*'))
-    {
+    if let Some(middle) = pattern.strip_prefix('*').and_then(|rest| rest.strip_suffix('*')) {
         return name.contains(middle);
     }
     match pattern.split_once('*') {

@@ -7,15 +7,13 @@ use crate::protocol::schema::Definition;
 fn plans() -> impl Iterator<Item = &'static Plan> {
     let catalogue = Catalogue::current();
     ApiKey::all().flat_map(move |api| {
-        [Direction::Request, Direction::Response]
-            .into_iter()
-            .flat_map(move |direction| {
-                let definition: &'static Definition = catalogue.api(api, direction).unwrap();
-                definition
-                    .ever
-                    .iter()
-                    .map(move |version| catalogue.api_plan(api, direction, version).unwrap())
-            })
+        [Direction::Request, Direction::Response].into_iter().flat_map(move |direction| {
+            let definition: &'static Definition = catalogue.api(api, direction).unwrap();
+            definition
+                .ever
+                .iter()
+                .map(move |version| catalogue.api_plan(api, direction, version).unwrap())
+        })
     })
 }
 
@@ -72,10 +70,7 @@ fn every_leaf_field_has_a_row() {
 fn every_row_is_used() {
     let mut used = vec![false; rows().len()];
     let mut mark = |message: &str, parent: &str, field: &str| {
-        if let Some(idx) = rows()
-            .iter()
-            .position(|row| row.fits(message, parent, field))
-        {
+        if let Some(idx) = rows().iter().position(|row| row.fits(message, parent, field)) {
             used[idx] = true;
         }
     };
@@ -89,12 +84,8 @@ fn every_row_is_used() {
             });
         }
     }
-    let unused: Vec<_> = rows()
-        .iter()
-        .zip(used)
-        .filter(|(_, used)| !used)
-        .map(|(row, _)| row)
-        .collect();
+    let unused: Vec<_> =
+        rows().iter().zip(used).filter(|(_, used)| !used).map(|(row, _)| row).collect();
     assert!(unused.is_empty(), "{unused:#?}");
 }
 

@@ -66,10 +66,7 @@ pub(super) fn batch(
     let (content, last_delta) = base.records(path, &records)?;
     let (content, origin) = match items {
         // Data that could not be decompressed is written back unchanged.
-        None => (
-            path.bytes(object, "records")?.unwrap_or_default(),
-            Origin::Verbatim,
-        ),
+        None => (path.bytes(object, "records")?.unwrap_or_default(), Origin::Verbatim),
         Some(_) if attributes.codec_number() != 0 && attributes.codec().is_none() => {
             let found = attributes.codec_number().into();
             return Err(path.wrong_member("attributes", "a codec from 0 to 4", &found));

@@ -48,10 +48,7 @@ pub(super) fn entry(
         (Some(_), Some(Json::String(_))) => {
             let offset = entry.offset.or(base_offset).unwrap_or(0);
             let value = path.bytes(object, "records")?;
-            (
-                entry.wrapper(offset, entry.timestamp, value),
-                Origin::Verbatim,
-            )
+            (entry.wrapper(offset, entry.timestamp, value), Origin::Verbatim)
         }
         (codec, _) => {
             let expected = "an array of messages";
@@ -66,10 +63,7 @@ pub(super) fn entry(
                     let set = entry.wrapper(offset, timestamp, Some(value));
                     (set, Origin::Compressed)
                 }
-                None => (
-                    entry.single_message(path, object, messages)?,
-                    Origin::Verbatim,
-                ),
+                None => (entry.single_message(path, object, messages)?, Origin::Verbatim),
             }
         }
     };
@@ -137,9 +131,7 @@ fn read_message(
     next: i64,
 ) -> Result<Message, EncodeError> {
     let object = path.object(json, "a message", MESSAGE_MEMBERS)?;
-    if let Some(headers) = object
-        .get("headers")
-        .filter(|headers| **headers != Json::Array(vec![]))
+    if let Some(headers) = object.get("headers").filter(|headers| **headers != Json::Array(vec![]))
     {
         let expected = "an empty array (messages of magic 0 and 1 have no headers)";
         return Err(path.wrong_member("headers", expected, headers));
@@ -192,13 +184,7 @@ fn check_base_offset(
 impl Entry {
     /// The wrapper message for a compressed set, which has no key.
     fn wrapper(&self, offset: i64, timestamp: Option<i64>, value: Option<Vec<u8>>) -> Message {
-        Message {
-            magic: self.magic,
-            offset,
-            timestamp,
-            key: None,
-            value,
-        }
+        Message { magic: self.magic, offset, timestamp, key: None, value }
     }
 
     /// The single message of an uncompressed entry.
@@ -269,10 +255,7 @@ impl Entry {
 
 fn computed(covered: &[u8]) -> SizeAndCrc {
     let size = size_of::<u32>() + covered.len();
-    SizeAndCrc {
-        size: i32::try_from(size).unwrap_or(i32::MAX),
-        crc: Polynomial::Crc32.of(covered),
-    }
+    SizeAndCrc { size: i32::try_from(size).unwrap_or(i32::MAX), crc: Polynomial::Crc32.of(covered) }
 }
 
 fn write(writer: &mut Writer, offset: i64, size_and_crc: &SizeAndCrc, covered: &[u8]) {

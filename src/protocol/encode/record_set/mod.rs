@@ -78,10 +78,7 @@ impl SizeAndCrc {
             Origin::Compressed if computed_crc.is_some() && computed_crc != crc => (None, crc),
             Origin::Compressed => (None, None),
         };
-        Ok(SizeAndCrc {
-            size: size.unwrap_or(computed.size),
-            crc: crc.unwrap_or(computed.crc),
-        })
+        Ok(SizeAndCrc { size: size.unwrap_or(computed.size), crc: crc.unwrap_or(computed.crc) })
     }
 }
 
@@ -96,11 +93,7 @@ fn compress_content(
     };
     let compressed = compress(codec, &content).map_err(|error| {
         let found = error.to_string().into();
-        path.wrong_member(
-            "records",
-            &format!("data that {codec} can compress"),
-            &found,
-        )
+        path.wrong_member("records", &format!("data that {codec} can compress"), &found)
     })?;
     Ok((compressed, Origin::Compressed))
 }

@@ -68,10 +68,7 @@ mod tests {
     #[test]
     fn concatenates_members() {
         let out = gzip(TWO, 100);
-        assert_eq!(
-            (out.bytes.as_slice(), out.problems.len()),
-            (&b"hello gzip"[..], 0)
-        );
+        assert_eq!((out.bytes.as_slice(), out.problems.len()), (&b"hello gzip"[..], 0));
     }
 
     #[test]

@@ -91,10 +91,7 @@ impl<'a> FrameReader<'a> {
             false => 0,
         };
         let at = self.input.at();
-        if descriptor
-            .content_size
-            .is_some_and(|size| size != len as u64)
-        {
+        if descriptor.content_size.is_some_and(|size| size != len as u64) {
             let message = format!(
                 "lz4 frame decompresses to {}, which differs from its declared content size",
                 n_bytes(len as u64)
@@ -162,14 +159,12 @@ impl<'a> FrameReader<'a> {
         }
         let old = sum(&[&MAGIC.to_le_bytes(), descriptor].concat());
         let (severity, why) = match (stored == old, self.magic) {
-            (true, ..2) => (
-                Severity::Note,
-                "; it includes the magic number, as old clients computed it",
-            ),
-            (true, _) => (
-                Severity::Warning,
-                "; it includes the magic number, as in old message formats",
-            ),
+            (true, ..2) => {
+                (Severity::Note, "; it includes the magic number, as old clients computed it")
+            }
+            (true, _) => {
+                (Severity::Warning, "; it includes the magic number, as in old message formats")
+            }
             (false, _) => (Severity::Error, ""),
         };
         let at = from + descriptor.len();
@@ -204,10 +199,7 @@ impl<'a> FrameReader<'a> {
             let data = self.take(length, "block", out)?;
             if frame.has_block_checksums {
                 let at = self.input.at();
-                let (stored, sum) = (
-                    self.word("block checksum", out)?,
-                    XxHash32::oneshot(0, data),
-                );
+                let (stored, sum) = (self.word("block checksum", out)?, XxHash32::oneshot(0, data));
                 if stored != sum {
                     let message =
                         format!("lz4 block checksum is 0x{stored:08x}, computed 0x{sum:08x}");
@@ -215,11 +207,8 @@ impl<'a> FrameReader<'a> {
                 }
             }
             let range = from..self.input.at();
-            let content = if is_raw {
-                data
-            } else {
-                self.block(frame, data, start, range.clone(), out)?
-            };
+            let content =
+                if is_raw { data } else { self.block(frame, data, start, range.clone(), out)? };
             if content.is_empty() {
                 out.count_empty_part(range.clone())?;
             }
@@ -325,9 +314,7 @@ mod tests {
     }
 
     fn text() -> Vec<u8> {
-        (0..40_000_u32)
-            .flat_map(|n| (n * n % 1000).to_string().into_bytes())
-            .collect()
+        (0..40_000_u32).flat_map(|n| (n * n % 1000).to_string().into_bytes()).collect()
     }
 
     #[test]
@@ -352,10 +339,7 @@ mod tests {
         input[6] = (sum >> 8) as u8;
         let problem = |input: &[u8], magic| -> CodecProblem {
             let mut out = lz4(input, magic, 100);
-            assert_eq!(
-                (out.bytes.as_slice(), out.problems.len()),
-                (&b"hello"[..], 1)
-            );
+            assert_eq!((out.bytes.as_slice(), out.problems.len()), (&b"hello"[..], 1));
             out.problems.remove(0)
         };
         assert_eq!(problem(&input, 0).severity, Severity::Note);

@@ -88,12 +88,7 @@ impl Decompressed {
     }
 
     fn report(&mut self, severity: Severity, code: Code, range: Range<usize>, message: String) {
-        self.problems.push(CodecProblem {
-            severity,
-            code,
-            range,
-            message,
-        });
+        self.problems.push(CodecProblem { severity, code, range, message });
     }
 
     /// Records that the bytes in `range` are invalid.

@@ -76,10 +76,8 @@ fn header(input: &[u8], at: usize, out: &mut Decompressed) -> Result<bool, Stopp
     let versions = at + XERIAL.len();
     let left = input.len() - at;
     let Some(version) = word(input, versions).filter(|_| left >= HEADER_LEN) else {
-        let message = format!(
-            "xerial header needs {HEADER_LEN} bytes, but {}",
-            only_n_remain(left)
-        );
+        let message =
+            format!("xerial header needs {HEADER_LEN} bytes, but {}", only_n_remain(left));
         return Err(out.invalid(at..input.len(), message));
     };
     let is_little = version == [1, 0, 0, 0];
@@ -166,10 +164,7 @@ mod tests {
         let out = snappy(&xerial(BIG, &[b"hello ", b"snappy"], u32::to_be_bytes), 100);
         assert_eq!(out.bytes, b"hello snappy");
         assert_eq!(out.problems, []);
-        assert_eq!(
-            snappy(&xerial(BIG, &[], u32::to_be_bytes), 100).problems,
-            []
-        );
+        assert_eq!(snappy(&xerial(BIG, &[], u32::to_be_bytes), 100).problems, []);
     }
 
     #[test]

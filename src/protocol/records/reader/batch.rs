@@ -17,13 +17,7 @@ use crate::protocol::records::{
 use crate::protocol::wire::{Cursor, Span};
 
 const fn field(name: &'static str, ty: &'static str, about: &'static str) -> FieldSpec {
-    FieldSpec {
-        name,
-        ty,
-        section: Section::RecordBatch,
-        meaning: Meaning::Plain,
-        about,
-    }
+    FieldSpec { name, ty, section: Section::RecordBatch, meaning: Meaning::Plain, about }
 }
 
 const BASE_OFFSET: FieldSpec = field(
@@ -42,15 +36,10 @@ const LEADER_EPOCH: FieldSpec = FieldSpec {
 };
 const MAGIC: FieldSpec = field("magic", "int8", "version of the format");
 const CRC: FieldSpec = field("crc", "uint32", "CRC-32C of everything after it");
-const ATTRIBUTES: FieldSpec = FieldSpec {
-    meaning: Meaning::Attributes(Layout::Batch),
-    ..field("attributes", "int16", "")
-};
-const LAST_OFFSET_DELTA: FieldSpec = field(
-    "last_offset_delta",
-    "int32",
-    "offset of the last record, relative to the base offset",
-);
+const ATTRIBUTES: FieldSpec =
+    FieldSpec { meaning: Meaning::Attributes(Layout::Batch), ..field("attributes", "int16", "") };
+const LAST_OFFSET_DELTA: FieldSpec =
+    field("last_offset_delta", "int32", "offset of the last record, relative to the base offset");
 const BASE_TIMESTAMP: FieldSpec = FieldSpec {
     meaning: Meaning::Time(Names::Absent),
     ..field(
@@ -77,11 +66,7 @@ const MAX_TIMESTAMP: FieldSpec = FieldSpec {
 };
 const PRODUCER_ID: FieldSpec = FieldSpec {
     meaning: Meaning::Number(Names::Absent),
-    ..field(
-        "producer_id",
-        "int64",
-        "id of an idempotent or transactional producer, -1 for none",
-    )
+    ..field("producer_id", "int64", "id of an idempotent or transactional producer, -1 for none")
 };
 const PRODUCER_EPOCH: FieldSpec = FieldSpec {
     meaning: Meaning::Number(Names::Absent),
@@ -134,9 +119,8 @@ impl<S: Sink> EntryReader<'_, S> {
         is_complete: bool,
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
-        let batch = walker.until_gap(window, |walker, front| {
-            self.header(walker, is_complete, front)
-        })?;
+        let batch =
+            walker.until_gap(window, |walker, front| self.header(walker, is_complete, front))?;
         if !is_complete && batch.attributes.codec_number() != 0 {
             return Ok(());
         }
@@ -205,22 +189,11 @@ impl<S: Sink> EntryReader<'_, S> {
         })?;
         BATCH_LENGTH.read(walker, window, Cursor::i32, plain)?;
         LEADER_EPOCH.read(walker, window, Cursor::i32, plain)?;
-        MAGIC.read(walker, window, Cursor::i8, |magic| {
-            (Role::Plain, Value::Int8(magic))
-        })?;
-        checksum(
-            walker,
-            CRC,
-            Polynomial::Crc32c,
-            is_complete,
-            bytes,
-            start,
-            window,
-        )?;
+        MAGIC.read(walker, window, Cursor::i8, |magic| (Role::Plain, Value::Int8(magic)))?;
+        checksum(walker, CRC, Polynomial::Crc32c, is_complete, bytes, start, window)?;
         let at = window.at();
-        let attributes = ATTRIBUTES.read(walker, window, Cursor::i16, |bits| {
-            (Role::Plain, Value::Int16(bits))
-        })?;
+        let attributes = ATTRIBUTES
+            .read(walker, window, Cursor::i16, |bits| (Role::Plain, Value::Int16(bits)))?;
         let attributes = Attributes(attributes);
         check_attributes(walker, attributes, window.since(at));
         let at = window.at();
@@ -241,24 +214,15 @@ impl<S: Sink> EntryReader<'_, S> {
         let max_timestamp_span = window.since(at);
         // Both timestamps are usually wrong for the same reason, so one warning is enough.
         if is_base_possible {
-            check_timestamp(
-                walker,
-                MAX_TIMESTAMP.name,
-                max_timestamp,
-                max_timestamp_span,
-            );
+            check_timestamp(walker, MAX_TIMESTAMP.name, max_timestamp, max_timestamp_span);
         }
-        PRODUCER_ID.read(walker, window, Cursor::i64, |id| {
-            (Role::Plain, Value::Int64(id))
-        })?;
-        PRODUCER_EPOCH.read(walker, window, Cursor::i16, |epoch| {
-            (Role::Plain, Value::Int16(epoch))
-        })?;
+        PRODUCER_ID.read(walker, window, Cursor::i64, |id| (Role::Plain, Value::Int64(id)))?;
+        PRODUCER_EPOCH
+            .read(walker, window, Cursor::i16, |epoch| (Role::Plain, Value::Int16(epoch)))?;
         BASE_SEQUENCE.read(walker, window, Cursor::i32, plain)?;
         let at = window.at();
-        let count = RECORDS_COUNT.read(walker, window, Cursor::i32, |count| {
-            (Role::RecordsCount, Value::Int32(count))
-        })?;
+        let count = RECORDS_COUNT
+            .read(walker, window, Cursor::i32, |count| (Role::RecordsCount, Value::Int32(count)))?;
         Ok(BatchHeader {
             base_offset,
             attributes,
@@ -302,13 +266,7 @@ impl<S: Sink> EntryReader<'_, S> {
                      records"
                 );
                 let span = Span::new(cursor.buffer(), cursor.at(), cursor.end());
-                walker.problem(
-                    Severity::Warning,
-                    Code::Bound,
-                    FieldRef::Here,
-                    span,
-                    message,
-                );
+                walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, span, message);
                 break;
             }
             let previous = Record {
@@ -339,13 +297,7 @@ impl<S: Sink> EntryReader<'_, S> {
     /// Checks the header's count, last offset and maximum timestamp against the records.
     fn check_totals(&self, walker: &mut Walker<'_, S>, batch: &BatchHeader, totals: &RecordTotals) {
         let mut report = |severity, name, span, message| {
-            walker.problem(
-                severity,
-                Code::Inconsistent,
-                FieldRef::Field(name),
-                span,
-                message,
-            );
+            walker.problem(severity, Code::Inconsistent, FieldRef::Field(name), span, message);
         };
         let (count, span) = batch.count;
         if i64::from(count) != i64::from(totals.found) {
@@ -369,10 +321,7 @@ impl<S: Sink> EntryReader<'_, S> {
             // Compaction removes records but preserves the batch's offset range.
             let (severity, why) = match (self.source, delta > last) {
                 (Source::Produce, _) | (_, false) => (Severity::Error, ""),
-                _ => (
-                    Severity::Note,
-                    "; compaction may have removed later records",
-                ),
+                _ => (Severity::Note, "; compaction may have removed later records"),
             };
             report(severity, "last_offset_delta", span, message + why);
         }
@@ -381,12 +330,7 @@ impl<S: Sink> EntryReader<'_, S> {
             && let Some(latest) = totals.max_timestamp.filter(|&latest| latest != stored)
         {
             let message = format!("max_timestamp is {stored}, but the latest record has {latest}");
-            report(
-                Severity::Warning,
-                "max_timestamp",
-                batch.max_timestamp_span,
-                message,
-            );
+            report(Severity::Warning, "max_timestamp", batch.max_timestamp_span, message);
         }
     }
 }
@@ -435,17 +379,12 @@ pub(super) fn checksum<S: Sink>(
 fn check_attributes<S: Sink>(walker: &mut Walker<'_, S>, attributes: Attributes, span: Span) {
     let place = FieldRef::Field("attributes");
     if attributes.codec_number() != 0 && attributes.codec().is_none() {
-        let message = format!(
-            "attributes specify unknown compression codec {}",
-            attributes.codec_number()
-        );
+        let message =
+            format!("attributes specify unknown compression codec {}", attributes.codec_number());
         walker.problem(Severity::Error, Code::Inconsistent, place, span, message);
     }
     if attributes.unknown() != 0 {
-        let message = format!(
-            "attributes have undefined bits set: 0x{:04x}",
-            attributes.unknown()
-        );
+        let message = format!("attributes have undefined bits set: 0x{:04x}", attributes.unknown());
         walker.problem(Severity::Warning, Code::Inconsistent, place, span, message);
     }
 }

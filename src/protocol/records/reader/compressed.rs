@@ -42,16 +42,8 @@ pub fn compressed<S: Sink>(
         message_len: cursor.end(),
         depth: 0,
     };
-    let field = CompressedField {
-        name: "content",
-        inner,
-        prefix: None,
-        codec,
-        magic: 2,
-    };
-    set.compressed(walker, field, cursor, |walker, cursor, _| {
-        read(walker, cursor)
-    });
+    let field = CompressedField { name: "content", inner, prefix: None, codec, magic: 2 };
+    set.compressed(walker, field, cursor, |walker, cursor, _| read(walker, cursor));
 }
 
 /// Decompresses at most `limit` bytes, ignoring errors.
@@ -73,10 +65,7 @@ impl<S: Sink> EntryReader<'_, S> {
         let node = Node {
             name: field.name,
             index: None,
-            shape: Shape::Content {
-                ty: field.codec.name(),
-                len: cursor.left(),
-            },
+            shape: Shape::Content { ty: field.codec.name(), len: cursor.left() },
             role: Role::Compressed,
             section: Section::Record,
             meaning: Meaning::Plain,
@@ -86,9 +75,7 @@ impl<S: Sink> EntryReader<'_, S> {
         let _ = walker.compound_from(&node, from, cursor, |walker, cursor| {
             if let Some((length, span)) = field.prefix {
                 let value = Value::Int32(length);
-                let role = Role::Size {
-                    bytes: length.unsigned_abs(),
-                };
+                let role = Role::Size { bytes: length.unsigned_abs() };
                 walker.encoding("length", "int32", role, node.section, value, span);
             }
             let (bytes, at) = (cursor.rest(), cursor.at());
@@ -122,13 +109,7 @@ impl<S: Sink> EntryReader<'_, S> {
                 "not decompressed: already nested inside {} compressed message sets",
                 self.depth
             );
-            walker.problem(
-                Severity::Warning,
-                Code::Bound,
-                FieldRef::Here,
-                source,
-                message,
-            );
+            walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, source, message);
             return Ok(());
         }
         let max_bytes =
@@ -141,13 +122,7 @@ impl<S: Sink> EntryReader<'_, S> {
             has_errors |= problem.severity != Severity::Note;
             let at = source.at + problem.range.start;
             let span = Span::new(source.buffer, at, source.at + problem.range.end);
-            walker.problem(
-                problem.severity,
-                problem.code,
-                FieldRef::Here,
-                span,
-                problem.message,
-            );
+            walker.problem(problem.severity, problem.code, FieldRef::Here, span, problem.message);
         }
         if has_errors && output.bytes.is_empty() {
             return Ok(());
@@ -155,13 +130,7 @@ impl<S: Sink> EntryReader<'_, S> {
         let content = Arc::new(output.bytes);
         let Some(buffer) = walker.open_buffer(source, &content) else {
             let message = "not shown: this message has too many compressed batches".to_owned();
-            walker.problem(
-                Severity::Warning,
-                Code::Bound,
-                FieldRef::Here,
-                source,
-                message,
-            );
+            walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, source, message);
             return Ok(());
         };
         let mut inner_cursor = Cursor::new(&content, buffer);

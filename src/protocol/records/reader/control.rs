@@ -38,15 +38,11 @@ pub(super) fn key<S: Sink>(
         about,
     };
     let version = field("version", "version of this key, currently 0");
-    version.read(walker, cursor, Cursor::i16, |version| {
-        (Role::Plain, Value::Int16(version))
-    })?;
+    version.read(walker, cursor, Cursor::i16, |version| (Role::Plain, Value::Int16(version)))?;
     let ty = FieldSpec {
         meaning: Meaning::Choice(Names::ControlRecord),
         ..field("type", "type of the control record")
     };
-    ty.read(walker, cursor, Cursor::i16, |ty| {
-        (Role::ControlType, Value::Int16(ty))
-    })?;
+    ty.read(walker, cursor, Cursor::i16, |ty| (Role::ControlType, Value::Int16(ty)))?;
     Ok(())
 }

@@ -56,10 +56,7 @@ pub(super) fn compound(
     Node {
         name,
         index: Some(index),
-        shape: Shape::Struct {
-            ty: name,
-            present: true,
-        },
+        shape: Shape::Struct { ty: name, present: true },
         role,
         section,
         meaning: Meaning::Plain,

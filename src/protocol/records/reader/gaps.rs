@@ -77,10 +77,7 @@ fn first_entry(bytes: &[u8], min_offset: i64) -> Option<usize> {
             _ => None,
         };
         budget = budget.checked_sub(entry.map_or(0, <[u8]>::len))?;
-        rest = match entry
-            .is_some_and(has_valid_checksum)
-            .then(|| skip_entries(rest))
-        {
+        rest = match entry.is_some_and(has_valid_checksum).then(|| skip_entries(rest)) {
             // Nothing remains, or only the start of an offset.
             Some(end @ ([] | [0, 0, ..])) if end.len() <= MAGIC_AT => {
                 return Some(bytes.len() - rest.len());

@@ -23,9 +23,8 @@ impl<S: Sink> EntryReader<'_, S> {
     ) -> Result<(), Stop> {
         let from = cursor.at();
         let place = FieldRef::Field("headers");
-        let stored = cursor
-            .varint()
-            .map_err(|fault| walker.fault(fault, place, "headers count", cursor))?;
+        let stored =
+            cursor.varint().map_err(|fault| walker.fault(fault, place, "headers count", cursor))?;
         let count = u32::try_from(stored).unwrap_or(0);
         if stored < 0 {
             // Some encoders use the compact array encoding here, which Kafka rejects.
@@ -44,10 +43,7 @@ impl<S: Sink> EntryReader<'_, S> {
         let node = Node {
             name: "headers",
             index: None,
-            shape: Shape::Array {
-                of: "Header",
-                len: Some(count),
-            },
+            shape: Shape::Array { of: "Header", len: Some(count) },
             role: Role::Plain,
             section: Section::Record,
             meaning: Meaning::Plain,

@@ -20,13 +20,7 @@ use crate::protocol::records::{Attributes, Codec, Polynomial, TimestampType};
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
 const fn field(name: &'static str, ty: &'static str, about: &'static str) -> FieldSpec {
-    FieldSpec {
-        name,
-        ty,
-        section: Section::RecordBatch,
-        meaning: Meaning::Plain,
-        about,
-    }
+    FieldSpec { name, ty, section: Section::RecordBatch, meaning: Meaning::Plain, about }
 }
 
 const OFFSET: FieldSpec = field(
@@ -48,11 +42,7 @@ const KEY: FieldSpec = FieldSpec {
 };
 const VALUE: FieldSpec = FieldSpec {
     section: Section::Record,
-    ..field(
-        "value",
-        "bytes",
-        "value of the message, null for a tombstone",
-    )
+    ..field("value", "bytes", "value of the message, null for a tombstone")
 };
 
 /// The fields of a compressed message that apply to its inner messages.
@@ -86,33 +76,17 @@ impl<S: Sink> EntryReader<'_, S> {
         })?;
         let offset_span = window.since(start);
         let offset = base.map(|base| base.wrapping_add(offset));
-        SIZE.read(walker, window, Cursor::i32, |size| {
-            (Role::Plain, Value::Int32(size))
-        })?;
-        checksum(
-            walker,
-            CRC,
-            Polynomial::Crc32,
-            is_complete,
-            bytes,
-            start,
-            window,
-        )?;
-        MAGIC.read(walker, window, Cursor::i8, |magic| {
-            (Role::Plain, Value::Int8(magic))
-        })?;
+        SIZE.read(walker, window, Cursor::i32, |size| (Role::Plain, Value::Int32(size)))?;
+        checksum(walker, CRC, Polynomial::Crc32, is_complete, bytes, start, window)?;
+        MAGIC.read(walker, window, Cursor::i8, |magic| (Role::Plain, Value::Int8(magic)))?;
         let at = window.at();
         let layout = match magic {
             0 => Layout::Message0,
             _ => Layout::Message1,
         };
-        let field = FieldSpec {
-            meaning: Meaning::Attributes(layout),
-            ..ATTRIBUTES
-        };
-        let attributes = field.read(walker, window, Cursor::i8, |bits| {
-            (Role::Plain, Value::Int8(bits))
-        })?;
+        let field = FieldSpec { meaning: Meaning::Attributes(layout), ..ATTRIBUTES };
+        let attributes =
+            field.read(walker, window, Cursor::i8, |bits| (Role::Plain, Value::Int8(bits)))?;
         let attributes = Attributes(i16::from(attributes.cast_unsigned()));
         check_attributes(walker, magic, attributes, window.since(at));
         let mut timestamp = -1;
@@ -128,32 +102,11 @@ impl<S: Sink> EntryReader<'_, S> {
         if !is_complete {
             return Ok(());
         }
-        let part = Part {
-            payload: Payload::Key,
-            is_control: false,
-            key: None,
-            bytes: &[],
-        };
-        let key = self.payload(
-            walker,
-            &KEY.node(Role::Payload),
-            Prefix::Int32,
-            part,
-            window,
-        )?;
+        let part = Part { payload: Payload::Key, is_control: false, key: None, bytes: &[] };
+        let key = self.payload(walker, &KEY.node(Role::Payload), Prefix::Int32, part, window)?;
         if attributes.codec_number() == 0 {
-            let part = Part {
-                payload: Payload::Value,
-                key,
-                ..part
-            };
-            self.payload(
-                walker,
-                &VALUE.node(Role::Payload),
-                Prefix::Int32,
-                part,
-                window,
-            )?;
+            let part = Part { payload: Payload::Value, key, ..part };
+            self.payload(walker, &VALUE.node(Role::Payload), Prefix::Int32, part, window)?;
         } else {
             let codec = attributes.codec().ok_or(Stop)?;
             let wrapper = Wrapper {
@@ -165,10 +118,7 @@ impl<S: Sink> EntryReader<'_, S> {
             self.wrapped(walker, codec, wrapper, (offset, offset_span), window)?;
         }
         if window.left() > 0 {
-            let message = format!(
-                "{} after the message's value",
-                n_trailing_bytes(window.left())
-            );
+            let message = format!("{} after the message's value", n_trailing_bytes(window.left()));
             let span = Span::new(window.buffer(), window.at(), window.end());
             return Err(walker.error(Code::Inconsistent, FieldRef::Here, span, message));
         }
@@ -199,10 +149,7 @@ impl<S: Sink> EntryReader<'_, S> {
             inner: Node {
                 name: "messages",
                 index: None,
-                shape: Shape::Content {
-                    ty: "MessageSet",
-                    len: 0,
-                },
+                shape: Shape::Content { ty: "MessageSet", len: 0 },
                 role: Role::Records,
                 section: Section::Record,
                 meaning: Meaning::Plain,
@@ -256,13 +203,7 @@ fn base<S: Sink>(
             "inner offsets are unknown: they are relative to the last message (offset \
              {offset}), which may be missing"
         );
-        walker.problem(
-            Severity::Note,
-            Code::PartialBatch,
-            FieldRef::Here,
-            span,
-            message,
-        );
+        walker.problem(Severity::Note, Code::PartialBatch, FieldRef::Here, span, message);
         return None;
     };
     if offset < last {
@@ -300,10 +241,9 @@ fn check_attributes<S: Sink>(
 ) {
     let (severity, message) = match (attributes.codec_number(), attributes.codec()) {
         (0, _) => return,
-        (number, None) => (
-            Severity::Error,
-            format!("attributes specify unknown compression codec {number}"),
-        ),
+        (number, None) => {
+            (Severity::Error, format!("attributes specify unknown compression codec {number}"))
+        }
         (_, Some(Codec::Zstd)) => (
             Severity::Warning,
             format!("zstd requires magic 2 or later, but the message has magic {magic} (KIP-110)"),

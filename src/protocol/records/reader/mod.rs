@@ -49,10 +49,7 @@ pub struct RecordSetReader<'i, S> {
 impl<'i, S: Sink> RecordSetReader<'i, S> {
     /// Creates a reader for records from `source`, using `interpreter` for keys and values.
     pub fn new(source: Source, interpreter: &'i dyn Interpreter<S>) -> RecordSetReader<'i, S> {
-        RecordSetReader {
-            source,
-            interpreter,
-        }
+        RecordSetReader { source, interpreter }
     }
 
     /// Decodes the entire window as batches and message set entries. Does no work if the sink is
@@ -170,13 +167,7 @@ impl<S: Sink> EntryReader<'_, S> {
              exceeds the limit of {max_nodes} nodes"
         );
         let span = Span::new(cursor.buffer(), cursor.at(), cursor.end());
-        walker.problem(
-            Severity::Warning,
-            Code::Bound,
-            FieldRef::Here,
-            span,
-            message,
-        );
+        walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, span, message);
         true
     }
 
@@ -238,11 +229,7 @@ impl<S: Sink> EntryReader<'_, S> {
         };
         let available = window.left();
         let at = window.at();
-        let size = Span::new(
-            window.buffer(),
-            at + LENGTH_AT,
-            at + LOG_OVERHEAD.min(available),
-        );
+        let size = Span::new(window.buffer(), at + LENGTH_AT, at + LOG_OVERHEAD.min(available));
         match extent {
             Extent::Whole(_) => true,
             Extent::Rest => {
@@ -288,10 +275,9 @@ impl<S: Sink> EntryReader<'_, S> {
                 };
                 let (severity, why) = match self.source {
                     _ if self.depth > 0 => (Severity::Error, ""),
-                    Source::Fetch => (
-                        Severity::Note,
-                        "; brokers truncate the last one at the fetch size limit",
-                    ),
+                    Source::Fetch => {
+                        (Severity::Note, "; brokers truncate the last one at the fetch size limit")
+                    }
                     Source::Produce => (Severity::Error, ""),
                     Source::Log => (Severity::Warning, ""),
                 };
@@ -343,15 +329,8 @@ fn unknown_format<S: Sink>(
     epoch.read(walker, window, Cursor::i32, int32)?;
     let from = window.at();
     let version = field("magic", "int8", "version of the format");
-    version.read(walker, window, Cursor::i8, |value| {
-        (Role::Plain, Value::Int8(value))
-    })?;
+    version.read(walker, window, Cursor::i8, |value| (Role::Plain, Value::Int8(value)))?;
     let message = format!("magic is {magic}, expected 0, 1 or 2");
     let span = window.since(from);
-    Err(walker.error(
-        Code::UnknownVersion,
-        FieldRef::Field("magic"),
-        span,
-        message,
-    ))
+    Err(walker.error(Code::UnknownVersion, FieldRef::Field("magic"), span, message))
 }

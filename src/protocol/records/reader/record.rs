@@ -77,31 +77,18 @@ impl<S> Interpreter<S> for Opaque {
 }
 
 pub(super) const fn field(name: &'static str, ty: &'static str, about: &'static str) -> FieldSpec {
-    FieldSpec {
-        name,
-        ty,
-        section: Section::Record,
-        meaning: Meaning::Plain,
-        about,
-    }
+    FieldSpec { name, ty, section: Section::Record, meaning: Meaning::Plain, about }
 }
 
-const TIMESTAMP: FieldSpec = field(
-    "timestamp_delta",
-    "varlong",
-    "timestamp relative to base_timestamp",
-);
+const TIMESTAMP: FieldSpec =
+    field("timestamp_delta", "varlong", "timestamp relative to base_timestamp");
 const OFFSET: FieldSpec = field("offset_delta", "varint", "offset relative to base_offset");
 
 // Nodes that are the same for every record are built once.
 static ATTRIBUTES: Node = field("attributes", "int8", "unused").node(Role::Plain);
 static KEY: Node = field("key", "bytes", "key of the record, null for none").node(Role::Payload);
-static VALUE: Node = field(
-    "value",
-    "bytes",
-    "value of the record, null for a tombstone",
-)
-.node(Role::Payload);
+static VALUE: Node =
+    field("value", "bytes", "value of the record, null for a tombstone").node(Role::Payload);
 
 /// The properties of a record that are checked against the batch header.
 #[derive(Clone, Copy)]
@@ -140,16 +127,10 @@ impl<S: Sink> EntryReader<'_, S> {
             cursor.back(from);
             return Err(walker.error(Code::NegativeLength, &node, span, message));
         };
-        let mut record = Record {
-            timestamp: None,
-            is_complete: true,
-            ..previous
-        };
+        let mut record = Record { timestamp: None, is_complete: true, ..previous };
         let result = walker.compound_from(&node, from, &mut window, |walker, window| {
             let value = Value::Varint(stored);
-            let role = Role::Size {
-                bytes: stored.unsigned_abs(),
-            };
+            let role = Role::Size { bytes: stored.unsigned_abs() };
             let length = window.since(from);
             walker.encoding("length", "varint", role, node.section, value, length);
             let result = self.fields(walker, batch, &mut record, window);
@@ -183,9 +164,7 @@ impl<S: Sink> EntryReader<'_, S> {
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let from = window.at();
-        let bits = window
-            .i8()
-            .map_err(|fault| walker.fault(fault, &ATTRIBUTES, "int8", window))?;
+        let bits = window.i8().map_err(|fault| walker.fault(fault, &ATTRIBUTES, "int8", window))?;
         walker.value(&ATTRIBUTES, Value::Int8(bits), window.since(from));
         let timestamp = |delta| match batch.attributes.timestamp_type() {
             TimestampType::LogAppendTime => batch.max_timestamp,
@@ -222,11 +201,7 @@ impl<S: Sink> EntryReader<'_, S> {
             bytes: &[],
         };
         let key = self.payload(walker, &KEY, Prefix::Varint, part, window)?;
-        let part = Part {
-            payload: Payload::Value,
-            key,
-            ..part
-        };
+        let part = Part { payload: Payload::Value, key, ..part };
         self.payload(walker, &VALUE, Prefix::Varint, part, window)?;
         self.headers(walker, window)
     }
@@ -298,10 +273,7 @@ impl<S: Sink> EntryReader<'_, S> {
             }
             return;
         };
-        let shape = Shape::Content {
-            ty,
-            len: part.bytes.len(),
-        };
+        let shape = Shape::Content { ty, len: part.bytes.len() };
         let length = content.since(from);
         let node = Node { shape, ..*node };
         let _ = walker.compound_from(&node, from, &mut content, |walker, content| {
@@ -310,14 +282,7 @@ impl<S: Sink> EntryReader<'_, S> {
                 _ => ("int32", Value::Int32(stored)),
             };
             let bytes = stored.unsigned_abs();
-            walker.encoding(
-                "length",
-                ty,
-                Role::Size { bytes },
-                node.section,
-                value,
-                length,
-            );
+            walker.encoding("length", ty, Role::Size { bytes }, node.section, value, length);
             if part.is_control_key() {
                 control::key(walker, content)?;
             } else {
@@ -347,16 +312,10 @@ pub(super) fn prefixed<'a, S: Sink>(
     };
     match read {
         Ok(stored @ 0..) => match cursor.window(stored as usize) {
-            Ok(content) => Ok(Prefixed {
-                stored,
-                content: Some(content),
-            }),
+            Ok(content) => Ok(Prefixed { stored, content: Some(content) }),
             Err(_) => Err(truncated_content(walker, node, stored, from, cursor)),
         },
-        Ok(stored @ -1) => Ok(Prefixed {
-            stored,
-            content: None,
-        }),
+        Ok(stored @ -1) => Ok(Prefixed { stored, content: None }),
         read => Err(invalid_length(walker, node, prefix, read, from, cursor)),
     }
 }

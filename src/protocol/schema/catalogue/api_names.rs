@@ -9,10 +9,7 @@ use crate::protocol::schema::ApiKey;
 impl ApiKey {
     /// Every API key that ever had a definition.
     pub fn all() -> impl Iterator<Item = ApiKey> {
-        (0..)
-            .take(Catalogue::current().n_apis())
-            .map(ApiKey)
-            .filter(|api| api.name().is_some())
+        (0..).take(Catalogue::current().n_apis()).map(ApiKey).filter(|api| api.name().is_some())
     }
 
     /// The name without `Request` or `Response`, or `None` for an unknown key.
@@ -38,10 +35,7 @@ impl ApiKey {
                 tail.eq_ignore_ascii_case(suffix).then(|| text.get(..at))?
             })
             .unwrap_or(text);
-        ApiKey::all().find(|api| {
-            api.name()
-                .is_some_and(|name| name.eq_ignore_ascii_case(bare))
-        })
+        ApiKey::all().find(|api| api.name().is_some_and(|name| name.eq_ignore_ascii_case(bare)))
     }
 }
 

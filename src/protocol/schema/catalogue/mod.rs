@@ -66,13 +66,7 @@ struct Entry {
 
 impl Entry {
     fn new(name: Cow<'static, str>, text: Cow<'static, str>) -> Entry {
-        Entry {
-            name,
-            text,
-            definition: OnceLock::new(),
-            plans: OnceLock::new(),
-            embedded: None,
-        }
+        Entry { name, text, definition: OnceLock::new(), plans: OnceLock::new(), embedded: None }
     }
 
     /// Replaces `self` with a definition from a release, keeping `self` as the fallback.
@@ -82,11 +76,7 @@ impl Entry {
             // A release keeps a removed message as a stub without fields.
             if definition.valid.is_empty() {
                 let listeners = definition.listeners;
-                definition = Definition {
-                    valid: Versions::NONE,
-                    listeners,
-                    ..embedded.clone()
-                };
+                definition = Definition { valid: Versions::NONE, listeners, ..embedded.clone() };
             }
             definition.ever = definition.ever.hull(embedded.ever);
         }
@@ -101,9 +91,7 @@ impl Entry {
 
     #[inline(always)]
     fn definition(&self) -> Result<&Definition, &LoadError> {
-        self.definition
-            .get_or_init(|| load(&format!("{}.json", self.name), &self.text))
-            .as_ref()
+        self.definition.get_or_init(|| load(&format!("{}.json", self.name), &self.text)).as_ref()
     }
 
     fn plan(&'static self, version: i16) -> Option<&'static Plan> {
@@ -186,11 +174,8 @@ impl Catalogue {
 
     /// Builds the API key index. `entries` must be sorted by name.
     fn from_entries(entries: Vec<Entry>) -> Catalogue {
-        let find = |name: String| {
-            entries
-                .binary_search_by(|entry| entry.name.as_ref().cmp(&name))
-                .ok()
-        };
+        let find =
+            |name: String| entries.binary_search_by(|entry| entry.name.as_ref().cmp(&name)).ok();
         let mut apis: Vec<[Option<usize>; 2]> = ApiKey::NAMES
             .iter()
             .map(|name| {
@@ -222,11 +207,7 @@ impl Catalogue {
                 *slot = Some(idx);
             }
         }
-        Catalogue {
-            entries,
-            apis,
-            shapes: OnceLock::new(),
-        }
+        Catalogue { entries, apis, shapes: OnceLock::new() }
     }
 
     /// One more than the highest API key that has a definition.
@@ -254,9 +235,7 @@ impl Catalogue {
     pub fn text_with(&self, name: &str, version: i16) -> Option<&str> {
         let mut entry = self.entry(name)?;
         if let Some(embedded) = &entry.embedded
-            && entry
-                .definition()
-                .is_ok_and(|loaded| !loaded.valid.contains(version))
+            && entry.definition().is_ok_and(|loaded| !loaded.valid.contains(version))
         {
             entry = embedded;
         }
@@ -282,8 +261,7 @@ impl Catalogue {
 
     /// The JSON source of an API's request or response definition.
     pub fn api_text(&self, api: ApiKey, direction: Direction) -> Option<&str> {
-        self.api_entry(api, direction)
-            .map(|entry| entry.text.as_ref())
+        self.api_entry(api, direction).map(|entry| entry.text.as_ref())
     }
 
     /// The plan for one version of an API's request or response. This is the decoder's hot path:
@@ -364,10 +342,8 @@ mod tests {
             .map(|file| file.unwrap().file_name().into_string().unwrap())
             .collect();
         files.sort();
-        let listed: Vec<String> = Catalogue::current()
-            .names()
-            .map(|name| format!("{name}.json"))
-            .collect();
+        let listed: Vec<String> =
+            Catalogue::current().names().map(|name| format!("{name}.json")).collect();
         assert_eq!(listed, files);
     }
 }

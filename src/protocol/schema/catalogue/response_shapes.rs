@@ -45,9 +45,7 @@ fn shapes(catalogue: &'static Catalogue) -> Vec<ResponseShape> {
             let header_version = response_header_version(definition, version);
             let mut key = Vec::new();
             plan.body.append_layout(&mut key);
-            let idx = *by_layout
-                .entry((header_version, key))
-                .or_insert(shapes.len());
+            let idx = *by_layout.entry((header_version, key)).or_insert(shapes.len());
             match shapes.get_mut(idx) {
                 Some(shape) if shape.apis.last() == Some(&api) => {}
                 Some(shape) => shape.apis.push(api),
@@ -148,10 +146,7 @@ mod tests {
         // Many versions have the same layout as the previous one.
         assert!(shapes.len() * 3 < n_versions * 2);
         for api in ApiKey::all() {
-            assert!(
-                shapes.iter().any(|shape| shape.apis.contains(&api)),
-                "{api:?}"
-            );
+            assert!(shapes.iter().any(|shape| shape.apis.contains(&api)), "{api:?}");
         }
     }
 

@@ -48,59 +48,23 @@ pub enum ContextField {
 const CONTENT_FIELDS: &[(&str, &str, FieldContent)] = &[
     ("JoinGroupRequest", "Metadata", FieldContent::Subscription),
     ("JoinGroupResponse", "Metadata", FieldContent::Subscription),
-    (
-        "DescribeGroupsResponse",
-        "MemberMetadata",
-        FieldContent::Subscription,
-    ),
-    (
-        "GroupMetadataValue",
-        "subscription",
-        FieldContent::Subscription,
-    ),
-    (
-        "ConsumerGroupMemberMetadataValue",
-        "Metadata",
-        FieldContent::Subscription,
-    ),
+    ("DescribeGroupsResponse", "MemberMetadata", FieldContent::Subscription),
+    ("GroupMetadataValue", "subscription", FieldContent::Subscription),
+    ("ConsumerGroupMemberMetadataValue", "Metadata", FieldContent::Subscription),
     ("SyncGroupRequest", "Assignment", FieldContent::Assignment),
     ("SyncGroupResponse", "Assignment", FieldContent::Assignment),
-    (
-        "DescribeGroupsResponse",
-        "MemberAssignment",
-        FieldContent::Assignment,
-    ),
+    ("DescribeGroupsResponse", "MemberAssignment", FieldContent::Assignment),
     ("GroupMetadataValue", "assignment", FieldContent::Assignment),
-    (
-        "ConsumerProtocolSubscription",
-        "UserData",
-        FieldContent::SubscriptionUserData,
-    ),
-    (
-        "ConsumerProtocolAssignment",
-        "UserData",
-        FieldContent::AssignmentUserData,
-    ),
-    (
-        "ConnectProtocolMetadata",
-        "Allocation",
-        FieldContent::Allocation,
-    ),
+    ("ConsumerProtocolSubscription", "UserData", FieldContent::SubscriptionUserData),
+    ("ConsumerProtocolAssignment", "UserData", FieldContent::AssignmentUserData),
+    ("ConnectProtocolMetadata", "Allocation", FieldContent::Allocation),
     ("EnvelopeRequest", "RequestData", FieldContent::Request),
-    (
-        "EnvelopeRequest",
-        "RequestPrincipal",
-        FieldContent::Principal,
-    ),
+    ("EnvelopeRequest", "RequestPrincipal", FieldContent::Principal),
     ("EnvelopeResponse", "ResponseData", FieldContent::Response),
     ("SaslAuthenticateRequest", "AuthBytes", FieldContent::Sasl),
     ("SaslAuthenticateResponse", "AuthBytes", FieldContent::Sasl),
     ("PushTelemetryRequest", "Metrics", FieldContent::Telemetry),
-    (
-        "FetchSnapshotResponse",
-        "UnalignedRecords",
-        FieldContent::MetadataLog,
-    ),
+    ("FetchSnapshotResponse", "UnalignedRecords", FieldContent::MetadataLog),
 ];
 
 const CONTEXT_FIELDS: &[(&str, &str, ContextField)] = &[
@@ -112,32 +76,12 @@ const CONTEXT_FIELDS: &[(&str, &str, ContextField)] = &[
     ("SyncGroupRequest", "ProtocolName", ContextField::Assignor),
     ("SyncGroupResponse", "ProtocolType", ContextField::GroupType),
     ("SyncGroupResponse", "ProtocolName", ContextField::Assignor),
-    (
-        "DescribeGroupsResponse",
-        "ProtocolType",
-        ContextField::GroupType,
-    ),
-    (
-        "DescribeGroupsResponse",
-        "ProtocolData",
-        ContextField::Assignor,
-    ),
-    (
-        "GroupMetadataValue",
-        "protocolType",
-        ContextField::GroupType,
-    ),
+    ("DescribeGroupsResponse", "ProtocolType", ContextField::GroupType),
+    ("DescribeGroupsResponse", "ProtocolData", ContextField::Assignor),
+    ("GroupMetadataValue", "protocolType", ContextField::GroupType),
     ("GroupMetadataValue", "protocol", ContextField::Assignor),
-    (
-        "ConsumerGroupMemberMetadataValue",
-        "Name",
-        ContextField::Assignor,
-    ),
-    (
-        "PushTelemetryRequest",
-        "CompressionType",
-        ContextField::Codec,
-    ),
+    ("ConsumerGroupMemberMetadataValue", "Name", ContextField::Assignor),
+    ("PushTelemetryRequest", "CompressionType", ContextField::Codec),
 ];
 
 fn find<T: Copy>(table: &[(&str, &str, T)], message: &str, field: &Field) -> Option<T> {
@@ -174,10 +118,7 @@ mod tests {
             })
         }
         any(&definition.fields, name, ty)
-            || definition
-                .structs
-                .iter()
-                .any(|common| any(&common.fields, name, ty))
+            || definition.structs.iter().any(|common| any(&common.fields, name, ty))
     }
 
     #[test]

@@ -336,16 +336,9 @@ mod tests {
         let fields = fields();
         for (idx, binding) in BINDINGS.iter().enumerate() {
             let used = fields.iter().any(|(message, field)| {
-                BINDINGS
-                    .iter()
-                    .position(|binding| binding.applies_to(message, field))
-                    == Some(idx)
+                BINDINGS.iter().position(|binding| binding.applies_to(message, field)) == Some(idx)
             });
-            assert!(
-                used,
-                "{} {} is never the first match",
-                binding.message, binding.field
-            );
+            assert!(used, "{} {} is never the first match", binding.message, binding.field);
         }
     }
 
@@ -365,13 +358,7 @@ mod tests {
             let known = field.name.ends_with("ErrorCode") || field.name.ends_with("ApiKey");
             if small && !known && list(&field.about) {
                 let meaning = meaning(message, field);
-                assert_ne!(
-                    meaning,
-                    Meaning::Plain,
-                    "{message} {}: {}",
-                    field.name,
-                    field.about
-                );
+                assert_ne!(meaning, Meaning::Plain, "{message} {}: {}", field.name, field.about);
             }
         }
     }
@@ -398,12 +385,7 @@ mod tests {
         const PLAIN: [&str; 2] = ["TransactionVersion", "uniqueField"];
         for (message, field) in fields() {
             if field.ty == Type::Int8 && !PLAIN.contains(&field.name.as_str()) {
-                assert_ne!(
-                    meaning(message, field),
-                    Meaning::Plain,
-                    "{message} {}",
-                    field.name
-                );
+                assert_ne!(meaning(message, field), Meaning::Plain, "{message} {}", field.name);
             }
         }
     }

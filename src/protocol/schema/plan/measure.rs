@@ -92,9 +92,7 @@ impl StructPlan {
             let overrun = overrun_error(cursor, size, n_missing);
             let mut content = cursor.window(size).map_err(|_| overrun)?;
             if let Some((_, field)) = self.tagged.iter().find(|&&(known, _)| known == tag) {
-                field
-                    .walk(&mut content, 0)
-                    .map_err(|_| MeasureError::Invalid)?;
+                field.walk(&mut content, 0).map_err(|_| MeasureError::Invalid)?;
                 if content.left() > 0 {
                     return Err(MeasureError::Invalid);
                 }
@@ -167,11 +165,7 @@ impl FieldPlan {
     }
 
     fn int32_length(&self, cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
-        if self.compact {
-            compact_length(cursor)
-        } else {
-            cursor.i32().map(i64::from)
-        }
+        if self.compact { compact_length(cursor) } else { cursor.i32().map(i64::from) }
     }
 
     fn length(&self, length: i64) -> Result<usize, MeasureError> {
@@ -194,9 +188,7 @@ mod tests {
     #[test]
     fn accepts_a_prefix_only_if_the_missing_bytes_can_complete_it() {
         // DeleteGroups: an array of names.
-        let plan = Catalogue::current()
-            .api_plan(ApiKey(42), Direction::Request, 2)
-            .unwrap();
+        let plan = Catalogue::current().api_plan(ApiKey(42), Direction::Request, 2).unwrap();
         let body = [3, 4, b'o', b'n', b'e', 4, b't', b'w', b'o', 0];
         for len in 0..body.len() {
             let (prefix, rest) = body.split_at(len);
@@ -212,9 +204,7 @@ mod tests {
 
     #[test]
     fn a_body_fits_only_when_every_byte_is_used() {
-        let plan = Catalogue::current()
-            .api_plan(ApiKey(42), Direction::Request, 2)
-            .unwrap();
+        let plan = Catalogue::current().api_plan(ApiKey(42), Direction::Request, 2).unwrap();
         assert!(plan.fits(&[2, 1, 0]));
         assert!(!plan.fits(&[2, 1]));
         assert!(!plan.fits(&[2, 1, 0, 0]));

@@ -130,11 +130,8 @@ impl Plan {
             Kind::Header => Section::Header,
             _ => Section::Response,
         };
-        let compiler = Compiler {
-            definition,
-            version,
-            flexible: definition.flexible.contains(version),
-        };
+        let compiler =
+            Compiler { definition, version, flexible: definition.flexible.contains(version) };
         let body = compiler.structure(&definition.name, &definition.fields, section);
         Plan {
             name: &definition.name,
@@ -193,12 +190,7 @@ impl Compiler {
             }
         }
         tagged.sort_by_key(|&(tag, _)| tag);
-        StructPlan {
-            name,
-            fields: untagged.into(),
-            tagged: tagged.into(),
-            flexible: self.flexible,
-        }
+        StructPlan { name, fields: untagged.into(), tagged: tagged.into(), flexible: self.flexible }
     }
 
     fn field(&self, field: &'static Field, section: Section) -> FieldPlan {
@@ -241,10 +233,7 @@ impl Compiler {
                 TypePlan::Struct(Box::new(self.structure(name, fields, section)))
             }
             Type::Array(element) => {
-                let name = field
-                    .ty_name
-                    .strip_prefix("[]")
-                    .unwrap_or(field.ty_name.as_str());
+                let name = field.ty_name.strip_prefix("[]").unwrap_or(field.ty_name.as_str());
                 TypePlan::Array(Box::new(FieldPlan {
                     node: Node {
                         name,
@@ -269,9 +258,7 @@ impl Compiler {
     fn compact(&self, field: &Field) -> bool {
         if matches!(field.ty, Type::Struct(_)) && field.nullable.contains(self.version) {
             // Only a struct that is itself a tagged field has a varint marker.
-            return field
-                .tagged
-                .is_some_and(|(versions, _)| versions.contains(self.version));
+            return field.tagged.is_some_and(|(versions, _)| versions.contains(self.version));
         }
         match field.flexible {
             Some(versions) => versions.contains(self.version),
@@ -291,15 +278,8 @@ fn shape(ty: &'static str) -> Shape {
 }
 
 /// Fields that hold node IDs, even where a definition omits `entityType`.
-const NODE_ID_FIELDS: [&str; 7] = [
-    "BrokerId",
-    "ControllerId",
-    "Isr",
-    "LeaderId",
-    "NodeId",
-    "VotedId",
-    "VoterId",
-];
+const NODE_ID_FIELDS: [&str; 7] =
+    ["BrokerId", "ControllerId", "Isr", "LeaderId", "NodeId", "VotedId", "VoterId"];
 
 const HOST_FIELDS: [&str; 3] = ["Host", "HostName", "V0Host"];
 
@@ -312,13 +292,8 @@ fn is_address(message: &str, field: &Field, names: &[&str]) -> bool {
 }
 
 /// Fields that hold a partition index or a list of them.
-const PARTITION_FIELDS: [&str; 5] = [
-    "Index",
-    "Partition",
-    "PartitionId",
-    "PartitionIndex",
-    "PartitionIndexes",
-];
+const PARTITION_FIELDS: [&str; 5] =
+    ["Index", "Partition", "PartitionId", "PartitionIndex", "PartitionIndexes"];
 
 /// Whether a field holds partition indexes. `Partitions` does so only as an array; as a scalar it
 /// is a count.

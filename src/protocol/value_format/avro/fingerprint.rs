@@ -47,16 +47,10 @@ fn expand(schema: &AvroSchema, idx: usize, seen: &mut HashSet<usize>) -> Result<
     Ok(match &ty.kind {
         Kind::Undefined => return Err(format!("type {} is not defined", base.escape_debug())),
         _ if !seen.insert(schema.resolve(idx)) => only_name,
-        &Kind::Array(item) => vec![
-            text(r#"{"type":"array","items":"#),
-            Step::Type(item),
-            text("}"),
-        ],
-        &Kind::Map(value) => vec![
-            text(r#"{"type":"map","values":"#),
-            Step::Type(value),
-            text("}"),
-        ],
+        &Kind::Array(item) => {
+            vec![text(r#"{"type":"array","items":"#), Step::Type(item), text("}")]
+        }
+        &Kind::Map(value) => vec![text(r#"{"type":"map","values":"#), Step::Type(value), text("}")],
         Kind::Union(branches) => {
             let mut steps = vec![text("[")];
             for (nth, &branch) in branches.iter().enumerate() {

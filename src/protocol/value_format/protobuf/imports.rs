@@ -84,10 +84,7 @@ fn parse(name: &str, text: &str) -> Result<FileDescriptorProto, Error> {
         Err(_) => without_comments(text).trim_start().starts_with("edition"),
     };
     match has_edition {
-        true => Err(failure(
-            name,
-            "Protobuf editions are not supported, only proto2 and proto3",
-        )),
+        true => Err(failure(name, "Protobuf editions are not supported, only proto2 and proto3")),
         false => file.map(FileDescriptorProto::from),
     }
 }

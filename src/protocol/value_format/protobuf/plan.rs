@@ -255,9 +255,7 @@ fn message(indices: &Indices<'_>, message: &MessageDescriptor) -> Message {
         name: message.name().to_owned(),
         full_name: message.full_name().to_owned(),
         fields,
-        defaults: implicit
-            .map(|field| (field.name().to_owned(), default(&field)))
-            .collect(),
+        defaults: implicit.map(|field| (field.name().to_owned(), default(&field))).collect(),
         nested: nested.map(|child| index(indices, &child)).collect(),
         is_map_entry,
     }

@@ -22,11 +22,7 @@ pub(in crate::protocol::value_format) fn walk(
     cursor: Cursor<'_>,
 ) -> Result<Field, WalkError> {
     let (schema, message) = ty.unzip();
-    let mut walker = ProtoWalker {
-        schema,
-        budget: Budget::new(&cursor),
-        has_merged: false,
-    };
+    let mut walker = ProtoWalker { schema, budget: Budget::new(&cursor), has_merged: false };
     let content = walker.message(message, None, 0, kept, &mut { cursor });
     // Merging shifts the indexes of elements. Skipped fields are not counted, but each takes a byte.
     if !kept.is_whole && (walker.has_merged || cursor.left() >= limits::max_fields(cursor.left())) {
@@ -258,10 +254,7 @@ impl ProtoWalker {
             return (message, "wire type 2; looks like a message");
         }
         match text {
-            Some(text) => (
-                Content::Text(text.to_owned()),
-                "wire type 2; looks like text",
-            ),
+            Some(text) => (Content::Text(text.to_owned()), "wire type 2; looks like text"),
             None => (Content::Bytes(bytes.to_vec()), "wire type 2"),
         }
     }

@@ -95,9 +95,7 @@ impl Fetcher {
     }
 
     fn version(&mut self, reference: &Reference) -> Result<Registered, Failure> {
-        let Reference {
-            subject, version, ..
-        } = reference;
+        let Reference { subject, version, .. } = reference;
         let key = (subject.clone(), *version);
         if let Some(found) = self.referenced.get(&key) {
             return Ok(found.clone());

@@ -46,10 +46,7 @@ impl Client {
         };
         let base_url = format!("{scheme}://{}", location.trim_end_matches('/'));
         let uri: Uri = base_url.parse().map_err(|_| invalid())?;
-        let host = uri
-            .host()
-            .filter(|host| !host.is_empty())
-            .ok_or_else(invalid)?;
+        let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(invalid)?;
         let has_bad_port =
             uri.port().is_none() && uri.authority().is_some_and(|all| all.as_str() != host);
         if !matches!(uri.scheme_str(), Some("http" | "https"))

@@ -49,21 +49,12 @@ impl IndexFile {
                 (usize::try_from(count).unwrap_or(n_slots).min(n_slots), 0)
             }
         };
-        IndexFile {
-            name,
-            bytes,
-            n_entries,
-            n_preallocated: n_empty * layout.entry_len,
-        }
+        IndexFile { name, bytes, n_entries, n_preallocated: n_empty * layout.entry_len }
     }
 
     /// Content without a file name, and therefore without a base offset.
     pub(crate) fn unnamed(kind: IndexKind, bytes: Vec<u8>) -> IndexFile {
-        let name = IndexName {
-            kind,
-            base_offset: None,
-            is_compressed: false,
-        };
+        let name = IndexName { kind, base_offset: None, is_compressed: false };
         IndexFile::new(name, bytes)
     }
 
@@ -132,8 +123,5 @@ impl Entry<'_> {
 pub(super) fn int(bytes: &[u8], field: &Field) -> Option<i64> {
     let (first, rest) = bytes.get(field.at..field.at + field.len())?.split_first()?;
     let high = i64::from(first.cast_signed());
-    Some(
-        rest.iter()
-            .fold(high, |value, &byte| (value << 8) | i64::from(byte)),
-    )
+    Some(rest.iter().fold(high, |value, &byte| (value << 8) | i64::from(byte)))
 }

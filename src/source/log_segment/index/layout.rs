@@ -50,13 +50,7 @@ pub(super) enum Storage {
 
 impl Field {
     const fn new(name: &'static str, at: usize, storage: Storage, about: &'static str) -> Field {
-        Field {
-            name,
-            at,
-            storage,
-            meaning: Meaning::Plain,
-            about,
-        }
+        Field { name, at, storage, meaning: Meaning::Plain, about }
     }
 
     const fn int(name: &'static str, at: usize, len: usize, about: &'static str) -> Field {
@@ -64,18 +58,12 @@ impl Field {
     }
 
     const fn time(self) -> Field {
-        Field {
-            meaning: Meaning::Time(Names::Absent),
-            ..self
-        }
+        Field { meaning: Meaning::Time(Names::Absent), ..self }
     }
 
     /// Marks -1 as "none".
     const fn optional(self) -> Field {
-        Field {
-            meaning: Meaning::Number(Names::Absent),
-            ..self
-        }
+        Field { meaning: Meaning::Number(Names::Absent), ..self }
     }
 
     /// Number of bytes in the file; 0 for a derived field.
@@ -88,12 +76,7 @@ impl Field {
 }
 
 const fn relative_offset(at: usize) -> Field {
-    Field::int(
-        "RelativeOffset",
-        at,
-        4,
-        "offset relative to the segment's base offset",
-    )
+    Field::int("RelativeOffset", at, 4, "offset relative to the segment's base offset")
 }
 
 const fn absolute_offset(at: usize) -> Field {
@@ -104,41 +87,23 @@ const fn absolute_offset(at: usize) -> Field {
 pub(super) const INDEX_OFFSET: Field = relative_offset(0);
 pub(super) const POSITION: Field = Field::int("Position", 4, 4, "byte position in the .log file");
 
-pub(super) const TIMESTAMP: Field = Field::int(
-    "Timestamp",
-    0,
-    8,
-    "largest timestamp in the segment up to this offset",
-)
-.time();
+pub(super) const TIMESTAMP: Field =
+    Field::int("Timestamp", 0, 8, "largest timestamp in the segment up to this offset").time();
 pub(super) const TIME_OFFSET: Field = relative_offset(8);
 
 pub(super) const TXN_VERSION: Field = Field::int("Version", 0, 2, "version of this entry");
-pub(super) const FIRST_OFFSET: Field = Field::int(
-    "FirstOffset",
-    10,
-    8,
-    "first offset of the aborted transaction",
-);
+pub(super) const FIRST_OFFSET: Field =
+    Field::int("FirstOffset", 10, 8, "first offset of the aborted transaction");
 pub(super) const LAST_OFFSET: Field = Field::int("LastOffset", 18, 8, "offset of the abort marker");
 
 pub(super) const SNAPSHOT_VERSION: Field =
     Field::int("Version", 0, 2, "version of the file format");
 pub(super) const CRC: Field = Field::int("Crc", 2, 4, "CRC-32C of the rest of the file");
 pub(super) const COUNT: Field = Field::int("length", 6, 4, "");
-pub(super) const LAST_SEQUENCE: Field = Field::int(
-    "LastSequence",
-    10,
-    4,
-    "last sequence number of the last batch",
-)
-.optional();
-pub(super) const OFFSET_DELTA: Field = Field::int(
-    "OffsetDelta",
-    22,
-    4,
-    "last minus first offset of the last batch",
-);
+pub(super) const LAST_SEQUENCE: Field =
+    Field::int("LastSequence", 10, 4, "last sequence number of the last batch").optional();
+pub(super) const OFFSET_DELTA: Field =
+    Field::int("OffsetDelta", 22, 4, "last minus first offset of the last batch");
 
 const OFFSET_INDEX: Layout = Layout {
     name: "OffsetIndex",
@@ -170,12 +135,7 @@ const TRANSACTION_INDEX: Layout = Layout {
         Field::int("ProducerId", 2, 8, "producer of the aborted transaction"),
         FIRST_OFFSET,
         LAST_OFFSET,
-        Field::int(
-            "LastStableOffset",
-            26,
-            8,
-            "last stable offset after the abort",
-        ),
+        Field::int("LastStableOffset", 26, 8, "last stable offset after the abort"),
     ],
 };
 
@@ -192,12 +152,7 @@ const PRODUCER_SNAPSHOT: Layout = Layout {
         LAST_SEQUENCE,
         Field::int("LastOffset", 14, 8, "last offset of the last batch").optional(),
         OFFSET_DELTA,
-        Field::new(
-            "FirstSequence",
-            26,
-            Storage::FirstSequence,
-            "LastSequence minus OffsetDelta",
-        ),
+        Field::new("FirstSequence", 26, Storage::FirstSequence, "LastSequence minus OffsetDelta"),
         Field::int("Timestamp", 26, 8, "timestamp of the last batch or marker").time(),
         Field::int(
             "CoordinatorEpoch",
@@ -206,23 +161,14 @@ const PRODUCER_SNAPSHOT: Layout = Layout {
             "epoch of the coordinator that wrote the last marker",
         )
         .optional(),
-        Field::int(
-            "CurrentTxnFirstOffset",
-            38,
-            8,
-            "first offset of the open transaction",
-        )
-        .optional(),
+        Field::int("CurrentTxnFirstOffset", 38, 8, "first offset of the open transaction")
+            .optional(),
     ],
 };
 
 impl IndexKind {
-    const ALL: [IndexKind; 4] = [
-        IndexKind::Offset,
-        IndexKind::Time,
-        IndexKind::Transaction,
-        IndexKind::ProducerSnapshot,
-    ];
+    const ALL: [IndexKind; 4] =
+        [IndexKind::Offset, IndexKind::Time, IndexKind::Transaction, IndexKind::ProducerSnapshot];
 
     /// The names of the formats, as in the root of their trees.
     pub(crate) fn names() -> impl Iterator<Item = &'static str> {

@@ -32,11 +32,7 @@ pub(crate) fn to_tree(file: &IndexFile, range: Option<Range<usize>>) -> Tree {
     let wanted = range.unwrap_or(0..file.n_entries());
     let shown = wanted.start..wanted.end.min(wanted.start + MAX_ENTRIES);
     let has_tail = is_entire && shown == wanted;
-    let start = if is_entire {
-        0
-    } else {
-        file.position(shown.start)
-    };
+    let start = if is_entire { 0 } else { file.position(shown.start) };
     let zeros = file.preallocated().len();
     let end = file.position(shown.end)
         + match (has_tail, zeros) {
@@ -51,17 +47,11 @@ pub(crate) fn to_tree(file: &IndexFile, range: Option<Range<usize>>) -> Tree {
         window: start..end,
         n_problems: 0,
     };
-    let len = if is_entire {
-        file.bytes.len()
-    } else {
-        bytes.len()
-    };
+    let len = if is_entire { file.bytes.len() } else { bytes.len() };
     let root = node(file.layout().name, Shape::Content { ty: "file", len });
     writer.enter(&root, start);
     if is_entire {
-        file_problems(file)
-            .into_iter()
-            .for_each(|problem| writer.problem(problem));
+        file_problems(file).into_iter().for_each(|problem| writer.problem(problem));
     }
     if end < file.layout().header_len {
         writer.remainder(0);
@@ -97,10 +87,7 @@ struct TreeWriter<'f> {
 impl TreeWriter<'_> {
     fn entries(&mut self, range: Range<usize>, is_entire: bool) {
         let (file, layout) = (self.file, self.file.layout());
-        let shape = Shape::Array {
-            of: layout.element,
-            len: Some(range.len() as u32),
-        };
+        let shape = Shape::Array { of: layout.element, len: Some(range.len() as u32) };
         let array = node(layout.array, shape);
         if is_entire && layout.header_len > 0 {
             let count = int(&file.bytes, &COUNT).and_then(|count| u32::try_from(count).ok());
@@ -108,34 +95,20 @@ impl TreeWriter<'_> {
             self.header_field(&SNAPSHOT_VERSION, Role::Plain);
             self.header_field(&CRC, Role::Checksum { computed });
             self.enter(&array, COUNT.at);
-            self.header_field(
-                &COUNT,
-                count.map_or(Role::Plain, |count| Role::Length { count }),
-            );
+            self.header_field(&COUNT, count.map_or(Role::Plain, |count| Role::Length { count }));
         } else {
             self.enter(&array, file.position(range.start));
         }
-        for (idx, entry) in range
-            .clone()
-            .filter_map(|idx| Some((idx, file.entry(idx)?)))
-        {
-            let shape = Shape::Struct {
-                ty: layout.element,
-                present: true,
-            };
-            let element = Node {
-                index: Some(idx as u32),
-                ..node(layout.element, shape)
-            };
+        for (idx, entry) in range.clone().filter_map(|idx| Some((idx, file.entry(idx)?))) {
+            let shape = Shape::Struct { ty: layout.element, present: true };
+            let element = Node { index: Some(idx as u32), ..node(layout.element, shape) };
             self.enter(&element, entry.at);
             for field in layout.fields {
                 if let Some(value) = entry.get(field) {
                     self.field(field, entry.at, value, Role::Plain, Section::Record);
                 }
             }
-            entry_problems(file, idx)
-                .into_iter()
-                .for_each(|problem| self.problem(problem));
+            entry_problems(file, idx).into_iter().for_each(|problem| self.problem(problem));
             self.leave(file.position(idx + 1));
         }
         self.leave(file.position(range.end));
@@ -164,8 +137,7 @@ impl TreeWriter<'_> {
             ..node(field.name, Shape::Leaf { ty })
         };
         let at = start + field.at;
-        self.builder
-            .value(&leaf, value, self.span(at..at + field.len()));
+        self.builder.value(&leaf, value, self.span(at..at + field.len()));
     }
 
     /// Emits the bytes from `at`, after the last entry.
@@ -180,17 +152,12 @@ impl TreeWriter<'_> {
             ..node("Preallocated", Shape::Leaf { ty: "zeros" })
         };
         let span = self.span(at..self.window.end);
-        self.builder
-            .value(&leaf, Value::Int64(n_zeros as i64), span);
+        self.builder.value(&leaf, Value::Int64(n_zeros as i64), span);
     }
 
     fn remainder(&mut self, at: usize) {
         let range = at..self.window.end;
-        let Some(bytes) = self
-            .file
-            .bytes
-            .get(range.clone())
-            .filter(|bytes| !bytes.is_empty())
+        let Some(bytes) = self.file.bytes.get(range.clone()).filter(|bytes| !bytes.is_empty())
         else {
             return;
         };
@@ -200,20 +167,15 @@ impl TreeWriter<'_> {
             about: "bytes that belong to no entry",
             ..node("undecoded", Shape::Leaf { ty: "bytes" })
         };
-        self.builder
-            .value(&leaf, Value::Bytes(bytes, Prefix::None), self.span(range));
+        self.builder.value(&leaf, Value::Bytes(bytes, Prefix::None), self.span(range));
         let n_rest = self.file.bytes.len() - at;
         if bytes.len() < n_rest {
-            self.limit_note(format!(
-                "showing {} of {n_rest} undecoded bytes",
-                bytes.len()
-            ));
+            self.limit_note(format!("showing {} of {n_rest} undecoded bytes", bytes.len()));
         }
     }
 
     fn enter(&mut self, node: &Node, at: usize) {
-        self.builder
-            .enter(node, BufferId::FRAME, at - self.window.start);
+        self.builder.enter(node, BufferId::FRAME, at - self.window.start);
     }
 
     fn leave(&mut self, at: usize) {

@@ -50,11 +50,9 @@ pub(crate) fn file_problems(file: &IndexFile) -> Vec<Problem> {
 
 fn snapshot_problems(file: &IndexFile) -> Vec<Problem> {
     let (bytes, layout) = (file.bytes.as_slice(), file.layout());
-    let (Some(version), Some(stored), Some(count)) = (
-        int(bytes, &SNAPSHOT_VERSION),
-        int(bytes, &CRC),
-        int(bytes, &COUNT),
-    ) else {
+    let (Some(version), Some(stored), Some(count)) =
+        (int(bytes, &SNAPSHOT_VERSION), int(bytes, &CRC), int(bytes, &COUNT))
+    else {
         let message = format!(
             "the file is truncated: the header at position 0 has {} of {} bytes",
             bytes.len(),
@@ -64,12 +62,7 @@ fn snapshot_problems(file: &IndexFile) -> Vec<Problem> {
     };
     if version != KNOWN_SNAPSHOT_VERSION {
         let message = format!("is {version}, expected {KNOWN_SNAPSHOT_VERSION}");
-        return vec![field_error(
-            Code::UnknownVersion,
-            0,
-            &SNAPSHOT_VERSION,
-            &message,
-        )];
+        return vec![field_error(Code::UnknownVersion, 0, &SNAPSHOT_VERSION, &message)];
     }
     let mut problems = Vec::new();
     let (stored, computed) = (stored as u32, snapshot_crc(bytes));
@@ -80,11 +73,7 @@ fn snapshot_problems(file: &IndexFile) -> Vec<Problem> {
     let (rest, n_entries) = (file.remainder(), file.n_entries());
     if count < 0 {
         let message = format!("the entry count at position {} is {count}", COUNT.at);
-        problems.push(error(
-            Code::NegativeLength,
-            COUNT.at..layout.header_len,
-            message,
-        ));
+        problems.push(error(Code::NegativeLength, COUNT.at..layout.header_len, message));
     } else if count > n_entries as i64 {
         let message = format!(
             "the file is truncated: entry {} of {count}, at position {}, has {} of {}",
@@ -96,10 +85,7 @@ fn snapshot_problems(file: &IndexFile) -> Vec<Problem> {
         problems.push(error(Code::Short, rest, message));
     } else if !rest.is_empty() {
         let trailing = n_trailing_bytes(rest.len());
-        let message = format!(
-            "{trailing} at position {}, after the last entry",
-            rest.start
-        );
+        let message = format!("{trailing} at position {}, after the last entry", rest.start);
         problems.push(error(Code::TrailingBytes, rest, message));
     }
     problems
@@ -120,14 +106,8 @@ enum Order {
 /// The problems of entry `idx`, counting from 0.
 pub(crate) fn entry_problems(file: &IndexFile, idx: usize) -> Vec<Problem> {
     let ordered: &[(Field, Order)] = match file.name.kind {
-        IndexKind::Offset => &[
-            (INDEX_OFFSET, Order::Increasing),
-            (POSITION, Order::NonDecreasing),
-        ],
-        IndexKind::Time => &[
-            (TIMESTAMP, Order::Increasing),
-            (TIME_OFFSET, Order::NonDecreasing),
-        ],
+        IndexKind::Offset => &[(INDEX_OFFSET, Order::Increasing), (POSITION, Order::NonDecreasing)],
+        IndexKind::Time => &[(TIMESTAMP, Order::Increasing), (TIME_OFFSET, Order::NonDecreasing)],
         IndexKind::Transaction => &[(LAST_OFFSET, Order::Increasing)],
         IndexKind::ProducerSnapshot => return Vec::new(),
     };
@@ -166,21 +146,17 @@ fn transaction_problem(entry: Entry<'_>, base_offset: Option<i64>) -> Option<Pro
     let version = entry.get(&TXN_VERSION)?;
     let (first, last) = (entry.get(&FIRST_OFFSET)?, entry.get(&LAST_OFFSET)?);
     let (code, field, message) = match base_offset {
-        _ if version != 0 => (
-            Code::UnknownVersion,
-            TXN_VERSION,
-            format!("is {version}, expected 0"),
-        ),
+        _ if version != 0 => {
+            (Code::UnknownVersion, TXN_VERSION, format!("is {version}, expected 0"))
+        }
         Some(base) if last < base => (
             Code::Inconsistent,
             LAST_OFFSET,
             format!("is {last}, before the segment's base offset {base}"),
         ),
-        _ if first > last => (
-            Code::Inconsistent,
-            FIRST_OFFSET,
-            format!("is {first}, after the last offset {last}"),
-        ),
+        _ if first > last => {
+            (Code::Inconsistent, FIRST_OFFSET, format!("is {first}, after the last offset {last}"))
+        }
         _ => return None,
     };
     Some(field_error(code, entry.at, &field, &message))
@@ -190,10 +166,7 @@ fn transaction_problem(entry: Entry<'_>, base_offset: Option<i64>) -> Option<Pro
 fn field_error(code: Code, start: usize, field: &Field, predicate: &str) -> Problem {
     let at = start + field.at;
     let message = format!("{} at position {at} {predicate}", field.name);
-    Problem {
-        place: FieldRef::Field(field.name),
-        ..error(code, at..at + field.len(), message)
-    }
+    Problem { place: FieldRef::Field(field.name), ..error(code, at..at + field.len(), message) }
 }
 
 fn error(code: Code, range: Range<usize>, message: String) -> Problem {
@@ -207,8 +180,5 @@ fn error(code: Code, range: Range<usize>, message: String) -> Problem {
 }
 
 pub(super) fn note(code: Code, range: Range<usize>, message: String) -> Problem {
-    Problem {
-        severity: Severity::Note,
-        ..error(code, range, message)
-    }
+    Problem { severity: Severity::Note, ..error(code, range, message) }
 }

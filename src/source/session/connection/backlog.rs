@@ -65,10 +65,7 @@ struct PartList {
     lost: VecDeque<Range<u64>>,
 }
 
-static NO_PARTS: PartList = PartList {
-    parts: VecDeque::new(),
-    lost: VecDeque::new(),
-};
+static NO_PARTS: PartList = PartList { parts: VecDeque::new(), lost: VecDeque::new() };
 
 /// A buffer for bytes that span several segments, and the stream range that it holds.
 #[derive(Debug, Default)]
@@ -102,13 +99,7 @@ impl Backlog {
         if piece.is_none() {
             queued.lost.push_back(self.end..self.end + len);
         }
-        queued.parts.push_back(StreamPart {
-            at: self.end,
-            len,
-            seq,
-            piece,
-            other_end,
-        });
+        queued.parts.push_back(StreamPart { at: self.end, len, seq, piece, other_end });
         self.end += len;
     }
 
@@ -137,8 +128,7 @@ impl Backlog {
 
     /// The parts that hold `range`.
     pub(super) fn parts(&self, range: Range<u64>) -> impl Iterator<Item = &StreamPart> {
-        self.parts_from(range.start)
-            .take_while(move |part| part.at < range.end)
+        self.parts_from(range.start).take_while(move |part| part.at < range.end)
     }
 
     /// The segment that holds all of `range`, if there is one.
@@ -146,11 +136,7 @@ impl Backlog {
         let part = self.part(range.start)?;
         let holds = part.at <= range.start && range.end <= part.end();
         let piece = part.piece.as_ref().filter(|_| holds)?;
-        Some(SegmentAt {
-            at: part.at,
-            seq: part.seq,
-            piece,
-        })
+        Some(SegmentAt { at: part.at, seq: part.seq, piece })
     }
 
     /// The bytes of `range` up to the first gap, one slice per packet.
@@ -159,8 +145,7 @@ impl Backlog {
         capture: &'a Capture,
         range: Range<u64>,
     ) -> impl Iterator<Item = &'a [u8]> {
-        self.parts(range.clone())
-            .map_while(move |part| part.bytes(capture, &range))
+        self.parts(range.clone()).map_while(move |part| part.bytes(capture, &range))
     }
 
     /// All captured slices of `range`, each with its offset from the start of the range.
@@ -317,9 +302,7 @@ impl Window for BacklogWindow<'_> {
     }
 
     fn starts_segment(&self, at: u64) -> bool {
-        self.backlog
-            .part(at)
-            .is_some_and(|part| part.at == at && part.piece.is_some())
+        self.backlog.part(at).is_some_and(|part| part.at == at && part.piece.is_some())
     }
 
     fn next_segment(&self, at: u64) -> Option<u64> {

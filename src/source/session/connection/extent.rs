@@ -39,10 +39,7 @@ pub(super) fn in_segment(segment: &SegmentAt<'_>, frame: &Frame) -> Extent {
 
 /// The extent of a frame of `size` bytes that spans several segments or gaps.
 fn across_parts(backlog: &Backlog, range: Range<u64>, size: u32) -> Extent {
-    let mut extent = Extent {
-        size,
-        ..Extent::default()
-    };
+    let mut extent = Extent { size, ..Extent::default() };
     let mut n_pieces = 0;
     let mut is_single = false;
     for part in backlog.parts(range.clone()) {
@@ -83,10 +80,7 @@ fn across_parts(backlog: &Backlog, range: Range<u64>, size: u32) -> Extent {
 }
 
 fn piece_at(backlog: &Backlog, at: u64) -> Piece {
-    backlog
-        .parts(at..at + 1)
-        .find_map(|part| part.piece)
-        .unwrap_or_default()
+    backlog.parts(at..at + 1).find_map(|part| part.piece).unwrap_or_default()
 }
 
 /// A location at or after the packet record of `piece`, given one of its bytes at `place`.

@@ -145,11 +145,8 @@ pub(super) fn index_in_segment<'a>(
     skip: u32,
     rows: &mut RowWriter<'_, '_, 'a>,
 ) -> Option<u32> {
-    let segment = SegmentAt {
-        at: streams.backlogs.of(from).end(),
-        seq: run.seq,
-        piece: &run.piece,
-    };
+    let segment =
+        SegmentAt { at: streams.backlogs.of(from).end(), seq: run.seq, piece: &run.piece };
     let bytes = payload.get(skip as usize..)?;
     let other_end = streams.backlogs.of(from.other()).end();
     let connection_idx = streams.connection_idx;

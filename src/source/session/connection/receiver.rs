@@ -111,12 +111,7 @@ impl<'w, 's, 'a> FlowReceiver<'w, 's, 'a> {
         tls: &'w mut TlsStage<'a>,
         rows: RowWriter<'w, 's, 'a>,
     ) -> Self {
-        FlowReceiver {
-            connections,
-            tls,
-            rows,
-            input: InputCache::default(),
-        }
+        FlowReceiver { connections, tls, rows, input: InputCache::default() }
     }
 
     /// Decrypts the connections that waited for lines which a live key log now has.
@@ -276,10 +271,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         let Some(connection) = slots.get_mut(flow.idx()).and_then(Option::take) else {
             return;
         };
-        let OpenConnection {
-            transport,
-            mut streams,
-        } = *connection;
+        let OpenConnection { transport, mut streams } = *connection;
         transport.finish(&mut streams, self.tls, framer, &mut self.rows);
         for side in Side::BOTH {
             streams.conversation.close(side);

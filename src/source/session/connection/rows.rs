@@ -28,11 +28,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
         index: &'w mut Index,
         summaries: &'w mut SummaryQueue<'s, 'a>,
     ) -> Self {
-        RowWriter {
-            capture,
-            index,
-            summaries,
-        }
+        RowWriter { capture, index, summaries }
     }
 
     /// Records an event of the general path, whose frames are in the backlogs of `streams`.
@@ -40,32 +36,18 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
         let connection = streams.connection_idx;
         let extent_of = |frame: &Frame| extent::in_backlog(streams.backlog(frame.side), frame);
         match event {
-            StreamEvent::Request {
-                frame,
-                head,
-                answered,
-            } => {
+            StreamEvent::Request { frame, head, answered } => {
                 let row = self.add_request(connection, &extent_of(frame), head, *answered);
                 self.count_oversized_prefix(streams, frame, row);
                 self.queue_summary(streams, frame, row, MessageKind::Request(*head));
             }
-            StreamEvent::Response {
-                frame,
-                answers: Some(request),
-                standing,
-                ..
-            } => {
+            StreamEvent::Response { frame, answers: Some(request), standing, .. } => {
                 let kind = self.add_response(&extent_of(frame), request, *standing);
                 self.update_confidence(streams);
                 self.count_oversized_prefix(streams, frame, request.ticket.0);
                 self.queue_summary(streams, frame, request.ticket.0, kind);
             }
-            StreamEvent::Response {
-                frame,
-                correlation_id,
-                answers: None,
-                standing,
-            } => {
+            StreamEvent::Response { frame, correlation_id, answers: None, standing } => {
                 let response = self.index.pack(&extent_of(frame));
                 self.update_confidence(streams);
                 let mut flags = RowFlags::for_response(*standing);
@@ -85,12 +67,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 if !answered {
                     flags.set(RowFlags::NO_RESPONSE_EXPECTED);
                 }
-                self.index.push(IndexRow {
-                    request,
-                    connection,
-                    flags,
-                    ..IndexRow::default()
-                });
+                self.index.push(IndexRow { request, connection, flags, ..IndexRow::default() });
             }
             StreamEvent::TokenFromServer { frame, answers } => {
                 let response = self.index.pack(&extent_of(frame));
@@ -106,11 +83,9 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 }
             }
             &StreamEvent::Client { side } => self.set_kafka_client(streams, side),
-            &StreamEvent::Other {
-                side,
-                protocol,
-                first,
-            } => self.set_other_protocol(connection, side, protocol, first),
+            &StreamEvent::Other { side, protocol, first } => {
+                self.set_other_protocol(connection, side, protocol, first)
+            }
             &StreamEvent::GivenUp { side, len } => {
                 let subject = |from| Subject::GivenUp { from, len };
                 self.index.add_sender_note(connection, side, subject);
@@ -132,21 +107,12 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
         bytes: &'a [u8],
     ) {
         let (frame, row, kind) = match event {
-            StreamEvent::Request {
-                frame,
-                head,
-                answered,
-            } => {
+            StreamEvent::Request { frame, head, answered } => {
                 let extent = extent::in_segment(segment, &frame);
                 let row = self.add_request(connection, &extent, &head, answered);
                 (frame, row, MessageKind::Request(head))
             }
-            StreamEvent::Response {
-                frame,
-                answers: Some(request),
-                standing,
-                ..
-            } => {
+            StreamEvent::Response { frame, answers: Some(request), standing, .. } => {
                 let extent = extent::in_segment(segment, &frame);
                 let kind = self.add_response(&extent, &request, standing);
                 (frame, request.ticket.0, kind)
@@ -265,19 +231,14 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 row.flags.set(RowFlags::VERSION_FALLBACK);
             }
         }
-        MessageKind::Response {
-            api_key: request.api_key,
-            version: request.version,
-        }
+        MessageKind::Response { api_key: request.api_key, version: request.version }
     }
 
     /// Counts a problem if a complete frame is shorter than its size prefix states. The summariser
     /// cannot distinguish that from a truncated capture.
     fn count_oversized_prefix(&mut self, streams: &KafkaStreams, frame: &Frame, row: u32) {
         let backlog = streams.backlog(frame.side);
-        let prefix = backlog
-            .pieces(self.capture, frame.at..frame.at + 4)
-            .flatten();
+        let prefix = backlog.pieces(self.capture, frame.at..frame.at + 4).flatten();
         let size = prefix.fold(0, |size, &byte| size << 8 | u32::from(byte));
         if frame.had == frame.len
             && size > frame.len - 4
@@ -296,10 +257,8 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     ) {
         let (capture, batch) = (self.capture, self.summaries.batch());
         let (backlog, range) = (streams.backlog(frame.side), stream_range(frame));
-        let is_incomplete = frame.had < frame.len
-            || backlog
-                .parts(range.clone())
-                .any(|part| part.piece.is_none());
+        let is_incomplete =
+            frame.had < frame.len || backlog.parts(range.clone()).any(|part| part.piece.is_none());
         if is_incomplete {
             let message = SparseMessage {
                 runs: backlog.runs(capture, range).collect(),

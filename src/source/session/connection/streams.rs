@@ -50,8 +50,7 @@ impl KafkaStreams {
                 Plaintext::Gap { from, len } => self.push_gap(from, len),
                 Plaintext::PossibleGap { from, is_possible } => {
                     let at = self.backlogs.of(from).end();
-                    self.conversation
-                        .set_tail_uncertain(side_of(from), at, is_possible);
+                    self.conversation.set_tail_uncertain(side_of(from), at, is_possible);
                 }
                 Plaintext::Closed { from } => self.conversation.close(side_of(from)),
             }

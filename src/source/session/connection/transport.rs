@@ -73,10 +73,7 @@ impl Transport {
         framer: &mut Framer,
         rows: &mut RowWriter<'_, '_, '_>,
     ) -> Transport {
-        let (preamble, idx) = (
-            Preamble::detect(rows.capture, &events),
-            streams.connection_idx,
-        );
+        let (preamble, idx) = (Preamble::detect(rows.capture, &events), streams.connection_idx);
         if let Some(header) = preamble.proxy_header {
             rows.index.set_proxy_header(idx + 1, header);
         }

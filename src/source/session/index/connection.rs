@@ -92,10 +92,7 @@ impl Connection {
     pub(crate) fn set_counts(&mut self, counts: Both<StreamStats>) {
         self.counts = match self.client_side {
             Side::A => counts,
-            Side::B => Both {
-                a: counts.b,
-                b: counts.a,
-            },
+            Side::B => Both { a: counts.b, b: counts.a },
         };
     }
 

@@ -21,10 +21,7 @@ impl Index {
     }
 
     pub(in crate::source::session) fn mark(&self) -> IndexMark {
-        IndexMark {
-            n_exchanges: self.len(),
-            n_overflows: self.extents.n_overflows(),
-        }
+        IndexMark { n_exchanges: self.len(), n_overflows: self.extents.n_overflows() }
     }
 
     /// The discarded exchanges that can still be looked up by number.
@@ -51,9 +48,7 @@ impl Index {
             None => exchange.answered,
         };
         let is_open = |n: &u32| finished.binary_search(&(n - 1)).is_err();
-        let leaving = self
-            .exchanges()
-            .take_while(|it| it.n as usize <= mark.n_exchanges);
+        let leaving = self.exchanges().take_while(|it| it.n as usize <= mark.n_exchanges);
         let kept = (self.overdue().chain(leaving))
             .filter(|exchange| is_overdue(exchange) && is_open(&exchange.connection))
             .filter_map(|it| Some((it.n - 1, *self.row(it.n as usize - 1)?)));

@@ -111,11 +111,7 @@ impl Index {
         Some(Exchange {
             n: n as u32,
             connection: row.connection + 1,
-            kind: if has(RowFlags::TOKEN) {
-                Kind::SaslToken
-            } else {
-                Kind::Api
-            },
+            kind: if has(RowFlags::TOKEN) { Kind::SaslToken } else { Kind::Api },
             api: has(RowFlags::API).then_some((row.api_key, row.version)),
             response_version: has(RowFlags::VERSION_FALLBACK).then_some(0),
             correlation_id: row.correlation_id,
@@ -202,10 +198,7 @@ impl Index {
     /// The numbers of the connections that the proxy recorded as failed.
     pub(super) fn failed_connections(&self) -> impl Iterator<Item = u32> {
         let numbers = self.numbered_connections().map(|(_, n)| n);
-        numbers.filter(|&n| {
-            self.timeline(n)
-                .is_some_and(|tcp| tcp.reset_cause.is_some())
-        })
+        numbers.filter(|&n| self.timeline(n).is_some_and(|tcp| tcp.reset_cause.is_some()))
     }
 
     /// Whether no other server with exchanges has the port of `server`.
@@ -270,8 +263,7 @@ impl Index {
     /// The non-zero error codes of an exchange.
     pub fn errors(&self, exchange: &Exchange) -> &[i16] {
         let list = exchange.errors.0.checked_sub(1);
-        list.and_then(|list| self.errors.get(list as usize))
-            .map_or(&[], AsRef::as_ref)
+        list.and_then(|list| self.errors.get(list as usize)).map_or(&[], AsRef::as_ref)
     }
 
     /// Notes about problems with the capture.
@@ -296,10 +288,7 @@ impl Index {
 
     /// Empties the index. Exchange and connection numbers will be reused.
     pub(super) fn clear(&mut self) {
-        *self = Index {
-            revision: self.revision + 1,
-            ..Index::default()
-        };
+        *self = Index { revision: self.revision + 1, ..Index::default() };
     }
 
     /// Records that more packets were indexed.
@@ -335,10 +324,7 @@ impl Index {
         self.n_notes += 1;
         if self.notes.len() < MAX_NOTES {
             let subject = subject();
-            self.notes.push(Note {
-                connection,
-                subject,
-            });
+            self.notes.push(Note { connection, subject });
         }
     }
 
@@ -457,9 +443,7 @@ impl Index {
 
     fn apply_summary(&mut self, summary: &MessageSummary) {
         let set = summary.topics.checked_sub(1);
-        let set = set
-            .and_then(|set| self.topic_set_numbers.get(set as usize))
-            .copied();
+        let set = set.and_then(|set| self.topic_set_numbers.get(set as usize)).copied();
         self.throttles.insert(summary.row, summary.throttle_ms);
         let Some(row) = self.row_mut(summary.row) else {
             return;
@@ -483,9 +467,7 @@ impl Index {
             (before, Some(set)) if before == set => {}
             (before, Some(set)) => {
                 let union = self.topics.union(before, set);
-                self.row_mut(summary.row)
-                    .into_iter()
-                    .for_each(|row| row.topics = union);
+                self.row_mut(summary.row).into_iter().for_each(|row| row.topics = union);
             }
         }
     }

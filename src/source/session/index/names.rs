@@ -101,19 +101,13 @@ pub(crate) struct Interner<T: ?Sized> {
 
 impl<T: ?Sized> Clone for Interner<T> {
     fn clone(&self) -> Self {
-        Interner {
-            values: self.values.clone(),
-            known: self.known.clone(),
-        }
+        Interner { values: self.values.clone(), known: self.known.clone() }
     }
 }
 
 impl<T: ?Sized> Default for Interner<T> {
     fn default() -> Self {
-        Interner {
-            values: Vec::new(),
-            known: HashMap::default(),
-        }
+        Interner { values: Vec::new(), known: HashMap::default() }
     }
 }
 

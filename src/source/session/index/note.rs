@@ -22,11 +22,7 @@ pub enum Subject {
     /// An input is damaged.
     Capture { input: String, note: capture::Note },
     /// Bytes that an endpoint sent are not in the capture.
-    Gap {
-        from: String,
-        len: u64,
-        lost: GapCause,
-    },
+    Gap { from: String, len: u64, lost: GapCause },
     /// A retransmission differs from the first copy.
     Conflict { from: String, packet: u64 },
     /// The first bytes from an endpoint were discarded before their protocol could be identified.
@@ -39,18 +35,10 @@ pub enum Subject {
     NotDecrypted { refusal: DecryptionFailure },
     /// Some TLS sessions have no secrets in the key log. Without a `name`, the key log is the one
     /// embedded in the capture.
-    NotInKeyLog {
-        name: Option<String>,
-        n_unknown: u64,
-        n_sessions: u64,
-    },
+    NotInKeyLog { name: Option<String>, n_unknown: u64, n_sessions: u64 },
     /// A key log has malformed lines: `line` and `n_more` others. Without a `name`, the key log is
     /// the one embedded in the capture.
-    BadKeyLog {
-        name: Option<String>,
-        line: BadLine,
-        n_more: u64,
-    },
+    BadKeyLog { name: Option<String>, line: BadLine, n_more: u64 },
     /// Decrypted data could not be stored and is lost.
     NotKept { message: String },
     /// Packets are not in timestamp order and could not be sorted.
@@ -79,16 +67,12 @@ impl fmt::Display for Note {
         }
         match &self.subject {
             Subject::Capture { input, note } => write!(f, "{input}: {note}"),
-            Subject::Gap {
-                from,
-                len,
-                lost: GapCause::Segment,
-            } => write!(f, "{len} bytes from {from} were not captured"),
-            Subject::Gap {
-                from,
-                len,
-                lost: GapCause::SnapLength,
-            } => write!(f, "{len} bytes from {from} were cut off by the snap length"),
+            Subject::Gap { from, len, lost: GapCause::Segment } => {
+                write!(f, "{len} bytes from {from} were not captured")
+            }
+            Subject::Gap { from, len, lost: GapCause::SnapLength } => {
+                write!(f, "{len} bytes from {from} were cut off by the snap length")
+            }
             Subject::Conflict { from, packet } => write!(
                 f,
                 "packet {packet} from {from} retransmits bytes with different content; the \
@@ -105,11 +89,7 @@ impl fmt::Display for Note {
             ),
             Subject::TlsAlert { from, alert } => write!(f, "TLS: {from} sent the {alert}"),
             Subject::NotDecrypted { refusal } => write!(f, "TLS is not decrypted: {refusal}"),
-            Subject::NotInKeyLog {
-                name,
-                n_unknown,
-                n_sessions,
-            } => {
+            Subject::NotInKeyLog { name, n_unknown, n_sessions } => {
                 let name = name.as_deref().unwrap_or(EMBEDDED_KEY_LOG);
                 if *n_unknown == 0 {
                     return write!(f, "{name}: no secrets were read");
@@ -137,11 +117,7 @@ impl fmt::Display for Note {
                  problem appears in the first 128 MiB)"
             ),
             Subject::Translated(first) => {
-                let Translation {
-                    packet,
-                    alias,
-                    original,
-                } = **first;
+                let Translation { packet, alias, original } = **first;
                 write!(
                     f,
                     "addresses are translated (NAT), so copies of a packet are counted once; \

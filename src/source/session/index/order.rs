@@ -28,9 +28,8 @@ impl Index {
             self.link(&mut self.order.write().unwrap_or_else(PoisonError::into_inner));
         }
         let links = read();
-        let previous = links
-            .previous
-            .get((exchange.n as usize).checked_sub(self.n_discarded + 1)?)?;
+        let previous =
+            links.previous.get((exchange.n as usize).checked_sub(self.n_discarded + 1)?)?;
         let previous = self.exchange(*previous as usize);
         let responded = |seen: &Exchange| seen.response.map_or(i64::MAX, |it| it.time);
         let orphans = links.orphans.get(&exchange.connection);

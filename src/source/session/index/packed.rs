@@ -123,11 +123,7 @@ impl ExtentPacker {
     pub(super) fn unpack(&self, packed: &PackedExtent) -> Extent {
         let ahead = packed.packet.wrapping_sub(self.first_packet as u32);
         let packet = self.first_packet + u64::from(ahead);
-        let ExtentEnd {
-            last,
-            last_time,
-            captured,
-        } = match packed.end.0 {
+        let ExtentEnd { last, last_time, captured } = match packed.end.0 {
             EndCode::NUMBERED => ExtentEnd::in_one_packet(packed, FileOffset::numbered(packet)),
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
@@ -173,11 +169,7 @@ struct ExtentEnd {
 
 impl ExtentEnd {
     fn in_one_packet(packed: &PackedExtent, last: FileOffset) -> ExtentEnd {
-        ExtentEnd {
-            last,
-            last_time: packed.time,
-            captured: packed.size,
-        }
+        ExtentEnd { last, last_time: packed.time, captured: packed.size }
     }
 }
 
@@ -212,10 +204,7 @@ mod tests {
 
     /// Offsets close to each other and to the 32-bit limit, packet numbers, and spool offsets.
     fn place() -> impl Strategy<Value = FileOffset> {
-        let near = prop_oneof![
-            0..300_u64,
-            u64::from(u32::MAX) - 2..u64::from(u32::MAX) + 300
-        ];
+        let near = prop_oneof![0..300_u64, u64::from(u32::MAX) - 2..u64::from(u32::MAX) + 300];
         prop_oneof![
             (0..2_usize, near).prop_map(|(file, offset)| FileOffset::new(file, offset)),
             (0..9_u64).prop_map(FileOffset::numbered),
@@ -259,10 +248,7 @@ mod tests {
         let mut packer = ExtentPacker::default();
         packer.discard_before(0, 3 << 32);
         for packet in [(3 << 32) - 5, (3 << 32) + 5] {
-            let packed = packer.pack(&Extent {
-                packet,
-                ..Extent::default()
-            });
+            let packed = packer.pack(&Extent { packet, ..Extent::default() });
             assert_eq!(packer.unpack(&packed).packet, packet);
         }
     }

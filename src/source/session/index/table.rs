@@ -26,28 +26,21 @@ pub(super) struct Table<T> {
 
 impl<T> Default for Table<T> {
     fn default() -> Self {
-        Table {
-            blocks: Vec::new(),
-            n_discarded_blocks: 0,
-            len: 0,
-            entries: PhantomData,
-        }
+        Table { blocks: Vec::new(), n_discarded_blocks: 0, len: 0, entries: PhantomData }
     }
 }
 
 impl<T> Clone for Table<T> {
     fn clone(&self) -> Self {
-        let blocks = (self.n_discarded_blocks..)
-            .zip(&self.blocks)
-            .map(|(idx, block)| {
-                // Copying the unused end of the last block would make it resident.
-                let used = (self.len - idx * BLOCK_ENTRIES).min(BLOCK_ENTRIES) * size_of::<T>();
-                let mut copy = allocate_block::<T>(idx);
-                if let (Some(to), Some(from)) = (copy.get_mut(..used), block.get(..used)) {
-                    to.copy_from_slice(from);
-                }
-                copy
-            });
+        let blocks = (self.n_discarded_blocks..).zip(&self.blocks).map(|(idx, block)| {
+            // Copying the unused end of the last block would make it resident.
+            let used = (self.len - idx * BLOCK_ENTRIES).min(BLOCK_ENTRIES) * size_of::<T>();
+            let mut copy = allocate_block::<T>(idx);
+            if let (Some(to), Some(from)) = (copy.get_mut(..used), block.get(..used)) {
+                to.copy_from_slice(from);
+            }
+            copy
+        });
         Table {
             blocks: blocks.collect(),
             n_discarded_blocks: self.n_discarded_blocks,
@@ -86,8 +79,7 @@ impl<T: Pod> Table<T> {
     pub(super) fn push(&mut self, entry: T) {
         let () = Self::LAYOUT_IS_SUPPORTED;
         if self.len.is_multiple_of(BLOCK_ENTRIES) {
-            self.blocks
-                .push(allocate_block::<T>(self.len / BLOCK_ENTRIES));
+            self.blocks.push(allocate_block::<T>(self.len / BLOCK_ENTRIES));
         }
         self.len += 1;
         if let Some(last) = self.get_mut(self.len - 1) {
@@ -100,9 +92,7 @@ impl<T: Pod> Table<T> {
         if idx >= self.len {
             return None;
         }
-        let block = self
-            .blocks
-            .get((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
+        let block = self.blocks.get((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
         let at = idx % BLOCK_ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes(block.get(at..at + size_of::<T>())?).ok()
     }
@@ -112,9 +102,8 @@ impl<T: Pod> Table<T> {
         if idx >= self.len {
             return None;
         }
-        let block = self
-            .blocks
-            .get_mut((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
+        let block =
+            self.blocks.get_mut((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
         let at = idx % BLOCK_ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes_mut(block.get_mut(at..at + size_of::<T>())?).ok()
     }

@@ -43,11 +43,7 @@ impl TcpTrouble {
     pub(crate) fn abbreviated(word: &str) -> Option<TcpTrouble> {
         let word = word.to_ascii_lowercase().replace([' ', '_'], "-");
         let is_verb = ["retransmit", "retransmitted"].contains(&word.trim_end_matches('s'));
-        let stem = if is_verb {
-            "retrans"
-        } else {
-            word.strip_suffix("ions").unwrap_or(&word)
-        };
+        let stem = if is_verb { "retrans" } else { word.strip_suffix("ions").unwrap_or(&word) };
         let mut all = TcpTrouble::ALL.into_iter();
         all.find(|trouble| stem.len() >= MIN_ABBREVIATION && trouble.name().starts_with(stem))
     }
@@ -105,9 +101,7 @@ fn is_stalled(tcp: &Timeline, sender: End, message: &Message, cause: StallCause)
 
 fn is_repeated(tcp: &Timeline, sender: End, message: &Message) -> bool {
     let all = tcp.retransmissions.of(sender);
-    let later = all
-        .iter()
-        .skip(all.partition_point(|copy| copy.time < message.time));
+    let later = all.iter().skip(all.partition_point(|copy| copy.time < message.time));
     let mut possible = later.take(MAX_SEARCHED).take_while(|copy| {
         copy.time.saturating_sub(message.last_time) <= MAX_RTO
             && copy.seq.wrapping_sub(message.seq).cast_signed() < MAX_WINDOW

@@ -42,8 +42,7 @@ impl Index {
     pub(crate) fn throttled_exchanges(&self) -> impl Iterator<Item = Exchange> {
         let mut rows: Vec<u32> = self.throttles.0.keys().copied().collect();
         rows.sort_unstable();
-        rows.into_iter()
-            .filter_map(|idx| self.exchange(idx as usize + 1))
+        rows.into_iter().filter_map(|idx| self.exchange(idx as usize + 1))
     }
 
     /// The latency to the first response byte minus the time for which the broker delayed the
@@ -59,11 +58,7 @@ impl Index {
             && latency >= throttle
             && response_plan(exchange)
                 .is_some_and(|plan| may_delay_response(plan.name, plan.version));
-        Some(if was_delayed {
-            latency - throttle
-        } else {
-            latency
-        })
+        Some(if was_delayed { latency - throttle } else { latency })
     }
 }
 

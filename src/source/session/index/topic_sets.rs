@@ -30,10 +30,7 @@ impl TopicSets {
     /// Interns a set and returns its number.
     pub(super) fn add(&mut self, names: &[NameId]) -> u32 {
         let set = self.sets.number(names) + 1;
-        if names
-            .iter()
-            .any(|name| self.placeholders.contains_key(name))
-        {
+        if names.iter().any(|name| self.placeholders.contains_key(name)) {
             self.redirect(set);
         }
         set
@@ -52,8 +49,7 @@ impl TopicSets {
 
     /// Declares placeholders, before the sets that contain them are added.
     pub(super) fn add_placeholders(&mut self, placeholders: &[NameId]) {
-        self.placeholders
-            .extend(placeholders.iter().map(|&id| (id, None)));
+        self.placeholders.extend(placeholders.iter().map(|&id| (id, None)));
     }
 
     /// Replaces placeholders by names, in existing and future sets.
@@ -92,13 +88,8 @@ impl TopicSets {
     }
 
     fn redirect(&mut self, set: u32) {
-        let resolved = |name: &NameId| {
-            self.placeholders
-                .get(name)
-                .copied()
-                .flatten()
-                .unwrap_or(*name)
-        };
+        let resolved =
+            |name: &NameId| self.placeholders.get(name).copied().flatten().unwrap_or(*name);
         let names = distinct(self.get(set).iter().map(resolved));
         for name in &names {
             if self.placeholders.get(name) == Some(&None) {

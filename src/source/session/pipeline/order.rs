@@ -70,11 +70,7 @@ impl OrderedPackets {
     }
 
     fn new(source: PacketSource) -> OrderedPackets {
-        OrderedPackets {
-            n_read: 0,
-            detector: DisorderDetector::default(),
-            source,
-        }
+        OrderedPackets { n_read: 0, detector: DisorderDetector::default(), source }
     }
 
     /// The fast path: passes packets to `take` until it returns `false` or a packet needs
@@ -266,11 +262,7 @@ impl SortedPackets {
         }
         // Stable, so that packets of the same time stay in the order of the file.
         packets.sort_by_key(|&(time, ..)| time);
-        Some(SortedPackets {
-            packets,
-            next: 0,
-            walk,
-        })
+        Some(SortedPackets { packets, next: 0, walk })
     }
 
     fn next<'a>(&mut self, capture: &'a Capture) -> Step<'a> {
@@ -306,11 +298,7 @@ mod tests {
             let packet = Packet {
                 number,
                 number_in_file: number,
-                time: if number == 1 {
-                    2 * MAX_REORDER_NANOS
-                } else {
-                    0
-                },
+                time: if number == 1 { 2 * MAX_REORDER_NANOS } else { 0 },
                 link: LinkType(1),
                 bytes: &[],
                 original_len: 0,

@@ -69,9 +69,7 @@ pub(crate) fn write_redacted_capture(
     let mut result = RedactedCapture::default();
     let mut spool = SpooledTempFile::new(MAX_UNSPOOLED_BYTES);
     let connections = redact_messages(session, selection, &mut spool, &mut result, options.stop)?;
-    let decrypted = connections
-        .iter()
-        .filter(|it| it.is_decrypted && it.is_kept);
+    let decrypted = connections.iter().filter(|it| it.is_decrypted && it.is_kept);
     result.n_decrypted_connections = decrypted.count();
     let mut connections = Connections::new(connections);
 
@@ -102,12 +100,8 @@ fn redact_messages(
 ) -> io::Result<Vec<Connection>> {
     // Lock the index for one exchange at a time, so that live input is still indexed.
     let numbers = session.index().numbers();
-    let exchanges = || {
-        numbers
-            .clone()
-            .take_while(|_| !stop())
-            .filter_map(|n| session.index().exchange(n))
-    };
+    let exchanges =
+        || numbers.clone().take_while(|_| !stop()).filter_map(|n| session.index().exchange(n));
     let mut connections = connections(session, selection);
     let unconfirmed = unconfirmed_exchanges(session, stop);
     let mut selected = selection.exchanges.clone();
@@ -191,11 +185,7 @@ impl Connections {
             connection.finish();
             let (client, server) = connection.ends;
             let is_reversed = by_ends.contains_key(&(server, client));
-            let ends = if is_reversed {
-                (server, client)
-            } else {
-                (client, server)
-            };
+            let ends = if is_reversed { (server, client) } else { (client, server) };
             by_ends.entry(ends).or_default().push(connection);
         }
         Connections(by_ends)

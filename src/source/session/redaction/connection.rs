@@ -133,9 +133,7 @@ impl Connection {
             let unchanged = read..range.start;
             read = range.end;
             for (len, range) in [(unchanged.len(), unchanged), (new_len, range)] {
-                stream
-                    .map
-                    .replace(in_stream(range), len, spool_start + written as u64);
+                stream.map.replace(in_stream(range), len, spool_start + written as u64);
                 written += len;
             }
         }
@@ -152,15 +150,9 @@ impl Connection {
         spool: &mut SpooledTempFile,
         writer: &mut PacketWriter<impl Write>,
     ) -> io::Result<bool> {
-        let Original {
-            packet,
-            segment,
-            is_nat_copy,
-        } = original;
-        let (is_decrypted, keeps_acks) = (
-            self.is_decrypted,
-            !self.is_decrypted && !self.has_unselected,
-        );
+        let Original { packet, segment, is_nat_copy } = original;
+        let (is_decrypted, keeps_acks) =
+            (self.is_decrypted, !self.is_decrypted && !self.has_unselected);
         let (stream, peer) = self.streams(match segment.ends() == self.ends {
             true => Direction::Request,
             false => Direction::Response,
@@ -200,11 +192,7 @@ impl Connection {
             _ => stream.read(&placement, spool)?,
         };
         if payloads.is_empty() && (tcp.syn || tcp.fin || tcp.rst || is_ack && keeps_acks) {
-            let position = if tcp.fin {
-                placement.end
-            } else {
-                placement.start
-            };
+            let position = if tcp.fin { placement.end } else { placement.start };
             payloads.push((position, Payload::default()));
         }
         let (count, has_fin) = (payloads.len(), tcp.fin);
@@ -212,10 +200,7 @@ impl Connection {
             tcp.sequence_number = stream.map.seq(position - i64::from(tcp.syn));
             tcp.fin = has_fin && nth == count;
             writer.write(
-                &Packet {
-                    time: segment.payload.time,
-                    ..*packet
-                },
+                &Packet { time: segment.payload.time, ..*packet },
                 segment.ends(),
                 &tcp,
                 payload,
@@ -241,28 +226,17 @@ impl Stream {
         }
         let [start, captured_end, end] =
             [start, captured_end, end].map(|at| self.map.translate(at));
-        Placement {
-            start,
-            captured: std::iter::once(start..captured_end).collect(),
-            end,
-        }
+        Placement { start, captured: std::iter::once(start..captured_end).collect(), end }
     }
 
     fn place_plaintext(&mut self, segment: &Segment) -> Placement {
-        let mut captured = self
-            .plaintext
-            .remove(&segment.payload.packet)
-            .unwrap_or_default();
+        let mut captured = self.plaintext.remove(&segment.payload.packet).unwrap_or_default();
         captured.sort_by_key(|range| range.start);
         for range in &mut captured {
             *range = self.map.translate(range.start)..self.map.translate(range.end);
         }
         Placement {
-            start: if segment.flags.has(Flags::SYN) {
-                0
-            } else {
-                self.sent
-            },
+            start: if segment.flags.has(Flags::SYN) { 0 } else { self.sent },
             end: captured.last().map_or(self.sent, |range| range.end),
             captured,
         }
@@ -276,10 +250,7 @@ impl Stream {
     ) -> io::Result<Vec<(i64, Payload)>> {
         let mut payloads: Vec<(i64, Payload)> = Vec::new();
         let mut end = None;
-        let parts = placement
-            .captured
-            .iter()
-            .flat_map(|range| self.map.content(range.clone()));
+        let parts = placement.captured.iter().flat_map(|range| self.map.content(range.clone()));
         for (part, offset) in parts {
             let mut bytes = vec![0; (part.end - part.start) as usize];
             spool.seek(SeekFrom::Start(offset))?;
@@ -292,9 +263,7 @@ impl Stream {
         }
         // What remains of the segment is written as cut off by the snap length.
         if let (Some((_, last)), Some(end)) = (payloads.last_mut(), end) {
-            last.missing = usize::try_from(placement.end - end)
-                .unwrap_or(0)
-                .min(MAX_MISSING);
+            last.missing = usize::try_from(placement.end - end).unwrap_or(0).min(MAX_MISSING);
         }
         Ok(payloads)
     }

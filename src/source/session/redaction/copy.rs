@@ -33,17 +33,10 @@ impl RedactedCopy {
             })?;
         drop(out);
         let capture = Capture::from_file("redacted capture", &file).map_err(io::Error::other)?;
-        let options = Options {
-            keylog: None,
-            ..original.options.clone()
-        };
+        let options = Options { keylog: None, ..original.options.clone() };
         let session = Session::new(capture, options);
         session.run(&mut session.summariser());
-        Ok(RedactedCopy {
-            session,
-            written,
-            file,
-        })
+        Ok(RedactedCopy { session, written, file })
     }
 
     pub(crate) fn write_to(&self, mut out: impl Write) -> io::Result<()> {

@@ -32,12 +32,7 @@ impl<W: io::Write> PacketWriter<W> {
         format: Format,
     ) -> io::Result<Self> {
         let mut survey = WriterProfile::default().prefer(format);
-        originals.for_each(|packet| {
-            survey.observe(&Packet {
-                link: ETHERNET,
-                ..packet
-            })
-        });
+        originals.for_each(|packet| survey.observe(&Packet { link: ETHERNET, ..packet }));
         CaptureWriter::new(out, survey, &[]).map(PacketWriter)
     }
 
@@ -62,12 +57,7 @@ impl<W: io::Write> PacketWriter<W> {
             let mut frame = frame(ends, header, bytes.get(start..end).unwrap_or_default())?;
             let original_len = frame.len() as u32;
             frame.truncate(frame.len() - (end - captured.clamp(start, end)));
-            self.0.packet(&Packet {
-                link: ETHERNET,
-                bytes: &frame,
-                original_len,
-                ..*original
-            })?;
+            self.0.packet(&Packet { link: ETHERNET, bytes: &frame, original_len, ..*original })?;
         }
         Ok(())
     }
@@ -83,24 +73,18 @@ fn frame((source, destination): Ends, tcp: TcpHeader, payload: &[u8]) -> io::Res
         (IpAddr::V4(from), IpAddr::V4(to)) => ethernet.ipv4(from.octets(), to.octets(), HOP_LIMIT),
         (IpAddr::V6(from), IpAddr::V6(to)) => ethernet.ipv6(from.octets(), to.octets(), HOP_LIMIT),
         _ => {
-            return Err(io::Error::other(
-                "a connection mixes IPv4 and IPv6 addresses",
-            ));
+            return Err(io::Error::other("a connection mixes IPv4 and IPv6 addresses"));
         }
     };
     let mut frame = Vec::new();
-    ip.tcp_header(tcp)
-        .write(&mut frame, payload)
-        .map_err(io::Error::other)?;
+    ip.tcp_header(tcp).write(&mut frame, payload).map_err(io::Error::other)?;
     Ok(frame)
 }
 
 /// A header with the ports, flags, window, MSS and window scale of `segment`.
 pub(super) fn tcp_header(packet: &Packet<'_>, segment: &Segment) -> io::Result<TcpHeader> {
     let original = original_header(packet, segment);
-    let window = original
-        .as_ref()
-        .map_or(u16::MAX, TcpHeaderSlice::window_size);
+    let window = original.as_ref().map_or(u16::MAX, TcpHeaderSlice::window_size);
     let mut header = TcpHeader::new(segment.source.port, segment.destination.port, 0, window);
     [header.syn, header.ack, header.psh, header.fin, header.rst] =
         [Flags::SYN, Flags::ACK, Flags::PSH, Flags::FIN, Flags::RST]
@@ -121,17 +105,10 @@ pub(super) fn tcp_header(packet: &Packet<'_>, segment: &Segment) -> io::Result<T
 
 /// The TCP header that ends where the payload starts. An IP fragment may have none.
 fn original_header<'a>(packet: &Packet<'a>, segment: &Segment) -> Option<TcpHeaderSlice<'a>> {
-    let end = segment
-        .payload
-        .place
-        .offset()
-        .checked_sub(packet.place.offset())? as usize;
-    (TcpHeader::MIN_LEN..=TcpHeader::MAX_LEN)
-        .step_by(4)
-        .find_map(|len| {
-            let header =
-                TcpHeaderSlice::from_slice(packet.bytes.get(end.checked_sub(len)?..end)?).ok()?;
-            (header.slice().len() == len && header.sequence_number() == segment.seq)
-                .then_some(header)
-        })
+    let end = segment.payload.place.offset().checked_sub(packet.place.offset())? as usize;
+    (TcpHeader::MIN_LEN..=TcpHeader::MAX_LEN).step_by(4).find_map(|len| {
+        let header =
+            TcpHeaderSlice::from_slice(packet.bytes.get(end.checked_sub(len)?..end)?).ok()?;
+        (header.slice().len() == len && header.sequence_number() == segment.seq).then_some(header)
+    })
 }

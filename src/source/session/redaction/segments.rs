@@ -30,11 +30,7 @@ pub(super) fn segments<'s>(
             .map(|mut segment| {
                 let mut sender = pairs.sender(&segment);
                 let alias = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
-                Original {
-                    packet,
-                    segment,
-                    is_nat_copy: alias.is_some(),
-                }
+                Original { packet, segment, is_nat_copy: alias.is_some() }
             })
             .collect::<Vec<_>>()
     })

@@ -40,12 +40,7 @@ pub(super) struct Skeleton {
 
 impl Skeleton {
     pub(super) fn new(protocol: Option<Protocol>) -> Skeleton {
-        Skeleton {
-            protocol,
-            end: None,
-            next_record: None,
-            kept: VecDeque::new(),
-        }
+        Skeleton { protocol, end: None, next_record: None, kept: VecDeque::new() }
     }
 
     /// The replacement for the payload of a segment at the stream position `start`.
@@ -76,12 +71,7 @@ impl Skeleton {
     fn public_ranges(&mut self, start: i64, bytes: &[u8]) -> Vec<Range<usize>> {
         let is_first = self.end.is_none();
         let mut ranges = Vec::new();
-        if is_first
-            && matches!(
-                Protocol::detect(bytes),
-                Some(Protocol::Tls | Protocol::TlsAlert)
-            )
-        {
+        if is_first && matches!(Protocol::detect(bytes), Some(Protocol::Tls | Protocol::TlsAlert)) {
             self.next_record = Some(start);
         }
         let Some(next_record) = self.next_record else {
@@ -91,14 +81,7 @@ impl Skeleton {
         // After a header that was lost or split, a later segment may start with a record.
         let mut at = usize::try_from(next_record - start).unwrap_or(0);
         while let Some(
-            &[
-                kind @ CHANGE_CIPHER_SPEC..=APPLICATION_DATA,
-                3,
-                0..=4,
-                high,
-                low,
-                ref rest @ ..,
-            ],
+            &[kind @ CHANGE_CIPHER_SPEC..=APPLICATION_DATA, 3, 0..=4, high, low, ref rest @ ..],
         ) = bytes.get(at..)
         {
             let len = usize::from(u16::from_be_bytes([high, low]));

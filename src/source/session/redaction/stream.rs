@@ -30,26 +30,17 @@ pub(super) struct StreamMap {
 
 impl StreamMap {
     pub(super) fn new(lost_bytes: u64) -> StreamMap {
-        StreamMap {
-            keeps_gaps: lost_bytes > 0,
-            ..StreamMap::default()
-        }
+        StreamMap { keeps_gaps: lost_bytes > 0, ..StreamMap::default() }
     }
 
     /// The map of a stream in which every byte keeps its position.
     pub(super) fn identity() -> StreamMap {
-        StreamMap {
-            keeps_gaps: true,
-            ..StreamMap::default()
-        }
+        StreamMap { keeps_gaps: true, ..StreamMap::default() }
     }
 
     /// The original position of a sequence number.
     pub(super) fn position(&mut self, seq: u32) -> i64 {
-        let cursor_seq = self
-            .base
-            .get_or_insert(seq)
-            .wrapping_add(self.cursor as u32);
+        let cursor_seq = self.base.get_or_insert(seq).wrapping_add(self.cursor as u32);
         self.cursor + i64::from(seq.wrapping_sub(cursor_seq).cast_signed())
     }
 
@@ -62,11 +53,7 @@ impl StreamMap {
     /// Replaces `original` with `len` bytes of the spool file. Calls may come in any order.
     pub(super) fn replace(&mut self, original: Range<i64>, len: usize, spool_offset: u64) {
         if !original.is_empty() {
-            self.runs.push(Run {
-                original,
-                redacted: 0..len as i64,
-                spool_offset,
-            });
+            self.runs.push(Run { original, redacted: 0..len as i64, spool_offset });
         }
     }
 
@@ -91,9 +78,7 @@ impl StreamMap {
     /// The redacted position of an original one. A resized run is spread evenly over its packets,
     /// so a message starts and ends in the same packets as before.
     pub(super) fn translate(&self, position: i64) -> i64 {
-        let index = self
-            .runs
-            .partition_point(|run| run.original.start <= position);
+        let index = self.runs.partition_point(|run| run.original.start <= position);
         let (original, redacted) = match self.runs.get(index.wrapping_sub(1)) {
             Some(run) => (run.original.clone(), run.redacted.clone()),
             None => (0..0, 0..0),
@@ -115,16 +100,13 @@ impl StreamMap {
 
     /// The parts of a redacted range that have content, each with its offset in the spool file.
     pub(super) fn content(&self, range: Range<i64>) -> impl Iterator<Item = (Range<i64>, u64)> {
-        let first = self
-            .runs
-            .partition_point(|run| run.redacted.end <= range.start);
+        let first = self.runs.partition_point(|run| run.redacted.end <= range.start);
         let runs = self.runs.iter().skip(first);
-        runs.take_while(move |run| run.redacted.start < range.end)
-            .filter_map(move |run| {
-                let part = run.redacted.start.max(range.start)..run.redacted.end.min(range.end);
-                let offset = run.spool_offset + part.start.abs_diff(run.redacted.start);
-                (!part.is_empty()).then_some((part, offset))
-            })
+        runs.take_while(move |run| run.redacted.start < range.end).filter_map(move |run| {
+            let part = run.redacted.start.max(range.start)..run.redacted.end.min(range.end);
+            let offset = run.spool_offset + part.start.abs_diff(run.redacted.start);
+            (!part.is_empty()).then_some((part, offset))
+        })
     }
 }
 
@@ -144,14 +126,8 @@ mod tests {
     #[test]
     fn omitted_bytes_leave_a_gap_only_in_a_stream_with_losses() {
         let positions = [0, 50, 99, 100, 150, 200, 210];
-        assert_eq!(
-            positions.map(|at| map(0).translate(at)),
-            [0, 25, 49, 50, 50, 50, 60]
-        );
-        assert_eq!(
-            positions.map(|at| map(1).translate(at)),
-            [0, 25, 49, 50, 100, 150, 160]
-        );
+        assert_eq!(positions.map(|at| map(0).translate(at)), [0, 25, 49, 50, 50, 50, 60]);
+        assert_eq!(positions.map(|at| map(1).translate(at)), [0, 25, 49, 50, 100, 150, 160]);
         let content: Vec<_> = map(1).content(40..155).collect();
         assert_eq!(content, [(40..50, 40), (150..155, 50)]);
     }

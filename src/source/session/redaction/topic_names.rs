@@ -79,11 +79,10 @@ fn trees(session: &Session, exchange: &Exchange) -> impl Iterator<Item = Tree> {
 }
 
 fn topic_ids(tree: &Tree) -> impl Iterator<Item = Uuid> {
-    tree.nodes()
-        .filter_map(|id| match (tree.node(id)?.role, tree.value(id)?) {
-            (Role::TopicId, Value::Uuid(id)) => Some(id),
-            _ => None,
-        })
+    tree.nodes().filter_map(|id| match (tree.node(id)?.role, tree.value(id)?) {
+        (Role::TopicId, Value::Uuid(id)) => Some(id),
+        _ => None,
+    })
 }
 
 fn names(tree: &Tree, id: Uuid) -> bool {

@@ -34,12 +34,7 @@ impl Session {
         direction: Direction,
         sink: &mut dyn Sink,
     ) -> Option<Decoded> {
-        self.decode_into(
-            Catalogue::current(),
-            exchange,
-            direction,
-            &mut DynSink(sink),
-        )
+        self.decode_into(Catalogue::current(), exchange, direction, &mut DynSink(sink))
     }
 
     /// Passes the leaves in `scope` of one direction of an exchange to `on_field`.

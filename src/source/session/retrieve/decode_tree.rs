@@ -89,11 +89,7 @@ impl Session {
         if let Some(first_gap) = gathered.missing.first() {
             tree.add_problem(gap_problem(message, direction, &gathered, first_gap));
         }
-        Some(DecodedMessage {
-            tree,
-            decoded,
-            gathered,
-        })
+        Some(DecodedMessage { tree, decoded, gathered })
     }
 
     /// Decodes `bytes` as one direction of an exchange.
@@ -115,9 +111,8 @@ impl Session {
             }
             (_, None, _) => decode_orphan(catalogue, framing, bytes, builder),
             (_, Some(_), Direction::Request) => {
-                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
-                    request(catalogue, framing, bytes, sink)
-                });
+                let (tree, decoded) =
+                    builder.decode(bytes, |bytes, sink| request(catalogue, framing, bytes, sink));
                 (tree, Some(decoded))
             }
             (_, Some((key, version)), Direction::Response) if ApiKey(key) == ApiKey::ENVELOPE => {
@@ -143,9 +138,7 @@ impl Session {
         exchange: &Exchange,
     ) -> Option<(i16, i16)> {
         let gathered = self.bytes(exchange.request.as_ref()?);
-        let framing = Framing::Cut {
-            holes: &gathered.missing,
-        };
+        let framing = Framing::Cut { holes: &gathered.missing };
         wrapped_request(catalogue, framing, &gathered.bytes)
     }
 }
@@ -177,12 +170,9 @@ fn decode_orphan(
     };
     let (api, version) = candidates
         .first()
-        .map_or((ApiKey::UNKNOWN, -1), |candidate| {
-            (candidate.api, candidate.version)
-        });
-    let (mut tree, decoded) = builder.decode(bytes, |bytes, sink| {
-        response(catalogue, framing, bytes, api, version, sink)
-    });
+        .map_or((ApiKey::UNKNOWN, -1), |candidate| (candidate.api, candidate.version));
+    let (mut tree, decoded) = builder
+        .decode(bytes, |bytes, sink| response(catalogue, framing, bytes, api, version, sink));
     let names: Vec<String> = candidates
         .iter()
         .take(MAX_LISTED_CANDIDATES)
@@ -204,10 +194,9 @@ fn decode_orphan(
             names.join(", "),
             n - names.len()
         ),
-        (names, _) => format!(
-            "the request was not captured; the response could be {}",
-            names.join(", ")
-        ),
+        (names, _) => {
+            format!("the request was not captured; the response could be {}", names.join(", "))
+        }
     };
     tree.add_problem(Problem {
         severity: Severity::Note,
@@ -227,11 +216,7 @@ fn gap_problem(
     gathered: &ReassembledMessage,
     first: &Range<usize>,
 ) -> Problem {
-    let captured: usize = gathered
-        .origins
-        .iter()
-        .map(|origin| origin.range.len())
-        .sum();
+    let captured: usize = gathered.origins.iter().map(|origin| origin.range.len()).sum();
     let lost = (message.size as usize).saturating_sub(captured);
     let after_gap = captured.saturating_sub(first.start);
     Problem {

@@ -49,8 +49,7 @@ impl Session {
             return None;
         }
         self.capture.before_reread();
-        self.capture
-            .after_reread(iter::once((place.file(), place.offset())));
+        self.capture.after_reread(iter::once((place.file(), place.offset())));
         // The file may have been truncated since it was indexed.
         Some(self.capture.bytes(place, size)).filter(|bytes| bytes.len() == size)
     }

@@ -32,16 +32,13 @@ impl Session {
             })
             .collect();
         candidates.sort_by_key(|&(distance, n, _)| (distance, n));
-        candidates
-            .into_iter()
-            .take_while(|_| !stop())
-            .find_map(|(_, n, direction)| {
-                let exchange = index.exchange(n as usize)?;
-                let message = exchange.message(direction)?;
-                let origins = self.bytes(message).origins;
-                let reaches = origins.iter().any(|origin| origin.packet == packet);
-                reaches.then_some((exchange, direction))
-            })
+        candidates.into_iter().take_while(|_| !stop()).find_map(|(_, n, direction)| {
+            let exchange = index.exchange(n as usize)?;
+            let message = exchange.message(direction)?;
+            let origins = self.bytes(message).origins;
+            let reaches = origins.iter().any(|origin| origin.packet == packet);
+            reaches.then_some((exchange, direction))
+        })
     }
 
     /// The message whose first packet is nearest to this one; on a tie, the earlier one.

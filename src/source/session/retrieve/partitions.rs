@@ -263,10 +263,7 @@ impl<'s> PartitionReader<'s> {
 
     fn number_of_id(&mut self, id: Uuid) -> usize {
         let (server, time) = self.position.origin;
-        let cluster = self
-            .instances
-            .as_ref()
-            .map(|all| all.cluster_of(server, time));
+        let cluster = self.instances.as_ref().map(|all| all.cluster_of(server, time));
         let key = (cluster.unwrap_or(0), id);
         if let Some(&number) = self.by_id.get(&key) {
             return number;

@@ -26,11 +26,8 @@ pub(crate) struct Projection {
     members: BTreeMap<Box<str>, Projection>,
 }
 
-static WHOLE: Projection = Projection {
-    is_whole: true,
-    is_enumerated: false,
-    members: BTreeMap::new(),
-};
+static WHOLE: Projection =
+    Projection { is_whole: true, is_enumerated: false, members: BTreeMap::new() };
 
 impl Projection {
     /// The projection that keeps everything.
@@ -98,11 +95,8 @@ impl Session {
         let bytes = std::mem::take(&mut frame.bytes).into_owned();
         let framing = frame.framing();
         let (tree, _) = Builder::with_cluster(self.cluster()).decode(bytes, |bytes, builder| {
-            let sink = &mut Pruner {
-                builder,
-                body: projection,
-                open: Vec::with_capacity(TYPICAL_DEPTH),
-            };
+            let sink =
+                &mut Pruner { builder, body: projection, open: Vec::with_capacity(TYPICAL_DEPTH) };
             match direction {
                 Direction::Request => request(catalogue, framing, bytes, sink),
                 Direction::Response => {

@@ -70,13 +70,7 @@ pub(crate) fn reassemble(
                 time: message.time,
                 file: message.place.file(),
                 offset: message.place.offset(),
-                ..locate_packet(
-                    capture,
-                    message.last,
-                    message.packet,
-                    message.time,
-                    message.place,
-                )
+                ..locate_packet(capture, message.last, message.packet, message.time, message.place)
             }],
         };
         reassembled.compute_missing();
@@ -85,10 +79,8 @@ pub(crate) fn reassemble(
     // Absolute packet numbers are only known in advance for merged files.
     let mut walk = PacketReader::at(capture, message.place, 0, message.time);
     let mut reader = SegmentParser::new();
-    let mut reassembled = ReassembledMessage {
-        bytes: vec![0; size],
-        ..ReassembledMessage::default()
-    };
+    let mut reassembled =
+        ReassembledMessage { bytes: vec![0; size], ..ReassembledMessage::default() };
     let mut packet_log = PacketLog::default();
     let mut n_filled = 0;
     let mut n_extra = 0;
@@ -132,10 +124,8 @@ fn reassemble_decrypted(
     message: &Message,
     size: usize,
 ) -> ReassembledMessage {
-    let mut reassembled = ReassembledMessage {
-        bytes: vec![0; size],
-        ..ReassembledMessage::default()
-    };
+    let mut reassembled =
+        ReassembledMessage { bytes: vec![0; size], ..ReassembledMessage::default() };
     let Some(first) = decrypted.containing(message.place) else {
         reassembled.compute_missing();
         return reassembled;
@@ -164,13 +154,7 @@ fn reassemble_decrypted(
             time: entry.time,
             file: entry.record.file(),
             offset: entry.record.offset(),
-            ..locate_packet(
-                capture,
-                entry.packet_record,
-                entry.packet,
-                entry.time,
-                entry.payload,
-            )
+            ..locate_packet(capture, entry.packet_record, entry.packet, entry.time, entry.payload)
         });
     }
     reassembled.compute_missing();
@@ -210,16 +194,13 @@ struct PacketLog(Vec<(u64, u64, FileOffset)>);
 
 impl PacketLog {
     fn push(&mut self, packet: &Packet<'_>) {
-        self.0
-            .push((packet.number, packet.number_in_file, packet.header));
+        self.0.push((packet.number, packet.number_in_file, packet.header));
     }
 
     /// Fills in the packet details of `origins`.
     fn annotate(&self, origins: &mut [Origin]) {
         for origin in origins {
-            let idx = self
-                .0
-                .binary_search_by_key(&origin.packet, |(number, ..)| *number);
+            let idx = self.0.binary_search_by_key(&origin.packet, |(number, ..)| *number);
             if let Some(&(_, number, header)) = idx.ok().and_then(|idx| self.0.get(idx)) {
                 origin.packet_in_file = number;
                 origin.header = header;
@@ -262,9 +243,7 @@ impl ReassembledMessage {
         let last = self.origins.last();
         let mut idx = match last.is_none_or(|last| last.range.end <= from) {
             true => self.origins.len(),
-            false => self
-                .origins
-                .partition_point(|origin| origin.range.end <= from),
+            false => self.origins.partition_point(|origin| origin.range.end <= from),
         };
         while from < end {
             // Fill the space before the next range that is already present.

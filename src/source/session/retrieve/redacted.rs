@@ -17,8 +17,7 @@ impl Session {
     /// Redacts every message that is decoded from now on, so that no output can bypass it.
     pub(crate) fn enable_redaction(&mut self) {
         self.is_redacting = true;
-        self.index_mut()
-            .mask_names(|name| !is_public_text(name.as_bytes()));
+        self.index_mut().mask_names(|name| !is_public_text(name.as_bytes()));
         let malformed: Vec<Exchange> =
             (self.index().exchanges().filter(|it| it.problems > 0)).collect();
         for exchange in &malformed {
@@ -59,9 +58,8 @@ impl Session {
         let mut message = self.decode_original(catalogue, exchange, direction)?;
         let identification = identify(catalogue, exchange, &message.gathered.bytes);
         message.tree = redact(&message.tree, identification, report);
-        message.decoded = message
-            .decoded
-            .and_then(|decoded| redact_header(&decoded, &message.tree));
+        message.decoded =
+            message.decoded.and_then(|decoded| redact_header(&decoded, &message.tree));
         message.gathered.bytes = frame(&message.tree).to_vec();
         Some(message)
     }
@@ -90,20 +88,9 @@ fn identify(catalogue: &'static Catalogue, exchange: &Exchange, bytes: &[u8]) ->
     let candidates = response_candidates(catalogue, Framing::Sized, bytes);
     let mut results = candidates.iter().map(|candidate| {
         let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
-            response(
-                catalogue,
-                Framing::Sized,
-                bytes,
-                candidate.api,
-                candidate.version,
-                sink,
-            )
+            response(catalogue, Framing::Sized, bytes, candidate.api, candidate.version, sink)
         });
-        redact(
-            &tree,
-            Identification::Certain,
-            &mut RedactionReport::default(),
-        )
+        redact(&tree, Identification::Certain, &mut RedactionReport::default())
     });
     match results.next() {
         Some(first) if results.all(|other| frame(&other) == frame(&first)) => {

@@ -47,9 +47,6 @@ impl TopicInstances {
     pub(crate) fn named(&self, cluster: usize, name: &str, time: i64) -> TopicInstance {
         let starts = self.generations.get(&(cluster, name.into()));
         let generation = starts.map_or(0, |starts| starts.partition_point(|&at| at <= time));
-        TopicInstance {
-            cluster,
-            generation,
-        }
+        TopicInstance { cluster, generation }
     }
 }

@@ -41,10 +41,7 @@ impl SparseMessage<'_> {
         gaps.extend((end < len).then_some(end..len));
         let result = inspect(frame, &gaps);
         for &(at, bytes) in &self.runs {
-            frame
-                .get_mut(at..at + bytes.len())
-                .unwrap_or_default()
-                .fill(0);
+            frame.get_mut(at..at + bytes.len()).unwrap_or_default().fill(0);
         }
         result
     }

@@ -65,9 +65,9 @@ impl<'a> SummaryWorker<'a> {
         for message in &batch.messages {
             let client_id = match message.bytes {
                 MessageBytes::Contiguous(bytes) => self.summarise(&message.kind, bytes),
-                MessageBytes::Sparse => sparse
-                    .next()
-                    .map_or(0, |sparse| self.summarise_sparse(&message.kind, sparse)),
+                MessageBytes::Sparse => {
+                    sparse.next().map_or(0, |sparse| self.summarise_sparse(&message.kind, sparse))
+                }
                 MessageBytes::Pieces(n) => {
                     let (own, rest) = pieces.split_at_checked(n as usize).unwrap_or((pieces, &[]));
                     pieces = rest;
@@ -109,8 +109,7 @@ impl<'a> SummaryWorker<'a> {
                 self.intern_client_id(header, bytes)
             }
             &MessageKind::Response { api_key, version } => {
-                self.summariser
-                    .response(api_key, version, bytes, &mut self.facts);
+                self.summariser.response(api_key, version, bytes, &mut self.facts);
                 0
             }
             MessageKind::Orphan => {
@@ -151,8 +150,7 @@ impl<'a> SummaryWorker<'a> {
         };
         let mut zeros = std::mem::take(&mut self.zeros);
         let client_id = sparse.with_frame(&mut zeros, |frame, gaps| {
-            self.summariser
-                .with_holes(direction, api, frame, gaps, &mut self.facts);
+            self.summariser.with_holes(direction, api, frame, gaps, &mut self.facts);
             match kind {
                 MessageKind::Request(header) => self.intern_client_id(header, frame),
                 _ => 0,

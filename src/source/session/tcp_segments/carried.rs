@@ -47,12 +47,7 @@ impl MessageMap {
 
     fn push(&mut self, seq: u32, len: u32, exchange: u32, decrypted: Option<Range<u32>>) {
         let start = self.position(seq);
-        self.parts.push(Part {
-            start,
-            len,
-            exchange,
-            decrypted,
-        });
+        self.parts.push(Part { start, len, exchange, decrypted });
     }
 
     /// Prepares for lookups, which must also come roughly in stream order.

@@ -133,10 +133,9 @@ impl Session {
         for exchange in index.exchanges().take_while(|_| !stop()) {
             if let Some(lister) = listers.get_mut(&exchange.connection) {
                 let client = lister.client;
-                for (end, message) in [
-                    (client, exchange.request),
-                    (client.other(), exchange.response),
-                ] {
+                for (end, message) in
+                    [(client, exchange.request), (client.other(), exchange.response)]
+                {
                     if let Some(message) = message {
                         let map = lister.messages.of_mut(end);
                         map.add(exchange.n, &message, &self.decrypted);
@@ -216,9 +215,7 @@ impl Lister {
     /// Takes the next lost range of `from` if it starts before `reached`.
     fn lost_before(&mut self, from: End, reached: u32) -> Option<TcpSegment> {
         let queue = self.lost.of_mut(from);
-        queue
-            .front()
-            .filter(|(seq, _)| reached.wrapping_sub(*seq) as i32 > 0)?;
+        queue.front().filter(|(seq, _)| reached.wrapping_sub(*seq) as i32 > 0)?;
         let (seq, len) = queue.pop_front()?;
         let analysis = SegmentAnalysis {
             seq: self.analyser.relative(from, seq),

@@ -45,13 +45,8 @@ pub(super) fn replay(
     let mut reader =
         SegmentReader::new(capture, &session.options.ports, packets).with_rules(session.rules);
     let (mut flows, mut batch) = (Reassembler::new(), SegmentBatch::default());
-    let mut observer = Observer {
-        capture,
-        visit,
-        is_done: false,
-        unopened: None,
-        numbers: Vec::new(),
-    };
+    let mut observer =
+        Observer { capture, visit, is_done: false, unopened: None, numbers: Vec::new() };
     if capture.horizon().packet > 0 {
         let unopened = observer.unopened.insert(HashMap::new());
         for (connection, n) in index.numbered_connections() {
@@ -117,9 +112,7 @@ impl Receiver for Observer<'_, '_> {
 
     fn opened(&mut self, flow: FlowId, ends: Both<Endpoint>, _: Option<End>) {
         self.numbers.push(match &mut self.unopened {
-            Some(unopened) => unopened
-                .get_mut(&(ends.a, ends.b))
-                .and_then(VecDeque::pop_front),
+            Some(unopened) => unopened.get_mut(&(ends.a, ends.b)).and_then(VecDeque::pop_front),
             None => Some(flow.0 + 1),
         });
     }

@@ -38,17 +38,13 @@ impl Session {
                 continue;
             };
             let key = (exchange.n, direction);
-            let start = exchange
-                .request
-                .map_or(message.time, |it| it.last_time.min(message.time));
+            let start = exchange.request.map_or(message.time, |it| it.last_time.min(message.time));
             let watch = connections.entry(exchange.connection).or_default();
             watch.waiting.push((start, key));
             selections.insert(key, Selection::new(message));
         }
         for watch in connections.values_mut() {
-            watch
-                .waiting
-                .sort_by_key(|&(start, _)| std::cmp::Reverse(start));
+            watch.waiting.sort_by_key(|&(start, _)| std::cmp::Reverse(start));
         }
         let (mut n_open, mut last_closed) = (selections.len(), i64::MIN);
         let numbers = Vec::from_iter(connections.keys().copied());

@@ -11,10 +11,7 @@ fn key_log(text: &[u8]) -> Result<KeyLogFile, KeyLogError> {
 }
 
 pub(super) fn decrypted(inputs: Vec<Vec<u8>>, keylog: &[u8]) -> Session {
-    let options = Options {
-        keylog: Some(key_log(keylog).unwrap()),
-        ..Options::default()
-    };
+    let options = Options { keylog: Some(key_log(keylog).unwrap()), ..Options::default() };
     let session = Session::new(Capture::from_bytes(inputs).unwrap(), options);
     session.run(&mut NoSummary);
     session
@@ -33,11 +30,8 @@ fn pcapng(pcap: &[u8], secrets: &[u8], at: usize) -> Vec<u8> {
     section.extend([0xff; 8]);
     let mut file = block(0x0a0d_0d0a, &section);
     file.extend(block(1, &[&head[20..22], &[0; 6]].concat()));
-    let secret = [
-        &0x544c_534b_u32.to_le_bytes()[..],
-        &(secrets.len() as u32).to_le_bytes(),
-        secrets,
-    ];
+    let secret =
+        [&0x544c_534b_u32.to_le_bytes()[..], &(secrets.len() as u32).to_le_bytes(), secrets];
     for (idx, packet) in packets.iter().enumerate() {
         if idx == at {
             file.extend(block(10, &secret.concat()));
@@ -85,12 +79,7 @@ fn collect_decrypted(session: &Session) -> FoundMessages {
             }
             assert_eq!(reassembled.origins[0].packet, message.packet);
             assert_eq!(reassembled.origins[0].time, message.time);
-            let key = (
-                connection.client.port,
-                direction,
-                exchange.correlation_id,
-                message.size,
-            );
+            let key = (connection.client.port, direction, exchange.correlation_id, message.size);
             found.messages.entry(key).or_default().push(reassembled);
         }
     }
@@ -98,21 +87,13 @@ fn collect_decrypted(session: &Session) -> FoundMessages {
 }
 
 pub(super) fn capture_and_keys(version: &str) -> (Vec<u8>, Vec<u8>) {
-    (
-        sample(&format!("tls{version}_kafka.pcap")),
-        sample(&format!("tls{version}.keylog")),
-    )
+    (sample(&format!("tls{version}_kafka.pcap")), sample(&format!("tls{version}.keylog")))
 }
 
 #[test]
 fn a_key_log_decrypts_every_connection() {
     for (version, n_requests, n_responses, facts) in [
-        (
-            "12",
-            130,
-            129,
-            "TLS 1.2, TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
-        ),
+        ("12", 130, 129, "TLS 1.2, TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"),
         ("13", 114, 111, "TLS 1.3, TLS_AES_256_GCM_SHA384"),
     ] {
         let (pcap, keylog) = capture_and_keys(version);
@@ -127,13 +108,7 @@ fn a_key_log_decrypts_every_connection() {
             (count(Direction::Request), count(Direction::Response)),
             (n_requests, n_responses)
         );
-        assert!(
-            found
-                .messages
-                .values()
-                .flatten()
-                .all(|it| it.missing.is_empty())
-        );
+        assert!(found.messages.values().flatten().all(|it| it.missing.is_empty()));
         let index = session.index();
         assert_eq!(index.notes(), []);
         for connection in index.connections() {
@@ -169,12 +144,7 @@ fn decrypts_a_capture_split_across_files() {
     let (head, packets) = packets(&pcap);
     let part = |of: usize| {
         let packets = packets.iter().enumerate();
-        file(
-            &head,
-            packets
-                .filter(|(idx, _)| idx % 2 == of)
-                .map(|(_, packet)| packet),
-        )
+        file(&head, packets.filter(|(idx, _)| idx % 2 == of).map(|(_, packet)| packet))
     };
     let session = decrypted(vec![part(0), part(1)], &keylog);
     assert!(decrypted_bytes(&session) == expected);
@@ -238,18 +208,11 @@ fn lost_packets_affect_few_other_records() {
             let found = collect_decrypted(&session);
             assert_nothing_invented(&found, &complete);
             n_expected += complete.messages.values().map(Vec::len).sum::<usize>();
-            n_found += found
-                .messages
-                .values()
-                .flatten()
-                .filter(|copy| copy.missing.is_empty())
-                .count();
+            n_found +=
+                found.messages.values().flatten().filter(|copy| copy.missing.is_empty()).count();
         }
         // Losing part of the ClientHello loses the whole connection.
-        assert!(
-            n_found * 100 >= n_expected * 80,
-            "{n_found} of {n_expected}"
-        );
+        assert!(n_found * 100 >= n_expected * 80, "{n_found} of {n_expected}");
     }
 }
 
@@ -274,11 +237,8 @@ fn a_growing_key_log_is_reloaded_during_a_live_capture() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("keys.log");
     // Only the first session's secrets are present at the start.
-    let first: Vec<u8> = keylog
-        .split_inclusive(|&byte| byte == b'\n')
-        .take(6)
-        .collect::<Vec<_>>()
-        .concat();
+    let first: Vec<u8> =
+        keylog.split_inclusive(|&byte| byte == b'\n').take(6).collect::<Vec<_>>().concat();
     std::fs::write(&path, &first).unwrap();
     let fifo = dir.path().join("fifo");
     let status = std::process::Command::new("mkfifo").arg(&fifo).status();
@@ -291,16 +251,12 @@ fn a_growing_key_log_is_reloaded_during_a_live_capture() {
             pipe.write_all(&pcap[..60_000]).unwrap();
             thread::sleep(Duration::from_millis(200));
             let mut file = std::fs::OpenOptions::new().append(true).open(path).unwrap();
-            file.write_all(&keylog[first.len()..keylog.len() - 50])
-                .unwrap();
+            file.write_all(&keylog[first.len()..keylog.len() - 50]).unwrap();
             file.write_all(&keylog[keylog.len() - 50..]).unwrap();
             pipe.write_all(&pcap[60_000..]).unwrap();
         })
     };
-    let options = Options {
-        keylog: Some(KeyLogFile::open(&path).unwrap()),
-        ..Options::default()
-    };
+    let options = Options { keylog: Some(KeyLogFile::open(&path).unwrap()), ..Options::default() };
     let capture = Capture::open(&[Input::File(fifo)][..]).unwrap();
     let session = Session::new(capture, options);
     session.run(&mut NoSummary);
@@ -342,10 +298,7 @@ fn requests_with_undecrypted_responses_are_not_unanswered() {
     for exchange in index.exchanges() {
         let status = exchange.status;
         assert!(
-            matches!(
-                status,
-                Status::ResponseNotCaptured | Status::NoResponseExpected
-            ),
+            matches!(status, Status::ResponseNotCaptured | Status::NoResponseExpected),
             "{exchange:?}"
         );
     }

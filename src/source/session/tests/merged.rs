@@ -100,10 +100,7 @@ fn rotated_files_may_be_named_in_any_order() {
         files.swap(0, 2);
         let session = index(files);
         let found = collect_messages(&session);
-        assert_eq!(
-            message_bytes(&found),
-            message_bytes(&collect_messages(&expected))
-        );
+        assert_eq!(message_bytes(&found), message_bytes(&collect_messages(&expected)));
         assert_traced(&session, &found);
         let packets: Vec<u64> = session
             .index()
@@ -115,10 +112,7 @@ fn rotated_files_may_be_named_in_any_order() {
             .exchanges()
             .filter_map(|exchange| Some(exchange.request?.packet))
             .collect();
-        assert_eq!(
-            packets, in_one,
-            "packet numbers must match the unsplit file"
-        );
+        assert_eq!(packets, in_one, "packet numbers must match the unsplit file");
     }
 }
 
@@ -180,14 +174,9 @@ fn tolerates_truncated_and_empty_files() {
 fn merging_waits_for_decompression() {
     let mut random = random(9);
     let files = split(3, |_| random(3));
-    let compressed = files
-        .iter()
-        .map(|file| zstd::encode_all(&file[..], 1).unwrap());
+    let compressed = files.iter().map(|file| zstd::encode_all(&file[..], 1).unwrap());
     let session = index(compressed.collect());
     let found = collect_messages(&session);
-    assert_eq!(
-        message_bytes(&found),
-        message_bytes(&collect_messages(&index(files)))
-    );
+    assert_eq!(message_bytes(&found), message_bytes(&collect_messages(&index(files))));
     assert_traced(&session, &found);
 }

@@ -15,10 +15,7 @@ mod proxy_protocol;
 mod tls_taps;
 
 fn sample(name: &str) -> Vec<u8> {
-    let path = format!(
-        "{}/tests/data/captures/{name}.zst",
-        env!("CARGO_MANIFEST_DIR")
-    );
+    let path = format!("{}/tests/data/captures/{name}.zst", env!("CARGO_MANIFEST_DIR"));
     zstd::decode_all(std::fs::File::open(path).unwrap()).unwrap()
 }
 
@@ -55,28 +52,15 @@ fn collect_messages(session: &Session) -> FoundMessages {
             };
             let reassembled = session.bytes(message);
             let missing: usize = reassembled.missing.iter().map(|range| range.len()).sum();
-            assert_eq!(
-                message.size as usize,
-                reassembled.bytes.len(),
-                "{exchange:?}"
-            );
-            assert_eq!(
-                missing,
-                (message.size - message.captured) as usize,
-                "{exchange:?}"
-            );
+            assert_eq!(message.size as usize, reassembled.bytes.len(), "{exchange:?}");
+            assert_eq!(missing, (message.size - message.captured) as usize, "{exchange:?}");
             for origin in &reassembled.origins {
                 let place = FileOffset::new(origin.file, origin.offset);
                 let bytes = session.capture().bytes(place, origin.range.len());
                 assert_eq!(bytes, &reassembled.bytes[origin.range.clone()]);
             }
             assert_eq!(reassembled.origins[0].packet, message.packet);
-            let key = (
-                connection.client.port,
-                direction,
-                exchange.correlation_id,
-                message.size,
-            );
+            let key = (connection.client.port, direction, exchange.correlation_id, message.size);
             found.messages.entry(key).or_default().push(reassembled);
         }
     }
@@ -117,14 +101,8 @@ fn random(seed: u64) -> impl FnMut(usize) -> usize {
 /// Asserts that every message in `found` is in `sent`, with the same captured bytes.
 fn assert_nothing_invented(found: &FoundMessages, sent: &FoundMessages) {
     for (key, copies) in &found.messages {
-        let original = sent
-            .messages
-            .get(key)
-            .unwrap_or_else(|| panic!("invented {key:?}"));
-        assert!(
-            copies.len() <= original.len(),
-            "{key:?} was found more often than it was sent"
-        );
+        let original = sent.messages.get(key).unwrap_or_else(|| panic!("invented {key:?}"));
+        assert!(copies.len() <= original.len(), "{key:?} was found more often than it was sent");
         for copy in copies {
             let same = original.iter().any(|original| {
                 let mut masked = original.bytes.clone();
@@ -145,16 +123,12 @@ fn recall(found: &FoundMessages, sent: &FoundMessages, kept: &BTreeSet<u64>) -> 
     for (key, originals) in &sent.messages {
         let n_kept = originals
             .iter()
-            .filter(|original| {
-                original
-                    .origins
-                    .iter()
-                    .all(|origin| kept.contains(&origin.packet))
-            })
+            .filter(|original| original.origins.iter().all(|origin| kept.contains(&origin.packet)))
             .count();
-        let n_complete = found.messages.get(key).map_or(0, |copies| {
-            copies.iter().filter(|copy| copy.missing.is_empty()).count()
-        });
+        let n_complete = found
+            .messages
+            .get(key)
+            .map_or(0, |copies| copies.iter().filter(|copy| copy.missing.is_empty()).count());
         n_expected += n_kept;
         n_found += n_complete.min(n_kept);
     }
@@ -171,10 +145,7 @@ fn finds_every_message_in_a_clean_capture() {
     for exchange in index.exchanges() {
         assert!(exchange.latency().unwrap() >= 0, "{exchange:?}");
         let connection = index.connection(exchange.connection).unwrap();
-        assert_eq!(
-            (connection.server.port, connection.confidence),
-            (19092, 100)
-        );
+        assert_eq!((connection.server.port, connection.confidence), (19092, 100));
         let client_id = exchange.client_id.map(|id| index.name(id).to_owned());
         assert!(client_id.is_none_or(|id| id.is_ascii()));
     }
@@ -224,11 +195,7 @@ fn the_snap_length_loses_bytes_but_no_messages() {
     let session = index(vec![sample("snaplen200_tansu.pcap")]);
     let truncated = collect_messages(&session);
     assert_eq!((truncated.exchanges, truncated.orphans), (132, 0));
-    let complete = truncated
-        .messages
-        .values()
-        .flatten()
-        .filter(|copy| copy.missing.is_empty());
+    let complete = truncated.messages.values().flatten().filter(|copy| copy.missing.is_empty());
     assert!(complete.count() > 100);
 }
 
@@ -238,10 +205,7 @@ fn indexes_a_capture_that_starts_mid_stream() {
     let found = collect_messages(&session);
     assert_eq!((found.exchanges, found.orphans), (128, 1));
     let index = session.index();
-    let orphan = index
-        .exchanges()
-        .find(|exchange| exchange.request.is_none())
-        .unwrap();
+    let orphan = index.exchanges().find(|exchange| exchange.request.is_none()).unwrap();
     assert_eq!((orphan.api, orphan.correlation_id), (None, 8));
     assert_eq!(orphan.response.unwrap().size, 719);
 }
@@ -259,11 +223,7 @@ fn old_brokers_close_connections_mid_response() {
         .map(|response| response.captured)
         .collect();
     assert_eq!(truncated, [12; 4]);
-    let unanswered = session
-        .index()
-        .exchanges()
-        .filter(|exchange| !exchange.answered)
-        .count();
+    let unanswered = session.index().exchanges().filter(|exchange| !exchange.answered).count();
     assert_eq!(unanswered, 22);
 }
 
@@ -286,16 +246,10 @@ fn identifies_protocols_other_than_kafka() {
             (Protocol::Unknown, i32::MAX),
         ]
     );
-    let apis: Vec<(i16, i16)> = index
-        .exchanges()
-        .filter_map(|exchange| exchange.api)
-        .collect();
+    let apis: Vec<(i16, i16)> = index.exchanges().filter_map(|exchange| exchange.api).collect();
     assert!(apis.contains(&(999, 0)) && apis.contains(&(3, 99)));
     assert_eq!(index.len(), 16);
-    let last = index
-        .exchanges()
-        .find(|exchange| exchange.api == Some((3, 1)))
-        .unwrap();
+    let last = index.exchanges().find(|exchange| exchange.api == Some((3, 1))).unwrap();
     let request = last.request.unwrap();
     assert_eq!((request.size, request.captured), (104, 17));
 }
@@ -303,22 +257,11 @@ fn identifies_protocols_other_than_kafka() {
 #[test]
 fn indexes_only_the_given_ports() {
     let capture = Capture::from_bytes(vec![sample("kafka0822_cluster.pcap")]).unwrap();
-    let session = Session::new(
-        capture,
-        Options {
-            ports: vec![19591],
-            ..Options::default()
-        },
-    );
+    let session = Session::new(capture, Options { ports: vec![19591], ..Options::default() });
     session.run(&mut NoSummary);
     let index = session.index();
     assert!(!index.is_empty() && index.len() < 280);
-    assert!(
-        index
-            .connections()
-            .iter()
-            .all(|connection| connection.server.port == 19591)
-    );
+    assert!(index.connections().iter().all(|connection| connection.server.port == 19591));
 }
 
 #[test]
@@ -367,10 +310,7 @@ fn lost_packets_affect_only_their_own_messages() {
         n_found += n_complete;
         n_expected += n_kept;
     }
-    assert!(
-        n_found * 1000 >= n_expected * 990,
-        "{n_found} of {n_expected}"
-    );
+    assert!(n_found * 1000 >= n_expected * 990, "{n_found} of {n_expected}");
 }
 
 #[test]
@@ -388,10 +328,7 @@ fn a_capture_may_start_or_end_at_any_packet() {
             n_expected += n_kept;
         }
     }
-    assert!(
-        n_found * 1000 >= n_expected * 990,
-        "{n_found} of {n_expected}"
-    );
+    assert!(n_found * 1000 >= n_expected * 990, "{n_found} of {n_expected}");
 }
 
 #[test]
@@ -400,9 +337,7 @@ fn indexes_a_capture_of_one_direction() {
     let sent = collect_messages(&index(vec![file(&head, &packets)]));
     for server_port in [19092u16.to_be_bytes()] {
         for at in [34, 36] {
-            let side = packets
-                .iter()
-                .filter(|packet| packet[16 + at..][..2] == server_port);
+            let side = packets.iter().filter(|packet| packet[16 + at..][..2] == server_port);
             let found = collect_messages(&index(vec![file(&head, side)]));
             assert_nothing_invented(&found, &sent);
             assert_eq!(found.exchanges, 132);

@@ -37,28 +37,16 @@ fn plain() -> Vec<u8> {
 /// Each packet as received and as forwarded with its TTL reduced by `n_hops`. Brokers have a
 /// different address on the inside. Payloads are split in two to require reassembly.
 fn forwarded(n_hops: u8) -> Vec<[(u8, Vec<u8>); 2]> {
-    let server = index(vec![plain()]).index().connections()[0]
-        .server
-        .port
-        .to_be_bytes();
+    let server = index(vec![plain()]).index().connections()[0].server.port.to_be_bytes();
     let forward = |outside: Vec<u8>| {
         let is_response = outside[TCP..TCP + 2] == server;
         let mut inside = outside.clone();
         inside[if is_response { IP + 12 } else { IP + 16 }] = 172;
-        let (received, mut sent) = if is_response {
-            (inside, outside)
-        } else {
-            (outside, inside)
-        };
+        let (received, mut sent) = if is_response { (inside, outside) } else { (outside, inside) };
         sent[TTL] -= n_hops;
         [(RECEIVED, received), (SENT, sent)]
     };
-    packets(&plain())
-        .1
-        .into_iter()
-        .flat_map(halves)
-        .map(forward)
-        .collect()
+    packets(&plain()).1.into_iter().flat_map(halves).map(forward).collect()
 }
 
 fn halves(record: Vec<u8>) -> Vec<Vec<u8>> {
@@ -119,40 +107,24 @@ fn translation_is_detected_without_a_handshake() {
     let is_outside = |(_, record): &(u8, Vec<u8>)| record[IP + 12] != 172 && record[IP + 16] != 172;
     for skip in 1..12 {
         let both = all[skip..].concat();
-        let outside = index(vec![cooked(
-            SLL,
-            both.iter().filter(|copy| is_outside(copy)).cloned(),
-        )]);
-        assert!(
-            bytes(&index(vec![cooked(SLL, both)])) == bytes(&outside),
-            "{skip}"
-        );
+        let outside =
+            index(vec![cooked(SLL, both.iter().filter(|copy| is_outside(copy)).cloned())]);
+        assert!(bytes(&index(vec![cooked(SLL, both)])) == bytes(&outside), "{skip}");
     }
 }
 
 #[test]
 fn equal_sequence_numbers_alone_do_not_imply_a_copy() {
     let n_exchanges = index(vec![plain()]).index().len();
-    let all_received = forwarded(1)
-        .concat()
-        .into_iter()
-        .map(|(_, record)| (RECEIVED, record));
+    let all_received = forwarded(1).concat().into_iter().map(|(_, record)| (RECEIVED, record));
     // Two identical connections, each routed without translation.
     let routed = forwarded(0).into_iter().flat_map(|[(_, one), (_, other)]| {
-        let mut all = [
-            (RECEIVED, one.clone()),
-            (RECEIVED, other.clone()),
-            (SENT, one),
-            (SENT, other),
-        ];
+        let mut all =
+            [(RECEIVED, one.clone()), (RECEIVED, other.clone()), (SENT, one), (SENT, other)];
         all[2..].iter_mut().for_each(|(_, record)| record[TTL] -= 1);
         all
     });
-    for records in [
-        forwarded(0).concat(),
-        all_received.collect(),
-        routed.collect(),
-    ] {
+    for records in [forwarded(0).concat(), all_received.collect(), routed.collect()] {
         let session = index(vec![cooked(SLL, records)]);
         assert_eq!(session.index().len(), 2 * n_exchanges);
         assert_eq!(n_nat_notes(&session), 0);
@@ -164,11 +136,7 @@ fn late_detection_loses_no_messages() {
     let mut all = forwarded(1).concat();
     all.retain(|(_, record)| record.len() > TCP + usize::from(record[TCP + 12] >> 4) * 4);
     let found = bytes(&index(vec![cooked(SLL, all.split_off(1))]));
-    assert!(
-        bytes(&index(vec![plain()]))
-            .iter()
-            .all(|sent| found.contains(sent))
-    );
+    assert!(bytes(&index(vec![plain()])).iter().all(|sent| found.contains(sent)));
 }
 
 /// Like `forwarded`, with a third copy on a bridge port that translates client packets.
@@ -189,10 +157,7 @@ fn three_address_pairs_and_a_repeated_syn_are_one_connection() {
     all.insert(15, all[2].clone());
     let (session, original) = (index(vec![cooked(SLL2, all)]), index(vec![plain()]));
     assert!(bytes(&session) == bytes(&original));
-    assert_eq!(
-        session.index().connections().len(),
-        original.index().connections().len()
-    );
+    assert_eq!(session.index().connections().len(), original.index().connections().len());
 }
 
 #[test]

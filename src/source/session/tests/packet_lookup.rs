@@ -39,10 +39,8 @@ fn halved(packets: Vec<Vec<u8>>) -> Vec<Vec<u8>> {
 
 /// Reorders packets while keeping the timestamps in their original positions.
 fn reorder(packets: &mut [Vec<u8>], order: impl FnOnce(&mut [Vec<u8>])) {
-    let times: Vec<[u8; 8]> = packets
-        .iter()
-        .map(|packet| packet[..8].try_into().unwrap())
-        .collect();
+    let times: Vec<[u8; 8]> =
+        packets.iter().map(|packet| packet[..8].try_into().unwrap()).collect();
     order(packets);
     for (packet, time) in packets.iter_mut().zip(times) {
         packet[..8].copy_from_slice(&time);
@@ -134,10 +132,7 @@ fn packets_of_merged_inputs_map_to_their_messages() {
     let (head, packets) = packets(&sample("rst_abort_tansu.pcap"));
     let packets = halved(packets);
     let of = |parity: usize| {
-        let mine = packets
-            .iter()
-            .enumerate()
-            .filter(|(at, _)| at % 2 == parity);
+        let mine = packets.iter().enumerate().filter(|(at, _)| at % 2 == parity);
         file(&head, mine.map(|(_, packet)| packet))
     };
     assert_lookups(&index(vec![of(0), of(1)]));

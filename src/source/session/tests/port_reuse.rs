@@ -28,11 +28,7 @@ fn a_broker_port_may_later_be_a_client_port() {
         let seconds = u32::from_le_bytes(packet[..4].try_into().unwrap()) + 3600;
         packet[..4].copy_from_slice(&seconds.to_le_bytes());
         for at in [PORTS, PORTS + 2] {
-            let new = if port(&packet, at) == client {
-                broker
-            } else {
-                5555
-            };
+            let new = if port(&packet, at) == client { broker } else { 5555 };
             packet[at..at + 2].copy_from_slice(&new.to_be_bytes());
         }
         packet

@@ -32,11 +32,7 @@ fn proxied(pcap: &[u8], header: &[u8], step: usize) -> Vec<u8> {
         }
         if clients.contains(&ports.1) {
             let is_syn_ack = packet[TCP + 13] & 2 > 0;
-            add(
-                &mut packet,
-                TCP + 8,
-                if is_syn_ack { 0 } else { header.len() },
-            );
+            add(&mut packet, TCP + 8, if is_syn_ack { 0 } else { header.len() });
         } else {
             let is_first = packet.len() > data && clients.remove(&ports.0);
             for (nth, piece) in header.chunks(step).enumerate().filter(|_| is_first) {
@@ -53,11 +49,7 @@ fn proxied(pcap: &[u8], header: &[u8], step: usize) -> Vec<u8> {
                 clients.insert(ports.0);
             }
             let follows_header = packet.len() > data || word(&packet, TCP + 4) > 0;
-            add(
-                &mut packet,
-                TCP + 4,
-                if follows_header { header.len() } else { 0 },
-            );
+            add(&mut packet, TCP + 4, if follows_header { header.len() } else { 0 });
         }
         new.push(packet);
     }
@@ -84,10 +76,7 @@ fn the_proxy_header_is_skipped_before_decryption() {
             for (connection, n) in index.connections().iter().zip(1..) {
                 let client = index.proxied_client(n).map(|client| client.to_string());
                 let is_reported = client.as_deref() == Some("10.0.0.7:50000");
-                assert!(
-                    is_reported || connection.n_exchanges == 0,
-                    "{n}: {client:?}"
-                );
+                assert!(is_reported || connection.n_exchanges == 0, "{n}: {client:?}");
             }
         }
     }

@@ -49,15 +49,10 @@ fn clock_skew_loses_no_messages() {
         for micros in [5_000, 50_000] {
             let server = file(&head, shift_clock(&server, micros));
             let session = decrypted(vec![file(&head, &client), server], &keylog);
-            assert!(
-                decrypted_bytes(&session) == decrypted_bytes(&complete),
-                "{version} {micros}"
-            );
+            assert!(decrypted_bytes(&session) == decrypted_bytes(&complete), "{version} {micros}");
             for status in Status::ALL {
-                let (n, expected) = (
-                    count_status(&session, status),
-                    count_status(&complete, status),
-                );
+                let (n, expected) =
+                    (count_status(&session, status), count_status(&complete, status));
                 assert_eq!(n, expected, "{version} {micros} {status:?}");
             }
             let refused = |note: &Note| matches!(note.subject, Subject::NotDecrypted { .. });

@@ -58,9 +58,7 @@ impl TlsConnection {
     /// Turns buffered data from the packets before `packet` into gaps.
     pub(crate) fn discard_before(&mut self, packet: u64) {
         let events = self.awaiting_secrets.iter_mut().flatten();
-        events
-            .chain(&mut self.awaiting_hello)
-            .for_each(|event| event.discard_before(packet));
+        events.chain(&mut self.awaiting_hello).for_each(|event| event.discard_before(packet));
     }
 
     pub(super) fn peer(&self, end: End) -> Peer {

@@ -106,9 +106,7 @@ impl<'a> Decryptor<'a> {
         index: &mut Index,
     ) {
         let keys = keyring.log();
-        connection
-            .tls
-            .resume(peer, is_early, keys, &mut self.output);
+        connection.tls.resume(peer, is_early, keys, &mut self.output);
         self.collect_output(connection, keyring, index);
     }
 
@@ -122,11 +120,7 @@ impl<'a> Decryptor<'a> {
         let mut output = mem::take(&mut self.output);
         for event in &output.events {
             match event {
-                Event::Data {
-                    from,
-                    record,
-                    plain,
-                } => {
+                Event::Data { from, record, plain } => {
                     let from = connection.end(*from);
                     let stream = connection.streams.of_mut(from);
                     let bytes = output.plain.get(plain.clone()).unwrap_or_default();
@@ -158,8 +152,7 @@ impl<'a> Decryptor<'a> {
             let (from, consumed) = (connection.end(peer), connection.tls.position(peer));
             connection.streams.of_mut(from).release(consumed);
             let is_possible = connection.tls.is_tail_uncertain(peer);
-            self.plaintext
-                .push(Plaintext::PossibleGap { from, is_possible });
+            self.plaintext.push(Plaintext::PossibleGap { from, is_possible });
         }
         connection.update_index(keyring, index);
     }
@@ -191,12 +184,7 @@ impl<'a> Decryptor<'a> {
         let entry = DecryptedRecord::new(place, len, wire, stream.plaintext_len, start, last);
         stream.last_record = self.records.push(stream.last_record, entry);
         Some(Run {
-            piece: Piece {
-                place,
-                record: place,
-                len: len.into(),
-                ..last
-            },
+            piece: Piece { place, record: place, len: len.into(), ..last },
             seq: stream.plaintext_len as u32,
         })
     }

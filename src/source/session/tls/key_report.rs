@@ -49,10 +49,7 @@ fn mark_missing_handshakes(index: &mut Index, has_secrets: bool) {
             && connection.tls.is_none()
             && (!connection.from_start || connection.counts.a.lost > 0)
         {
-            connection.tls = Some(TlsFacts {
-                refusal: Some(refusal),
-                ..TlsFacts::default()
-            });
+            connection.tls = Some(TlsFacts { refusal: Some(refusal), ..TlsFacts::default() });
             if has_secrets {
                 index.add_connection_note(idx, Subject::NotDecrypted { refusal });
             }

@@ -77,10 +77,7 @@ impl KeyLogFile {
             (_, 0, None) => Some(KeyLogError::Nothing { name, n_lines }),
             _ => None,
         };
-        Ok((
-            KeyLogFile(Arc::new(Mutex::new(Content { file, text }))),
-            error,
-        ))
+        Ok((KeyLogFile(Arc::new(Mutex::new(Content { file, text }))), error))
     }
 
     fn content(&self) -> MutexGuard<'_, Content> {
@@ -112,9 +109,7 @@ pub(crate) fn waits_for_secrets(capture: &Capture) -> bool {
 }
 
 fn can_prescan(capture: &Capture) -> bool {
-    capture
-        .settled_size()
-        .is_some_and(|size| size <= MAX_PRESCAN_BYTES)
+    capture.settled_size().is_some_and(|size| size <= MAX_PRESCAN_BYTES)
 }
 
 /// The secrets from all sources.
@@ -145,10 +140,8 @@ pub(crate) const TLS_KEY_LOG: u32 = 0x544c_534b;
 
 impl Keyring {
     pub(super) fn new(file: Option<&KeyLogFile>, capture: &Capture) -> Keyring {
-        let mut keyring = Keyring {
-            may_have_embedded: capture.may_carry_secrets(),
-            ..Keyring::default()
-        };
+        let mut keyring =
+            Keyring { may_have_embedded: capture.may_carry_secrets(), ..Keyring::default() };
         if let Some(file) = file {
             let Content { file: source, text } = &*file.content();
             keyring.log.extend(text.as_bytes());
@@ -157,12 +150,8 @@ impl Keyring {
                 true => keyring.log.try_partial_line(),
                 false => keyring.log.end(),
             }
-            keyring.file = Some(FollowedFile {
-                log: file.clone(),
-                n_parsed: text.len(),
-                grows,
-                error: None,
-            });
+            keyring.file =
+                Some(FollowedFile { log: file.clone(), n_parsed: text.len(), grows, error: None });
         }
         keyring
     }
@@ -185,13 +174,11 @@ impl Keyring {
 
     /// Why nothing has been read from the key log file, if that is so.
     pub(super) fn file_problem(&self) -> Option<String> {
-        Some(
-            match self.file.as_ref().filter(|file| file.n_parsed == 0)?.error {
-                Some(io::ErrorKind::NotFound) => "never appeared".to_owned(),
-                Some(error) => error.to_string(),
-                None => "stayed empty".to_owned(),
-            },
-        )
+        Some(match self.file.as_ref().filter(|file| file.n_parsed == 0)?.error {
+            Some(io::ErrorKind::NotFound) => "never appeared".to_owned(),
+            Some(error) => error.to_string(),
+            None => "stayed empty".to_owned(),
+        })
     }
 
     /// Whether more secrets may still appear.
@@ -227,8 +214,7 @@ impl Keyring {
         let secrets = capture.secrets();
         let new = secrets.get(self.n_blocks..).unwrap_or_default();
         for secret in new.iter().filter(|secret| secret.kind == TLS_KEY_LOG) {
-            self.log
-                .extend(capture.bytes(secret.place, secret.len as usize));
+            self.log.extend(capture.bytes(secret.place, secret.len as usize));
             self.log.end();
         }
         self.n_blocks = secrets.len();

@@ -89,16 +89,11 @@ impl<'a> TlsStage<'a> {
             if let StreamEvent::Data { run, .. } = event {
                 let bytes = self.capture.bytes(run.piece.place, run.piece.len as usize);
                 connection.n_awaiting_bytes += bytes.len() as u64;
-                connection.session_id = connection
-                    .session_id
-                    .take()
-                    .or_else(|| peek_session_id(bytes));
+                connection.session_id =
+                    connection.session_id.take().or_else(|| peek_session_id(bytes));
             }
             // Late plaintext outlives its packets, and the window has little room for that.
-            let max_bytes = self
-                .capture
-                .window()
-                .map_or(u64::MAX, |it| it.bytes() / 256);
+            let max_bytes = self.capture.window().map_or(u64::MAX, |it| it.bytes() / 256);
             let is_full =
                 buffered.len() > MAX_AWAITING_SECRETS || connection.n_awaiting_bytes > max_bytes;
             if self.find_secrets(connection) || is_full {
@@ -177,9 +172,7 @@ impl<'a> TlsStage<'a> {
         let mut may_pause = connection.awaiting_secrets.is_some()
             && self.keyring.is_following()
             && connection.requested_at.elapsed() < KEY_LOG_GRACE
-            && self
-                .paused_in_vain_at
-                .is_none_or(|at| at.elapsed() > KEY_LOG_BACKOFF);
+            && self.paused_in_vain_at.is_none_or(|at| at.elapsed() > KEY_LOG_BACKOFF);
         while !self.find_secrets(connection) && may_pause {
             thread::sleep(KEY_LOG_GRACE / 50);
             if connection.requested_at.elapsed() >= KEY_LOG_GRACE {
@@ -203,8 +196,7 @@ impl<'a> TlsStage<'a> {
     ) {
         let peer = connection.peer(event.sender());
         if !connection.tls.is_waiting(peer) {
-            self.decryptor
-                .decrypt(connection, event, &self.keyring, index);
+            self.decryptor.decrypt(connection, event, &self.keyring, index);
             return;
         }
         connection.awaiting_hello.push(event);

@@ -20,9 +20,7 @@ pub(super) fn read(path: &Path, cluster: &mut Cluster) -> Result<(), String> {
 
 fn parse(text: &str, cluster: &mut Cluster) -> Result<(), String> {
     if text.contains('\0') {
-        return Err(format!(
-            "not a text file (unpack an archive first); {EXPECTED}"
-        ));
+        return Err(format!("not a text file (unpack an archive first); {EXPECTED}"));
     }
     let mut has_ids = false;
     for (line, n) in text.lines().zip(1_u64..) {
@@ -92,23 +90,11 @@ mod tests {
             ("", "no topic ids found"),
             ("a\0", "not a text file"),
             ("Topic: a\tPartitionCount: 1", "the topics have no TopicId"),
-            (
-                "Topic: a TopicId: AAAAAAAAAAAAAAAAAAAAAA",
-                "the topics have no TopicId",
-            ),
-            (
-                "\nTopic: a TopicId: W6GL",
-                "line 2: \"W6GL\" is not a topic id",
-            ),
-            (
-                &format!("Topic: a b TopicId: {A}"),
-                "line 1: \"a b\" is not a legal",
-            ),
+            ("Topic: a TopicId: AAAAAAAAAAAAAAAAAAAAAA", "the topics have no TopicId"),
+            ("\nTopic: a TopicId: W6GL", "line 2: \"W6GL\" is not a topic id"),
+            (&format!("Topic: a b TopicId: {A}"), "line 1: \"a b\" is not a legal"),
             (&format!("TopicId: {A}"), "line 1: expected"),
-            (
-                &format!("Topic: a TopicId: {A}\nTopic: b TopicId: {A}"),
-                "for both a and b",
-            ),
+            (&format!("Topic: a TopicId: {A}\nTopic: b TopicId: {A}"), "for both a and b"),
         ] {
             let error = parse(text, &mut Cluster::default()).unwrap_err();
             assert!(error.contains(expected), "{error}");

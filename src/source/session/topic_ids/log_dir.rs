@@ -28,9 +28,7 @@ pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsErro
     };
     let mut has_ids = false;
     for partition in partitions.map_err(|error| TopicIdsError::new(dir, error))? {
-        let name = partition
-            .file_name()
-            .and_then(|name| DirName::parse(name.to_str()?));
+        let name = partition.file_name().and_then(|name| DirName::parse(name.to_str()?));
         let Some(DirName { topic, .. }) = name.filter(|_| partition.is_dir()) else {
             continue;
         };
@@ -59,15 +57,9 @@ pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsErro
 fn read_metadata_log(dir: &Path, cluster: &mut Cluster) -> Result<bool, TopicIdsError> {
     let mut has_ids = false;
     for file in or_empty(entries(dir), dir)? {
-        if file
-            .extension()
-            .is_some_and(|ext| ext == "log" || ext == "checkpoint")
-        {
+        if file.extension().is_some_and(|ext| ext == "log" || ext == "checkpoint") {
             let facts = metadata_log_facts(&or_empty(fs::read(&file), &file)?);
-            for fact in facts
-                .names()
-                .filter(|fact| matches!(fact, ClusterFact::Topic { .. }))
-            {
+            for fact in facts.names().filter(|fact| matches!(fact, ClusterFact::Topic { .. })) {
                 cluster.learn(fact);
                 has_ids = true;
             }

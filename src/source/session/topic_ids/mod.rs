@@ -31,10 +31,7 @@ pub(crate) struct TopicIdsError {
 
 impl TopicIdsError {
     fn new(path: &Path, cause: impl ToString) -> TopicIdsError {
-        TopicIdsError {
-            path: path.to_owned(),
-            cause: cause.to_string(),
-        }
+        TopicIdsError { path: path.to_owned(), cause: cause.to_string() }
     }
 }
 
@@ -82,18 +79,14 @@ fn add(cluster: &mut Cluster, name: &str, id: &str) -> Result<(), String> {
         return Err(format!("{} is not a legal topic name", quoted(name)));
     }
     let id = parse_id(id).ok_or_else(|| {
-        format!(
-            "{} is not a topic id (expected 22 characters of URL-safe base64)",
-            quoted(id)
-        )
+        format!("{} is not a topic id (expected 22 characters of URL-safe base64)", quoted(id))
     })?;
     cluster.learn(ClusterFact::Topic { id, name });
     match cluster.topic(id) {
         Some(known) if known == name => Ok(()),
-        Some(known) => Err(format!(
-            "topic id {} is given for both {known} and {name}",
-            explain::base64(id)
-        )),
+        Some(known) => {
+            Err(format!("topic id {} is given for both {known} and {name}", explain::base64(id)))
+        }
         None => Err(format!("more than {} topics", Cluster::MAX_TOPICS)),
     }
 }

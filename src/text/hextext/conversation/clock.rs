@@ -40,10 +40,7 @@ pub(crate) struct Timestamp {
 
 impl Timestamp {
     pub(super) fn plus(self, nanos: i64) -> Timestamp {
-        Timestamp {
-            nanos: self.nanos.saturating_add(nanos),
-            ..self
-        }
+        Timestamp { nanos: self.nanos.saturating_add(nanos), ..self }
     }
 
     /// The first timestamp near the start of `line`.

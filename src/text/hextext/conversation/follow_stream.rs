@@ -190,13 +190,7 @@ fn rows(
             true => Side::Remote,
             false => Side::Local,
         };
-        segments.push(Segment {
-            side,
-            part,
-            stream,
-            offset,
-            time: None,
-        });
+        segments.push(Segment { side, part, stream, offset, time: None });
     }
     let of_side = |side: Side| segments.iter().filter(move |segment| segment.side == side);
     let is_framed = |side: Side| {
@@ -245,11 +239,7 @@ fn dump_row(code: &[u8], line: Range<usize>) -> Option<StreamRow> {
         }
         part.push(hex_pair(pair), at);
         // There is an extra space in the middle of a row.
-        at += if part.bytes.len() == ROW_BYTES / 2 {
-            4
-        } else {
-            3
-        };
+        at += if part.bytes.len() == ROW_BYTES / 2 { 4 } else { 3 };
     }
     (!part.bytes.is_empty()).then_some((Some(offset), part))
 }

@@ -66,10 +66,7 @@ pub(super) fn parse(code: &[u8]) -> Option<Conversation> {
         }
         match content_type(&mut block) {
             APPLICATION_DATA => records.push(block.record),
-            ALERT => records.push(Record {
-                data: RawPart::default(),
-                ..block.record
-            }),
+            ALERT => records.push(Record { data: RawPart::default(), ..block.record }),
             _ => {}
         }
     }

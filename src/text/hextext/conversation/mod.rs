@@ -37,9 +37,8 @@ pub(super) fn parse(text: &NormalisedText, code: &[u8]) -> Option<Conversation> 
         &|| socat::parse(text.bytes()),
         &|| follow_stream::parse(code),
     ];
-    let mut conversation = parsers
-        .iter()
-        .find_map(|parse| parse().filter(|found| found.first_offset().is_some()))?;
+    let mut conversation =
+        parsers.iter().find_map(|parse| parse().filter(|found| found.first_offset().is_some()))?;
     reassembly::classify(&mut conversation);
     Some(conversation)
 }

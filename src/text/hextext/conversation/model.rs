@@ -93,13 +93,7 @@ impl Conversation {
         time: Option<Timestamp>,
         data: RawPart,
     ) -> usize {
-        self.chunks.push(Chunk {
-            connection,
-            sender,
-            time,
-            data,
-            is_last: false,
-        });
+        self.chunks.push(Chunk { connection, sender, time, data, is_last: false });
         self.chunks.len() - 1
     }
 
@@ -159,10 +153,7 @@ impl Side {
 
 impl Connection {
     pub(super) fn named(name: String) -> Connection {
-        Connection {
-            name,
-            ..Connection::default()
-        }
+        Connection { name, ..Connection::default() }
     }
 
     pub(crate) fn client(&self) -> Side {

@@ -29,10 +29,7 @@ struct Transfer {
 }
 
 pub(super) fn parse(code: &[u8]) -> Option<Conversation> {
-    if !["] READ", "] WRITE", "] RECEIVED"]
-        .iter()
-        .any(|event| contains(code, event))
-    {
+    if !["] READ", "] WRITE", "] RECEIVED"].iter().any(|event| contains(code, event)) {
         return None;
     }
     let mut conversation = Conversation::new("Netty LoggingHandler", Family::Dump);

@@ -77,12 +77,7 @@ fn reassemble(conversation: &Conversation) -> Vec<Message> {
     let mut messages = Vec::new();
     let mut emit = |(connection, sender), last_chunk, data: RawPart| {
         if !data.bytes.is_empty() {
-            messages.push(Message {
-                connection,
-                sender,
-                last_chunk,
-                data,
-            });
+            messages.push(Message { connection, sender, last_chunk, data });
         }
     };
     let mut directions: HashMap<(usize, Side), Direction> = HashMap::new();
@@ -116,14 +111,8 @@ fn reassemble(conversation: &Conversation) -> Vec<Message> {
     let mut directions = Vec::from_iter(directions);
     directions.sort_by_key(|(_, direction)| direction.last_chunk);
     for (key, direction) in directions {
-        let end = ends
-            .get(&key.0)
-            .filter(|_| direction.pending.gaps.is_empty());
-        emit(
-            key,
-            *end.unwrap_or(&direction.last_chunk),
-            direction.pending,
-        );
+        let end = ends.get(&key.0).filter(|_| direction.pending.gaps.is_empty());
+        emit(key, *end.unwrap_or(&direction.last_chunk), direction.pending);
     }
     messages.sort_by_key(|message| message.last_chunk);
     messages

@@ -56,10 +56,8 @@ pub(super) fn parse(code: &[u8]) -> Option<Conversation> {
         let before = |idx: &usize| sent.get(&(*idx, sender)).copied().unwrap_or(0);
         let continued = latest.filter(|idx| before(idx) < stream.start);
         let idx = candidates.pop().or(continued).unwrap_or_else(|| {
-            let idx = conversation.open(Connection {
-                is_from_start: stream.start == 0,
-                ..Connection::default()
-            });
+            let idx = conversation
+                .open(Connection { is_from_start: stream.start == 0, ..Connection::default() });
             waiting.entry((sender.peer(), 0)).or_default().push(idx);
             idx
         });

@@ -155,12 +155,8 @@ impl<'a> Tracer<'a> {
         let Some(operation) = Operation::of(start.name) else {
             return;
         };
-        let mut call = Call {
-            operation,
-            connection: None,
-            arguments: Arguments::default(),
-            chunk: None,
-        };
+        let mut call =
+            Call { operation, connection: None, arguments: Arguments::default(), chunk: None };
         let mut rest = start.rest.clone();
         if let Some((number, description, after)) = start.descriptor(code)
             && !matches!(operation, Operation::Accept | Operation::OpenFile)
@@ -240,10 +236,7 @@ impl<'a> Tracer<'a> {
                 self.open(number);
             }
             (Operation::Socket | Operation::OpenFile, _, Some(number)) => {
-                let file = Descriptor {
-                    connection: None,
-                    description: &[],
-                };
+                let file = Descriptor { connection: None, description: &[] };
                 self.descriptors.insert(number, file);
             }
             _ => {}
@@ -273,10 +266,7 @@ impl<'a> Tracer<'a> {
     fn open(&mut self, number: u32) -> usize {
         let name = format!("descriptor {number}");
         let idx = self.conversation.open(Connection::named(name));
-        let socket = Descriptor {
-            connection: Some(idx),
-            description: &[],
-        };
+        let socket = Descriptor { connection: Some(idx), description: &[] };
         self.descriptors.insert(number, socket);
         idx
     }

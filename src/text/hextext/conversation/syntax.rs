@@ -27,10 +27,7 @@ pub(super) struct Pattern {
 
 impl Pattern {
     pub(super) const fn new(source: &'static str) -> Pattern {
-        Pattern {
-            source,
-            compiled: OnceLock::new(),
-        }
+        Pattern { source, compiled: OnceLock::new() }
     }
 
     /// The first match in `text`.

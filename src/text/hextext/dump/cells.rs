@@ -91,12 +91,8 @@ fn push(
                     return None;
                 }
             }
-            let pair = |at: usize| {
-                (
-                    hex_value(byte(code, at)) << 4 | hex_value(byte(code, at + 1)),
-                    at,
-                )
-            };
+            let pair =
+                |at: usize| (hex_value(byte(code, at)) << 4 | hex_value(byte(code, at + 1)), at);
             let pairs = cell.clone().step_by(2).map(pair);
             if format == CellFormat::Hex {
                 bytes.extend(pairs);
@@ -119,14 +115,7 @@ fn push(
                 return None;
             }
             let value = u8::try_from(value(magnitude, 10, magnitude.len())?).ok()?;
-            bytes.push((
-                if negative {
-                    value.wrapping_neg()
-                } else {
-                    value
-                },
-                cell.start,
-            ));
+            bytes.push((if negative { value.wrapping_neg() } else { value }, cell.start));
         }
         CellFormat::OctalWords | CellFormat::DecimalWords => {
             let value = match format {
@@ -147,18 +136,13 @@ fn value(digits: &[u8], radix: u32, len: usize) -> Option<u32> {
         return None;
     }
     digits.iter().try_fold(0u32, |value, &digit| {
-        value
-            .checked_mul(radix)?
-            .checked_add(char::from(digit).to_digit(radix)?)
+        value.checked_mul(radix)?.checked_add(char::from(digit).to_digit(radix)?)
     })
 }
 
 /// Decodes the four-column cells that `od -c` and `hexdump -c` print after the offset.
 pub(super) fn characters(code: &[u8], text: Range<usize>) -> Option<DecodedRow> {
-    let mut decoded = DecodedRow {
-        word: 1,
-        ..DecodedRow::default()
-    };
+    let mut decoded = DecodedRow { word: 1, ..DecodedRow::default() };
     let trimmed = slice(code, text.clone()).trim_ascii_end();
     // Trailing spaces within a cell count, but the padding of `hexdump`'s last row does not.
     let end = (text.start + trimmed.len().div_ceil(4) * 4).min(text.end);
@@ -173,10 +157,7 @@ pub(super) fn characters(code: &[u8], text: Range<usize>) -> Option<DecodedRow> 
             [b' ', digits @ ..] => u8::try_from(value(digits, 8, 3)?).ok()?,
             _ => return None,
         };
-        decoded.bytes.push((
-            value,
-            at + cell.iter().take_while(|b| **b == b' ').count().min(3),
-        ));
+        decoded.bytes.push((value, at + cell.iter().take_while(|b| **b == b' ').count().min(3)));
         decoded.ends.push((decoded.bytes.len(), at + 4));
     }
     (!decoded.bytes.is_empty()).then_some(decoded)

@@ -153,13 +153,7 @@ impl DumpRows {
         let expected_len =
             expected_len.filter(|expected_len| *expected_len > 0 && !row.cells.is_empty());
         expected_len.is_some_and(|expected_len| {
-            row_len(
-                &self.decode(code, row, CellFormat::Hex),
-                expected_len,
-                code,
-                row,
-            )
-            .is_some()
+            row_len(&self.decode(code, row, CellFormat::Hex), expected_len, code, row).is_some()
         })
     }
 
@@ -177,9 +171,7 @@ impl DumpRows {
         let text = slice(code, line.clone());
         let word = |word: &[u8]| {
             word.len() >= 3
-                && word
-                    .iter()
-                    .any(|b| b"ghijklmnopqrstuvwxyz".contains(&b.to_ascii_lowercase()))
+                && word.iter().any(|b| b"ghijklmnopqrstuvwxyz".contains(&b.to_ascii_lowercase()))
         };
         let ruled = text.contains(&b'|') || memchr::memmem::find(text, b"-----").is_some();
         if !ruled && text.split(|b| !b.is_ascii_alphanumeric()).any(word) {
@@ -347,11 +339,8 @@ pub(super) fn column_match(
     code: &[u8],
     row: &DumpRow,
 ) -> ColumnMatch {
-    let end = decoded
-        .ends
-        .iter()
-        .find(|(bytes, _)| *bytes >= len)
-        .map_or(row.text, |(_, end)| *end);
+    let end =
+        decoded.ends.iter().find(|(bytes, _)| *bytes >= len).map_or(row.text, |(_, end)| *end);
     let text = slice(code, end..row.line.end);
     // A single space separates cells, never the ASCII column from the cells.
     if let [b' ', after, ..] = text
@@ -417,13 +406,9 @@ pub(super) fn last_row_len(
     }
     let before_column = column.and_then(|column| {
         let ends = decoded.ends.iter().rev();
-        let end = ends
-            .copied()
-            .find(|(bytes, end)| *bytes <= max_len && end - row.line.start <= column);
+        let end =
+            ends.copied().find(|(bytes, end)| *bytes <= max_len && end - row.line.start <= column);
         end.map(|(bytes, _)| bytes)
     });
-    differs
-        .or(before_column)
-        .or(blank)
-        .or(Some(decoded.bytes.len().min(max_len)))
+    differs.or(before_column).or(blank).or(Some(decoded.bytes.len().min(max_len)))
 }

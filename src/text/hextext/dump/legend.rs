@@ -49,15 +49,11 @@ pub(super) fn is_ruler(line: &[u8]) -> bool {
     let words = line.split(|byte| !byte.is_ascii_alphanumeric());
     let words: Vec<&[u8]> = words.filter(|word| !word.is_empty()).collect();
     let column = |word: &&[u8]| {
-        let text = std::str::from_utf8(word)
-            .ok()
-            .filter(|text| text.len() <= 2)?;
+        let text = std::str::from_utf8(word).ok().filter(|text| text.len() <= 2)?;
         usize::from_str_radix(text, 16).ok()
     };
     let counted = words.iter().enumerate();
-    let n_columns = counted
-        .take_while(|(idx, word)| column(word) == Some(*idx))
-        .count();
+    let n_columns = counted.take_while(|(idx, word)| column(word) == Some(*idx)).count();
     let rest = words.get(n_columns..).unwrap_or_default();
     let is_ascii_heading = |word: &[u8]| {
         word.eq_ignore_ascii_case(b"0123456789abcdef") || word.eq_ignore_ascii_case(b"ascii")

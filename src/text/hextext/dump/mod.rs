@@ -95,9 +95,8 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
             }
         }
     }
-    let first = rows
-        .rows()
-        .find(|row| !row.cells.is_empty() || layout.format == CellFormat::Characters);
+    let first =
+        rows.rows().find(|row| !row.cells.is_empty() || layout.format == CellFormat::Characters);
     let Some(first) = first else { return };
     let Some(confidence) = confidence(code, rows, layout, first) else {
         return;
@@ -130,10 +129,7 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
 
 /// Adds the alternative in which words are read in printed order instead of little-endian.
 fn build_big_endian(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings) {
-    let layout = DumpLayout {
-        format: CellFormat::Hex,
-        ..*layout
-    };
+    let layout = DumpLayout { format: CellFormat::Hex, ..*layout };
     let mut other = Findings::default();
     build(code, rows, &layout, &mut other);
     for mut candidate in other.candidates {
@@ -146,24 +142,22 @@ fn build_big_endian(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &m
 /// Confidence that the rows are a dump, or `None` if they are not.
 fn confidence(code: &[u8], rows: &DumpRows, layout: &DumpLayout, first: &DumpRow) -> Option<u8> {
     let style = first.style;
-    Some(
-        match (layout.links, layout.breaks, layout.matching_columns) {
-            (links, breaks, _) if breaks > links => return None,
-            (2.., 0, _) | (1.., 0, 1..) => 98,
-            (1.., 0, _) => 93,
-            (1.., _, 1..) => 90,
-            (1.., _, _) => 70,
-            (_, _, 1..) => 95,
-            _ if layout.jumps > 0 => 93,
-            _ if offset(code, first, layout.radix) != Some(0) => return None,
-            _ if style.colon || style.bracket => 92,
-            _ if style.zero_x => 88,
-            _ if style.bar || style.gap >= 2 => 75,
-            // `0000 00 00 00 12`: one four-digit group followed only by pairs.
-            _ if rows.cells(first).len() >= 4 && are_pairs(rows.cells(first)) => 91,
-            _ => 40,
-        },
-    )
+    Some(match (layout.links, layout.breaks, layout.matching_columns) {
+        (links, breaks, _) if breaks > links => return None,
+        (2.., 0, _) | (1.., 0, 1..) => 98,
+        (1.., 0, _) => 93,
+        (1.., _, 1..) => 90,
+        (1.., _, _) => 70,
+        (_, _, 1..) => 95,
+        _ if layout.jumps > 0 => 93,
+        _ if offset(code, first, layout.radix) != Some(0) => return None,
+        _ if style.colon || style.bracket => 92,
+        _ if style.zero_x => 88,
+        _ if style.bar || style.gap >= 2 => 75,
+        // `0000 00 00 00 12`: one four-digit group followed only by pairs.
+        _ if rows.cells(first).len() >= 4 && are_pairs(rows.cells(first)) => 91,
+        _ => 40,
+    })
 }
 
 /// Describes the evidence for a dump of `n_rows` rows.
@@ -226,10 +220,7 @@ impl DumpBuilder<'_> {
             return;
         };
         if decoded.bytes.is_empty() {
-            if self
-                .expected
-                .is_some_and(|expected| at >= expected || at + 8 > expected)
-            {
+            if self.expected.is_some_and(|expected| at >= expected || at + 8 > expected) {
                 self.end(at, row.line.start);
             }
             return;
@@ -246,13 +237,7 @@ impl DumpBuilder<'_> {
             expected_len.and_then(|expected_len| row_len(&decoded, expected_len, self.code, row));
         let take = exact
             .or_else(|| {
-                last_row_len(
-                    &decoded,
-                    self.code,
-                    row,
-                    self.layout.full_row_len,
-                    self.column,
-                )
+                last_row_len(&decoded, self.code, row, self.layout.full_row_len, self.column)
             })
             .unwrap_or(decoded.bytes.len());
         let column_match = column_match(&decoded, take, self.code, row);
@@ -267,10 +252,7 @@ impl DumpBuilder<'_> {
                 .find(|(bytes, _)| *bytes >= take)
                 .map_or(row.text, |(_, end)| *end);
             let rest = slice(self.code, end..row.line.end);
-            let blanks = rest
-                .iter()
-                .take_while(|b| matches!(b, b' ' | b'\t'))
-                .count();
+            let blanks = rest.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
             // Use the maximum, since a short row may not be padded to the column.
             self.column = Some(self.column.unwrap_or(0).max(end + blanks - row.line.start));
         }
@@ -310,10 +292,7 @@ impl DumpBuilder<'_> {
             _ => {}
         }
         let label = self.label.take();
-        self.parts.push(RawPart {
-            label,
-            ..RawPart::default()
-        });
+        self.parts.push(RawPart { label, ..RawPart::default() });
     }
 
     fn jump(&mut self, gap: u64, repeat: Option<usize>, elided: Option<usize>, row: &DumpRow) {
@@ -333,10 +312,7 @@ impl DumpBuilder<'_> {
         }
         part.push_gap(Some(gap), elided.unwrap_or(row.line.start));
         if elided.is_none() {
-            self.warn(
-                row.offset.start,
-                format!("the offsets skip {gap} bytes before this row"),
-            );
+            self.warn(row.offset.start, format!("the offsets skip {gap} bytes before this row"));
         }
     }
 
@@ -356,10 +332,9 @@ impl DumpBuilder<'_> {
                 part.truncate(part.bytes.len().saturating_sub(padding as usize));
             } else if at > expected {
                 let gap = at - expected;
-                if let (Some(at), true) = (
-                    repeat,
-                    self.repeated + gap <= MAX_REPEATED_BYTES && !self.last.is_empty(),
-                ) {
+                if let (Some(at), true) =
+                    (repeat, self.repeated + gap <= MAX_REPEATED_BYTES && !self.last.is_empty())
+                {
                     self.repeated += gap;
                     repeat_row(part, &self.last, gap, at);
                 } else {

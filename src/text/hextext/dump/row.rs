@@ -77,11 +77,7 @@ pub(super) fn read(
     let mut at = timestamp::skip(code, line.start, line.end);
     let limit = line.end.min(line.start + MAX_PREFIX_LEN);
     while at < limit {
-        let before = if at == line.start {
-            b' '
-        } else {
-            byte(code, at - 1)
-        };
+        let before = if at == line.start { b' ' } else { byte(code, at - 1) };
         let is_delimited = before.is_ascii_whitespace()
             || matches!(before, b'[' | b'|' | b'(' | b'>' | b'"' | b'`' | b'=')
             || before == b':' && follows_word(code, at);
@@ -154,13 +150,7 @@ impl Offset {
             style.split_address = true;
         }
         let end = style.read_punctuation(code, digits.end, line.end);
-        Some(Offset {
-            digits,
-            style,
-            len,
-            is_table,
-            end,
-        })
+        Some(Offset { digits, style, len, is_table, end })
     }
 }
 
@@ -209,13 +199,8 @@ fn parse_at(
     line: &Range<usize>,
     cells: &mut Vec<Range<usize>>,
 ) -> Option<DumpRow> {
-    let Offset {
-        digits: offset,
-        mut style,
-        len,
-        is_table,
-        end: text,
-    } = Offset::read(code, start, line)?;
+    let Offset { digits: offset, mut style, len, is_table, end: text } =
+        Offset::read(code, start, line)?;
     let blank = |at| at >= line.end || matches!(byte(code, at), b' ' | b'\t' | b'\r' | b'$');
     if !blank(text) && !style.bar {
         return None;
@@ -246,13 +231,7 @@ fn parse_at(
         cells.truncate(first);
         return None;
     }
-    Some(DumpRow {
-        line: line.clone(),
-        offset,
-        style,
-        cells: first..cells.len(),
-        text,
-    })
+    Some(DumpRow { line: line.clone(), offset, style, cells: first..cells.len(), text })
 }
 
 /// Whether a short number without punctuation can be an offset: it starts its line and at least two

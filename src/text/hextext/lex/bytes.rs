@@ -27,10 +27,7 @@ pub(crate) fn line_start(code: &[u8], at: usize, limit: usize) -> usize {
 /// End of the run of letters, digits and underscores at `at`.
 pub(crate) fn word_end(code: &[u8], at: usize) -> usize {
     let rest = code.get(at..).unwrap_or_default();
-    let len = rest
-        .iter()
-        .take_while(|byte| byte.is_ascii_alphanumeric() || **byte == b'_')
-        .count();
+    let len = rest.iter().take_while(|byte| byte.is_ascii_alphanumeric() || **byte == b'_').count();
     at + len
 }
 

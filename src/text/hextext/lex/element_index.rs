@@ -43,9 +43,8 @@ pub(crate) fn at(code: &[u8], at: usize, within: bool) -> Option<ElementIndex> {
         return Some(found);
     }
     let (value, mut end) = value(code, start)?;
-    let is_delimited = at
-        .checked_sub(1)
-        .is_none_or(|at| b" \t\r\n,([{|]".contains(&byte(code, at)));
+    let is_delimited =
+        at.checked_sub(1).is_none_or(|at| b" \t\r\n,([{|]".contains(&byte(code, at)));
     if !is_delimited {
         return None;
     }
@@ -56,21 +55,13 @@ pub(crate) fn at(code: &[u8], at: usize, within: bool) -> Option<ElementIndex> {
         end += 1;
     }
     if let Some(end) = delimiter(code, end, bracket == 1) {
-        return Some(ElementIndex {
-            value,
-            end,
-            kind: IndexKind::Element,
-        });
+        return Some(ElementIndex { value, end, kind: IndexKind::Element });
     }
     // R labels each row with the index of its first element.
     let before = slice(code, line_start(code, at, 80)..at);
     let is_row = bracket == 1 && matches!(byte(code, end), b' ' | b'\t');
     let is_row = is_row && before.iter().all(u8::is_ascii_whitespace);
-    (is_row && (within || value == 1)).then_some(ElementIndex {
-        value,
-        end,
-        kind: IndexKind::Row,
-    })
+    (is_row && (within || value == 1)).then_some(ElementIndex { value, end, kind: IndexKind::Row })
 }
 
 /// Whether the line containing `at` and an adjacent line start with consecutive indexes, so that
@@ -78,10 +69,7 @@ pub(crate) fn at(code: &[u8], at: usize, within: bool) -> Option<ElementIndex> {
 pub(crate) fn is_indexed_line(code: &[u8], at: usize) -> bool {
     let line_index = |start: usize| {
         let text = slice(code, start..code.len().min(start + MAX_LINE_LEN));
-        let blanks = text
-            .iter()
-            .take_while(|b| matches!(b, b' ' | b'\t'))
-            .count();
+        let blanks = text.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
         let (value, end) = value(code, start + blanks)?;
         delimiter(code, end, false).map(|_| value)
     };
@@ -100,20 +88,13 @@ pub(crate) fn is_indexed_line(code: &[u8], at: usize) -> bool {
 /// `buf[10] = 0`.
 fn named(code: &[u8], at: usize) -> Option<ElementIndex> {
     let name = slice(code, at..code.len().min(at + MAX_NAME_LEN));
-    let len = name
-        .iter()
-        .take_while(|b| b.is_ascii_alphanumeric() || b"_.->".contains(b))
-        .count();
+    let len = name.iter().take_while(|b| b.is_ascii_alphanumeric() || b"_.->".contains(b)).count();
     if byte(code, at + len) != b'[' {
         return None;
     }
     let (value, end) = value(code, at + len + 1)?;
     let end = delimiter(code, end + 1, true).filter(|_| byte(code, end) == b']')?;
-    Some(ElementIndex {
-        value,
-        end,
-        kind: IndexKind::Element,
-    })
+    Some(ElementIndex { value, end, kind: IndexKind::Element })
 }
 
 /// Maximum digits in an address.
@@ -127,10 +108,7 @@ fn address(code: &[u8], at: usize) -> Option<ElementIndex> {
     let label = text.get(..len)?.strip_suffix(b":")?;
     let is_label = label.ends_with(b">") || label.iter().all(u8::is_ascii_alphanumeric);
     let cell = text.get(len + 1..)?;
-    let digits = cell
-        .iter()
-        .take_while(|b| b.is_ascii_digit() || **b == b'-')
-        .count();
+    let digits = cell.iter().take_while(|b| b.is_ascii_digit() || **b == b'-').count();
     let is_row = is_label && digits > 0 && cell.get(digits..)?.starts_with(b" '");
     let number = text.get(2..2 + MAX_ADDRESS_DIGITS).unwrap_or_default();
     let digits = number.iter().take_while(|b| b.is_ascii_hexdigit()).count();

@@ -29,17 +29,8 @@ const OMISSION_WORDS: [&[u8]; 14] = [
 ];
 
 /// Units that may follow a count.
-const UNITS: [&[u8]; 9] = [
-    b"bytes",
-    b"byte",
-    b"items",
-    b"item",
-    b"elements",
-    b"element",
-    b"lines",
-    b"line",
-    b"b",
-];
+const UNITS: [&[u8]; 9] =
+    [b"bytes", b"byte", b"items", b"item", b"elements", b"element", b"lines", b"line", b"b"];
 
 /// Parses the marker at `at`, returning its end and the number of missing elements, if stated.
 ///
@@ -157,17 +148,9 @@ fn bracketed(code: &[u8], at: usize) -> Option<MarkerText> {
     let mut marker = match (dots(code, start), word(code, start)) {
         (Some(end), _) => {
             let (end, number) = after_dots(code, end);
-            MarkerText {
-                end,
-                number,
-                is_omission: true,
-            }
+            MarkerText { end, number, is_omission: true }
         }
-        (_, Some(end)) => MarkerText {
-            end,
-            number: None,
-            is_omission: true,
-        },
+        (_, Some(end)) => MarkerText { end, number: None, is_omission: true },
         _ => count(code, start + usize::from(byte(code, start) == b'+'))?,
     };
     let end = skip_blanks(code, marker.end);
@@ -188,10 +171,7 @@ fn between_rules(code: &[u8], at: usize) -> Option<(usize, Option<u64>)> {
         return None;
     }
     let scissors: [&[u8]; 4] = [b"8<", b"8>", b"%<", b">8"];
-    let after = match scissors
-        .iter()
-        .any(|mark| slice(code, start..start + 2) == *mark)
-    {
+    let after = match scissors.iter().any(|mark| slice(code, start..start + 2) == *mark) {
         true => start + 2,
         false => word(code, start)?,
     };
@@ -210,10 +190,7 @@ fn word(code: &[u8], at: usize) -> Option<usize> {
 fn count(code: &[u8], at: usize) -> Option<MarkerText> {
     let text = slice(code, at..code.len().min(at + 20));
     let digits = text.iter().take_while(|b| b.is_ascii_digit()).count();
-    let number = std::str::from_utf8(text.get(..digits)?)
-        .ok()?
-        .parse()
-        .ok()?;
+    let number = std::str::from_utf8(text.get(..digits)?).ok()?.parse().ok()?;
     let mut end = at + digits;
     let mut is_omission = false;
     let mut has_unit = false;
@@ -234,11 +211,7 @@ fn count(code: &[u8], at: usize) -> Option<MarkerText> {
             break;
         }
     }
-    (is_omission || has_unit).then_some(MarkerText {
-        end,
-        number: Some(number),
-        is_omission,
-    })
+    (is_omission || has_unit).then_some(MarkerText { end, number: Some(number), is_omission })
 }
 
 /// Whether `word` occurs at `at` and ends at a word boundary, ignoring case.
@@ -249,10 +222,7 @@ fn starts_with(code: &[u8], at: usize, word: &[u8]) -> bool {
 
 fn skip_blanks(code: &[u8], at: usize) -> usize {
     let rest = slice(code, at..code.len().min(at + MAX_MARKER_LEN));
-    at + rest
-        .iter()
-        .take_while(|byte| matches!(byte, b' ' | b'\t'))
-        .count()
+    at + rest.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count()
 }
 
 #[cfg(test)]
@@ -286,15 +256,7 @@ mod tests {
     #[test]
     fn rejects_text_that_indicates_no_omission() {
         let read = |text: &str| super::at(text.as_bytes(), 0);
-        for text in [
-            "..ff",
-            "[12]",
-            "(94 bytes)",
-            "<cutter>",
-            "-- size",
-            "- 12 more",
-            "<- ",
-        ] {
+        for text in ["..ff", "[12]", "(94 bytes)", "<cutter>", "-- size", "- 12 more", "<- "] {
             assert_eq!(read(text), None, "{text}");
         }
     }

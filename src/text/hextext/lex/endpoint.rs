@@ -40,9 +40,7 @@ impl Endpoints {
 
     /// The end of the endpoint that contains `at`.
     pub(crate) fn end(&self, at: usize) -> Option<usize> {
-        let found = self
-            .0
-            .get(self.0.partition_point(|range| range.end <= at))?;
+        let found = self.0.get(self.0.partition_point(|range| range.end <= at))?;
         (found.start <= at).then_some(found.end)
     }
 }
@@ -71,9 +69,7 @@ fn endpoint_start(code: &[u8], port: &Range<usize>, previous_end: usize) -> Opti
     let before = slice(code, host_end.saturating_sub(MAX_HOST_LEN)..host_end);
     let bracket = usize::from(before.ends_with(b"]"));
     let before = slice(before, 0..before.len() - bracket);
-    let host = tail(before, |byte| {
-        byte.is_ascii_alphanumeric() || b".-_:%".contains(&byte)
-    });
+    let host = tail(before, |byte| byte.is_ascii_alphanumeric() || b".-_:%".contains(&byte));
     let host_start = host_end - bracket - host.len();
 
     // In a row of equally wide groups, the number is one of them: `data:1234 5678`.
@@ -126,10 +122,7 @@ fn address(host: &[u8]) -> Option<&[u8]> {
 
 /// Eight hex groups of equal width have the syntax of an IPv6 address too, but are data.
 fn is_ip_address(text: &[u8]) -> bool {
-    let has_width = |width| {
-        text.split(|&byte| byte == b':')
-            .all(|group| group.len() == width)
-    };
+    let has_width = |width| text.split(|&byte| byte == b':').all(|group| group.len() == width);
     parse::<IpAddr>(text).is_some() && !has_width(2) && !has_width(4)
 }
 

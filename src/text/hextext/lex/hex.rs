@@ -103,9 +103,7 @@ fn odd_digits_error<'a>(
         _ => format!("an odd number of hex digits ({digits})"),
     };
     RawError {
-        at: first
-            .filter(|_| groups > 1)
-            .map_or(last, |group| group.start),
+        at: first.filter(|_| groups > 1).map_or(last, |group| group.start),
         confidence,
         found,
         expected: "two hex digits for each byte".into(),
@@ -128,10 +126,7 @@ pub(crate) fn first_typo(word: &[u8]) -> Option<usize> {
 /// Builds the error for a character that is not a hex digit.
 pub(crate) fn invalid_digit_error(code: &[u8], at: usize, confidence: u8) -> RawError {
     let bytes = slice(code, at..code.len().min(at + 4));
-    let found = bytes
-        .utf8_chunks()
-        .next()
-        .and_then(|chunk| chunk.valid().chars().next());
+    let found = bytes.utf8_chunks().next().and_then(|chunk| chunk.valid().chars().next());
     let found = match found {
         Some(char::REPLACEMENT_CHARACTER) => {
             "U+FFFD, which replaces bytes that a text decoder discarded".into()
@@ -140,12 +135,7 @@ pub(crate) fn invalid_digit_error(code: &[u8], at: usize, confidence: u8) -> Raw
         Some(c) => format!("`{c}`"),
         None => "a byte that is not a valid character".into(),
     };
-    RawError {
-        at,
-        confidence,
-        found,
-        expected: "a hex digit (0-9, a-f)".into(),
-    }
+    RawError { at, confidence, found, expected: "a hex digit (0-9, a-f)".into() }
 }
 
 /// Whether the cells are the groups of a UUID.
@@ -167,10 +157,7 @@ pub(crate) fn assess(code: &[u8], cells: &[Cell]) -> (usize, bool) {
         digits += text.len();
         groups += 1;
         pairs += usize::from(text.len() == 2);
-        letters += text
-            .iter()
-            .filter(|digit| digit.is_ascii_alphabetic())
-            .count();
+        letters += text.iter().filter(|digit| digit.is_ascii_alphabetic()).count();
     }
     // Require a decimal digit, to exclude words such as `added` and `decade`.
     let hexlike = digits > letters && (zeros || letters > 0);

@@ -30,9 +30,8 @@ pub(crate) struct Literal {
 }
 
 /// Hexadecimal prefixes.
-const HEX_PREFIXES: [&[u8]; 11] = [
-    b"0x", b"0X", b"&H", b"&h", b"#x", b"#X", b"#$", b"$", b"16#", b"16r", b"8'h",
-];
+const HEX_PREFIXES: [&[u8]; 11] =
+    [b"0x", b"0X", b"&H", b"&h", b"#x", b"#X", b"#$", b"$", b"16#", b"16r", b"8'h"];
 
 /// Prefixes for other radixes.
 const RADIX_PREFIXES: [(&[u8], u32); 12] = [
@@ -66,9 +65,8 @@ pub(crate) fn read(code: &[u8], at: usize) -> Option<Literal> {
         let is_byte = !prefix.ends_with(b"$") || len == 2;
         return is_byte.then(|| suffixed(code, start, len, Number::Digits))?;
     }
-    if let Some((prefix, radix)) = RADIX_PREFIXES
-        .iter()
-        .find(|(prefix, _)| rest.starts_with(prefix))
+    if let Some((prefix, radix)) =
+        RADIX_PREFIXES.iter().find(|(prefix, _)| rest.starts_with(prefix))
     {
         let start = at + prefix.len();
         let found = suffixed(code, start, digits(code, start, *radix), |range| {
@@ -147,9 +145,7 @@ fn suffixed(
 
 fn digits(code: &[u8], at: usize, radix: u32) -> usize {
     let rest = code.get(at..).unwrap_or_default();
-    rest.iter()
-        .take_while(|&&digit| char::from(digit).is_digit(radix))
-        .count()
+    rest.iter().take_while(|&&digit| char::from(digit).is_digit(radix)).count()
 }
 
 /// Parses digits, saturating on overflow: the result is still a number, though not a byte.
@@ -160,14 +156,8 @@ fn value(code: &[u8], range: Range<usize>, radix: u32) -> u64 {
 
 /// Length of the byte conversion at `at`, as in `0x86.toByte()`; 0 if there is none.
 fn conversion(code: &[u8], at: usize) -> usize {
-    let known: [&[u8]; 6] = [
-        b".toByte()",
-        b".toUByte()",
-        b".toByte",
-        b".byteValue()",
-        b" as u8",
-        b" as i8",
-    ];
+    let known: [&[u8]; 6] =
+        [b".toByte()", b".toUByte()", b".toByte", b".byteValue()", b" as u8", b" as i8"];
     let rest = slice(code, at..code.len().min(at + 16));
     let found = known.iter().find(|call| rest.starts_with(call));
     found.map_or(0, |call| call.len())

@@ -60,12 +60,10 @@ impl Scan<'_> {
     /// Empty if the opening quote was replaced too: a word processor or web page then altered the
     /// whole string, and the normalised form is the intended one.
     pub(crate) fn substitutions(&self, body: &Range<usize>) -> &[Substitution] {
-        let from = self
-            .substitutions
-            .partition_point(|substitution| substitution.at.end < body.start);
-        let to = self
-            .substitutions
-            .partition_point(|substitution| substitution.at.start < body.end);
+        let from =
+            self.substitutions.partition_point(|substitution| substitution.at.end < body.start);
+        let to =
+            self.substitutions.partition_point(|substitution| substitution.at.start < body.end);
         match self.substitutions.get(from..to).unwrap_or_default() {
             [quote, ..] if quote.at.end == body.start => &[],
             substitutions => substitutions,
@@ -231,13 +229,7 @@ impl Scanner<'_> {
             if quote == b'`' && contains_string(slice(self.text, self.at + 1..end)) {
                 return false;
             }
-            StringLiteral {
-                start: prefix.start,
-                prefix,
-                quote,
-                body: self.at + 1..end,
-                closed,
-            }
+            StringLiteral { start: prefix.start, prefix, quote, body: self.at + 1..end, closed }
         };
         self.at = string.end();
         self.scan.strings.push(string);
@@ -261,11 +253,7 @@ fn prefix(text: &[u8], at: usize) -> Option<Range<usize>> {
     while start > 0 && at - start < 3 && byte(text, start - 1).is_ascii_alphanumeric() {
         start -= 1;
     }
-    let outside = if start == 0 {
-        b'\n'
-    } else {
-        byte(text, start - 1)
-    };
+    let outside = if start == 0 { b'\n' } else { byte(text, start - 1) };
     match slice(text, start..at) {
         b"" if outside == b'$' => Some(at - 1..at),
         b"" if matches!(outside, b'\\' | b'&') => None,

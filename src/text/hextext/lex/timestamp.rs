@@ -9,9 +9,7 @@ pub(crate) fn skip(code: &[u8], start: usize, end: usize) -> usize {
         .iter()
         .take_while(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b'(' | b'"'))
         .count();
-    if let Some(end) = syslog(line, at)
-        .or_else(|| glog(line, at))
-        .or_else(|| librdkafka(line, at))
+    if let Some(end) = syslog(line, at).or_else(|| glog(line, at)).or_else(|| librdkafka(line, at))
     {
         return start + end;
     }
@@ -75,10 +73,7 @@ fn glog(line: &[u8], at: usize) -> Option<usize> {
     let (end, _) = time(line, at + 6).filter(|(_, fraction)| *fraction)?;
     let rest = line.get(end..)?;
     let blanks = rest.iter().take_while(|byte| **byte == b' ').count();
-    let thread = rest
-        .iter()
-        .skip(blanks)
-        .take_while(|byte| byte.is_ascii_digit());
+    let thread = rest.iter().skip(blanks).take_while(|byte| byte.is_ascii_digit());
     Some(end + blanks + thread.count())
 }
 
@@ -94,10 +89,7 @@ fn librdkafka(line: &[u8], at: usize) -> Option<usize> {
 fn seconds(line: &[u8], at: usize) -> Option<usize> {
     let is_plausible = digits(line, at, 10)? > 1_000_000_000 && byte(line, at + 10) == b'.';
     let fraction = line.get(at + 11..).unwrap_or_default();
-    let len = fraction
-        .iter()
-        .take_while(|byte| byte.is_ascii_digit())
-        .count();
+    let len = fraction.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let end = at + 11 + len;
     let is_alone = matches!(byte(line, end), b' ' | b']' | b')' | b':' | b'|');
     (is_plausible && (3..=9).contains(&len) && is_alone).then_some(end)

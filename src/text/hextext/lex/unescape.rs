@@ -114,9 +114,8 @@ fn control_name(text: &[u8], at: usize) -> Option<(u8, usize)> {
     }
     // `\SOH` is one character, not `\SO` and a letter.
     let names = (0u8..).zip(CONTROL_NAMES);
-    let longest = names
-        .filter(|(_, name)| rest.starts_with(name))
-        .max_by_key(|(_, name)| name.len());
+    let longest =
+        names.filter(|(_, name)| rest.starts_with(name)).max_by_key(|(_, name)| name.len());
     longest.map(|(value, name)| (value, name.len()))
 }
 
@@ -197,10 +196,8 @@ impl Unescaper<'_, '_> {
         {
             self.substitutions = rest;
         }
-        let substitution = self
-            .substitutions
-            .first()
-            .filter(|substitution| substitution.at.start == at)?;
+        let substitution =
+            self.substitutions.first().filter(|substitution| substitution.at.start == at)?;
         if !substitution.original.is_ascii() {
             self.wide = self.wide.or(Some(at));
         }
@@ -250,18 +247,13 @@ impl Unescaper<'_, '_> {
     }
 
     fn digits(&self, from: usize, max_digits: usize) -> usize {
-        let digits = slice(
-            self.code,
-            from..self.end.min(from.saturating_add(max_digits)),
-        );
+        let digits = slice(self.code, from..self.end.min(from.saturating_add(max_digits)));
         digits.iter().take_while(|b| b.is_ascii_hexdigit()).count()
     }
 
     fn value(&self, from: usize, len: usize) -> u32 {
         let digits = slice(self.code, from..from + len).iter();
-        digits.fold(0u32, |value, &digit| {
-            value << 4 | u32::from(hex_value(digit))
-        })
+        digits.fold(0u32, |value, &digit| value << 4 | u32::from(hex_value(digit)))
     }
 
     fn hex(&mut self, at: usize) -> Result<usize, RawError> {
@@ -337,19 +329,12 @@ impl Unescaper<'_, '_> {
     }
 
     fn decimal(&mut self, at: usize) -> Result<usize, RawError> {
-        let max_digits = if self.rules == EscapeRules::Haskell {
-            7
-        } else {
-            3
-        };
+        let max_digits = if self.rules == EscapeRules::Haskell { 7 } else { 3 };
         let digits = slice(self.code, at + 1..self.end.min(at + 1 + max_digits));
         let len = digits.iter().take_while(|b| b.is_ascii_digit()).count();
         let end = at + 1 + len;
         let digits = digits.get(..len).unwrap_or_default();
-        let Some(value) = std::str::from_utf8(digits)
-            .ok()
-            .and_then(|d| d.parse().ok())
-        else {
+        let Some(value) = std::str::from_utf8(digits).ok().and_then(|d| d.parse().ok()) else {
             return Err(self.error(at, end, "a decimal escape up to \\255"));
         };
         match self.rules {
@@ -370,17 +355,11 @@ impl Unescaper<'_, '_> {
             _ => 3,
         };
         let digits = slice(self.code, at + 1..self.end.min(at + 1 + max_digits));
-        let digits = digits
-            .iter()
-            .take_while(|digit| matches!(digit, b'0'..=b'7'));
+        let digits = digits.iter().take_while(|digit| matches!(digit, b'0'..=b'7'));
         let (len, value) = digits.fold((0, 0u32), |(len, value), digit| {
             // A fourth digit, or a third one above \377, is a literal character.
             let next = value << 3 | u32::from(digit - b'0');
-            if next > 0xff {
-                (len, value)
-            } else {
-                (len + 1, next)
-            }
+            if next > 0xff { (len, value) } else { (len + 1, next) }
         });
         self.part.push(value as u8, at);
         at + 1 + len.max(1)
@@ -428,10 +407,7 @@ impl Unescaper<'_, '_> {
 
     /// Handles an incomplete escape: a gap at the end of the paste, an error anywhere else.
     fn incomplete(&mut self, at: usize, expected: &str) -> Result<usize, RawError> {
-        if slice(self.code, self.end..self.code.len())
-            .trim_ascii()
-            .is_empty()
-        {
+        if slice(self.code, self.end..self.code.len()).trim_ascii().is_empty() {
             self.part.push_gap(None, at);
             return Ok(self.end);
         }
@@ -440,12 +416,7 @@ impl Unescaper<'_, '_> {
 
     fn error(&self, at: usize, end: usize, expected: &str) -> RawError {
         let text = String::from_utf8_lossy(slice(self.code, at..end.min(self.end))).into_owned();
-        RawError {
-            at,
-            confidence: 90,
-            found: format!("`{text}`"),
-            expected: expected.to_owned(),
-        }
+        RawError { at, confidence: 90, found: format!("`{text}`"), expected: expected.to_owned() }
     }
 
     fn replacement_char_error(&self, at: usize) -> RawError {

@@ -74,12 +74,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
         parser.line(at..end);
         at = end + 1;
     }
-    let DirectiveParser {
-        mut parts,
-        word,
-        has_non_byte_directive,
-        ..
-    } = parser;
+    let DirectiveParser { mut parts, word, has_non_byte_directive, .. } = parser;
     // Drop the program's string constants if there is also binary data.
     if parts.iter().any(|part| !is_text(part)) {
         parts.retain(|part| !is_text(part));
@@ -95,10 +90,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
         confidence: 95,
         why: "data directives of an assembler".into(),
         parts,
-        warnings: word
-            .map(|at| (at, warning.to_owned()))
-            .into_iter()
-            .collect(),
+        warnings: word.map(|at| (at, warning.to_owned())).into_iter().collect(),
         comments: Vec::new(),
     });
     true
@@ -106,8 +98,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
 
 fn is_text(part: &RawPart) -> bool {
     let text = part.bytes.strip_suffix(b"\0").unwrap_or(&part.bytes);
-    text.iter()
-        .all(|b| matches!(b, b'\t' | b'\n' | 0x20..=0x7e))
+    text.iter().all(|b| matches!(b, b'\t' | b'\n' | 0x20..=0x7e))
 }
 
 struct DirectiveParser<'a, 'b> {
@@ -133,9 +124,7 @@ impl DirectiveParser<'_, '_> {
         let mut at = blanks(line.start);
         let word = |at: usize| {
             let rest = slice(code, at..line.end).iter();
-            at + rest
-                .take_while(|b| b.is_ascii_alphanumeric() || b"._$".contains(b))
-                .count()
+            at + rest.take_while(|b| b.is_ascii_alphanumeric() || b"._$".contains(b)).count()
         };
         let mut end = word(at);
         if end > at && byte(code, end) == b':' {
@@ -176,18 +165,14 @@ impl DirectiveParser<'_, '_> {
         self.has_non_byte_directive |= data != Operand::Numbers(1);
         if !self.is_open {
             self.is_open = true;
-            self.parts.push(RawPart {
-                label: self.label.take(),
-                ..RawPart::default()
-            });
+            self.parts.push(RawPart { label: self.label.take(), ..RawPart::default() });
         }
         let part = self.parts.last_mut()?;
         let len = part.bytes.len();
         part.bytes.append(&mut read.bytes);
         part.offsets.append(&mut read.offsets);
         let gaps = read.gaps.into_iter();
-        part.gaps
-            .extend(gaps.map(|(before, n, at)| (len + before, n, at)));
+        part.gaps.extend(gaps.map(|(before, n, at)| (len + before, n, at)));
         Some(())
     }
 

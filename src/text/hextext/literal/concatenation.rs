@@ -25,8 +25,7 @@ enum Link {
 
 /// Yields the runs of adjacent strings that form one value.
 pub(super) fn chains<'a>(scan: &'a Scan<'_>) -> impl Iterator<Item = &'a [StringLiteral]> {
-    scan.strings
-        .chunk_by(|left, right| link(scan, left, right) == Link::Same)
+    scan.strings.chunk_by(|left, right| link(scan, left, right) == Link::Same)
 }
 
 /// Like [`chains`], but also joins lists of characters: `'\x00', '\x04', 't'`, `[b'\0', b'\x12']`.
@@ -62,17 +61,13 @@ fn link(scan: &Scan, left: &StringLiteral, right: &StringLiteral) -> Link {
         return Link::Same;
     }
     // `req+='...'`, `req += "..."`, `export req+=...`
-    let appended = text
-        .strip_suffix(b"+=")
-        .or_else(|| text.strip_suffix(b"<<"))
-        .is_some_and(|name| {
+    let appended =
+        text.strip_suffix(b"+=").or_else(|| text.strip_suffix(b"<<")).is_some_and(|name| {
             let name = name.trim_ascii();
             let name = name.strip_prefix(b";").unwrap_or(name).trim_ascii_start();
             !name.is_empty()
                 && name.len() <= 64
-                && name
-                    .iter()
-                    .all(|b| b.is_ascii_alphanumeric() || b"_$ ".contains(b))
+                && name.iter().all(|b| b.is_ascii_alphanumeric() || b"_$ ".contains(b))
         });
     if appended { Link::Same } else { Link::Separate }
 }
@@ -87,27 +82,18 @@ fn is_repeated(scan: &Scan, left: &StringLiteral, right: &StringLiteral) -> bool
 
 /// Returns the label before a string on its line: `reqHex: "`, `response = "`.
 pub(super) fn label(scan: &Scan, first: &StringLiteral) -> Option<std::ops::Range<usize>> {
-    let before = scan
-        .strings
-        .partition_point(|string| string.start < first.start);
+    let before = scan.strings.partition_point(|string| string.start < first.start);
     let before = before.checked_sub(1).and_then(|idx| scan.strings.get(idx));
     let start = line_start(&scan.code, first.start, 160).max(before.map_or(0, StringLiteral::end));
     let text = slice(&scan.code, start..first.start);
     let mark = text.iter().rposition(|byte| matches!(byte, b'=' | b':'))?;
     // `req+=` names the same variable as `req=`.
-    let end = if mark > 0 && byte(text, mark - 1) == b'+' {
-        mark - 1
-    } else {
-        mark
-    };
+    let end = if mark > 0 && byte(text, mark - 1) == b'+' { mark - 1 } else { mark };
     let from = text
         .iter()
         .take(end)
         .rposition(|byte| matches!(byte, b',' | b';' | b'{' | b'('))
         .map_or(0, |at| at + 1);
     let words = slice(text, from..end);
-    words
-        .iter()
-        .any(u8::is_ascii_alphabetic)
-        .then_some(start + from..start + end)
+    words.iter().any(u8::is_ascii_alphabetic).then_some(start + from..start + end)
 }

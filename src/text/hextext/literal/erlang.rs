@@ -52,10 +52,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         elixir |= parser.elixir;
         if parser.bits.count > 0 {
             let bits = parser.bits.count;
-            warnings.push((
-                start,
-                format!("ignored {bits} trailing bits that do not fill a byte"),
-            ));
+            warnings.push((start, format!("ignored {bits} trailing bits that do not fill a byte")));
         }
         let mut part = parser.bits.part;
         let line = line_start(&scan.code, start, 80);
@@ -69,11 +66,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     };
     found.add(RawCandidate {
         family: Family::BitSyntax,
-        notation: if elixir {
-            "Elixir binary"
-        } else {
-            "Erlang binary"
-        },
+        notation: if elixir { "Elixir binary" } else { "Erlang binary" },
         confidence: 95,
         why,
         parts,
@@ -222,12 +215,9 @@ impl BinaryParser<'_> {
                 }
             }
             SegmentValue::Variable => {
-                let bits = spec
-                    .size
-                    .map(|size| if spec.bytes { size * 8 } else { size });
-                let len = bits
-                    .filter(|bits| bits.is_multiple_of(8))
-                    .map(|bits| u64::from(bits / 8));
+                let bits = spec.size.map(|size| if spec.bytes { size * 8 } else { size });
+                let len =
+                    bits.filter(|bits| bits.is_multiple_of(8)).map(|bits| u64::from(bits / 8));
                 self.bits.part.push_gap(len, start);
             }
             SegmentValue::Nested => {}
@@ -260,10 +250,7 @@ impl BinaryParser<'_> {
         let code = &self.scan.code;
         match byte(code, self.at) {
             b'"' | b'\'' | b'`' => {
-                let idx = self
-                    .scan
-                    .strings
-                    .partition_point(|s| s.body.start <= self.at);
+                let idx = self.scan.strings.partition_point(|s| s.body.start <= self.at);
                 let string: &StringLiteral = self.scan.strings.get(idx)?;
                 if string.prefix.end != self.at {
                     return None;
@@ -396,9 +383,7 @@ impl BinaryParser<'_> {
                 _ => break,
             }
         }
-        spec.size = spec
-            .size
-            .map(|size| size.saturating_mul(unit).min(MAX_SEGMENT_BITS));
+        spec.size = spec.size.map(|size| size.saturating_mul(unit).min(MAX_SEGMENT_BITS));
         spec
     }
 
@@ -425,10 +410,7 @@ const BASE_BUDGET: usize = 1 << 16;
 const BUDGET_PER_BYTE: usize = 8;
 
 fn too_wide(scan: &Scan, segment: Range<usize>) -> RawError {
-    let text = slice(
-        &scan.code,
-        segment.start..segment.end.min(segment.start + 32),
-    );
+    let text = slice(&scan.code, segment.start..segment.end.min(segment.start + 32));
     RawError {
         at: segment.start,
         confidence: 95,
@@ -445,9 +427,7 @@ fn decimal(digits: &[u8]) -> Option<u32> {
             if !digit.is_ascii_digit() {
                 return None;
             }
-            value
-                .checked_mul(10)?
-                .checked_add(u32::from(hex_value(digit)))
+            value.checked_mul(10)?.checked_add(u32::from(hex_value(digit)))
         })
         .filter(|_| !digits.is_empty())
 }
@@ -461,10 +441,7 @@ mod tests {
         let mut found = Findings::default();
         find(&scan(text.as_bytes(), &[], ScanMode::Strict), &mut found);
         let candidates = found.candidates.into_iter();
-        candidates
-            .flat_map(|s| s.parts)
-            .map(|part| part.bytes)
-            .collect()
+        candidates.flat_map(|s| s.parts).map(|part| part.bytes).collect()
     }
 
     #[test]
@@ -473,10 +450,7 @@ mod tests {
             read(r#"<<18:32, 3 :: 16, "ab"::binary, -1:32/signed-integer, 16#ff, $k>>"#),
             [b"\0\0\0\x12\0\x03ab\xff\xff\xff\xff\xffk".to_vec()]
         );
-        assert_eq!(
-            read("<<1:4, 2:4, 258::little-16, 0x12::size(16)>>"),
-            [[0x12, 2, 1, 0, 0x12]]
-        );
+        assert_eq!(read("<<1:4, 2:4, 258::little-16, 0x12::size(16)>>"), [[0x12, 2, 1, 0, 0x12]]);
         assert_eq!(read("<<1.5:64/float>>"), [1.5f64.to_be_bytes()]);
         assert_eq!(read("<< <<1,2>>/binary, 3 >>"), [[1, 2, 3]]);
     }

@@ -24,11 +24,7 @@ use crate::text::hextext::{
 
 /// Finds strings with escapes or, if there are none, escapes outside quotes.
 pub(crate) fn find(scan: &Scan, found: &mut Findings) {
-    let ByteStrings {
-        mut values,
-        mut labels,
-        first,
-    } = ByteStrings::of(scan);
+    let ByteStrings { mut values, mut labels, first } = ByteStrings::of(scan);
     let quoted = first.is_some();
     if !quoted {
         values = unquoted_escapes::find(scan);
@@ -75,11 +71,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     for other in others.filter(|&other| other != rules && !is_named) {
         add_alternative(other, TrailingDots::Elided, other.why());
     }
-    add_alternative(
-        rules,
-        TrailingDots::Verbatim,
-        "if the trailing dots are data",
-    );
+    add_alternative(rules, TrailingDots::Verbatim, "if the trailing dots are data");
     found.add(candidate);
 }
 
@@ -131,10 +123,7 @@ enum TrailingDots {
 
 /// Whether a string is a `printf` format for the strings that follow it.
 fn is_format(scan: &Scan, string: &StringLiteral) -> bool {
-    matches!(
-        slice(&scan.code, string.body.clone()),
-        b"%b" | b"%s" | b"%b\\n" | b"%s\\n"
-    )
+    matches!(slice(&scan.code, string.body.clone()), b"%b" | b"%s" | b"%b\\n" | b"%s\\n")
 }
 
 /// Whether a string is meant to encode bytes.
@@ -165,10 +154,7 @@ fn rules(scan: &Scan, values: &[Vec<Range<usize>>], first: Option<&StringLiteral
     let Some(first) = first else {
         return EscapeRules::Common;
     };
-    let line = slice(
-        &scan.code,
-        line_start(&scan.code, first.start, 200)..first.start,
-    );
+    let line = slice(&scan.code, line_start(&scan.code, first.start, 200)..first.start);
     let has = |mark: &[u8]| memchr::memmem::find(line, mark).is_some();
     if has(b"echo ") || has(b"%b") {
         return EscapeRules::Echo;
@@ -179,11 +165,7 @@ fn rules(scan: &Scan, values: &[Vec<Range<usize>>], first: Option<&StringLiteral
         let body = slice(&scan.code, body.clone());
         memchr::memmem::find_iter(body, b"\\0").any(|at| !byte(body, at + 2).is_ascii_digit())
     });
-    if rust && short {
-        EscapeRules::Rust
-    } else {
-        EscapeRules::Common
-    }
+    if rust && short { EscapeRules::Rust } else { EscapeRules::Common }
 }
 
 fn read(
@@ -280,10 +262,7 @@ fn mark_truncation(scan: &Scan, body: &Range<usize>, dots: TrailingDots, part: &
 }
 
 fn name(scan: &Scan, first: &StringLiteral, values: &[Vec<Range<usize>>]) -> &'static str {
-    let line = slice(
-        &scan.code,
-        line_start(&scan.code, first.start, 200)..first.start,
-    );
+    let line = slice(&scan.code, line_start(&scan.code, first.start, 200)..first.start);
     let has = |mark: &[u8]| memchr::memmem::find(line, mark).is_some();
     let uses = |escape: &[u8]| {
         let mut bodies = values.iter().flatten();

@@ -48,9 +48,8 @@ pub(super) fn find(scan: &Scan<'_>, body: &Range<usize>) -> Vec<Variable> {
     };
     let line = line_start(code, quote, MAX_CONTEXT_LEN);
     let before = slice(code, line..quote);
-    let is_prefixed = before
-        .last()
-        .is_some_and(|b| b.is_ascii_alphanumeric() || matches!(b, b'$' | b'@' | b'_'));
+    let is_prefixed =
+        before.last().is_some_and(|b| b.is_ascii_alphanumeric() || matches!(b, b'$' | b'@' | b'_'));
     let in_backticks = match byte(code, quote) {
         b'"' if !is_prefixed => false,
         b'`' => true,
@@ -79,10 +78,7 @@ pub(super) fn find(scan: &Scan<'_>, body: &Range<usize>) -> Vec<Variable> {
             false if name.len() < MIN_NAME_LEN => continue,
             false => Expansion::Literal,
         };
-        found.push(Variable {
-            range: start..end,
-            value,
-        });
+        found.push(Variable { range: start..end, value });
         at = end;
     }
     found
@@ -121,10 +117,7 @@ fn name(code: &[u8], at: usize, end: usize) -> Option<(usize, &[u8])> {
     let inner = slice(code, start + 1..end.min(start + 1 + MAX_COMMAND_LEN));
     let len = memchr::memchr2(closing, b'\\', inner)?;
     let inner = inner.get(..len)?;
-    let is_name = closing == b'}'
-        && inner
-            .iter()
-            .all(|b| b.is_ascii_alphanumeric() || *b == b'_');
+    let is_name = closing == b'}' && inner.iter().all(|b| b.is_ascii_alphanumeric() || *b == b'_');
     let after = start + 1 + len;
     (byte(code, after) == closing).then_some((after + 1, if is_name { inner } else { b"" }))
 }
@@ -164,9 +157,7 @@ fn interpolates(before: &[u8]) -> bool {
 
 /// Whether the string is assigned to the variable `name`.
 fn is_assigned(before: &[u8], name: &[u8]) -> bool {
-    let target = before
-        .strip_suffix(b"=")
-        .and_then(|left| left.strip_suffix(name));
+    let target = before.strip_suffix(b"=").and_then(|left| left.strip_suffix(name));
     target.is_some_and(|left| {
         let last = left.last();
         !last.is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_')

@@ -119,9 +119,7 @@ fn join_fields(values: Vec<HexString>) -> Vec<HexString> {
 
 fn adjoins(scan: &Scan, left: &HexString, right: &HexString) -> bool {
     let between = slice(&scan.code, left.end..right.start);
-    between
-        .iter()
-        .all(|b| b.is_ascii_whitespace() || *b == b',')
+    between.iter().all(|b| b.is_ascii_whitespace() || *b == b',')
 }
 
 fn starts_with_zeros(scan: &Scan, value: &HexString) -> bool {
@@ -136,9 +134,7 @@ fn value(scan: &Scan, strings: &[StringLiteral], found: &mut Findings) -> Option
     for string in strings {
         if let Err(bad) = split(&scan.code, string, &mut cells) {
             if let Some(at) = bad {
-                found
-                    .errors
-                    .push(hex::invalid_digit_error(&scan.code, at, 75));
+                found.errors.push(hex::invalid_digit_error(&scan.code, at, 75));
             }
             return None;
         }
@@ -174,10 +170,7 @@ fn value(scan: &Scan, strings: &[StringLiteral], found: &mut Findings) -> Option
 
 /// Whether the context indicates hex: `fromhex(`, `hexHeader =`, `pack('H*'`, `| xxd -r`.
 fn named(scan: &Scan, first: &StringLiteral, last: &StringLiteral) -> bool {
-    let before = slice(
-        &scan.code,
-        line_start(&scan.code, first.start, 80)..first.start,
-    );
+    let before = slice(&scan.code, line_start(&scan.code, first.start, 80)..first.start);
     // Limit the length first: one line may be the whole paste and hold many strings.
     let rest = scan.code.get(last.end()..).unwrap_or_default();
     let after = rest.get(..40).unwrap_or(rest);

@@ -33,9 +33,7 @@ pub(super) fn find(scan: &Scan) -> Vec<Vec<Range<usize>>> {
         }
         let first = line_start(code, start, start);
         at = end;
-        let bytea = line
-            .strip_prefix(b"\\\\")
-            .map_or(line, |_| slice(line, 1..line.len()));
+        let bytea = line.strip_prefix(b"\\\\").map_or(line, |_| slice(line, 1..line.len()));
         if count == 0 || (count == 1 && is_bytea(bytea.trim_ascii_end())) {
             continue;
         }
@@ -54,19 +52,14 @@ pub(super) fn find(scan: &Scan) -> Vec<Vec<Range<usize>>> {
     }
     if is_doubled(code, &values) {
         for value in &mut values {
-            *value = value
-                .iter()
-                .flat_map(|range| undouble(code, range))
-                .collect();
+            *value = value.iter().flat_map(|range| undouble(code, range)).collect();
         }
     }
     // If every word starts with an escape, the spaces are separators rather than data.
     for value in &mut values {
         let spaced = value.iter().all(|range| {
             let words = slice(code, range.clone()).split(u8::is_ascii_whitespace);
-            words
-                .filter(|word| !word.is_empty())
-                .all(|word| word.starts_with(b"\\"))
+            words.filter(|word| !word.is_empty()).all(|word| word.starts_with(b"\\"))
         });
         if spaced {
             *value = value.iter().flat_map(|range| words(code, range)).collect();

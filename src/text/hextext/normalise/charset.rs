@@ -47,11 +47,7 @@ fn utf16(input: &[u8]) -> Option<String> {
 }
 
 fn is_control(byte: u8) -> bool {
-    byte < 0x20
-        && !matches!(
-            byte,
-            b'\t' | b'\n' | b'\r' | 0x07 | 0x08 | 0x0b | 0x0c | 0x1b
-        )
+    byte < 0x20 && !matches!(byte, b'\t' | b'\n' | b'\r' | 0x07 | 0x08 | 0x0b | 0x0c | 0x1b)
 }
 
 /// Returns the control character that shows the input to be binary, even if it is valid UTF-8.

@@ -53,12 +53,7 @@ impl NormalisedText {
 
     /// Returns a cursor that maps offsets to positions. It is fast if offsets mostly increase.
     pub(crate) fn locator(&self) -> Locator<'_> {
-        Locator {
-            text: self,
-            anchor: 0,
-            at: 0,
-            position: LineColumn { line: 1, column: 1 },
-        }
+        Locator { text: self, anchor: 0, at: 0, position: LineColumn { line: 1, column: 1 } }
     }
 
     /// Starts replacing ranges of the normalised text.
@@ -96,12 +91,7 @@ impl NormalisedText {
                 anchors.push((clean.len(), at));
             }
         }
-        NormalisedText {
-            source,
-            clean,
-            anchors,
-            substitutions,
-        }
+        NormalisedText { source, clean, anchors, substitutions }
     }
 }
 
@@ -231,22 +221,16 @@ impl Locator<'_> {
 
     fn source_offset(&mut self, offset: usize) -> usize {
         let anchors = &self.text.anchors;
-        while anchors
-            .get(self.anchor + 1)
-            .is_some_and(|&(clean, _)| clean <= offset)
-        {
+        while anchors.get(self.anchor + 1).is_some_and(|&(clean, _)| clean <= offset) {
             self.anchor += 1;
         }
-        while self.anchor > 0
-            && anchors
-                .get(self.anchor)
-                .is_some_and(|&(clean, _)| clean > offset)
+        while self.anchor > 0 && anchors.get(self.anchor).is_some_and(|&(clean, _)| clean > offset)
         {
             self.anchor -= 1;
         }
-        anchors.get(self.anchor).map_or(offset, |&(clean, source)| {
-            source + offset.saturating_sub(clean)
-        })
+        anchors
+            .get(self.anchor)
+            .map_or(offset, |&(clean, source)| source + offset.saturating_sub(clean))
     }
 }
 

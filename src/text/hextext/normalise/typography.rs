@@ -119,10 +119,7 @@ fn escape_len(rest: &[u8]) -> usize {
         // A title or a link: up to BEL or ESC \.
         Some(b']') => {
             let body = tail(2);
-            let len = body
-                .iter()
-                .take(2048)
-                .position(|&byte| byte == 0x07 || byte == 0x1b);
+            let len = body.iter().take(2048).position(|&byte| byte == 0x07 || byte == 0x1b);
             match len {
                 Some(len) if body.get(len) == Some(&0x1b) => 2 + len + 2.min(body.len() - len),
                 Some(len) => 2 + len + 1,
@@ -138,14 +135,7 @@ fn escape_len(rest: &[u8]) -> usize {
 /// Length of a colour code without its escape character: `[33m`, `[1;31m`.
 fn colour_len(rest: &[u8]) -> usize {
     let body = rest.get(1..).unwrap_or_default();
-    let digits = body
-        .iter()
-        .take(20)
-        .take_while(|byte| byte.is_ascii_digit() || **byte == b';')
-        .count();
-    if digits > 0 && body.get(digits) == Some(&b'm') {
-        digits + 2
-    } else {
-        0
-    }
+    let digits =
+        body.iter().take(20).take_while(|byte| byte.is_ascii_digit() || **byte == b';').count();
+    if digits > 0 && body.get(digits) == Some(&b'm') { digits + 2 } else { 0 }
 }

@@ -86,21 +86,11 @@ fn is_digit(byte: u8) -> bool {
 
 /// Reads the word at `start`, including any lines it wraps onto.
 fn word(code: &[u8], start: usize, searched_to: &mut usize) -> (Base64Word, usize) {
-    let mut word = Base64Word {
-        digits: Vec::new(),
-        at: Vec::new(),
-        padding: 0,
-        lines: 1,
-    };
+    let mut word = Base64Word { digits: Vec::new(), at: Vec::new(), padding: 0, lines: 1 };
     let mut at = start;
     let mut width = None;
     loop {
-        let len = code
-            .get(at..)
-            .unwrap_or_default()
-            .iter()
-            .take_while(|b| is_digit(**b))
-            .count();
+        let len = code.get(at..).unwrap_or_default().iter().take_while(|b| is_digit(**b)).count();
         // Wrapped lines have one width; only the last may be shorter.
         if width.is_some_and(|width| len > width) {
             return (word, at);
@@ -121,11 +111,7 @@ fn word(code: &[u8], start: usize, searched_to: &mut usize) -> (Base64Word, usiz
         let full = is_wide && (first || width == Some(len));
         let newline = at + trailing_space(code, at);
         let rest = slice(code, newline + 1..code.len());
-        let indent = rest
-            .iter()
-            .take(MAX_INDENT)
-            .take_while(|byte| **byte == b' ')
-            .count();
+        let indent = rest.iter().take(MAX_INDENT).take_while(|byte| **byte == b' ').count();
         let next = newline + 1 + indent;
         if word.padding > 0 || !full || byte(code, newline) != b'\n' || !is_digit(byte(code, next))
         {
@@ -147,15 +133,9 @@ fn fills_line(code: &[u8], start: usize, end: usize) -> bool {
 /// Length of the whitespace at `at` if it extends to the end of the line, otherwise 0.
 fn trailing_space(code: &[u8], at: usize) -> usize {
     let rest = slice(code, at..code.len().min(at + MAX_INDENT));
-    let blanks = rest
-        .iter()
-        .take_while(|b| matches!(b, b' ' | b'\t' | b'\r'));
+    let blanks = rest.iter().take_while(|b| matches!(b, b' ' | b'\t' | b'\r'));
     let len = blanks.count();
-    if byte(code, at + len) == b'\n' {
-        len
-    } else {
-        0
-    }
+    if byte(code, at + len) == b'\n' { len } else { 0 }
 }
 
 /// Appends further space-separated groups of equal width; only the last may be shorter: `AAAAHAAM
@@ -234,12 +214,7 @@ fn score(code: &[u8], start: usize, word: &Base64Word) -> u8 {
 
 /// Decodes a range that contains only digits and padding. The result is empty if it is invalid.
 pub(crate) fn decode_range(code: &[u8], piece: std::ops::Range<usize>) -> RawPart {
-    let mut word = Base64Word {
-        digits: Vec::new(),
-        at: Vec::new(),
-        padding: 0,
-        lines: 1,
-    };
+    let mut word = Base64Word { digits: Vec::new(), at: Vec::new(), padding: 0, lines: 1 };
     for at in piece.filter(|&at| is_digit(byte(code, at))) {
         word.digits.push(byte(code, at));
         word.at.push(at);

@@ -131,10 +131,7 @@ fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> 
     let is_complete = |found: &(usize, (RawPart, usize))| found.1.1 == line.end;
     let complete = marks().filter_map(after).find(is_complete);
     let (at, (part, _)) = complete.or_else(|| marks().find_map(after))?;
-    Some(Field {
-        part,
-        name: Some(line.start..at),
-    })
+    Some(Field { part, name: Some(line.start..at) })
 }
 
 /// Reads a table cell that contains only bytes.
@@ -144,10 +141,7 @@ fn cell(code: &[u8], line: Range<usize>, column: usize) -> Option<Field> {
     let end = bars.next().unwrap_or(line.end);
     let len = slice(code, start..end).trim_ascii_end().len();
     let (part, found) = bytes(code, start..start + len)?;
-    (found == start + len).then_some(Field {
-        part,
-        name: Some(end..line.end),
-    })
+    (found == start + len).then_some(Field { part, name: Some(end..line.end) })
 }
 
 /// Reads the bytes at the start of `line`, and returns them with the offset of the remaining text.

@@ -241,13 +241,7 @@ impl HexLines {
             return self.lines.push(Line::Gap(cells));
         }
         let RunParser {
-            mut runs,
-            words,
-            hex_digits,
-            alphanumerics,
-            suspect,
-            n_name_numbers,
-            ..
+            mut runs, words, hex_digits, alphanumerics, suspect, n_name_numbers, ..
         } = RunParser::read(code, endpoints, start..end, &mut self.cells);
         if self.error.is_none()
             && let Some((at, confidence)) = suspect

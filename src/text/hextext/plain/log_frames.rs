@@ -24,9 +24,7 @@ const MIN_ROW: usize = 4;
 const MIN_DOTTED_ROW: usize = 6;
 
 /// Words that label a byte count.
-const COUNT_LABELS: [&[u8]; 7] = [
-    b"bytes", b"byte", b"len", b"length", b"size", b"n", b"count",
-];
+const COUNT_LABELS: [&[u8]; 7] = [b"bytes", b"byte", b"len", b"length", b"size", b"n", b"count"];
 
 /// Adds a candidate for the frames, unless the best one so far has the same bytes.
 pub(crate) fn find(code: &[u8], found: &mut Findings) {
@@ -200,9 +198,7 @@ fn may_be_bytes(code: &[u8], line: Range<usize>) -> bool {
         let is_hex = digits.iter().all(u8::is_ascii_hexdigit);
         n_words += 1;
         n_hex += usize::from(is_hex);
-        let between = before
-            .replace(word.clone())
-            .map(|last| last.end..word.start);
+        let between = before.replace(word.clone()).map(|last| last.end..word.start);
         let between = between.map_or(&[][..], |between| slice(code, between));
         row = match (is_hex, between == separator) {
             (false, _) => 0,
@@ -210,11 +206,7 @@ fn may_be_bytes(code: &[u8], line: Range<usize>) -> bool {
             (true, false) => 1 + usize::from(row > 0),
         };
         separator = between;
-        let min_row = if separator == b"." {
-            MIN_DOTTED_ROW
-        } else {
-            MIN_ROW
-        };
+        let min_row = if separator == b"." { MIN_DOTTED_ROW } else { MIN_ROW };
         is_hex && digits.len() >= MIN_DIGITS || row >= min_row
     });
     is_found || n_words > 0 && n_hex == n_words
@@ -226,9 +218,7 @@ fn words(code: &[u8], line: Range<usize>) -> impl Iterator<Item = Range<usize>> 
     let mut at = line.start;
     std::iter::from_fn(move || {
         let start = (at..line.end).find(is_word_char)?;
-        at = (start..line.end)
-            .find(|at| !is_word_char(at))
-            .unwrap_or(line.end);
+        at = (start..line.end).find(|at| !is_word_char(at)).unwrap_or(line.end);
         Some(start..at)
     })
 }

@@ -35,12 +35,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
         return found.errors.push(named_characters_error(at + 1));
     }
     let lines = HexLines::of(&scan.code, endpoints);
-    let only_hex = [
-        lines.words,
-        lines.labelled,
-        lines.notes.len(),
-        lines.rejected,
-    ] == [0; 4];
+    let only_hex = [lines.words, lines.labelled, lines.notes.len(), lines.rejected] == [0; 4];
     if let Some(error) = lines.error {
         found.errors.push(error);
         return;
@@ -151,11 +146,7 @@ fn build_parts(
 fn triples(scan: &Scan, groups: &[Group<'_>]) -> Option<RawCandidate> {
     let bases = [
         (8, "octal bytes", "groups of three octal digits up to 377"),
-        (
-            10,
-            "decimal bytes",
-            "groups of three decimal digits up to 255",
-        ),
+        (10, "decimal bytes", "groups of three decimal digits up to 255"),
     ];
     bases.into_iter().find_map(|(radix, notation, why)| {
         Some(RawCandidate {
@@ -172,23 +163,17 @@ fn triples(scan: &Scan, groups: &[Group<'_>]) -> Option<RawCandidate> {
 
 /// Warns about single digits among pairs, which may be unpadded or may have lost a digit.
 fn single_digit_warning(code: &[u8], groups: &[Group<'_>]) -> Option<(usize, String)> {
-    let mut alone = groups
-        .iter()
-        .flat_map(|(_, cells)| cells)
-        .filter_map(|cell| match cell {
-            Cell::Digits(range) if range.len() == 1 => Some(range.start),
-            _ => None,
-        });
+    let mut alone = groups.iter().flat_map(|(_, cells)| cells).filter_map(|cell| match cell {
+        Cell::Digits(range) if range.len() == 1 => Some(range.start),
+        _ => None,
+    });
     let first = alone.next()?;
     let digit = String::from_utf8_lossy(slice(code, first..first + 1)).into_owned();
     let others = match alone.count() {
         0 => String::new(),
         n => format!(", and so are {n} more"),
     };
-    Some((
-        first,
-        format!("the single digit `{digit}` is read as the byte 0{digit}{others}"),
-    ))
+    Some((first, format!("the single digit `{digit}` is read as the byte 0{digit}{others}")))
 }
 
 /// Warns about digits that look like bytes but were ignored.
@@ -200,9 +185,8 @@ fn ignored_digit_warnings(
     for line in &lines.lines {
         let Line::Entry(entry) = line else { continue };
         let cells = lines.cells.get(entry.cells.clone()).unwrap_or_default();
-        let pairs = cells
-            .iter()
-            .filter(|cell| matches!(cell, Cell::Digits(range) if range.len() == 2));
+        let pairs =
+            cells.iter().filter(|cell| matches!(cell, Cell::Digits(range) if range.len() == 2));
         if let (false, Some(Cell::Digits(first)), 2..) =
             (wanted(entry), cells.first(), pairs.count())
         {
@@ -321,11 +305,7 @@ impl DigitStats {
         }
         // Decimal numbers that stand alone are ports, ids and counts.
         if !hexlike && !self.has_row && self.longest > 2 {
-            return if only_hex && self.digits.is_multiple_of(2) {
-                30
-            } else {
-                0
-            };
+            return if only_hex && self.digits.is_multiple_of(2) { 30 } else { 0 };
         }
         match self.digits {
             8.. if only_hex => 90,
@@ -363,10 +343,7 @@ fn triples_of(radix: u32, code: &[u8], groups: &[Group<'_>]) -> Option<Vec<RawPa
     let mut parts = Vec::with_capacity(groups.len());
     let mut n_bytes = 0;
     for (label, cells) in groups {
-        let mut part = RawPart {
-            label: label.clone(),
-            ..RawPart::default()
-        };
+        let mut part = RawPart { label: label.clone(), ..RawPart::default() };
         for cell in cells {
             match cell {
                 Cell::Digits(range) if range.len() == 3 => {

@@ -91,9 +91,7 @@ impl LineContext<'_> {
             && !self.is_open
             && word.len() <= MAX_SUFFIX_DIGITS
             && (self.is_extension(&word)
-                || slice(self.code, word.clone())
-                    .iter()
-                    .all(u8::is_ascii_digit))
+                || slice(self.code, word.clone()).iter().all(u8::is_ascii_digit))
             && !self.begins_row(&word, mark)
             && self.word_end.is_some_and(|end| end + 1 == word.start)
     }
@@ -126,9 +124,7 @@ impl LineContext<'_> {
         let digits = slice(self.code, word.clone());
         let is_integer = digits.len() > 2 && digits.iter().all(u8::is_ascii_digit);
         let after = slice(self.code, word.end..self.line_end);
-        let fraction = after
-            .strip_prefix(b".")
-            .filter(|_| is_integer && !self.is_open)?;
+        let fraction = after.strip_prefix(b".").filter(|_| is_integer && !self.is_open)?;
         let len = fraction.iter().take_while(|b| b.is_ascii_digit()).count();
         let next = byte(self.code, word.end + 1 + len);
         (len > 0 && next != b'.' && !next.is_ascii_alphanumeric()).then_some(word.end + 1 + len)

@@ -120,8 +120,7 @@ impl<'a> RunParser<'a> {
                 && let Some(end) = self.dotted(at)
             {
                 let pairs = (at..end).step_by(3);
-                self.cells
-                    .extend(pairs.map(|dot| Cell::Digits(dot + 1..dot + 3)));
+                self.cells.extend(pairs.map(|dot| Cell::Digits(dot + 1..dot + 3)));
                 self.hex_digits += (end - at) / 3 * 2;
                 self.last_end = end;
                 end
@@ -178,10 +177,9 @@ impl<'a> RunParser<'a> {
         let pairs: Option<Vec<u8>> = cells
             .iter()
             .map(|cell| match cell {
-                Cell::Digits(range) => slice(self.code, range.clone())
-                    .try_into()
-                    .ok()
-                    .map(hex_pair),
+                Cell::Digits(range) => {
+                    slice(self.code, range.clone()).try_into().ok().map(hex_pair)
+                }
                 _ => None,
             })
             .collect();
@@ -302,9 +300,7 @@ impl<'a> RunParser<'a> {
             self.words += 1;
         }
         self.prefixed = is_prefixed;
-        let is_hex = slice(self.code, digits.clone())
-            .iter()
-            .all(u8::is_ascii_hexdigit);
+        let is_hex = slice(self.code, digits.clone()).iter().all(u8::is_ascii_hexdigit);
         if digits.is_empty() || !is_hex {
             return self.not_hex(at, word.end);
         }
@@ -342,10 +338,7 @@ impl<'a> RunParser<'a> {
         self.word_end = Some(end);
         let word = slice(self.code, at..end);
         let has_digits = word.iter().any(u8::is_ascii_digit);
-        let bad = word
-            .iter()
-            .position(|b| !b.is_ascii_hexdigit())
-            .unwrap_or(0);
+        let bad = word.iter().position(|b| !b.is_ascii_hexdigit()).unwrap_or(0);
         // Next to these characters the word is probably Base64.
         let punctuation = |at| matches!(byte(self.code, at), b'+' | b'/' | b'=');
         let base64 = punctuation(end) || at.checked_sub(1).is_some_and(punctuation);
@@ -475,13 +468,10 @@ impl<'a> RunParser<'a> {
             previous = Some(range);
         }
         if split.is_none() {
-            let mut widths = cells
-                .iter()
-                .enumerate()
-                .filter_map(|(idx, cell)| match cell {
-                    Cell::Digits(range) => Some((idx, range.clone())),
-                    _ => None,
-                });
+            let mut widths = cells.iter().enumerate().filter_map(|(idx, cell)| match cell {
+                Cell::Digits(range) => Some((idx, range.clone())),
+                _ => None,
+            });
             let width = widths.next().map(|(_, range)| range.len());
             if width == Some(2) {
                 split = widths

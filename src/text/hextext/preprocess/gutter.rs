@@ -103,10 +103,7 @@ fn unquote(code: &mut Cow<'_, [u8]>, mark: u8) {
         // Remove only one of these, since a minus sign or a dump's `*` may follow.
         let len = match mark {
             b'-' | b'*' | b'#' => blanks + 1,
-            _ => line
-                .iter()
-                .take_while(|byte| **byte == mark || **byte == b' ')
-                .count(),
+            _ => line.iter().take_while(|byte| **byte == mark || **byte == b' ').count(),
         };
         let content = line.get(blanks..).unwrap_or_default();
         let is_quoted = is_mark(content, mark);
@@ -185,10 +182,7 @@ fn blank_bullets(code: &mut Cow<'_, [u8]>) {
     while at < code.len() {
         let end = line_end(code, at);
         let line = slice(code, at..end);
-        let blanks = line
-            .iter()
-            .take_while(|byte| matches!(byte, b' ' | b'\t'))
-            .count();
+        let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
         let number = line.get(blanks..).and_then(|rest| rest.strip_prefix(b"- "));
         let number = number.and_then(|rest| rest.split(|byte| *byte == b'<').next());
         match number.map(<[u8]>::trim_ascii) {
@@ -241,11 +235,7 @@ fn blank_numbers(code: &mut Cow<'_, [u8]>, run: &[LineNumber]) {
 /// Parses a possible line number at the start of a line.
 fn number(code: &[u8], line: Range<usize>) -> Option<LineNumber> {
     let text = slice(code, line.clone());
-    let start = line.start
-        + text
-            .iter()
-            .take_while(|b| matches!(b, b' ' | b'\t'))
-            .count();
+    let start = line.start + text.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
     let digits = slice(code, start..line.end);
     let len = digits.iter().take_while(|b| b.is_ascii_digit()).count();
     if !(1..=6).contains(&len) {
@@ -255,9 +245,7 @@ fn number(code: &[u8], line: Range<usize>) -> Option<LineNumber> {
     let end = start + len;
     let blanks = |at: usize| {
         let rest = slice(code, at..line.end);
-        rest.iter()
-            .take_while(|b| matches!(b, b' ' | b'\t'))
-            .count()
+        rest.iter().take_while(|b| matches!(b, b' ' | b'\t')).count()
     };
     let gap = blanks(end);
     let mark = end + gap;
@@ -272,11 +260,7 @@ fn number(code: &[u8], line: Range<usize>) -> Option<LineNumber> {
         _ => return None,
     };
     let rest = slice(code, after..line.end).trim_ascii();
-    (!rest.is_empty()).then_some(LineNumber {
-        value,
-        at: start..after,
-        has_bar,
-    })
+    (!rest.is_empty()).then_some(LineNumber { value, at: start..after, has_bar })
 }
 
 /// Whether the text is a single line numbered 1 in the style of `cat -n` or an editor.
@@ -310,10 +294,7 @@ mod tests {
     fn blanks_line_numbers() {
         assert_eq!(blank(" 9 | 00 12\n10 | 00"), "     00 12\n     00");
         assert_eq!(blank("1\ta\n2\tb\n\n3\tc"), " \ta\n \tb\n\n \tc");
-        assert_eq!(
-            blank("1 00 11\n2 00 11\n3 00 11"),
-            "  00 11\n  00 11\n  00 11"
-        );
+        assert_eq!(blank("1 00 11\n2 00 11\n3 00 11"), "  00 11\n  00 11\n  00 11");
         assert_eq!(blank("x\n8: a\n9: b\n10: c\ny"), "x\n   a\n   b\n    c\ny");
     }
 

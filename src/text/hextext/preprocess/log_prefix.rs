@@ -126,10 +126,7 @@ fn tokens(code: &[u8], line: Range<usize>) -> Vec<Token> {
         };
         let rest = slice(code, at + 1..line.end);
         let end = at + 1 + rest.iter().take_while(|other| is_same(**other)).count();
-        tokens.push(Token {
-            at: at..end,
-            varies: false,
-        });
+        tokens.push(Token { at: at..end, varies: false });
         at = end;
     }
     tokens
@@ -317,11 +314,7 @@ impl<'a> DigitRow<'a> {
         };
         Some(DigitRow {
             n_digits: digits.len(),
-            n_bytes: if is_hex {
-                digits.len() / 2
-            } else {
-                cells.len()
-            },
+            n_bytes: if is_hex { digits.len() / 2 } else { cells.len() },
             size: size.map(|size| size + 4),
             cells,
         })
@@ -348,10 +341,7 @@ mod tests {
 
     /// The lines after blanking, trimmed.
     fn lines(text: &str) -> Vec<String> {
-        blank(text)
-            .lines()
-            .map(|line| line.trim().to_owned())
-            .collect()
+        blank(text).lines().map(|line| line.trim().to_owned()).collect()
     }
 
     #[test]
@@ -366,11 +356,7 @@ mod tests {
             "2026-03-02T12:01:33.1234567Z ",
         ] {
             let text = format!("{prefix}[\n{prefix}    0, 0, 0, 14,\n{prefix}    0, 18\n{prefix}]");
-            assert_eq!(
-                lines(&text),
-                ["[", "0, 0, 0, 14,", "0, 18", "]"],
-                "{prefix}"
-            );
+            assert_eq!(lines(&text), ["[", "0, 0, 0, 14,", "0, 18", "]"], "{prefix}");
             let text = format!("{prefix}00 00 00 0e\n{prefix}00 12");
             assert_eq!(lines(&text), ["00 00 00 0e", "00 12"], "{prefix}");
         }

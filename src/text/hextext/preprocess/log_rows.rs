@@ -151,10 +151,7 @@ impl LogRow {
         let last = word_before(code, line.start, end)?;
         let text = slice(code, last.clone());
         let (kind, tail) = if let Some(pair) = pair(code, &last) {
-            (
-                RowKind::Pairs,
-                first_pair(code, line.start, last.start, pair),
-            )
+            (RowKind::Pairs, first_pair(code, line.start, last.start, pair))
         } else if is_element(text) {
             (RowKind::Element, last.start)
         } else if is_word(text) {
@@ -165,18 +162,11 @@ impl LogRow {
         let head = slice(code, line.start..tail);
         let is_log = match kind {
             // An offset alone is not a log prefix.
-            RowKind::Pairs => head
-                .iter()
-                .any(|b| !b.is_ascii_hexdigit() && !b" \t:-|".contains(b)),
+            RowKind::Pairs => head.iter().any(|b| !b.is_ascii_hexdigit() && !b" \t:-|".contains(b)),
             RowKind::Word => head.contains(&b' ') || head.contains(&b'\t'),
             RowKind::Element => is_log_prefix(code, line.start, tail),
         };
-        let row = LogRow {
-            kind,
-            start: line.start,
-            tail,
-            end,
-        };
+        let row = LogRow { kind, start: line.start, tail, end };
         is_log.then_some(row)
     }
 
@@ -188,11 +178,7 @@ impl LogRow {
 /// Returns the last word before `end`, if whitespace precedes it.
 fn word_before(code: &[u8], start: usize, end: usize) -> Option<Range<usize>> {
     let text = slice(code, start..end);
-    let len = text
-        .iter()
-        .rev()
-        .take_while(|byte| !matches!(byte, b' ' | b'\t'))
-        .count();
+    let len = text.iter().rev().take_while(|byte| !matches!(byte, b' ' | b'\t')).count();
     (len > 0 && len < text.len()).then(|| end - len..end)
 }
 
@@ -243,9 +229,7 @@ fn is_element(text: &[u8]) -> bool {
 fn is_log_prefix(code: &[u8], start: usize, tail: usize) -> bool {
     let all = slice(code, start..tail);
     let head = all.trim_ascii_end();
-    let has_word = head
-        .windows(2)
-        .any(|pair| pair.iter().all(u8::is_ascii_alphabetic));
+    let has_word = head.windows(2).any(|pair| pair.iter().all(u8::is_ascii_alphabetic));
     if has_word && matches!(head, [.., b']' | b':' | b'>' | b'|' | b'-']) {
         return true;
     }
@@ -280,9 +264,7 @@ fn match_prefix(head: &[u8], text: &[u8]) -> Option<usize> {
             _ => return None,
         };
         ours = ours.get(run(ours, is_part).max(1)..).unwrap_or_default();
-        theirs = theirs
-            .get(run(theirs, is_part).max(1)..)
-            .unwrap_or_default();
+        theirs = theirs.get(run(theirs, is_part).max(1)..).unwrap_or_default();
     }
     Some(text.len() - theirs.len())
 }
@@ -405,20 +387,10 @@ mod tests {
 
     #[test]
     fn blanks_prefixes_that_contain_numbers() {
-        for prefix in [
-            "[12:34] ",
-            "tid 17 fd=4 ",
-            "#N ",
-            "10.0.0.1:9092 > ",
-            "x <0.1.0> ",
-        ] {
+        for prefix in ["[12:34] ", "tid 17 fd=4 ", "#N ", "10.0.0.1:9092 > ", "x <0.1.0> "] {
             let row = |n: &str, row: &str| format!("{}{row}\n", prefix.replace('N', n));
             let text = row("1", "00 00 00 08 00 12 00 00") + &row("2", "00 00 00 01");
-            assert_eq!(
-                lines(&text),
-                ["00 00 00 08 00 12 00 00", "00 00 00 01"],
-                "{prefix}"
-            );
+            assert_eq!(lines(&text), ["00 00 00 08 00 12 00 00", "00 00 00 01"], "{prefix}");
         }
         let leading = "got 17 00 00 00 08 00 12 00 00\ngot 17 00 00 00 01";
         assert_eq!(lines(leading), ["00 00 00 08 00 12 00 00", "00 00 00 01"]);

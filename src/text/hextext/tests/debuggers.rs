@@ -7,10 +7,7 @@ fn words(len: usize, print: impl Fn(&[u8]) -> String) -> String {
     let mut bytes = METADATA.to_vec();
     bytes.resize(24, 0);
     let rows = bytes.chunks(8).enumerate().map(|(row, bytes)| {
-        let cells: String = bytes
-            .chunks(len)
-            .map(|word| format!("\t{}", print(word)))
-            .collect();
+        let cells: String = bytes.chunks(len).map(|word| format!("\t{}", print(word))).collect();
         format!("0x7fffffffe2{:02x}:{cells}\n", row * 8)
     });
     rows.collect()
@@ -20,11 +17,7 @@ fn words(len: usize, print: impl Fn(&[u8]) -> String) -> String {
 fn debugger_words_are_little_endian() {
     for len in [2, 4, 8] {
         let little = words(len, |word| {
-            let digits: String = word
-                .iter()
-                .rev()
-                .map(|byte| format!("{byte:02x}"))
-                .collect();
+            let digits: String = word.iter().rev().map(|byte| format!("{byte:02x}")).collect();
             format!("0x{digits}")
         });
         let ParseOutcome::Bytes(both) = read(little.as_bytes()) else {
@@ -95,11 +88,7 @@ fn an_address_jump_leaves_a_gap() {
     let within = [row(0, characters), row(8, characters).replace("028", "024")].concat();
     let candidate = best(&within);
     assert_eq!(candidate.bytes(), METADATA[..16]);
-    assert!(
-        candidate.remarks[0]
-            .text
-            .starts_with("the row address is 0x555555558024")
-    );
+    assert!(candidate.remarks[0].text.starts_with("the row address is 0x555555558024"));
 }
 
 #[test]
@@ -228,10 +217,7 @@ fn reads_od_words_without_offsets() {
         let mut bytes = METADATA.to_vec();
         bytes.resize(bytes.len().next_multiple_of(size), 0);
         let words = bytes.chunks(size).enumerate().map(|(nth, word)| {
-            let value = word
-                .iter()
-                .rev()
-                .fold(0_i128, |sum, &b| sum << 8 | i128::from(b));
+            let value = word.iter().rev().fold(0_i128, |sum, &b| sum << 8 | i128::from(b));
             let is_negative = signed && value >> (8 * size - 1) > 0;
             let value = value - i128::from(is_negative) * (1 << (8 * size));
             let ends = (nth + 1) % (16 / size) == 0 || (nth + 1) * size >= METADATA.len();
@@ -257,11 +243,7 @@ fn reads_od_words_without_offsets() {
     };
     assert!(both.iter().any(|candidate| candidate.bytes() == METADATA));
     // Ordinary tables of numbers are not `od` output.
-    for table in [
-        "1000 2000 3000\n4000 5000 6000",
-        "9092 9093 9094",
-        "300 -5 7",
-    ] {
+    for table in ["1000 2000 3000\n4000 5000 6000", "9092 9093 9094", "300 -5 7"] {
         let read = read(table.as_bytes());
         let best = read.best().map(|best| best.notation);
         assert_ne!(best, Some("od words"), "{table}");
@@ -307,30 +289,17 @@ fn restricts_a_node_buffer_to_its_view() {
     };
     let hex = hex.join(" ");
     assert_metadata("Node ArrayBuffer", &print(0, 22, &hex));
-    let candidate = assert_metadata(
-        "Node ArrayBuffer",
-        &print(3, 22, &format!("09 09 09 {hex} 00")),
-    );
+    let candidate =
+        assert_metadata("Node ArrayBuffer", &print(3, 22, &format!("09 09 09 {hex} 00")));
     assert!(candidate.remarks[0].text.contains("22 of the 26 bytes"));
-    assert_metadata(
-        "Node ArrayBuffer",
-        &format!("{{ [Uint8Contents]: <{hex}>, byteLength: 22 }}"),
-    );
+    assert_metadata("Node ArrayBuffer", &format!("{{ [Uint8Contents]: <{hex}>, byteLength: 22 }}"));
     // Node's truncation is a gap only where it overlaps the view.
-    for (from, len, missing) in [
-        (3, 20, None),
-        (3, 22, None),
-        (3, 30, Some(8)),
-        (3, 99, Some(77)),
-    ] {
+    for (from, len, missing) in [(3, 20, None), (3, 22, None), (3, 30, Some(8)), (3, 99, Some(77))]
+    {
         let paste = print(from, len, &format!("09 09 09 {hex} ... 100 more bytes"));
         let part = best(&paste).parts[0].clone();
         assert_eq!(part.bytes, METADATA[..len.min(22)]);
         let holes: Vec<_> = part.holes.iter().map(|hole| hole.len).collect();
-        assert_eq!(
-            holes,
-            missing.map(Some).into_iter().collect::<Vec<_>>(),
-            "{paste}"
-        );
+        assert_eq!(holes, missing.map(Some).into_iter().collect::<Vec<_>>(), "{paste}");
     }
 }

@@ -35,10 +35,7 @@ fn reads_haskell_ocaml_and_lua_escapes() {
         "Haskell string",
         r#""\NUL\NUL\NUL\DC2\NUL\ETX\NUL\NUL\NUL\NUL\SOH,\NUL\EOTdemo\NUL\NUL\NUL\NUL""#,
     );
-    assert_eq!(
-        parts(r#""\NUL\SO\&H\200\&1\255\DEL""#),
-        [b"\0\x0eH\xc81\xff\x7f"]
-    );
+    assert_eq!(parts(r#""\NUL\SO\&H\200\&1\255\DEL""#), [b"\0\x0eH\xc81\xff\x7f"]);
     assert_metadata(
         "string with decimal escapes",
         r#""\000\000\000\018\000\003\000\000\000\000\001\044\000\004demo\000\000\000\000""#,
@@ -48,11 +45,7 @@ fn reads_haskell_ocaml_and_lua_escapes() {
         panic!("expected bytes");
     };
     assert_eq!(both[0].bytes(), [0, 0, 0, 0o12, 0, 3, 0, 1]);
-    assert!(
-        both[1..]
-            .iter()
-            .any(|other| other.bytes() == [0, 0, 0, 12, 0, 3, 0, 1])
-    );
+    assert!(both[1..].iter().any(|other| other.bytes() == [0, 0, 0, 12, 0, 3, 0, 1]));
 }
 
 #[test]
@@ -78,9 +71,7 @@ fn reads_escapes_split_by_line_wrapping() {
 fn reads_library_output() {
     assert_metadata(
         "hex in quotes",
-        "b'0000001200030000000001 2c000464656d6f00000000'"
-            .replace(' ', "")
-            .as_str(),
+        "b'0000001200030000000001 2c000464656d6f00000000'".replace(' ', "").as_str(),
     );
     assert_metadata(
         "hex in quotes",
@@ -91,15 +82,9 @@ fn reads_library_output() {
         "['0x0', '0x0', '0x0', '0x12', '0x0', '0x3', '0x0', '0x0', '0x0', '0x0', '0x1', '0x2c', \
          '0x0', '0x4', '0x64', '0x65', '0x6d', '0x6f', '0x0', '0x0', '0x0', '0x0']",
     );
-    let indexed: Vec<String> = METADATA
-        .iter()
-        .enumerate()
-        .map(|(idx, byte)| format!("\"{idx}\":{byte}"))
-        .collect();
-    assert_metadata(
-        "JSON of a typed array",
-        &format!("{{{}}}", indexed.join(",")),
-    );
+    let indexed: Vec<String> =
+        METADATA.iter().enumerate().map(|(idx, byte)| format!("\"{idx}\":{byte}")).collect();
+    assert_metadata("JSON of a typed array", &format!("{{{}}}", indexed.join(",")));
     assert_metadata(
         "Kotlin byteArrayOf",
         "byteArrayOf(0, 0, 0, 0x12.toByte(), 0, 3, 0, 0, 0, 0, 1, 0x2c, 0, 4, 0x64, 0x65, 0x6d, 0x6f, 0, 0, 0, 0)",
@@ -130,25 +115,10 @@ fn reads_debugger_memory_dumps() {
     };
     for paste in [
         dump(&|at| {
-            format!(
-                "0x{:x} <buf+{at}>:{}",
-                0x5555_5555_8040_usize + at,
-                print("\t", "0x", row(at))
-            )
+            format!("0x{:x} <buf+{at}>:{}", 0x5555_5555_8040_usize + at, print("\t", "0x", row(at)))
         }),
-        dump(&|at| {
-            format!(
-                "00000208`{:08x} {}",
-                0x1a2b_0000 + at,
-                print(" ", "", row(at))
-            )
-        }),
-        dump(&|at| {
-            format!(
-                "\u{2502}{at:08x}\u{2502}{} \u{2502}",
-                print(" ", "", row(at))
-            )
-        }),
+        dump(&|at| format!("00000208`{:08x} {}", 0x1a2b_0000 + at, print(" ", "", row(at)))),
+        dump(&|at| format!("\u{2502}{at:08x}\u{2502}{} \u{2502}", print(" ", "", row(at)))),
         dump(&|at| format!(" [{}]{}", at + 1, print(" ", "", row(at)))),
     ] {
         assert_eq!(parts(&paste), [METADATA], "{paste}");

@@ -42,10 +42,7 @@ fn reads_sed_list_output() {
     assert_eq!(candidate.notation, "sed -n l");
     assert_eq!(candidate.bytes(), long());
     // The final `$` is a line feed if the size prefix requires one.
-    assert_eq!(
-        parts("\\000\\000\\000\\002\\001$"),
-        [b"\0\0\0\x02\x01\n".to_vec()]
-    );
+    assert_eq!(parts("\\000\\000\\000\\002\\001$"), [b"\0\0\0\x02\x01\n".to_vec()]);
 }
 
 #[test]
@@ -79,10 +76,7 @@ fn display_escapes_keep_quotes_comments_and_line_breaks() {
 
 #[test]
 fn reads_short_decimal_escapes() {
-    assert_metadata(
-        "string with decimal escapes",
-        r#""\0\0\0\18\0\3\0\0\0\0\1,\0\4demo\0\0\0\0""#,
-    );
+    assert_metadata("string with decimal escapes", r#""\0\0\0\18\0\3\0\0\0\0\1,\0\4demo\0\0\0\0""#);
     // Without an 8 or 9, both octal (C, strace) and decimal (Lua) are candidates.
     let ParseOutcome::Bytes(both) = read(br#""\0\0\0\22\0\3\0\1""#) else {
         panic!("expected bytes");
@@ -140,10 +134,7 @@ fn reads_quoted_printable() {
         "quoted-printable",
         "=00=00=00=12=00=03=00=00=00=00=01,=00=\r\n=04demo=00=00=00=00=\r\n",
     );
-    assert_eq!(
-        parts("=00=00=00=06=00\t=3D\nb=01"),
-        [b"\0\0\0\x06\0\t=\nb\x01".to_vec()]
-    );
+    assert_eq!(parts("=00=00=00=06=00\t=3D\nb=01"), [b"\0\0\0\x06\0\t=\nb\x01".to_vec()]);
 }
 
 #[test]
@@ -155,21 +146,12 @@ fn reads_angle_bracket_escapes_among_letters() {
     let paste: String = METADATA.iter().map(|byte| print(*byte)).collect();
     assert_metadata("hex in angle brackets", &paste);
     // Carets are escapes only if the size prefix then matches.
-    assert_eq!(
-        parts("<00><00><00>^D<00>a^Lb"),
-        [b"\0\0\0\x04\0a\x0cb".to_vec()]
-    );
-    assert_eq!(
-        parts("<00><00><00><04><00>a^L"),
-        [b"\0\0\0\x04\0a^L".to_vec()]
-    );
+    assert_eq!(parts("<00><00><00>^D<00>a^Lb"), [b"\0\0\0\x04\0a\x0cb".to_vec()]);
+    assert_eq!(parts("<00><00><00><04><00>a^L"), [b"\0\0\0\x04\0a^L".to_vec()]);
     // Bracketed pairs alone are plain hex.
     assert_metadata(
         "hex bytes",
-        &METADATA
-            .iter()
-            .map(|b| format!("<{b:02x}> "))
-            .collect::<String>(),
+        &METADATA.iter().map(|b| format!("<{b:02x}> ")).collect::<String>(),
     );
 }
 
@@ -180,17 +162,9 @@ fn a_variable_in_a_string_is_a_gap() {
         (r#"printf "$header\x00\x12ab""#, &b"\0\x12ab"[..], 0),
         (r#"echo -ne "\x00\x01${len}\x00\x12""#, b"\0\x01\0\x12", 2),
         (r#"req="\x00\x01$(size 3)\x00\x12""#, b"\0\x01\0\x12", 2),
-        (
-            r#"my $req = "\x00$header\x00\x12\x03";"#,
-            b"\0\0\x12\x03",
-            1,
-        ),
+        (r#"my $req = "\x00$header\x00\x12\x03";"#, b"\0\0\x12\x03", 1),
         (r#"$req .= "\x00$h{len}\x00\x12\x03";"#, b"\0\0\x12\x03", 1),
-        (
-            r#"fwrite($sock, "\x00$a[0]\x00\x12\x03");"#,
-            b"\0\0\x12\x03",
-            1,
-        ),
+        (r#"fwrite($sock, "\x00$a[0]\x00\x12\x03");"#, b"\0\0\x12\x03", 1),
         (r"send(`\x00\x12${header}\x00\x03`)", b"\0\x12\0\x03", 2),
     ] {
         let candidate = best(paste);
@@ -203,10 +177,7 @@ fn a_variable_in_a_string_is_a_gap() {
         let sign = paste.rfind("$h{").map_or(sign, |at| at);
         assert_eq!(hole.place.column as usize, sign + 1, "{paste}");
         let expected = "is a variable whose value is not in the paste";
-        assert!(
-            candidate.remarks[0].text.ends_with(expected),
-            "{candidate:?}"
-        );
+        assert!(candidate.remarks[0].text.ends_with(expected), "{candidate:?}");
     }
     // A trailing variable leaves a gap after the last byte.
     let candidate = best(r#"printf "\x00\x12$header""#);
@@ -215,11 +186,9 @@ fn a_variable_in_a_string_is_a_gap() {
 
 #[test]
 fn a_dollar_sign_without_interpolation_is_a_byte() {
-    for paste in [
-        r#"printf '\x00$header\x00'"#,
-        r#"printf "\x00\$header\x00""#,
-        r#"b"\x00$header\x00""#,
-    ] {
+    for paste in
+        [r#"printf '\x00$header\x00'"#, r#"printf "\x00\$header\x00""#, r#"b"\x00$header\x00""#]
+    {
         let candidate = best(paste);
         assert_eq!(candidate.bytes(), b"\0$header\0", "{paste}");
         assert_eq!(candidate.remarks, [], "{paste}");
@@ -227,16 +196,9 @@ fn a_dollar_sign_without_interpolation_is_a_byte() {
     // An unknown language produces a warning.
     let candidate = best(r#"send("\x00$header\x00")"#);
     assert_eq!(candidate.bytes(), b"\0$header\0");
-    assert!(
-        candidate.remarks[0]
-            .text
-            .starts_with("`$header` is read literally")
-    );
+    assert!(candidate.remarks[0].text.starts_with("`$header` is read literally"));
     // A self-reference appends, so it leaves no gap.
     assert_eq!(parts(r#"req="$req\x00\x12""#), [b"\0\x12"]);
     let other = best(r#"req="$eq\x00\x12""#);
-    assert_eq!(
-        (other.bytes(), other.parts[0].holes.len()),
-        (vec![0, 0x12], 1)
-    );
+    assert_eq!((other.bytes(), other.parts[0].holes.len()), (vec![0, 0x12], 1));
 }

@@ -72,8 +72,7 @@ fn raw(packets: &[(usize, Vec<u8>)]) -> String {
 fn block(bytes: &[u8]) -> String {
     let digits = ::base64::prelude::BASE64_STANDARD.encode(bytes);
     let rows = digits.as_bytes().chunks(20);
-    rows.map(|row| format!("      {}\n", str::from_utf8(row).unwrap()))
-        .collect()
+    rows.map(|row| format!("      {}\n", str::from_utf8(row).unwrap())).collect()
 }
 
 fn yaml(packets: &[(usize, Vec<u8>)]) -> String {
@@ -93,10 +92,7 @@ fn yaml(packets: &[(usize, Vec<u8>)]) -> String {
 fn old_yaml(packets: &[(usize, Vec<u8>)]) -> String {
     let mut paste = String::new();
     for (idx, (side, bytes)) in packets.iter().enumerate() {
-        paste += &format!(
-            "# Packet {idx}\npeer{side}_{idx}: !!binary |\n{}",
-            block(bytes)
-        );
+        paste += &format!("# Packet {idx}\npeer{side}_{idx}: !!binary |\n{}", block(bytes));
     }
     paste
 }
@@ -114,10 +110,7 @@ fn reassembles_each_direction() {
         let best = best(&paste);
         assert_eq!(parts(&paste), messages(), "{paste}");
         assert_eq!(best.notation, "followed stream");
-        assert!(
-            best.parts.iter().all(|part| part.holes.is_empty()),
-            "{paste}"
-        );
+        assert!(best.parts.iter().all(|part| part.holes.is_empty()), "{paste}");
         assert_eq!(best.remarks.len(), 1, "{paste}");
     }
 }

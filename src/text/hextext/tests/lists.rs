@@ -27,20 +27,14 @@ fn ignores_element_indexes() {
     }
     // Numbers that are not consecutive are not indexes.
     assert_eq!(parts("0003 => 3\n0004 => 4\n0012 => 18")[0].len(), 6);
-    assert_eq!(
-        parts("1: 0, 0, 0, 18, 0, 3, 0, 1, 7"),
-        [[0, 0, 0, 18, 0, 3, 0, 1, 7]]
-    );
+    assert_eq!(parts("1: 0, 0, 0, 18, 0, 3, 0, 1, 7"), [[0, 0, 0, 18, 0, 3, 0, 1, 7]]);
 }
 
 /// Octave and Matlab print a heading above each section of a wide row.
 #[test]
 fn ignores_column_headings() {
     let columns = |range: std::ops::Range<usize>| -> String {
-        METADATA[range]
-            .iter()
-            .map(|byte| format!("{byte:>6}"))
-            .collect()
+        METADATA[range].iter().map(|byte| format!("{byte:>6}")).collect()
     };
     let (first, second, last) = (columns(0..13), columns(13..20), columns(20..22));
     assert_metadata(
@@ -75,24 +69,12 @@ fn ignores_row_indexes() {
 #[test]
 fn reads_number_prefixes_and_suffixes() {
     for (notation, paste) in [
-        (
-            "0x list",
-            format!("{{{}}}", list(", ", |_, b| format!("&H{b:02X}"))),
-        ),
+        ("0x list", format!("{{{}}}", list(", ", |_, b| format!("&H{b:02X}")))),
         ("0x list", list(", ", |_, b| format!("${b:02X}"))),
-        (
-            "0x list",
-            format!("#({})", list(" ", |_, b| format!("#x{b:02X}"))),
-        ),
-        (
-            "0x list",
-            format!("({})", list(", ", |_, b| format!("16#{b:02X}#"))),
-        ),
+        ("0x list", format!("#({})", list(" ", |_, b| format!("#x{b:02X}")))),
+        ("0x list", format!("({})", list(", ", |_, b| format!("16#{b:02X}#")))),
         ("0x list", list(" ", |_, b| format!("16r{b:02X}"))),
-        (
-            "0x list",
-            format!("{{{}}}", list(", ", |_, b| format!("8'h{b:02x}"))),
-        ),
+        ("0x list", format!("{{{}}}", list(", ", |_, b| format!("8'h{b:02x}")))),
         ("0x list", list(", ", |_, b| format!("{b:02X}h"))),
         ("0x list", list(" ", |_, b| format!("{b:02x}h"))),
         ("0x list", list(",", |_, b| format!("{b:03X}h"))),
@@ -106,14 +88,8 @@ fn reads_number_prefixes_and_suffixes() {
                 })
             ),
         ),
-        (
-            "list with casts",
-            format!("[|{}|]", list("; ", |_, b| format!("{b}uy"))),
-        ),
-        (
-            "list with casts",
-            format!("[|{}|]", list("; ", |_, b| format!("0x{b:02x}uy"))),
-        ),
+        ("list with casts", format!("[|{}|]", list("; ", |_, b| format!("{b}uy")))),
+        ("list with casts", format!("[|{}|]", list("; ", |_, b| format!("0x{b:02x}uy")))),
         (
             "Rust byte array",
             format!(
@@ -124,27 +100,15 @@ fn reads_number_prefixes_and_suffixes() {
                 })
             ),
         ),
+        ("Kotlin byteArrayOf", format!("ubyteArrayOf({})", list(", ", |_, b| format!("{b}u")))),
+        ("list with casts", format!("[{}]", list(", ", |_, b| format!("{b} as u8")))),
         (
-            "Kotlin byteArrayOf",
-            format!("ubyteArrayOf({})", list(", ", |_, b| format!("{b}u"))),
+            "list with casts",
+            format!("std::array{{{}}}", list(", ", |_, b| { format!("std::byte{{0x{b:02x}}}") })),
         ),
         (
             "list with casts",
-            format!("[{}]", list(", ", |_, b| format!("{b} as u8"))),
-        ),
-        (
-            "list with casts",
-            format!(
-                "std::array{{{}}}",
-                list(", ", |_, b| { format!("std::byte{{0x{b:02x}}}") })
-            ),
-        ),
-        (
-            "list with casts",
-            format!(
-                "{{{}}}",
-                list(", ", |_, b| { format!("static_cast<char>(0x{b:02x})") })
-            ),
+            format!("{{{}}}", list(", ", |_, b| { format!("static_cast<char>(0x{b:02x})") })),
         ),
     ] {
         assert_metadata(notation, &paste);
@@ -155,22 +119,14 @@ fn reads_number_prefixes_and_suffixes() {
 fn ignores_node_object_keys() {
     let keys = list(",\n", |at, byte| format!("  '{at}': {byte}"));
     assert_metadata("JSON of a typed array", &format!("{{\n{keys}\n}}"));
-    let rows = list("\n", |at, byte| {
-        format!("\u{2502} {at:<3} \u{2502} {byte:<3} \u{2502}")
-    });
+    let rows = list("\n", |at, byte| format!("\u{2502} {at:<3} \u{2502} {byte:<3} \u{2502}"));
     assert_eq!(parts(&rows), [METADATA], "{rows}");
 }
 
 #[test]
 fn reads_concatenated_chr_calls() {
-    assert_metadata(
-        "list with casts",
-        &list(" + ", |_, byte| format!("chr({byte})")),
-    );
-    assert_metadata(
-        "list with casts",
-        &list(" & ", |_, byte| format!("Chr({byte})")),
-    );
+    assert_metadata("list with casts", &list(" + ", |_, byte| format!("chr({byte})")));
+    assert_metadata("list with casts", &list(" & ", |_, byte| format!("Chr({byte})")));
 }
 
 /// A list of characters is one message, whether or not any of them is a letter.
@@ -289,10 +245,7 @@ fn does_not_mistake_similar_text_for_sed_or_od_output() {
 #[test]
 fn ignores_words_and_numbers_around_a_list() {
     let prefixed = list(" ", |_, byte| format!("0x{byte:02x}"));
-    for text in [
-        format!("partition 0 {prefixed}"),
-        format!("{prefixed} each"),
-    ] {
+    for text in [format!("partition 0 {prefixed}"), format!("{prefixed} each")] {
         assert_eq!(best(&text).bytes(), METADATA, "{text}");
     }
 }

@@ -29,9 +29,7 @@ fn ignores_log_numbers_around_a_frame() {
 
 #[test]
 fn reads_a_frame_of_pairs_in_a_log_line() {
-    let pairs: Vec<&str> = (0..FRAME.len() / 2)
-        .map(|idx| &FRAME[2 * idx..2 * idx + 2])
-        .collect();
+    let pairs: Vec<&str> = (0..FRAME.len() / 2).map(|idx| &FRAME[2 * idx..2 * idx + 2]).collect();
     let frame = pairs.join(" ");
     for before in [
         "fd=17 ",
@@ -42,17 +40,10 @@ fn reads_a_frame_of_pairs_in_a_log_line() {
         "leader epoch 0x00000001\n",
         "connecting to 10.0.0.1:9092\nwrote: ",
     ] {
-        assert_eq!(
-            parts(&format!("{before}{frame}")),
-            [bytes_of(FRAME)],
-            "{before}"
-        );
+        assert_eq!(parts(&format!("{before}{frame}")), [bytes_of(FRAME)], "{before}");
     }
     // One byte too few, and one too many.
-    for torn in [
-        format!("fd=17 {}", pairs[1..].join(" ")),
-        format!("fd=17 {frame} 00"),
-    ] {
+    for torn in [format!("fd=17 {}", pairs[1..].join(" ")), format!("fd=17 {frame} 00")] {
         assert_ne!(parts(&torn), [bytes_of(FRAME)], "{torn}");
     }
 }
@@ -73,11 +64,7 @@ fn reads_bytes_that_match_a_stated_length() {
         "ts=2026-03-02T12:01:33.000Z conn=17 bytes=21 hex=BODY took=12ms",
         "conn 12: read 21B BODY",
     ] {
-        assert_eq!(
-            parts(&line.replace("BODY", body)),
-            [bytes_of(body)],
-            "{line}"
-        );
+        assert_eq!(parts(&line.replace("BODY", body)), [bytes_of(body)], "{line}");
     }
 }
 

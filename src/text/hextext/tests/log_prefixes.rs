@@ -37,10 +37,7 @@ fn pairs(bytes: &[u8]) -> String {
 #[track_caller]
 fn assert_decodes(bytes: &[u8], lines: &[String]) {
     for prefix in PREFIXES {
-        let log: String = lines
-            .iter()
-            .map(|line| format!("{prefix}{line}\n"))
-            .collect();
+        let log: String = lines.iter().map(|line| format!("{prefix}{line}\n")).collect();
         assert_eq!(parts(&log), [bytes], "{log}");
         let log = format!("{prefix}sending a request\n{log}{prefix}waiting\n");
         assert_eq!(parts(&log), [bytes], "{log}");
@@ -62,10 +59,7 @@ fn finds_a_dump_after_any_prefix() {
         });
         shown.collect()
     };
-    assert_decodes(
-        &bytes,
-        &lines(|at, row| format!("{at:04x}: {}", pairs(row))),
-    );
+    assert_decodes(&bytes, &lines(|at, row| format!("{at:04x}: {}", pairs(row))));
     let columns: Vec<String> = rows
         .iter()
         .enumerate()
@@ -98,9 +92,7 @@ fn finds_wrapped_hex_and_base64_after_any_prefix() {
     let base64 = ::base64::Engine::encode(&::base64::engine::general_purpose::STANDARD, &bytes);
     for word in [hex, base64] {
         let rows = word.as_bytes().chunks(60);
-        let rows: Vec<String> = rows
-            .map(|row| String::from_utf8_lossy(row).into())
-            .collect();
+        let rows: Vec<String> = rows.map(|row| String::from_utf8_lossy(row).into()).collect();
         for prefix in PREFIXES.iter().filter(|prefix| prefix.ends_with(' ')) {
             let log: String = rows.iter().map(|row| format!("{prefix}{row}\n")).collect();
             assert_eq!(parts(&log), [bytes.as_slice()], "{log}");
@@ -112,19 +104,10 @@ fn finds_wrapped_hex_and_base64_after_any_prefix() {
 fn finds_one_element_per_line_after_a_prefix() {
     let bytes = request();
     let elements = bytes.iter().map(|byte| format!("    {byte},"));
-    let lines: Vec<String> = ["[".to_owned()]
-        .into_iter()
-        .chain(elements)
-        .chain(["]".to_owned()])
-        .collect();
-    for prefix in PREFIXES
-        .iter()
-        .filter(|prefix| prefix.starts_with(['2', '[']))
-    {
-        let log: String = lines
-            .iter()
-            .map(|line| format!("{prefix}{line}\n"))
-            .collect();
+    let lines: Vec<String> =
+        ["[".to_owned()].into_iter().chain(elements).chain(["]".to_owned()]).collect();
+    for prefix in PREFIXES.iter().filter(|prefix| prefix.starts_with(['2', '['])) {
+        let log: String = lines.iter().map(|line| format!("{prefix}{line}\n")).collect();
         assert_eq!(parts(&log), [bytes.as_slice()], "{log}");
     }
 }

@@ -28,11 +28,7 @@ fn best(paste: &str) -> Candidate {
 
 /// The bytes of each part of the best candidate.
 fn parts(paste: &str) -> Vec<Vec<u8>> {
-    best(paste)
-        .parts
-        .into_iter()
-        .map(|part| part.bytes)
-        .collect()
+    best(paste).parts.into_iter().map(|part| part.bytes).collect()
 }
 
 /// Asserts that a paste is recognised as `notation` and contains the Metadata request.

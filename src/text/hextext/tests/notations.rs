@@ -249,13 +249,7 @@ fn finds_a_dump_despite_log_prefixes_colours_and_quotes() {
          2026-11-29 10:00:00,123 DEBUG [io-1] \u{1b}[36m00000010  6d 6f 00 00 00 00  \
          \u{20}                               |mo....|\u{1b}[0m\n",
     );
-    assert!(
-        candidate.parts[0]
-            .label
-            .as_ref()
-            .unwrap()
-            .ends_with("Sending Metadata:")
-    );
+    assert!(candidate.parts[0].label.as_ref().unwrap().ends_with("Sending Metadata:"));
     assert_eq!(candidate.parts[0].places[0].to_string(), "2:53");
     assert_metadata(
         "xxd",
@@ -272,10 +266,7 @@ fn ignores_an_ascii_column_that_looks_like_hex() {
     assert_eq!(parts(paste), [expected]);
     let paste = "00000000: 6162 6364 6465 6164 6265 6566 3030 3131  abcddeadbeef0011\n";
     assert_eq!(parts(paste), [b"abcddeadbeef0011"]);
-    assert_eq!(
-        parts("0000   61 62 63 64 20 64 65 61 64   abcd dead\n"),
-        [b"abcd dead"]
-    );
+    assert_eq!(parts("0000   61 62 63 64 20 64 65 61 64   abcd dead\n"), [b"abcd dead"]);
 }
 
 #[test]
@@ -301,18 +292,13 @@ fn squeezed_rows_are_repeated() {
     // A hostile offset yields a gap instead of a huge allocation.
     let paste = "00000000  00 00 00 00 00 00 00 00  00 00 00 00 00 00 00 00  |................|\n*\n\
                  7fffffffffff0000  68 69                                     |hi|\n";
-    assert_eq!(
-        best(paste).parts[0].holes[0].len,
-        Some(0x7fff_ffff_ffff_0000 - 0x10)
-    );
+    assert_eq!(best(paste).parts[0].holes[0].len, Some(0x7fff_ffff_ffff_0000 - 0x10));
 }
 
 #[test]
 fn words_are_little_endian_with_big_endian_as_alternative() {
     let paste = "0000000 0000 1200 0300\n0000006 6574 7473\n000000a\n";
-    let ParseOutcome::Bytes(candidates) = read(paste.as_bytes()) else {
-        panic!()
-    };
+    let ParseOutcome::Bytes(candidates) = read(paste.as_bytes()) else { panic!() };
     assert_eq!(candidates[0].bytes(), b"\0\0\0\x12\0\x03test");
     assert!(candidates[0].remarks[0].text.contains("little-endian"));
     assert_eq!(candidates[1].bytes(), b"\0\0\x12\0\x03\0etts");
@@ -361,11 +347,7 @@ fn keeps_the_notes_of_annotated_fields() {
     ] {
         let candidate = assert_metadata("hex bytes", paste);
         let notes = &candidate.parts[0].notes;
-        assert_eq!(
-            (notes[0].at, notes[0].end, notes[0].text.as_str()),
-            (0, 4, "size"),
-            "{paste}"
-        );
+        assert_eq!((notes[0].at, notes[0].end, notes[0].text.as_str()), (0, 4, "size"), "{paste}");
         assert_eq!(notes[1].at..notes[1].end, 4..6, "{paste}");
     }
 }
@@ -373,56 +355,28 @@ fn keeps_the_notes_of_annotated_fields() {
 #[test]
 fn reads_list_literals_of_many_languages() {
     let decimal = "0, 0, 0, 18, 0, 3, 0, 0, 0, 0, 1, 44, 0, 4, 100, 101, 109, 111, 0, 0, 0, 0";
-    let hex = METADATA
-        .iter()
-        .map(|b| format!("0x{b:02x}"))
-        .collect::<Vec<_>>()
-        .join(", ");
+    let hex = METADATA.iter().map(|b| format!("0x{b:02x}")).collect::<Vec<_>>().join(", ");
     for (notation, paste) in [
         ("Go []byte", format!("x := []byte{{{decimal}}}")),
-        (
-            "Go []byte",
-            format!("x := []byte{{{}}}", hex.replace("0x64, 0x65", "'d', 101")),
-        ),
-        (
-            "list of decimal numbers",
-            format!("[{}]", decimal.replace(',', "")),
-        ),
+        ("Go []byte", format!("x := []byte{{{}}}", hex.replace("0x64, 0x65", "'d', 101"))),
+        ("list of decimal numbers", format!("[{}]", decimal.replace(',', ""))),
         ("Rust byte array", format!("let x = &[{hex}];")),
-        (
-            "Rust byte array",
-            format!("let x: [u8; 22] = [{}];", hex.replace("0x12", "0x12u8")),
-        ),
-        (
-            "Java byte[]",
-            format!("byte[] x = {{{}}};", decimal.replace("18", "(byte) 0x12")),
-        ),
+        ("Rust byte array", format!("let x: [u8; 22] = [{}];", hex.replace("0x12", "0x12u8"))),
+        ("Java byte[]", format!("byte[] x = {{{}}};", decimal.replace("18", "(byte) 0x12"))),
         ("Java byte[]", format!("new byte[] {{ {hex} }}")),
         ("C array", format!("char packet_bytes[] = {{\n  {hex}\n}};")),
-        (
-            "JavaScript Uint8Array",
-            format!("Uint8Array(22) [ {decimal} ]"),
-        ),
-        (
-            "JSON Buffer",
-            format!("{{\"type\":\"Buffer\",\"data\":[{decimal}]}}"),
-        ),
+        ("JavaScript Uint8Array", format!("Uint8Array(22) [ {decimal} ]")),
+        ("JSON Buffer", format!("{{\"type\":\"Buffer\",\"data\":[{decimal}]}}")),
         ("Kotlin byteArrayOf", format!("byteArrayOf({decimal})")),
         ("Python bytearray list", format!("bytearray([{decimal}])")),
         ("0x list", hex.clone()),
         ("0x list", hex.replace(", ", " ")),
-        (
-            "list of decimal numbers",
-            format!("value (len 22): [{decimal}]"),
-        ),
+        ("list of decimal numbers", format!("value (len 22): [{decimal}]")),
     ] {
         assert_metadata(notation, &paste);
     }
     assert_eq!(parts("new byte[] {0, -1, -128, 127}"), [[0, 255, 128, 127]]);
-    assert_eq!(
-        parts("{0x0000, 0x0012, 0xffff}"),
-        [[0, 0, 0, 0x12, 255, 255]]
-    );
+    assert_eq!(parts("{0x0000, 0x0012, 0xffff}"), [[0, 0, 0, 0x12, 255, 255]]);
 }
 
 #[test]
@@ -431,46 +385,25 @@ fn reads_escaped_strings() {
     let body = &python[2..python.len() - 1];
     for (notation, paste) in [
         ("Python bytes literal", python.to_owned()),
-        (
-            "Python bytes literal",
-            format!("data = (b'{}'\n  b'{}')", &body[..16], &body[16..]),
-        ),
+        ("Python bytes literal", format!("data = (b'{}'\n  b'{}')", &body[..16], &body[16..])),
         ("string with \\x escapes", format!("\"{body}\"")),
-        (
-            "printf escapes",
-            format!("$ printf '{body}' | nc localhost 9092 | xxd"),
-        ),
+        ("printf escapes", format!("$ printf '{body}' | nc localhost 9092 | xxd")),
         (
             "echo -e escapes",
-            format!(
-                "$ echo -ne '{}' > /dev/tcp/localhost/9092",
-                body.replace(r"\x", r"\00")
-            ),
+            format!("$ echo -ne '{}' > /dev/tcp/localhost/9092", body.replace(r"\x", r"\00")),
         ),
         ("shell $'...' string", format!("x=$'{body}'")),
         (
             "string with \\x escapes",
-            format!(
-                "req=''\nreq+='{}' # size\nreq+='{}'",
-                &body[..16],
-                &body[16..]
-            ),
+            format!("req=''\nreq+='{}' # size\nreq+='{}'", &body[..16], &body[16..]),
         ),
         ("escapes without quotes", body.to_owned()),
         (
             "escapes without quotes",
-            body.replace("demo", r"\x64\x65\x6d\x6f")
-                .replace(',', r"\x2c")
-                .replace(r"\x", r" \x"),
+            body.replace("demo", r"\x64\x65\x6d\x6f").replace(',', r"\x2c").replace(r"\x", r" \x"),
         ),
-        (
-            "string with \\u escapes",
-            format!("value: '{}',", body.replace(r"\x", r"\u00")),
-        ),
-        (
-            "b\"...\" literal",
-            r#"b"\0\0\0\x12\0\x03\0\0\0\0\x01,\0\x04demo\0\0\0\0""#.to_owned(),
-        ),
+        ("string with \\u escapes", format!("value: '{}',", body.replace(r"\x", r"\u00"))),
+        ("b\"...\" literal", r#"b"\0\0\0\x12\0\x03\0\0\0\0\x01,\0\x04demo\0\0\0\0""#.to_owned()),
     ] {
         if notation == "echo -e escapes" {
             // For `echo -e`, `\0012` is octal 12.
@@ -483,34 +416,24 @@ fn reads_escaped_strings() {
 
 #[test]
 fn reads_letter_and_octal_escapes() {
-    assert_eq!(
-        parts(r#""\0\012\n\t\r\a\b\f\v\\\"\x7f""#),
-        [b"\0\n\n\t\r\x07\x08\x0c\x0b\\\"\x7f"]
-    );
+    assert_eq!(parts(r#""\0\012\n\t\r\a\b\f\v\\\"\x7f""#), [b"\0\n\n\t\r\x07\x08\x0c\x0b\\\"\x7f"]);
     assert_eq!(parts(r#""\x{00}\u{12}\u00e9""#), [[0, 0x12, 0xe9]]);
 }
 
 #[test]
 fn ambiguous_text_yields_both_candidates() {
-    let ParseOutcome::Bytes(candidates) = read(br#""\x00\x007\x12""#) else {
-        panic!()
-    };
+    let ParseOutcome::Bytes(candidates) = read(br#""\x00\x007\x12""#) else { panic!() };
     assert_eq!(candidates[0].bytes(), [0, 0, b'7', 0x12]);
     assert_eq!(candidates[1].bytes(), [0, 7, 0x12]);
     assert!(candidates[1].why.contains("as in C"));
-    let ParseOutcome::Bytes(candidates) = read(b"10 20 30 40") else {
-        panic!()
-    };
+    let ParseOutcome::Bytes(candidates) = read(b"10 20 30 40") else { panic!() };
     assert_eq!(candidates[0].bytes(), [0x10, 0x20, 0x30, 0x40]);
     assert_eq!(candidates[1].bytes(), [10, 20, 30, 40]);
 }
 
 #[test]
 fn reads_erlang_and_elixir_binaries() {
-    assert_metadata(
-        "Erlang binary",
-        r#"<<18:32, 3:16, 0:16, 300:32, 4:16, "demo", 0:32>>"#,
-    );
+    assert_metadata("Erlang binary", r#"<<18:32, 3:16, 0:16, 300:32, 4:16, "demo", 0:32>>"#);
     assert_metadata(
         "Elixir binary",
         r#"<<18::32, 3::16, 0::16, 300::size(32), 4::16, "demo"::binary, 0::32>>"#,
@@ -525,28 +448,18 @@ fn reads_erlang_and_elixir_binaries() {
 fn reads_both_base64_alphabets() {
     assert_metadata("base64", "AAAAEgADAAAAAAEsAARkZW1vAAAAAA==");
     assert_metadata("base64", "payload (base64): AAAAEgADAAAAAAEsAARkZW1vAAAAAA");
-    assert_eq!(
-        parts("base64: -_8AAAAAAAAA"),
-        [[0xfb, 0xff, 0, 0, 0, 0, 0, 0, 0]]
-    );
+    assert_eq!(parts("base64: -_8AAAAAAAAA"), [[0xfb, 0xff, 0, 0, 0, 0, 0, 0, 0]]);
 }
 
 #[test]
 fn several_messages_are_several_parts() {
     let candidate = best("reqHex: \"0000000400010203\",\nresHex: \"00000002aabb\",");
-    let labels: Vec<_> = candidate
-        .parts
-        .iter()
-        .map(|part| part.label.as_deref())
-        .collect();
+    let labels: Vec<_> = candidate.parts.iter().map(|part| part.label.as_deref()).collect();
     assert_eq!(labels, [Some("reqHex"), Some("resHex")]);
     assert_eq!(parts("0000000400010203\n\n00000002aabb\n").len(), 2);
     // A blank line between fields does not split the message.
     assert_eq!(parts("00000004\n\n00010203\n"), [[0, 0, 0, 4, 0, 1, 2, 3]]);
-    assert_eq!(
-        parts("request:\n00 00 00 04\nresponse:\n00 00 00 05\n").len(),
-        2
-    );
+    assert_eq!(parts("request:\n00 00 00 04\nresponse:\n00 00 00 05\n").len(), 2);
 }
 
 #[test]
@@ -555,11 +468,7 @@ fn omitted_bytes_become_a_gap() {
         ("00 00 00 12\n...\n", 4, None),
         ("00 00 00 12 ... 00 00", 4, None),
         ("<Buffer 00 00 00 12 00 03 ... 32 more bytes>", 6, Some(32)),
-        (
-            "Uint8Array(100) [ 0, 0, 0, 18, 0, 3, 0, 0, ... 92 more items ]",
-            8,
-            Some(92),
-        ),
+        ("Uint8Array(100) [ 0, 0, 0, 18, 0, 3, 0, 0, ... 92 more items ]", 8, Some(92)),
         ("<<0, 0, 0, 18, ...>>", 4, None),
     ] {
         let part = best(paste).parts[0].clone();
@@ -609,10 +518,7 @@ fn reads_010_editor_offsets() {
             format!("{:04X}h: {}", 16 * idx, pairs.join(" "))
         })
         .collect();
-    assert_eq!(
-        best(&format!("{ruler}{}", rows.join("\n"))).bytes(),
-        METADATA
-    );
+    assert_eq!(best(&format!("{ruler}{}", rows.join("\n"))).bytes(), METADATA);
 }
 
 #[test]

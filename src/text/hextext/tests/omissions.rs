@@ -66,10 +66,7 @@ fn markers_at_the_end_of_strings_become_gaps() {
     // strace puts its truncation marker after the closing quote.
     assert_gap(r#"write(5, "\0\0\0\160\0\3\0\1"..., 26) = 26"#, 8, Some(18));
     // Dots that complete the frame are data.
-    assert_eq!(
-        parts(r"b'\x00\x00\x00\x05ab...'"),
-        [b"\0\0\0\x05ab...".to_vec()]
-    );
+    assert_eq!(parts(r"b'\x00\x00\x00\x05ab...'"), [b"\0\0\0\x05ab...".to_vec()]);
     let ParseOutcome::Bytes(both) = read(br"b'\x00\x00\x00\x50ab...'") else {
         panic!("expected bytes");
     };
@@ -79,24 +76,14 @@ fn markers_at_the_end_of_strings_become_gaps() {
 
 #[test]
 fn markers_in_dumps_become_gaps() {
-    for mark in [
-        "...",
-        "[snip]",
-        "<32 bytes omitted>",
-        "-- 8< --",
-        "and so on",
-    ] {
+    for mark in ["...", "[snip]", "<32 bytes omitted>", "-- 8< --", "and so on"] {
         let paste = format!(
             "00000000: 0000 0012 0003 0001 0000 0000 0000 0000\n{mark}\n\
              00000030: 0000 0000 0000 0000 0000 0000 0000 0000\n"
         );
         let part = best(&paste).parts[0].clone();
         assert_eq!(part.bytes.len(), 32, "{paste}");
-        assert_eq!(
-            (part.holes[0].at, part.holes[0].len),
-            (16, Some(32)),
-            "{paste}"
-        );
+        assert_eq!((part.holes[0].at, part.holes[0].len), (16, Some(32)), "{paste}");
     }
     // `*` also works in a quoted dump.
     let paste = "> 00000000: 0000 0012 0003 0001 0000 0000 0000 0000\n> *\n\

@@ -14,11 +14,7 @@ fn parse_error(paste: &str) -> ParseError {
 fn reports_an_invalid_digit_with_its_position() {
     for (paste, place, found) in [
         ("00 00 00 12 00 0g 00 00 00 00 00 01", "1:17", "`g`"),
-        (
-            "00 00 00 12\n00 03 0O 00 00 00 00 01\n",
-            "2:8",
-            "the letter `O`",
-        ),
+        ("00 00 00 12\n00 03 0O 00 00 00 00 01\n", "2:8", "the letter `O`"),
         ("0000001200030000000000z10004", "1:23", "`z`"),
         ("00000012000300000000@00010004", "1:21", "`@`"),
         ("00 00 00 12 00 03 00 zz", "1:22", "`z`"),
@@ -67,12 +63,7 @@ fn rejects_od_character_names() {
 #[test]
 fn rejects_invalid_escapes_and_out_of_range_numbers() {
     assert_eq!(parse_error(r"b'\x00\xg1'").place.to_string(), "1:7");
-    assert_eq!(
-        parse_error("[0, 0, 0, 18, 0, 3, 0, 0, 300, 1, 0, 4]")
-            .place
-            .to_string(),
-        "1:27"
-    );
+    assert_eq!(parse_error("[0, 0, 0, 18, 0, 3, 0, 0, 300, 1, 0, 4]").place.to_string(), "1:27");
 }
 
 #[test]
@@ -110,22 +101,10 @@ fn finds_numbers_in_log_messages() {
     assert_eq!(numbers[0].place.to_string(), "1:50");
     assert_eq!(numbers[1].role, NumberRole::Limit);
     for (line, role, bytes) in [
-        (
-            "Request of length 1195725856 is not valid",
-            NumberRole::Size,
-            &b"GET "[..],
-        ),
-        (
-            "2026-01-01 00:00:00 Invalid client_id size -2",
-            NumberRole::StringLength,
-            &[0xff, 0xfe],
-        ),
+        ("Request of length 1195725856 is not valid", NumberRole::Size, &b"GET "[..]),
+        ("2026-01-01 00:00:00 Invalid client_id size -2", NumberRole::StringLength, &[0xff, 0xfe]),
         ("Unknown api key 21536", NumberRole::ApiKey, b"T "),
-        (
-            "Invalid receive (size = -720899)",
-            NumberRole::Size,
-            &[0xff, 0xf4, 0xff, 0xfd],
-        ),
+        ("Invalid receive (size = -720899)", NumberRole::Size, &[0xff, 0xf4, 0xff, 0xfd]),
         (
             "Error reading field 'topics': Error reading array of size 1752134, only 29 bytes \
              available",
@@ -149,30 +128,18 @@ fn finds_numbers_in_log_messages() {
             NumberRole::Size,
             b"HTTP",
         ),
-        (
-            "message of length 1,195,725,856 is too large",
-            NumberRole::Size,
-            b"GET ",
-        ),
+        ("message of length 1,195,725,856 is too large", NumberRole::Size, b"GET "),
         (
             "Correlation id for response (1213486160) does not match request (0)",
             NumberRole::CorrelationId,
             b"HTTP",
         ),
     ] {
-        let ParseOutcome::Numbers(numbers) = read(line.as_bytes()) else {
-            panic!("{line}")
-        };
-        assert_eq!(
-            (numbers[0].role, numbers[0].bytes.as_slice()),
-            (role, bytes),
-            "{line}"
-        );
+        let ParseOutcome::Numbers(numbers) = read(line.as_bytes()) else { panic!("{line}") };
+        assert_eq!((numbers[0].role, numbers[0].bytes.as_slice()), (role, bytes), "{line}");
     }
     let both = "Request of length 369295616 is larger than the maximum size of 104857600 bytes.";
-    let ParseOutcome::Numbers(numbers) = read(both.as_bytes()) else {
-        panic!()
-    };
+    let ParseOutcome::Numbers(numbers) = read(both.as_bytes()) else { panic!() };
     assert_eq!(numbers[1].role, NumberRole::Limit);
 }
 

@@ -17,10 +17,7 @@ impl Printed {
         after: &str,
         put: impl Fn(usize, u8, &mut String),
     ) -> Printed {
-        let mut printed = Printed {
-            text: before.to_owned(),
-            at: Vec::new(),
-        };
+        let mut printed = Printed { text: before.to_owned(), at: Vec::new() };
         for (idx, &byte) in bytes.iter().enumerate() {
             let mut piece = String::new();
             put(idx, byte, &mut piece);
@@ -76,18 +73,11 @@ fn literals(bytes: &[u8]) -> Vec<(&'static str, Printed)> {
             Printed::print("", bytes, "\n", move |idx, byte, to| {
                 *to += &format!(
                     "{}{byte:02x}",
-                    if idx % 16 == 0 {
-                        gap(idx).trim_matches(' ')
-                    } else {
-                        ""
-                    }
+                    if idx % 16 == 0 { gap(idx).trim_matches(' ') } else { "" }
                 );
             }),
         ),
-        (
-            "quoted",
-            Printed::print("hex = \"", bytes, "\"", hex(|_| "")),
-        ),
+        ("quoted", Printed::print("hex = \"", bytes, "\"", hex(|_| ""))),
         (
             "0x",
             Printed::print("uint8_t x[] = { ", bytes, " };", move |idx, byte, to| {
@@ -106,15 +96,10 @@ fn literals(bytes: &[u8]) -> Vec<(&'static str, Printed)> {
                 *to += &format!("{}{}", list(idx), byte as i8);
             }),
         ),
-        (
-            "python",
-            Printed::print("b'", bytes, "'", move |_, byte, to| *to += &escape(byte)),
-        ),
+        ("python", Printed::print("b'", bytes, "'", move |_, byte, to| *to += &escape(byte))),
         (
             "unicode",
-            Printed::print("'", bytes, "'", |_, byte, to| {
-                *to += &format!("\\u{byte:04x}")
-            }),
+            Printed::print("'", bytes, "'", |_, byte, to| *to += &format!("\\u{byte:04x}")),
         ),
         (
             "erlang",
@@ -133,10 +118,7 @@ fn dump(
     group: usize,
     edges: Option<(&str, &str)>,
 ) -> Printed {
-    let mut printed = Printed {
-        text: String::new(),
-        at: Vec::new(),
-    };
+    let mut printed = Printed { text: String::new(), at: Vec::new() };
     for (row, chunk) in bytes.chunks(width).enumerate() {
         printed.text += &offset(row * width);
         let start = printed.text.len();
@@ -152,13 +134,8 @@ fn dump(
             while printed.text.len() < start + full {
                 printed.text.push(' ');
             }
-            let shown = chunk.iter().map(|b| {
-                if (0x20..0x7f).contains(b) {
-                    char::from(*b)
-                } else {
-                    '.'
-                }
-            });
+            let shown =
+                chunk.iter().map(|b| if (0x20..0x7f).contains(b) { char::from(*b) } else { '.' });
             printed.text += &format!("  {open}{}{close}", shown.collect::<String>());
         }
         printed.text.push('\n');
@@ -168,61 +145,22 @@ fn dump(
 
 fn dumps(bytes: &[u8]) -> Vec<(&'static str, Printed)> {
     vec![
-        (
-            "xxd",
-            dump(bytes, 16, |at| format!("{at:08x}:"), 2, Some(("", ""))),
-        ),
-        (
-            "xxd -c 10 -g 1",
-            dump(bytes, 10, |at| format!("{at:08x}:"), 1, Some(("", ""))),
-        ),
-        (
-            "hexdump -C",
-            dump(bytes, 16, |at| format!("{at:08x} "), 1, Some(("|", "|"))),
-        ),
-        (
-            "od -t x1z",
-            dump(bytes, 16, |at| format!("{at:07o}"), 1, Some((">", "<"))),
-        ),
-        (
-            "tcpdump -X",
-            dump(bytes, 16, |at| format!("\t0x{at:04x}: "), 2, Some(("", ""))),
-        ),
-        (
-            "tcpdump -x",
-            dump(bytes, 16, |at| format!("\t0x{at:04x}: "), 2, None),
-        ),
-        (
-            "Wireshark",
-            dump(bytes, 16, |at| format!("{at:04x}  "), 1, Some((" ", ""))),
-        ),
-        (
-            "nc -x",
-            dump(bytes, 16, |at| format!("[{at:04x}]  "), 1, Some((" ", "$"))),
-        ),
-        (
-            "columns",
-            dump(
-                bytes,
-                16,
-                |at| format!("[io] {at:04x} |"),
-                1,
-                Some(("| ", "")),
-            ),
-        ),
+        ("xxd", dump(bytes, 16, |at| format!("{at:08x}:"), 2, Some(("", "")))),
+        ("xxd -c 10 -g 1", dump(bytes, 10, |at| format!("{at:08x}:"), 1, Some(("", "")))),
+        ("hexdump -C", dump(bytes, 16, |at| format!("{at:08x} "), 1, Some(("|", "|")))),
+        ("od -t x1z", dump(bytes, 16, |at| format!("{at:07o}"), 1, Some((">", "<")))),
+        ("tcpdump -X", dump(bytes, 16, |at| format!("\t0x{at:04x}: "), 2, Some(("", "")))),
+        ("tcpdump -x", dump(bytes, 16, |at| format!("\t0x{at:04x}: "), 2, None)),
+        ("Wireshark", dump(bytes, 16, |at| format!("{at:04x}  "), 1, Some((" ", "")))),
+        ("nc -x", dump(bytes, 16, |at| format!("[{at:04x}]  "), 1, Some((" ", "$")))),
+        ("columns", dump(bytes, 16, |at| format!("[io] {at:04x} |"), 1, Some(("| ", "")))),
     ]
 }
 
 /// Bytes that look like messages: zeros, letters that are hex digits, some of everything.
 fn message() -> impl Strategy<Value = Vec<u8>> {
-    let byte = prop_oneof![
-        Just(0u8),
-        Just(0xff),
-        b'a'..=b'f',
-        b'0'..=b'9',
-        Just(b' '),
-        any::<u8>()
-    ];
+    let byte =
+        prop_oneof![Just(0u8), Just(0xff), b'a'..=b'f', b'0'..=b'9', Just(b' '), any::<u8>()];
     prop::collection::vec(byte, 9..80).prop_map(|mut bytes| {
         // Start like a size prefix, which also keeps `1234` from being read as a number.
         bytes.splice(0..0, [0, 0]);
@@ -233,13 +171,7 @@ fn message() -> impl Strategy<Value = Vec<u8>> {
 #[track_caller]
 fn assert_round_trip(name: &str, printed: &Printed, bytes: &[u8]) {
     let candidate = best(&printed.text);
-    assert_eq!(
-        candidate.bytes(),
-        bytes,
-        "{name} as {}:\n{}",
-        candidate.notation,
-        printed.text
-    );
+    assert_eq!(candidate.bytes(), bytes, "{name} as {}:\n{}", candidate.notation, printed.text);
     let places = candidate.parts.iter().flat_map(|part| &part.places);
     for (place, &at) in places.zip(&printed.at) {
         assert_eq!(*place, printed.place(at), "{name}:\n{}", printed.text);

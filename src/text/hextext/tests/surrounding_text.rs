@@ -19,18 +19,9 @@ fn lines(width: usize, print: impl Fn(usize, &str) -> String) -> String {
 
 #[test]
 fn ignores_line_numbers() {
-    assert_metadata(
-        "hex bytes",
-        &lines(8, |idx, row| format!("{} | {row}", idx + 9)),
-    );
-    assert_metadata(
-        "hex bytes",
-        &lines(8, |idx, row| format!("{}\t{row}", idx + 1)),
-    );
-    assert_metadata(
-        "hex bytes",
-        &lines(8, |idx, row| format!("{} {row}", idx + 1)),
-    );
+    assert_metadata("hex bytes", &lines(8, |idx, row| format!("{} | {row}", idx + 9)));
+    assert_metadata("hex bytes", &lines(8, |idx, row| format!("{}\t{row}", idx + 1)));
+    assert_metadata("hex bytes", &lines(8, |idx, row| format!("{} {row}", idx + 1)));
     assert_metadata(
         "Python bytes literal",
         &[
@@ -41,15 +32,10 @@ fn ignores_line_numbers() {
         .map(|line| line.replacen(' ', "  ", 1))
         .join("\n"),
     );
-    let list = lines(8, |idx, row| {
-        format!("{} |   0x{},", idx + 12, row.replace(' ', ", 0x"))
-    });
+    let list = lines(8, |idx, row| format!("{} |   0x{},", idx + 12, row.replace(' ', ", 0x")));
     assert_metadata("0x list", &list);
     // Consecutive byte values are not line numbers.
-    assert_eq!(
-        parts("01 00\n02 00\n03 00\n04 00"),
-        [[1, 0, 2, 0, 3, 0, 4, 0]]
-    );
+    assert_eq!(parts("01 00\n02 00\n03 00\n04 00"), [[1, 0, 2, 0, 3, 0, 4, 0]]);
 }
 
 #[test]
@@ -77,15 +63,9 @@ fn ignores_log_timestamps() {
     ] {
         assert_metadata("hex bytes", &format!("{prefix}{HEX}"));
     }
-    assert_metadata(
-        "hex stream",
-        &format!("WRITE: 22B {}", HEX.replace(' ', "")),
-    );
+    assert_metadata("hex stream", &format!("WRITE: 22B {}", HEX.replace(' ', "")));
     // `6b` is data here, not a byte count.
-    assert_eq!(
-        parts("6b 00 12 00 03 00 00\n00 00 00 00 00 00 00 00")[0][0],
-        0x6b
-    );
+    assert_eq!(parts("6b 00 12 00 03 00 00\n00 00 00 00 00 00 00 00")[0][0], 0x6b);
 }
 
 #[test]
@@ -112,18 +92,8 @@ fn short_offsets_are_confirmed_by_the_next_row() {
 #[test]
 fn ignores_an_ascii_column_without_offsets() {
     let row = |row: &str| -> String {
-        let bytes = row
-            .split(' ')
-            .map(|byte| u8::from_str_radix(byte, 16).unwrap());
-        bytes
-            .map(|byte| {
-                if byte.is_ascii_graphic() {
-                    byte as char
-                } else {
-                    '.'
-                }
-            })
-            .collect()
+        let bytes = row.split(' ').map(|byte| u8::from_str_radix(byte, 16).unwrap());
+        bytes.map(|byte| if byte.is_ascii_graphic() { byte as char } else { '.' }).collect()
     };
     for edge in ["", "|"] {
         let paste = lines(8, |_, hex| format!("{hex:23}   {edge}{}{edge}", row(hex)));
@@ -135,27 +105,16 @@ fn ignores_an_ascii_column_without_offsets() {
         let (left, right) = hex.split_at(hex.len().min(23));
         format!("  {left:23}    {:23}    {}", right.trim(), row(hex))
     });
-    assert!(
-        assert_metadata("hex bytes", &paste).parts[0]
-            .holes
-            .is_empty()
-    );
+    assert!(assert_metadata("hex bytes", &paste).parts[0].holes.is_empty());
 }
 
 #[test]
 fn joins_named_fields_into_one_message() {
-    for (name, hex, end) in [
-        ("", " ", ""),
-        ("| ", " | ", " |"),
-        ("- ", ": `", "`"),
-        ("* ", " = 0x", ""),
-    ] {
+    for (name, hex, end) in
+        [("", " ", ""), ("| ", " | ", " |"), ("- ", ": `", "`"), ("* ", " = 0x", "")]
+    {
         let field = |key: &str, bytes: &str| {
-            let bytes = if hex.ends_with('x') {
-                bytes.replace(' ', "")
-            } else {
-                bytes.to_owned()
-            };
+            let bytes = if hex.ends_with('x') { bytes.replace(' ', "") } else { bytes.to_owned() };
             let mark = if hex == " " { ": " } else { hex };
             format!("{name}{key}{mark}{bytes}{end}\n")
         };
@@ -170,17 +129,9 @@ fn joins_named_fields_into_one_message() {
         assert_eq!(candidate.bytes(), METADATA, "{paste}");
         assert_eq!(candidate.parts.len(), 1, "{paste}");
     }
-    let paste = format!(
-        "size: {}\nkey: {}\nrest: {}",
-        &HEX[..11],
-        &HEX[12..17],
-        &HEX[18..]
-    );
+    let paste = format!("size: {}\nkey: {}\nrest: {}", &HEX[..11], &HEX[12..17], &HEX[18..]);
     let notes = &best(&paste).parts[0].notes;
-    let notes: Vec<_> = notes
-        .iter()
-        .map(|note| (note.at, note.text.as_str()))
-        .collect();
+    let notes: Vec<_> = notes.iter().map(|note| (note.at, note.text.as_str())).collect();
     assert_eq!(notes, [(0, "size"), (4, "key"), (6, "rest")]);
     // Metadata about a message is not part of it.
     assert_metadata("hex bytes", &format!("size: 22\nkey: 3\nbody: {HEX}"));
@@ -189,15 +140,7 @@ fn joins_named_fields_into_one_message() {
 /// A paste with one field per line, formatted by `line` from the field's index, offset, name and
 /// bytes.
 fn fields(line: impl Fn(usize, usize, &str, &[u8]) -> String) -> String {
-    let names = [
-        "size",
-        "api key",
-        "version",
-        "id",
-        "client_id len",
-        "client_id",
-        "topics",
-    ];
+    let names = ["size", "api key", "version", "id", "client_id len", "client_id", "topics"];
     let mut at = 0;
     let mut paste = String::new();
     for (idx, (name, len)) in names.into_iter().zip([4, 2, 2, 4, 2, 4, 4]).enumerate() {
@@ -266,24 +209,13 @@ fn warns_about_ignored_digits() {
 
 #[test]
 fn a_change_of_direction_starts_a_new_message() {
-    for (outbound, inbound) in [
-        ("> ", "< "),
-        (">>> ", "<<< "),
-        ("-> ", "<- "),
-        ("C: ", "S: "),
-        ("\u{2192} ", "\u{2190} "),
-    ] {
+    for (outbound, inbound) in
+        [("> ", "< "), (">>> ", "<<< "), ("-> ", "<- "), ("C: ", "S: "), ("\u{2192} ", "\u{2190} ")]
+    {
         let paste = format!("{outbound}{HEX}\n{inbound}00 00 00 04 00 00 01 2c");
-        assert_eq!(
-            parts(&paste),
-            [METADATA.to_vec(), vec![0, 0, 0, 4, 0, 0, 1, 0x2c]],
-            "{paste}"
-        );
-        let paste = format!(
-            "{}\n{HEX}\n{}\n00 00 00 04\n00 00 01 2c",
-            outbound.trim(),
-            inbound.trim()
-        );
+        assert_eq!(parts(&paste), [METADATA.to_vec(), vec![0, 0, 0, 4, 0, 0, 1, 0x2c]], "{paste}");
+        let paste =
+            format!("{}\n{HEX}\n{}\n00 00 00 04\n00 00 01 2c", outbound.trim(), inbound.trim());
         assert_eq!(parts(&paste).len(), 2, "{paste}");
     }
 }
@@ -301,10 +233,7 @@ fn unwraps_json_strings() {
             r"bad frame b'\x00\x00\x00\x12\x00\x03\0\0\0\0\x01,\0\x04demo\0\0\0\0'".to_owned(),
         ),
     ] {
-        let escaped = text
-            .replace('\\', "\\\\")
-            .replace('\n', "\\n")
-            .replace('\t', "\\t");
+        let escaped = text.replace('\\', "\\\\").replace('\n', "\\n").replace('\t', "\\t");
         let paste = format!("{{\"level\":\"info\",\"msg\":\"{escaped}\",\"n\":1}}");
         let candidate = assert_metadata(notation, &paste);
         // Positions refer to the original paste, not the unwrapped text.
@@ -330,9 +259,7 @@ fn normalises_typography_except_in_strings() {
     assert_metadata("hex bytes", &wide);
     assert_metadata(
         "hex stream",
-        &HEX.replace(' ', "\u{ad}")
-            .replace('\u{ad}', "")
-            .replacen("0012", "00\u{ad}12", 1),
+        &HEX.replace(' ', "\u{ad}").replace('\u{ad}', "").replacen("0012", "00\u{ad}12", 1),
     );
     assert_metadata(
         "Python bytes literal",
@@ -341,10 +268,7 @@ fn normalises_typography_except_in_strings() {
     // A payload keeps its curly quote, unless the quotes around it are curly too.
     let kept = best("\"\\x00\\x05it\u{2019}s\"");
     assert_eq!(kept.bytes(), "\0\x05it\u{2019}s".as_bytes());
-    assert_eq!(
-        best("\u{201c}\\x00\\x05it\u{2019}s\u{201d}").bytes(),
-        b"\0\x05it's"
-    );
+    assert_eq!(best("\u{201c}\\x00\\x05it\u{2019}s\u{201d}").bytes(), b"\0\x05it's");
 }
 
 #[test]
@@ -363,11 +287,7 @@ fn ignores_a_prefix_on_every_line() {
     let dump = "00000000: 0000 0012 0003 0000 0000 012c 0004 6465  ...........,..de\n\
                 00000010: 6d6f 0000 0000                           mo....";
     let decimal: Vec<String> = METADATA.iter().map(u8::to_string).collect();
-    let list = format!(
-        "[\n  {},\n  {},\n]",
-        decimal[..12].join(", "),
-        decimal[12..].join(", ")
-    );
+    let list = format!("[\n  {},\n  {},\n]", decimal[..12].join(", "), decimal[12..].join(", "));
     for prefix in [
         "broker-1  | ",
         "[pid 4242] ",
@@ -383,9 +303,7 @@ fn ignores_a_prefix_on_every_line() {
         "- ",
     ] {
         let print = |text: &str| -> String {
-            text.lines()
-                .map(|line| format!("{prefix}{line}\n"))
-                .collect()
+            text.lines().map(|line| format!("{prefix}{line}\n")).collect()
         };
         assert_metadata("xxd", &print(dump));
         assert_metadata("list of decimal numbers", &print(&list));
@@ -470,10 +388,7 @@ fn ignores_numbers_in_log_text() {
 
 #[test]
 fn reads_bulleted_numbers_as_a_list() {
-    let listed: String = METADATA
-        .iter()
-        .map(|byte| format!("    - {byte}\n"))
-        .collect();
+    let listed: String = METADATA.iter().map(|byte| format!("    - {byte}\n")).collect();
     let swift = format!("▿ 22 bytes\n  - count : 22\n  ▿ bytes : 22 elements\n{listed}");
     assert_metadata("list of decimal numbers", &swift);
     assert_metadata("list of decimal numbers", &format!("payload:\n{listed}"));
@@ -481,10 +396,7 @@ fn reads_bulleted_numbers_as_a_list() {
 
 #[test]
 fn reads_a_string_inside_markdown_code() {
-    let escaped: String = METADATA
-        .iter()
-        .map(|byte| format!("\\x{byte:02x}"))
-        .collect();
+    let escaped: String = METADATA.iter().map(|byte| format!("\\x{byte:02x}")).collect();
     assert_metadata(
         "string with \\x escapes",
         &format!("I send `write(5, \"{escaped}\", 22)` and nothing comes back"),

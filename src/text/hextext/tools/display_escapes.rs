@@ -139,10 +139,7 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
             family: Family::Escaped,
             notation: style.name(),
             confidence: if is_framed { 89 } else { 88 },
-            why: format!(
-                "{} bytes are escaped, {} of them NUL",
-                parser.escapes, parser.nuls
-            ),
+            why: format!("{} bytes are escaped, {} of them NUL", parser.escapes, parser.nuls),
             warnings: match (style, parser.ambiguous) {
                 (EscapeStyle::Percent | EscapeStyle::QuotedPrintable, None) => Vec::new(),
                 _ => vec![(caveat, style.caveat().to_owned())],
@@ -258,15 +255,8 @@ impl RunParser<'_> {
     /// Joins all lines, including apparent comments, if that yields a complete frame. Line feeds in
     /// the data are printed unescaped.
     fn join_lines(&mut self, raw: &[u8]) {
-        let first = self
-            .parts
-            .iter()
-            .find_map(|part| part.offsets.first().copied());
-        let last = self
-            .parts
-            .iter()
-            .rev()
-            .find_map(|part| part.offsets.last().copied());
+        let first = self.parts.iter().find_map(|part| part.offsets.first().copied());
+        let last = self.parts.iter().rev().find_map(|part| part.offsets.last().copied());
         let (Some(first), Some(last), true) = (first, last, self.style.keeps_lines()) else {
             return;
         };
@@ -281,9 +271,7 @@ impl RunParser<'_> {
         let breaks = memchr::memchr_iter(b'\n', text);
         let is_marked = self.style == EscapeStyle::Caret
             && memchr::memchr(b'\n', text).is_some()
-            && breaks
-                .map(|at| at.wrapping_sub(1))
-                .all(|at| byte(text, at) == b'$');
+            && breaks.map(|at| at.wrapping_sub(1)).all(|at| byte(text, at) == b'$');
         let ends_marked = is_marked && text.ends_with(b"$");
         end -= usize::from(ends_marked);
         while at < end {
@@ -342,9 +330,7 @@ impl RunParser<'_> {
             // The `$` represents a line feed.
             let sign = part.offsets.last().copied().unwrap_or(0);
             part.truncate(part.bytes.len() - 1);
-            let is_last = slice(self.code, *at..self.code.len())
-                .trim_ascii()
-                .is_empty();
+            let is_last = slice(self.code, *at..self.code.len()).trim_ascii().is_empty();
             if !(is_last && part.is_frame()) {
                 part.push(b'\n', sign);
             }
@@ -369,12 +355,9 @@ fn caret(code: &[u8], at: usize) -> Option<(u8, usize)> {
     match slice(code, at..code.len().min(at + 4)) {
         [b'M', b'-', b'^', letter] => Some((control(*letter)? | 0x80, 4)),
         [b'M', b'-', letter @ 0x20..=0x7e, ..] => Some((letter | 0x80, 3)),
-        [
-            b'<',
-            high @ (b'8'..=b'9' | b'a'..=b'f' | b'A'..=b'F'),
-            low,
-            b'>',
-        ] => Some((pair(*high, *low)?, 4)),
+        [b'<', high @ (b'8'..=b'9' | b'a'..=b'f' | b'A'..=b'F'), low, b'>'] => {
+            Some((pair(*high, *low)?, 4))
+        }
         [b'^', letter, ..] => Some((control(*letter)?, 2)),
         _ => None,
     }

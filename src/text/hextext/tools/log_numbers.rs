@@ -39,10 +39,7 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) ->
         let range = at..end;
         at = end;
         let word = slice(code, range.clone());
-        if !word
-            .iter()
-            .all(|byte| byte.is_ascii_digit() || *byte == b',')
-        {
+        if !word.iter().all(|byte| byte.is_ascii_digit() || *byte == b',') {
             words.push(range);
             if words.len() > CONTEXT_WORDS {
                 words.remove(0);
@@ -58,9 +55,7 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) ->
                 value,
                 role,
                 bytes,
-                label: String::from_utf8_lossy(slice(code, label..start))
-                    .trim()
-                    .to_owned(),
+                label: String::from_utf8_lossy(slice(code, label..start)).trim().to_owned(),
                 place: locator.position(start),
             });
         }
@@ -72,10 +67,7 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) ->
             at = unit.end;
         }
     }
-    if numbers
-        .iter()
-        .all(|number| number.role == NumberRole::Limit)
-    {
+    if numbers.iter().all(|number| number.role == NumberRole::Limit) {
         numbers.clear();
     }
     numbers
@@ -106,12 +98,7 @@ fn number(
     range: &std::ops::Range<usize>,
     words: &[std::ops::Range<usize>],
 ) -> Option<ParsedNumber> {
-    let before = |back: usize| {
-        range
-            .start
-            .checked_sub(back)
-            .map_or(b' ', |at| byte(code, at))
-    };
+    let before = |back: usize| range.start.checked_sub(back).map_or(b' ', |at| byte(code, at));
     let negative = before(1) == b'-' && !before(2).is_ascii_alphanumeric();
     // Part of a date, an address, a fraction.
     let previous = if negative { before(2) } else { before(1) };
@@ -149,9 +136,7 @@ fn role_from_unit(code: &[u8], end: usize, words: &[std::ops::Range<usize>]) -> 
     let unit = end + 1..word_end(code, end + 1);
     let next = unit.end + 1..word_end(code, unit.end + 1);
     let is_any = |word: &std::ops::Range<usize>, names: &[&str]| {
-        names
-            .iter()
-            .any(|name| is_word(code, word, name.as_bytes()))
+        names.iter().any(|name| is_word(code, word, name.as_bytes()))
     };
     let is_rest = |word| is_any(word, &["remaining", "available", "left"]);
     let is_bytes = is_any(&unit, &["bytes"]);

@@ -75,9 +75,7 @@ fn is_sed_line(line: &[u8]) -> bool {
 fn is_listing(scan: &Scan, lines: &[Range<usize>]) -> bool {
     let mut widths = lines.iter().rev().skip(1).map(Range::len);
     let width = widths.next();
-    let is_ended = lines
-        .last()
-        .is_some_and(|last| byte(&scan.code, last.end - 1) == b'$');
+    let is_ended = lines.last().is_some_and(|last| byte(&scan.code, last.end - 1) == b'$');
     is_ended || width.is_some() && widths.all(|other| Some(other) == width)
 }
 

@@ -11,12 +11,8 @@ use crate::text::hextext::{
 };
 
 /// Strings that identify these formats.
-const SIGNATURES: [&[u8]; 4] = [
-    b"\"_source\"",
-    b"\"layers\"",
-    b"<pdml",
-    b"<field name=\"tcp.payload\"",
-];
+const SIGNATURES: [&[u8]; 4] =
+    [b"\"_source\"", b"\"layers\"", b"<pdml", b"<field name=\"tcp.payload\""];
 
 /// Fields that hold packet bytes, in order of preference, with their descriptions.
 const FIELDS: [(&[u8], &str); 5] = [
@@ -40,20 +36,12 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
         let packets: Vec<Packet> = memchr::memmem::find_iter(code, field)
             .filter_map(|at| packet(code, at, field))
             .collect();
-        let first = packets
-            .iter()
-            .find_map(|packet| packet.part.offsets.first());
+        let first = packets.iter().find_map(|packet| packet.part.offsets.first());
         let Some(first) = first else {
             continue;
         };
-        let truncations = packets
-            .iter()
-            .filter_map(Packet::truncation_warning)
-            .take(MAX_WARNINGS);
-        let mut warnings = vec![(
-            *first,
-            format!("read only {what}; other fields are ignored"),
-        )];
+        let truncations = packets.iter().filter_map(Packet::truncation_warning).take(MAX_WARNINGS);
+        let mut warnings = vec![(*first, format!("read only {what}; other fields are ignored"))];
         warnings.extend(truncations);
         return found.add(RawCandidate {
             family: Family::Hex,
@@ -116,10 +104,7 @@ fn packet(code: &[u8], at: usize, field: &[u8]) -> Option<Packet> {
     };
     Some(match start {
         Some(start) => digits(code, start),
-        None => Packet {
-            part: RawPart::default(),
-            truncated_at: Some(code.len()),
-        },
+        None => Packet { part: RawPart::default(), truncated_at: Some(code.len()) },
     })
 }
 

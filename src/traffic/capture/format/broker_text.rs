@@ -4,13 +4,8 @@
 use super::SNIFF_LEN;
 use crate::files::decode_text;
 
-const META_PROPERTIES_KEYS: [&str; 5] = [
-    "version",
-    "cluster.id",
-    "broker.id",
-    "node.id",
-    "directory.id",
-];
+const META_PROPERTIES_KEYS: [&str; 5] =
+    ["version", "cluster.id", "broker.id", "node.id", "directory.id"];
 
 /// Describes the file that starts with `bytes`, if it is one of a broker's text files.
 pub(crate) fn broker_text_file(bytes: &[u8]) -> Option<&'static str> {
@@ -71,8 +66,7 @@ fn json_file(text: &str) -> Option<&'static str> {
 
 fn is_meta_properties(lines: &[&str]) -> bool {
     let settings = lines.iter().filter(|line| !line.starts_with('#'));
-    let keys: Vec<&str> = settings
-        .map(|line| line.split_once('=').map_or(*line, |(key, _)| key.trim()))
-        .collect();
+    let keys: Vec<&str> =
+        settings.map(|line| line.split_once('=').map_or(*line, |(key, _)| key.trim())).collect();
     keys.len() > 1 && keys.iter().all(|key| META_PROPERTIES_KEYS.contains(key))
 }

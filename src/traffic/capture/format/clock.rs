@@ -65,18 +65,15 @@ impl Clock {
         } else {
             Resolution::Fine(10u64.pow((power - 9).min(19)))
         };
-        Clock {
-            resolution,
-            offset: offset_seconds.saturating_mul(1_000_000_000),
-        }
+        Clock { resolution, offset: offset_seconds.saturating_mul(1_000_000_000) }
     }
 
     #[inline]
     pub(super) fn nanoseconds(self, ticks: u64) -> i64 {
         let since = match self.resolution {
-            Resolution::Coarse(each) => i64::try_from(ticks)
-                .unwrap_or(i64::MAX)
-                .saturating_mul(each),
+            Resolution::Coarse(each) => {
+                i64::try_from(ticks).unwrap_or(i64::MAX).saturating_mul(each)
+            }
             Resolution::Fine(each) => i64::try_from(ticks / each).unwrap_or(i64::MAX),
             Resolution::Binary(power) => {
                 i64::try_from((u128::from(ticks) * 1_000_000_000) >> power).unwrap_or(i64::MAX)
@@ -103,11 +100,7 @@ mod tests {
             (0xff, 0, u64::MAX, 1_999_999_999),
         ] {
             let clock = Clock::new(resolution, offset);
-            assert_eq!(
-                clock.nanoseconds(ticks),
-                nanoseconds,
-                "{resolution} {ticks}"
-            );
+            assert_eq!(clock.nanoseconds(ticks), nanoseconds, "{resolution} {ticks}");
         }
     }
 }

@@ -73,11 +73,9 @@ impl Codec {
                 decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
                 Box::new(decoder)
             }
-            Codec::Xz => Box::new(lzma_rust2::XzReader::new_mem_limit(
-                from,
-                true,
-                MAX_XZ_MEMORY_KIB,
-            )),
+            Codec::Xz => {
+                Box::new(lzma_rust2::XzReader::new_mem_limit(from, true, MAX_XZ_MEMORY_KIB))
+            }
             Codec::Bzip2 => Box::new(bzip2::bufread::MultiBzDecoder::new(from)),
             Codec::Lz4 => Box::new(Lz4Frames {
                 decoder: lz4_flex::frame::FrameDecoder::new(Lz4Input(from)),

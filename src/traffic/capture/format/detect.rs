@@ -65,11 +65,8 @@ impl Format {
             | [0x34, 0xcd, 0xb2, 0xa1] => Some(Format::Pcap),
             [0x0a, 0x0d, 0x0d, 0x0a] => {
                 // The byte-order magic distinguishes it from text that starts with blank lines.
-                matches!(
-                    prefix.get(8..12)?,
-                    [0x1a, 0x2b, 0x3c, 0x4d] | [0x4d, 0x3c, 0x2b, 0x1a]
-                )
-                .then_some(Format::Pcapng)
+                matches!(prefix.get(8..12)?, [0x1a, 0x2b, 0x3c, 0x4d] | [0x4d, 0x3c, 0x2b, 0x1a])
+                    .then_some(Format::Pcapng)
             }
             _ => None,
         }

@@ -23,10 +23,7 @@ impl<'a> Options<'a> {
     /// The options that start at offset `at` of `block`.
     #[inline]
     pub(super) fn new(block: &'a [u8], at: usize, big_endian: bool) -> Options<'a> {
-        Options {
-            bytes: block.get(at..).unwrap_or_default(),
-            big_endian,
-        }
+        Options { bytes: block.get(at..).unwrap_or_default(), big_endian }
     }
 
     /// Whether the block is too short to hold an option.
@@ -73,9 +70,7 @@ impl<'a> Options<'a> {
             false => u64::from_le_bytes,
         });
         // Some writers store all ones for a count that they do not know.
-        counts
-            .filter(|&n| n != u64::MAX)
-            .fold(0, u64::saturating_add)
+        counts.filter(|&n| n != u64::MAX).fold(0, u64::saturating_add)
     }
 
     fn texts(self, wanted: OptionCode) -> impl Iterator<Item = String> {

@@ -62,11 +62,7 @@ impl PcapLayout {
         Some(PcapLayout {
             big_endian: header.is_bigendian(),
             is_modified: is_modified_be || header.is_modified_format(),
-            unit: if header.is_nanosecond_precision() {
-                1
-            } else {
-                1000
-            },
+            unit: if header.is_nanosecond_precision() { 1 } else { 1000 },
             snap_len: header.snaplen,
             // The upper bits give the FCS length, which is not needed: IP has its own length field.
             link: LinkType(header.network.0 as u16),
@@ -116,8 +112,7 @@ impl PcapLayout {
     /// Length of a record, including its header.
     #[inline]
     pub(crate) fn record_len(self, header: &RecordHeader) -> usize {
-        self.header_len()
-            .saturating_add(header.captured_len as usize)
+        self.header_len().saturating_add(header.captured_len as usize)
     }
 
     /// Whether a record can be accepted without inspecting what follows it.

@@ -121,21 +121,14 @@ impl Section {
             [0x4d, 0x3c, 0x2b, 0x1a] => false,
             _ => return None,
         };
-        Some(Section {
-            at,
-            big_endian,
-            interfaces: Mutex::default(),
-        })
+        Some(Section { at, big_endian, interfaces: Mutex::default() })
     }
 
     /// Reads the type and length at the start of `bytes`, so that the length can be checked before
     /// the block is parsed.
     #[inline]
     pub(crate) fn header(&self, bytes: &[u8]) -> Option<BlockHeader> {
-        Some(BlockHeader {
-            block_type: self.u32_at(bytes, 0)?,
-            len: self.u32_at(bytes, 4)?,
-        })
+        Some(BlockHeader { block_type: self.u32_at(bytes, 0)?, len: self.u32_at(bytes, 4)? })
     }
 
     /// Reads a 32-bit field in the section's byte order.
@@ -176,10 +169,9 @@ impl Section {
                 Block::Packet(PacketBlock::simple(spb.origlen, spb.data.get(..len)?))
             }
             ParsedBlock::NameResolution(nrb) => Block::HostNames(host_names(&nrb)?),
-            ParsedBlock::DecryptionSecrets(dsb) => Block::Secrets {
-                kind: dsb.secrets_type.0,
-                len: dsb.secrets_len,
-            },
+            ParsedBlock::DecryptionSecrets(dsb) => {
+                Block::Secrets { kind: dsb.secrets_type.0, len: dsb.secrets_len }
+            }
             ParsedBlock::InterfaceStatistics(isb) => Block::Statistics {
                 interface: isb.if_id,
                 n_dropped: Options::new(block, STATISTICS_OPTIONS_AT, self.big_endian).n_dropped(),
@@ -258,9 +250,7 @@ impl Section {
     }
 
     fn interfaces(&self) -> MutexGuard<'_, Vec<(u64, Interface)>> {
-        self.interfaces
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        self.interfaces.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -268,20 +258,12 @@ impl Interface {
     /// Takes the clock from the options of the description `block`.
     pub(super) fn new(section: &Section, link: LinkType, snap_len: u32, block: &[u8]) -> Interface {
         let options = section.interface_options(block);
-        Interface {
-            link,
-            snap_len,
-            clock: Clock::from_options(options.iter(), section.big_endian),
-        }
+        Interface { link, snap_len, clock: Clock::from_options(options.iter(), section.big_endian) }
     }
 
     /// Stands in for an unreadable description, which still uses up an interface id.
     pub(super) fn placeholder() -> Interface {
-        Interface {
-            link: LinkType(u16::MAX),
-            snap_len: 0,
-            clock: Clock::default(),
-        }
+        Interface { link: LinkType(u16::MAX), snap_len: 0, clock: Clock::default() }
     }
 
     /// Converts a packet timestamp to nanoseconds since the Unix epoch.
@@ -320,12 +302,12 @@ fn host_names(block: &NameResolutionBlock<'_>) -> Option<Vec<(IpAddr, String)>> 
 /// Splits an IPv4 or IPv6 name record into its address and its NUL-separated names.
 pub(super) fn split_name_record(kind: NameRecordType, value: &[u8]) -> Option<(IpAddr, &[u8])> {
     match kind {
-        NameRecordType::Ipv4 => value
-            .split_first_chunk::<4>()
-            .map(|(v4, names)| ((*v4).into(), names)),
-        NameRecordType::Ipv6 => value
-            .split_first_chunk::<16>()
-            .map(|(v6, names)| ((*v6).into(), names)),
+        NameRecordType::Ipv4 => {
+            value.split_first_chunk::<4>().map(|(v4, names)| ((*v4).into(), names))
+        }
+        NameRecordType::Ipv6 => {
+            value.split_first_chunk::<16>().map(|(v6, names)| ((*v6).into(), names))
+        }
         _ => None,
     }
 }

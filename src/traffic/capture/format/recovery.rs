@@ -141,10 +141,7 @@ pub(crate) fn salvage_packet<'a>(
             let original_len = field(8)?;
             let capacity = body_end.saturating_sub(SIMPLE_PACKET_DATA_AT);
             let len = section.simple_packet_len(original_len, capacity);
-            return Some(PacketBlock::simple(
-                original_len,
-                data(SIMPLE_PACKET_DATA_AT, len)?,
-            ));
+            return Some(PacketBlock::simple(original_len, data(SIMPLE_PACKET_DATA_AT, len)?));
         }
         _ => return None,
     };
@@ -162,12 +159,7 @@ pub(crate) fn salvage_packet<'a>(
 
 fn salvage_interface(section: &Section, block: &[u8]) -> Option<Interface> {
     let link = LinkType(first_u16(section, section.u32_at(block, 8)?));
-    Some(Interface::new(
-        section,
-        link,
-        section.u32_at(block, 12)?,
-        block,
-    ))
+    Some(Interface::new(section, link, section.u32_at(block, 12)?, block))
 }
 
 fn salvage_secrets(section: &Section, block: &[u8]) -> Option<Block<'static>> {

@@ -29,13 +29,7 @@ pub(crate) struct BatchFraming {
 
 impl BatchFraming {
     pub(crate) fn new(limit: Limit) -> BatchFraming {
-        BatchFraming {
-            limit,
-            window: Vec::new(),
-            len: 0,
-            valid_end: 0,
-            zeros: 0,
-        }
+        BatchFraming { limit, window: Vec::new(), len: 0, valid_end: 0, zeros: 0 }
     }
 
     /// Scans the next bytes of the segment.
@@ -57,8 +51,7 @@ impl BatchFraming {
         } else if (1..=start).contains(&self.valid_end) {
             self.zeros = (self.zeros + bytes.len() as u64).min(PREALLOCATED);
         }
-        self.window
-            .drain(..self.window.len().saturating_sub(HEADER_LEN - 1));
+        self.window.drain(..self.window.len().saturating_sub(HEADER_LEN - 1));
     }
 
     /// Once the limit is exceeded: where the invalid data starts, and the message.
@@ -78,10 +71,7 @@ fn batch_len(header: &[u8; HEADER_LEN]) -> Option<u64> {
     let &[0, 0, _, _, _, _, _, _, a, b, c, d, ..] = header else {
         return None;
     };
-    let is_known = matches!(
-        header,
-        [.., 2, _, _, _, _, 0] | [.., 0 | 1, 0..16, _, _, _, _]
-    );
+    let is_known = matches!(header, [.., 2, _, _, _, _, 0] | [.., 0 | 1, 0..16, _, _, _, _]);
     let len = u32::from_be_bytes([a, b, c, d]);
     (is_known && LENGTHS.contains(&len)).then(|| LOG_OVERHEAD + u64::from(len))
 }

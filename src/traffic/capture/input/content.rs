@@ -27,11 +27,7 @@ impl Input {
     /// The input that an argument names: `-` is standard input.
     pub fn named(name: impl Into<PathBuf>) -> Input {
         let path = name.into();
-        if path.as_os_str() == "-" {
-            Input::Stdin
-        } else {
-            Input::File(path)
-        }
+        if path.as_os_str() == "-" { Input::Stdin } else { Input::File(path) }
     }
 
     fn name(&self) -> String {
@@ -71,10 +67,7 @@ impl Content {
             Input::File(path) | Input::Found(path) => path,
             Input::Stdin => return Content::live(name, io::stdin(), scheduler),
         };
-        let failed = |source| Error::Open {
-            name: name.clone(),
-            source,
-        };
+        let failed = |source| Error::Open { name: name.clone(), source };
         let file = File::open(path).map_err(failed)?;
         let metadata = file.metadata().map_err(failed)?;
         if metadata.is_dir() {
@@ -91,10 +84,7 @@ impl Content {
         if Codec::detect(map.bytes()).is_some() {
             return Content::spool(name, file, scheduler, SpoolMode::Queued(rank));
         }
-        Ok(Content {
-            file: Some(file),
-            ..Content::mapped(name, map)
-        })
+        Ok(Content { file: Some(file), ..Content::mapped(name, map) })
     }
 
     pub(crate) fn from_file(name: String, file: &File) -> Result<Content, Error> {
@@ -152,28 +142,14 @@ impl Content {
         from.by_ref()
             .take(DETECTION_LEN)
             .read_to_end(&mut prefix)
-            .map_err(|source| Error::Read {
-                name: name.clone(),
-                at: 0,
-                source,
-            })?;
+            .map_err(|source| Error::Read { name: name.clone(), at: 0, source })?;
         let codec = Codec::detect(&prefix);
         let from = io::Cursor::new(prefix).chain(from);
-        let (map, progress) =
-            SpoolProgress::start(from, codec, scheduler, mode).map_err(|source| Error::Spool {
-                name: name.clone(),
-                source,
-            })?;
+        let (map, progress) = SpoolProgress::start(from, codec, scheduler, mode)
+            .map_err(|source| Error::Spool { name: name.clone(), source })?;
         progress.wait_for(DETECTION_LEN);
-        let content = Content {
-            name,
-            map,
-            progress,
-            codec,
-            is_live: false,
-            is_spooled: true,
-            file: None,
-        };
+        let content =
+            Content { name, map, progress, codec, is_live: false, is_spooled: true, file: None };
         // A live capture must not wait for more than its header.
         if Format::detect(content.available()).is_none() {
             content.progress.wait_for(SNIFF_LEN);
@@ -184,9 +160,7 @@ impl Content {
     /// The bytes that have arrived so far.
     pub(crate) fn available(&self) -> &[u8] {
         let bytes = self.map.bytes();
-        bytes
-            .get(..self.progress.filled() as usize)
-            .unwrap_or(bytes)
+        bytes.get(..self.progress.filled() as usize).unwrap_or(bytes)
     }
 
     /// Waits for the end of the input. Returns its bytes, and why it ended early if it did.
@@ -208,21 +182,16 @@ impl Content {
         let failure = self.take_failure();
         let failure = failure.filter(|_| (prefix.len() as u64) < SNIFF_LEN);
         match (failure, self.codec) {
-            (Some(SpoolFailure::Decompress(source)), Some(codec)) => Error::Decompress {
-                name,
-                kind: codec.name(),
-                source,
-            },
+            (Some(SpoolFailure::Decompress(source)), Some(codec)) => {
+                Error::Decompress { name, kind: codec.name(), source }
+            }
             (Some(SpoolFailure::Spool(source)), _) => Error::Spool { name, source },
             (Some(SpoolFailure::Read(source) | SpoolFailure::Decompress(source)), _) => {
                 let at = prefix.len() as u64;
                 Error::Read { name, at, source }
             }
             (None, _) if prefix.is_empty() => Error::Empty { name },
-            (None, _) => Error::NotCapture {
-                name,
-                found: LeadingBytes::new(prefix),
-            },
+            (None, _) => Error::NotCapture { name, found: LeadingBytes::new(prefix) },
         }
     }
 

@@ -51,10 +51,7 @@ pub struct FoundInputs {
 
 impl From<&[Input]> for FoundInputs {
     fn from(inputs: &[Input]) -> FoundInputs {
-        FoundInputs {
-            inputs: inputs.to_vec(),
-            left_out: Vec::new(),
-        }
+        FoundInputs { inputs: inputs.to_vec(), left_out: Vec::new() }
     }
 }
 
@@ -75,10 +72,7 @@ impl Finder {
             Some(text) if is_pattern(text) => Argument::Pattern(text.to_owned()),
             _ => Argument::Input(Input::File(path.clone())),
         };
-        Finder {
-            targets: arguments.iter().map(name).collect(),
-            known: HashMap::new(),
-        }
+        Finder { targets: arguments.iter().map(name).collect(), known: HashMap::new() }
     }
 
     /// Lists all inputs in argument order, sorted by name within a directory or pattern.
@@ -102,23 +96,16 @@ impl Finder {
                     Ok(true) => found.inputs.push(Input::Found(path)),
                     Ok(false) if is_bookmark_file(&path) => {}
                     Ok(false) => n_others += 1,
-                    Err(source) => found.left_out.push(Error::Open {
-                        name: path.display().to_string(),
-                        source,
-                    }),
+                    Err(source) => found
+                        .left_out
+                        .push(Error::Open { name: path.display().to_string(), source }),
                 }
             }
             if found.inputs.len() == n_before {
-                return Err(Error::NothingFound {
-                    name: label,
-                    n_others,
-                });
+                return Err(Error::NothingFound { name: label, n_others });
             }
             if n_others > 0 {
-                found.left_out.push(Error::Others {
-                    name: label,
-                    n_others,
-                });
+                found.left_out.push(Error::Others { name: label, n_others });
             }
         }
         Ok(found)
@@ -175,10 +162,7 @@ impl Argument {
             Argument::Input(_) => return Ok(Default::default()),
             Argument::Directory(dir) => {
                 let name = dir.display().to_string();
-                let failed = |source| Error::Open {
-                    name: name.clone(),
-                    source,
-                };
+                let failed = |source| Error::Open { name: name.clone(), source };
                 let entries = fs::read_dir(dir).map_err(failed)?;
                 let paths = entries.map(|entry| Ok(entry?.path()));
                 let paths = paths.collect::<io::Result<_>>().map_err(failed)?;
@@ -214,8 +198,7 @@ fn read_prefix(path: &Path, len: u64) -> io::Result<(Vec<u8>, File)> {
 
 /// Whether a file holds the TUI's bookmarks for another file.
 fn is_bookmark_file(path: &Path) -> bool {
-    path.extension()
-        .is_some_and(|extension| extension == BOOKMARKS_EXTENSION)
+    path.extension().is_some_and(|extension| extension == BOOKMARKS_EXTENSION)
         && path.with_extension("").is_file()
 }
 
@@ -227,10 +210,7 @@ pub(crate) fn ensure_followable(path: &Path) -> Result<(), Error> {
     };
     let name = path.display().to_string();
     match (Codec::detect(&prefix), ArchiveFormat::detect(&prefix)) {
-        (Some(codec), _) => Err(Error::FollowCompressed {
-            name,
-            kind: codec.name(),
-        }),
+        (Some(codec), _) => Err(Error::FollowCompressed { name, kind: codec.name() }),
         (None, Some(_)) => Err(Error::Refused {
             name,
             why: "an archive, which cannot be followed; read it without --follow",
@@ -243,9 +223,8 @@ pub(crate) fn ensure_followable(path: &Path) -> Result<(), Error> {
 mod tests {
     use super::*;
 
-    const FILE_HEADER: [u8; 24] = [
-        0xd4, 0xc3, 0xb2, 0xa1, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 0, 0, 1, 0, 0, 0,
-    ];
+    const FILE_HEADER: [u8; 24] =
+        [0xd4, 0xc3, 0xb2, 0xa1, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 0, 0, 1, 0, 0, 0];
 
     #[test]
     fn finds_captures_by_content() {
@@ -275,18 +254,10 @@ mod tests {
         let found = Finder::new(std::slice::from_ref(&pattern)).find().unwrap();
         assert_eq!(found.inputs, [Input::File(pattern)]);
         let empty = tempfile::tempdir().unwrap();
-        let error = Finder::new(&[empty.path().join("*.pcap")])
-            .find()
-            .unwrap_err();
-        assert!(
-            error.to_string().ends_with("no packet captures found"),
-            "{error}"
-        );
+        let error = Finder::new(&[empty.path().join("*.pcap")]).find().unwrap_err();
+        assert!(error.to_string().ends_with("no packet captures found"), "{error}");
         let invalid = Finder::new(&[empty.path().join("a[")]).find().unwrap_err();
-        assert!(
-            invalid.to_string().contains("is not a valid pattern"),
-            "{invalid}"
-        );
+        assert!(invalid.to_string().contains("is not a valid pattern"), "{invalid}");
     }
 
     #[test]

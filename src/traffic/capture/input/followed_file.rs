@@ -57,9 +57,7 @@ impl FollowedFile {
 
     /// Number of bytes appended after reading stopped.
     pub(crate) fn n_unread(&self) -> u64 {
-        self.last_len
-            .get()
-            .map_or(0, |&then| self.len().saturating_sub(then))
+        self.last_len.get().map_or(0, |&then| self.len().saturating_sub(then))
     }
 
     /// Opens a reader that blocks at the end of the file until more is written.
@@ -107,9 +105,9 @@ impl Read for TailReader {
             }
             if self.n_final_polls > MAX_FINAL_POLLS {
                 return match is_replaced {
-                    true => Err(io::Error::other(
-                        "the file was replaced by another of the same name",
-                    )),
+                    true => {
+                        Err(io::Error::other("the file was replaced by another of the same name"))
+                    }
                     false => {
                         self.followed.last_len.get_or_init(|| self.at);
                         Ok(0)

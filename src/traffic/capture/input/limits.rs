@@ -8,16 +8,12 @@ use std::{env, fmt, io};
 
 /// Consecutive bytes that are not a packet record, block or record batch. Real damage is a torn
 /// write or a few disk blocks; scanning this much takes a fraction of a second.
-pub(crate) const INVALID_BYTES: Limit = Limit {
-    variable: "KAFSCOPE_MAX_INVALID_BYTES",
-    bytes: 64 << 20,
-};
+pub(crate) const INVALID_BYTES: Limit =
+    Limit { variable: "KAFSCOPE_MAX_INVALID_BYTES", bytes: 64 << 20 };
 
 /// All temporary files of one capture together.
-pub(crate) const SPOOL_BYTES: Limit = Limit {
-    variable: "KAFSCOPE_MAX_SPOOL_BYTES",
-    bytes: 64 << 30,
-};
+pub(crate) const SPOOL_BYTES: Limit =
+    Limit { variable: "KAFSCOPE_MAX_SPOOL_BYTES", bytes: 64 << 30 };
 
 const UNITS: [(&str, u32); 4] = [("T", 40), ("G", 30), ("M", 20), ("K", 10)];
 
@@ -44,10 +40,7 @@ impl Limit {
 
     /// The message for too much of `what`.
     pub(crate) fn exceeded(self, what: &str) -> String {
-        format!(
-            "more than {self} of {what}; set {} to raise the limit",
-            self.variable
-        )
+        format!("more than {self} of {what}; set {} to raise the limit", self.variable)
     }
 }
 
@@ -59,10 +52,7 @@ impl fmt::Display for Limit {
 
 /// A size in the largest binary unit that divides it.
 pub(crate) fn size_text(bytes: u64) -> String {
-    match UNITS
-        .iter()
-        .find(|(_, shift)| bytes.trailing_zeros() >= *shift)
-    {
+    match UNITS.iter().find(|(_, shift)| bytes.trailing_zeros() >= *shift) {
         Some((unit, shift)) => format!("{} {unit}iB", bytes >> shift),
         None => format!("{bytes} bytes"),
     }
@@ -71,10 +61,7 @@ pub(crate) fn size_text(bytes: u64) -> String {
 /// Parses a positive size with an optional binary unit: `4096`, `500M`, `2GiB`.
 pub(crate) fn parse_size(text: &str) -> Option<u64> {
     let text = text.trim().to_ascii_uppercase();
-    let text = text
-        .strip_suffix("IB")
-        .or(text.strip_suffix('B'))
-        .unwrap_or(&text);
+    let text = text.strip_suffix("IB").or(text.strip_suffix('B')).unwrap_or(&text);
     let (digits, shift) = UNITS
         .iter()
         .find_map(|&(unit, shift)| Some((text.strip_suffix(unit)?, shift)))
@@ -91,8 +78,7 @@ pub(crate) struct LimitReport(Arc<OnceLock<String>>);
 impl LimitReport {
     /// Records that a limit truncated `input`.
     pub(crate) fn record(&self, input: &str, cause: &dyn fmt::Display) {
-        self.0
-            .get_or_init(|| format!("{input} was not read completely: {cause}"));
+        self.0.get_or_init(|| format!("{input} was not read completely: {cause}"));
     }
 
     /// Which input was truncated and why; `None` if no limit has been exceeded so far.

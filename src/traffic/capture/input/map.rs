@@ -104,10 +104,7 @@ pub(crate) struct Window {
 impl Window {
     /// The first `len` bytes of `map`.
     pub(crate) fn new(map: Map, len: usize) -> Window {
-        Window {
-            map: Arc::new(map),
-            range: 0..len,
-        }
+        Window { map: Arc::new(map), range: 0..len }
     }
 
     /// The `len` bytes at offset `at`, or fewer if the window ends first.

@@ -39,10 +39,7 @@ impl MappedFile {
     /// The file cannot be opened, read or decompressed.
     pub fn read_prefix(path: &Path, len: u64) -> io::Result<Vec<u8>> {
         let mut prefix = Vec::new();
-        match MappedFile::decoder(path)?
-            .take(len)
-            .read_to_end(&mut prefix)
-        {
+        match MappedFile::decoder(path)?.take(len).read_to_end(&mut prefix) {
             // Later damage is reported when the file is opened.
             Err(error) if prefix.is_empty() => Err(error),
             _ => Ok(prefix),
@@ -68,10 +65,7 @@ impl MappedFile {
     /// The path is not a regular file, or cannot be opened, decompressed or mapped.
     pub fn open(path: &Path) -> Result<MappedFile, Error> {
         let name = path.display().to_string();
-        let failed = |source| Error::Open {
-            name: name.clone(),
-            source,
-        };
+        let failed = |source| Error::Open { name: name.clone(), source };
         let file = File::open(path).map_err(failed)?;
         let metadata = file.metadata().map_err(failed)?;
         if !metadata.is_file() {
@@ -80,11 +74,9 @@ impl MappedFile {
         let map = Map::new(&file, metadata.len()).map_err(failed)?;
         match Codec::detect(map.bytes()) {
             Some(codec) => MappedFile::decompress(&name, file, codec),
-            None => Ok(MappedFile {
-                len: map.bytes().len(),
-                map,
-                limit_report: LimitReport::default(),
-            }),
+            None => {
+                Ok(MappedFile { len: map.bytes().len(), map, limit_report: LimitReport::default() })
+            }
         }
     }
 
@@ -99,15 +91,9 @@ impl MappedFile {
 
     /// Decompresses a log segment into a temporary file, up to its end or a limit.
     fn decompress(name: &str, file: File, codec: Codec) -> Result<MappedFile, Error> {
-        let spooling = |source| Error::Spool {
-            name: name.to_owned(),
-            source,
-        };
-        let decompressing = |source| Error::Decompress {
-            name: name.to_owned(),
-            kind: codec.name(),
-            source,
-        };
+        let spooling = |source| Error::Spool { name: name.to_owned(), source };
+        let decompressing =
+            |source| Error::Decompress { name: name.to_owned(), kind: codec.name(), source };
         let mut spool = temporary_file().map_err(spooling)?;
         let mut quota =
             SpoolQuota::new("compressed input is", Default::default()).map_err(spooling)?;
@@ -167,8 +153,7 @@ impl MappedFile {
         let chunk_of = |at: usize| at / RELEASE_CHUNK_LEN;
         if chunk_of(before) < chunk_of(at) {
             let from = chunk_of(before) * RELEASE_CHUNK_LEN;
-            self.map
-                .release(from, chunk_of(at) * RELEASE_CHUNK_LEN - from);
+            self.map.release(from, chunk_of(at) * RELEASE_CHUNK_LEN - from);
         }
     }
 }

@@ -57,15 +57,8 @@ impl InputFiles {
 
     fn resolve(&self) -> impl Iterator<Item = Input> {
         // An argument that cannot be resolved is reported when it is opened.
-        let found = self
-            .captures
-            .chunks(1)
-            .filter_map(|path| Finder::new(path).find().ok());
-        let auxiliary = self
-            .auxiliary
-            .iter()
-            .flat_map(walkdir::WalkDir::new)
-            .flatten();
+        let found = self.captures.chunks(1).filter_map(|path| Finder::new(path).find().ok());
+        let auxiliary = self.auxiliary.iter().flat_map(walkdir::WalkDir::new).flatten();
         let auxiliary = auxiliary.map(|entry| Input::File(entry.into_path()));
         found.flat_map(|found| found.inputs).chain(auxiliary)
     }

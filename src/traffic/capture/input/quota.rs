@@ -41,10 +41,7 @@ impl SpoolQuota {
     /// Shortens a read buffer to what the limit still allows. One byte always remains, to
     /// distinguish the end of the input from an excess.
     pub(crate) fn clamp<'b>(&self, buffer: &'b mut [u8]) -> &'b mut [u8] {
-        let left = self
-            .limit
-            .bytes
-            .saturating_sub(self.spooled.load(Ordering::Relaxed));
+        let left = self.limit.bytes.saturating_sub(self.spooled.load(Ordering::Relaxed));
         let len = left.max(1).min(buffer.len() as u64);
         buffer.get_mut(..len as usize).unwrap_or_default()
     }

@@ -86,11 +86,8 @@ impl SharedReadahead {
         if at + distance < mapped {
             return false;
         }
-        let end_of = |from: usize| {
-            from.saturating_add(WINDOW_LEN)
-                .min(source.filled().0 as usize)
-                & !0xfff
-        };
+        let end_of =
+            |from: usize| from.saturating_add(WINDOW_LEN).min(source.filled().0 as usize) & !0xfff;
         let from = mapped.max(at & !0xfff);
         if end_of(from) <= from {
             return false;
@@ -98,12 +95,7 @@ impl SharedReadahead {
         source.check_length();
         let end = end_of(from);
         let order = Ordering::Relaxed;
-        if end <= from
-            || self
-                .mapped
-                .compare_exchange(mapped, end, order, order)
-                .is_err()
-        {
+        if end <= from || self.mapped.compare_exchange(mapped, end, order, order).is_err() {
             return false;
         }
         if let Some(release_from) = from.checked_sub(RETAINED_LEN) {

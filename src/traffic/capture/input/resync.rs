@@ -31,10 +31,7 @@ pub(crate) enum Scan {
 
 impl Resync {
     pub(crate) fn new(limit: Limit) -> Resync {
-        Resync {
-            limit,
-            progress: Mutex::new((0, 1)),
-        }
+        Resync { limit, progress: Mutex::new((0, 1)) }
     }
 
     /// Scans `rest`, the input from `offset` on. `is_start` tests a position and returns `None`

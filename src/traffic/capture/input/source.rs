@@ -123,17 +123,12 @@ impl Source {
         scheduler: &Arc<SpoolScheduler>,
     ) -> Result<Source, Error> {
         let name = followed.name();
-        let reader = followed.reader().map_err(|source| Error::Open {
-            name: name.clone(),
-            source,
-        })?;
+        let reader =
+            followed.reader().map_err(|source| Error::Open { name: name.clone(), source })?;
         let mut source = Source::new(Content::live(name.clone(), reader, scheduler)?, scheduler)?;
         source.followed = Some(Arc::clone(followed));
         match source.codec {
-            Some(codec) => Err(Error::FollowCompressed {
-                name,
-                kind: codec.name(),
-            }),
+            Some(codec) => Err(Error::FollowCompressed { name, kind: codec.name() }),
             None => Ok(source),
         }
     }
@@ -217,14 +212,10 @@ impl Source {
     pub(crate) fn failure(&self) -> Option<CaptureWarning> {
         match &*self.progress.end() {
             Some(SpoolEnd::Failed(SpoolFailure::Decompress(error))) => {
-                Some(CaptureWarning::Decompression {
-                    message: error.to_string(),
-                })
+                Some(CaptureWarning::Decompression { message: error.to_string() })
             }
             Some(SpoolEnd::Failed(SpoolFailure::Read(error) | SpoolFailure::Spool(error))) => {
-                Some(CaptureWarning::Read {
-                    message: error.to_string(),
-                })
+                Some(CaptureWarning::Read { message: error.to_string() })
             }
             _ => None,
         }
@@ -277,8 +268,7 @@ impl Source {
         let Some(spool) = self.map.spool().filter(|_| offset != Some(0)) else {
             return;
         };
-        self.discarded_header
-            .get_or_init(|| PcapLayout::parse(self.bytes_from(0)));
+        self.discarded_header.get_or_init(|| PcapLayout::parse(self.bytes_from(0)));
         match offset {
             Some(offset) => spool.discard_before(offset),
             None => return spool.close(),
@@ -299,10 +289,7 @@ impl Source {
         let filled = self.progress.filled() as usize;
         let bytes = self.map.bytes();
         let available = bytes.get(..filled).unwrap_or(bytes);
-        usize::try_from(offset)
-            .ok()
-            .and_then(|offset| available.get(offset..))
-            .unwrap_or_default()
+        usize::try_from(offset).ok().and_then(|offset| available.get(offset..)).unwrap_or_default()
     }
 
     /// Detects that another process has truncated the file, since pages past the new end must not
@@ -428,9 +415,6 @@ mod tests {
         file.as_file().set_len(5000).unwrap();
         source.check_length();
         assert_eq!(source.bytes_from(4990).len(), 10);
-        assert!(matches!(
-            source.failure(),
-            Some(CaptureWarning::Read { .. })
-        ));
+        assert!(matches!(source.failure(), Some(CaptureWarning::Read { .. })));
     }
 }

@@ -89,12 +89,7 @@ impl SpoolScheduler {
     /// Creates a scheduler for `n` finite inputs, such as the members of an archive. They share the
     /// capture's size limit and limit report.
     pub(crate) fn without_window(&self, n: usize) -> Arc<SpoolScheduler> {
-        SpoolScheduler::sharing(
-            n,
-            None,
-            Arc::clone(&self.spooled),
-            self.limit_report.clone(),
-        )
+        SpoolScheduler::sharing(n, None, Arc::clone(&self.spooled), self.limit_report.clone())
     }
 
     pub(super) fn quota(&self, subject: &'static str) -> io::Result<SpoolQuota> {
@@ -108,10 +103,7 @@ impl SpoolScheduler {
         limit_report: LimitReport,
     ) -> Arc<Self> {
         Arc::new(SpoolScheduler {
-            state: Mutex::new(Slots {
-                n_free: MAX_CONCURRENT,
-                waiting: BTreeSet::new(),
-            }),
+            state: Mutex::new(Slots { n_free: MAX_CONCURRENT, waiting: BTreeSet::new() }),
             freed: Condvar::new(),
             window,
             n_inputs,
@@ -125,9 +117,7 @@ impl SpoolScheduler {
         state.waiting.insert(rank);
         let mut state = self
             .freed
-            .wait_while(state, |state| {
-                state.n_free == 0 || state.waiting.first() != Some(&rank)
-            })
+            .wait_while(state, |state| state.n_free == 0 || state.waiting.first() != Some(&rank))
             .unwrap_or_else(PoisonError::into_inner);
         state.waiting.remove(&rank);
         state.n_free -= 1;

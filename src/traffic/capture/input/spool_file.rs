@@ -17,11 +17,7 @@ use crate::files::{in_temporary_directory, temporary_file};
 use crate::platform::CAN_MAP_BEYOND_END;
 
 /// Where the file must be as long as its map, the unused part takes space.
-const FIRST_MAP_LEN: u64 = if CAN_MAP_BEYOND_END {
-    16 << 20
-} else {
-    1 << 20
-};
+const FIRST_MAP_LEN: u64 = if CAN_MAP_BEYOND_END { 16 << 20 } else { 1 << 20 };
 
 /// Enough for any offset.
 const MAX_MAPS: usize = 32;
@@ -112,10 +108,7 @@ impl SpoolFile {
             if let Some(n_repeated) = overlap.and_then(|overlap| overlap.checked_sub(at))
                 && end >= ring_len
             {
-                write_at(
-                    ring_len + at,
-                    part.get(..n_repeated as usize).unwrap_or(part),
-                )?;
+                write_at(ring_len + at, part.get(..n_repeated as usize).unwrap_or(part))?;
             }
             self.end.store(end + part.len() as u64, Ordering::Release);
             bytes = rest;
@@ -191,20 +184,13 @@ impl SpoolFile {
 
     fn position(&self, offset: u64) -> usize {
         let ring_len = self.ring_len();
-        (if offset < ring_len {
-            offset
-        } else {
-            offset % ring_len
-        }) as usize
+        (if offset < ring_len { offset } else { offset % ring_len }) as usize
     }
 
     /// The maps, longest first.
     fn maps(&self) -> impl Iterator<Item = &Map> {
         let maps = self.maps.get(..self.n_maps.load(Ordering::Acquire));
-        maps.unwrap_or_default()
-            .iter()
-            .rev()
-            .filter_map(OnceLock::get)
+        maps.unwrap_or_default().iter().rev().filter_map(OnceLock::get)
     }
 
     fn writer(&self) -> MutexGuard<'_, Option<(File, SpoolQuota)>> {

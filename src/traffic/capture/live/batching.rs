@@ -20,21 +20,13 @@ pub(super) struct BatchingReader<R> {
 
 impl BatchingReader<Arc<File>> {
     pub(super) fn of_pipe(pipe: Arc<File>) -> Self {
-        BatchingReader {
-            may_pause: platform::enlarge_pipe(&pipe),
-            from: pipe,
-            was_emptied: false,
-        }
+        BatchingReader { may_pause: platform::enlarge_pipe(&pipe), from: pipe, was_emptied: false }
     }
 }
 
 impl BatchingReader<QueueReader> {
     pub(super) fn of_queue(from: QueueReader) -> Self {
-        BatchingReader {
-            from,
-            may_pause: true,
-            was_emptied: false,
-        }
+        BatchingReader { from, may_pause: true, was_emptied: false }
     }
 }
 

@@ -86,9 +86,7 @@ impl CopyFile {
             Part::Packet | Part::Other => {}
         }
         self.len += bytes.len() as u64;
-        self.file
-            .write_all(bytes)
-            .map_err(|error| self.failed(&error))
+        self.file.write_all(bytes).map_err(|error| self.failed(&error))
     }
 
     pub(super) fn flush(&mut self) -> Result<(), String> {
@@ -112,10 +110,7 @@ impl CopyFile {
     }
 
     fn failed(&self, error: &io::Error) -> String {
-        format!(
-            "cannot write {}: {error}",
-            self.path_of(self.number).display()
-        )
+        format!("cannot write {}: {error}", self.path_of(self.number).display())
     }
 }
 
@@ -131,9 +126,7 @@ fn last_number(path: &Path) -> u64 {
         numbers.filter(is_name).max()
     };
     // If the directory cannot be listed, a file that is in the way is still never overwritten.
-    let entries = fs::read_dir(files::directory_of(path))
-        .into_iter()
-        .flatten();
+    let entries = fs::read_dir(files::directory_of(path)).into_iter().flatten();
     entries.flatten().filter_map(number_of).max().unwrap_or(0)
 }
 

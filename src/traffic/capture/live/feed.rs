@@ -49,10 +49,7 @@ impl PacketFeed {
         let packets = BatchingReader::of_queue(packets);
         let (reader, pump): (Box<dyn Read + Send>, _) = match copy {
             None => (Box::new(packets), None),
-            copy => (
-                Box::new(reader),
-                Some(pump::spawn(packets, &spool, copy, &monitor)),
-            ),
+            copy => (Box::new(reader), Some(pump::spawn(packets, &spool, copy, &monitor))),
         };
         let deadline = duration.and_then(|it| Instant::now().checked_add(it));
         let (own_monitor, own_writer) = (monitor.clone(), Arc::clone(&writer));
@@ -76,10 +73,7 @@ impl PacketFeed {
             let _ = pump.map(thread::JoinHandle::join);
             own_monitor.lock().has_ended = true;
         });
-        let capture = LiveCapture {
-            monitor: monitor.clone(),
-            supervisor: Some(supervisor),
-        };
+        let capture = LiveCapture { monitor: monitor.clone(), supervisor: Some(supervisor) };
         let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
         let feed = PacketFeed {
             link,

@@ -76,20 +76,11 @@ impl LiveCapture {
         };
         let monitor = running.monitor.clone();
         let packets = BatchingReader::of_pipe(Arc::clone(&running.packets));
-        let pump = pump::spawn(
-            io::Cursor::new(header).chain(packets),
-            &spool,
-            copy,
-            &monitor,
-        );
-        let deadline = options
-            .duration
-            .and_then(|it| Instant::now().checked_add(it));
+        let pump = pump::spawn(io::Cursor::new(header).chain(packets), &spool, copy, &monitor);
+        let deadline = options.duration.and_then(|it| Instant::now().checked_add(it));
         let capture = LiveCapture {
             monitor,
-            supervisor: Some(thread::spawn(move || {
-                running.supervise(deadline, (&pump, &spool))
-            })),
+            supervisor: Some(thread::spawn(move || running.supervise(deadline, (&pump, &spool)))),
         };
         Ok((capture, reader))
     }
@@ -170,13 +161,7 @@ impl Running {
             drop(group);
             return Err(program.explain_exit(interface, &explanation(log, exit)));
         }
-        let running = Running {
-            program,
-            group,
-            packets,
-            log,
-            monitor,
-        };
+        let running = Running { program, group, packets, log, monitor };
         Ok((running, header))
     }
 

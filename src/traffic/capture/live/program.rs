@@ -149,9 +149,7 @@ fn interfaces() -> Vec<String> {
     const MAX_LISTED: usize = 16;
     let entries = fs::read_dir(Path::new("/sys/class/net")).into_iter();
     let entries = entries.flatten().flatten().filter(|it| it.path().is_dir());
-    let mut names: Vec<String> = entries
-        .flat_map(|it| it.file_name().into_string())
-        .collect();
+    let mut names: Vec<String> = entries.flat_map(|it| it.file_name().into_string()).collect();
     names.sort();
     if names.len() > MAX_LISTED {
         names.clear();
@@ -215,11 +213,7 @@ fn dropped(text: &str) -> Option<u64> {
             let (_, counts) = rest.rsplit_once("': ")?;
             counts.split(['/', ' ']).nth(1)?
         }
-        None => text
-            .split_once(" dropped by kernel")?
-            .0
-            .rsplit(' ')
-            .nth(1)?,
+        None => text.split_once(" dropped by kernel")?.0.rsplit(' ').nth(1)?,
     };
     digits.parse().ok()
 }

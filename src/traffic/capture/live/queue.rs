@@ -42,10 +42,7 @@ pub(crate) struct QueueReader {
 
 pub(super) fn new() -> (QueueWriter, QueueReader) {
     let (queue, taken) = (Arc::<Queue>::default(), Cursor::default());
-    (
-        QueueWriter(Arc::clone(&queue)),
-        QueueReader { queue, taken },
-    )
+    (QueueWriter(Arc::clone(&queue)), QueueReader { queue, taken })
 }
 
 impl Queue {

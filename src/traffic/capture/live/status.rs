@@ -7,14 +7,8 @@ use std::time::Instant;
 /// Where the packets come from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LiveSource {
-    Interface {
-        name: String,
-        program: &'static str,
-        filter: String,
-    },
-    Proxy {
-        listener: SocketAddr,
-    },
+    Interface { name: String, program: &'static str, filter: String },
+    Proxy { listener: SocketAddr },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -96,10 +90,7 @@ impl LiveStatus {
             false => "dropped by the kernel",
         };
         let dropped = packets(self.n_dropped.unwrap_or(0), fate);
-        let skipped = packets(
-            self.n_skipped,
-            "only written to the file, as analysis fell behind",
-        );
+        let skipped = packets(self.n_skipped, "only written to the file, as analysis fell behind");
         let both = dropped.into_iter().chain(skipped);
         both.reduce(|one, other| format!("{one} and {other}"))
     }

@@ -56,10 +56,7 @@ impl Checkpoints {
     /// Adds a checkpoint unless an earlier pass already has.
     pub(super) fn add(&self, checkpoint: Checkpoint) {
         let mut checkpoints = self.checkpoints();
-        if checkpoints
-            .last()
-            .is_none_or(|last| last.number < checkpoint.number)
-        {
+        if checkpoints.last().is_none_or(|last| last.number < checkpoint.number) {
             checkpoints.push(checkpoint);
         }
     }
@@ -78,25 +75,18 @@ impl Checkpoints {
             return (Vec::new(), 0);
         };
         self.checkpoints().retain(|it| it.number >= first.number);
-        self.holds()
-            .retain(|hold| hold.to.is_none_or(|to| to > first.counted));
+        self.holds().retain(|hold| hold.to.is_none_or(|to| to > first.counted));
         let starts = first.files.iter().map(|file| file.header);
         (starts.collect(), first.next_file)
     }
 
     fn checkpoints(&self) -> MutexGuard<'_, Vec<Checkpoint>> {
-        self.checkpoints
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        self.checkpoints.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records that the merge continues without `file` after packet `number`.
     pub(super) fn hold(&self, file: usize, number: u64) {
-        self.holds().push(Hold {
-            file,
-            from: number,
-            to: None,
-        });
+        self.holds().push(Hold { file, from: number, to: None });
         self.holds_any.store(true, Ordering::Release);
     }
 

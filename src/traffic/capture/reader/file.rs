@@ -117,21 +117,16 @@ impl FileReader {
 
     /// Starts at the beginning of a file of which only the first packets are needed.
     pub(super) fn without_readahead() -> FileReader {
-        FileReader {
-            readahead: None,
-            ..FileReader::new(0)
-        }
+        FileReader { readahead: None, ..FileReader::new(0) }
     }
 
     /// Starts at the packet at `record`, to which an earlier reader assigned this number and time.
     pub(super) fn at(source: &Source, record: FileOffset, number: u64, time: i64) -> FileReader {
         let format = match source.format() {
-            Format::Pcap => source
-                .pcap_layout()
-                .map_or(FileFormat::Unknown, FileFormat::Pcap),
-            Format::Pcapng => source
-                .section(record.offset())
-                .map_or(FileFormat::Unknown, FileFormat::Pcapng),
+            Format::Pcap => source.pcap_layout().map_or(FileFormat::Unknown, FileFormat::Pcap),
+            Format::Pcapng => {
+                source.section(record.offset()).map_or(FileFormat::Unknown, FileFormat::Pcapng)
+            }
         };
         FileReader {
             // Without the file or section header, reading has to start at the beginning.

@@ -239,11 +239,7 @@ impl Merge {
         let file = self.next_file;
         (file < capture.n_sources()).then(|| {
             self.next_file += 1;
-            OpenFile {
-                reader: FileReader::new(file),
-                time: i64::MIN,
-                counted: 0,
-            }
+            OpenFile { reader: FileReader::new(file), time: i64::MIN, counted: 0 }
         })
     }
 
@@ -275,11 +271,7 @@ impl Merge {
         self.waiting = None;
         open_file.counted = packet.number_in_file;
         self.current = Some(open_file);
-        Packet {
-            number,
-            record: FileOffset::numbered(number),
-            ..packet
-        }
+        Packet { number, record: FileOffset::numbered(number), ..packet }
     }
 
     /// Adds a checkpoint before the next packet, and returns the number of that.

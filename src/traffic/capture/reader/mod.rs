@@ -51,10 +51,7 @@ impl PacketReader {
             }
             (None, None) => Mode::Single(Box::new(FileReader::new(record.file()))),
         };
-        PacketReader {
-            mode,
-            ..PacketReader::default()
-        }
+        PacketReader { mode, ..PacketReader::default() }
     }
 
     /// Starts at the oldest packet that has not been discarded, and keeps it from that.
@@ -78,12 +75,7 @@ impl PacketReader {
                 (number, FileOffset::numbered(number), 0)
             }
         };
-        Horizon {
-            packet,
-            record,
-            time,
-            n_derived: 0,
-        }
+        Horizon { packet, record, time, n_derived: 0 }
     }
 
     /// The fast path: passes packets to `visit`, each with [`PacketReader::bytes_read`] after it,

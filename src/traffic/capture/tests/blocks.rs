@@ -39,19 +39,9 @@ fn reads_comments_and_interface_names() {
         let end = option(0, b"", be);
         let file = [
             section(&[option(1, b"the whole day", be), end.clone()].concat(), be),
-            interface(
-                1,
-                &[option(2, b"eth0\0", be), option(1, b"uplink", be)].concat(),
-                be,
-            ),
+            interface(1, &[option(2, b"eth0\0", be), option(1, b"uplink", be)].concat(), be),
             interface(101, &option(2, b"tun0", be), be),
-            packet(
-                0,
-                1,
-                b"one",
-                &[option(1, b"look here", be), end.clone()].concat(),
-                be,
-            ),
+            packet(0, 1, b"one", &[option(1, b"look here", be), end.clone()].concat(), be),
             packet(1, 2, b"two!", &[], be),
             // A custom option and two comments, without `opt_endofopt`.
             packet(
@@ -74,12 +64,7 @@ fn reads_comments_and_interface_names() {
         while let Step::Packet(packet) = reader.next(&capture) {
             found.push(capture.annotation(packet.header));
         }
-        let text = |texts: &[&str]| {
-            texts
-                .iter()
-                .map(|&text| text.to_owned())
-                .collect::<Vec<_>>()
-        };
+        let text = |texts: &[&str]| texts.iter().map(|&text| text.to_owned()).collect::<Vec<_>>();
         let section = text(&["the whole day"]);
         assert_eq!(
             found,
@@ -103,15 +88,10 @@ fn reads_comments_and_interface_names() {
                 },
             ]
         );
-        let reported: Vec<(u64, CaptureWarning)> = reader
-            .take_notes()
-            .into_iter()
-            .map(|note| (note.packet, note.trouble))
-            .collect();
-        let comment = |text: &str, is_last| CaptureWarning::Comment {
-            text: text.to_owned(),
-            is_last,
-        };
+        let reported: Vec<(u64, CaptureWarning)> =
+            reader.take_notes().into_iter().map(|note| (note.packet, note.trouble)).collect();
+        let comment =
+            |text: &str, is_last| CaptureWarning::Comment { text: text.to_owned(), is_last };
         assert_eq!(
             reported,
             [
@@ -168,10 +148,7 @@ fn reads_host_names() {
         packets(&capture);
         let host = |address: &str| capture.host(address.parse().unwrap());
         assert_eq!(host("10.0.0.1").as_deref(), Some("broker-1"));
-        assert_eq!(
-            host("fdfd:fdfd:fdfd:fdfd:fdfd:fdfd:fdfd:fd01").as_deref(),
-            Some("broker-2")
-        );
+        assert_eq!(host("fdfd:fdfd:fdfd:fdfd:fdfd:fdfd:fdfd:fd01").as_deref(), Some("broker-2"));
         assert_eq!(host("10.0.0.2"), None);
     }
 }
@@ -190,20 +167,14 @@ fn reports_a_mismatched_trailing_length() {
     .concat();
     let (found, warnings) = notes_of(&file);
     assert_eq!(found, [b"one", b"two"]);
-    let expected = CaptureWarning::TwoLengths {
-        block_type: 6,
-        length: 36,
-    };
+    let expected = CaptureWarning::TwoLengths { block_type: 6, length: 36 };
     assert_eq!(warnings, [expected]);
 }
 
 #[test]
 fn resumes_after_garbage() {
     let front = [section(&[], false), interface(1, &[], false)].concat();
-    let (one, two) = (
-        packet(0, 1, b"one", &[], false),
-        packet(0, 2, b"two", &[], false),
-    );
+    let (one, two) = (packet(0, 1, b"one", &[], false), packet(0, 2, b"two", &[], false));
     for garbage in [
         vec![0; 1000],
         vec![0xff; 33],
@@ -223,11 +194,7 @@ fn resumes_after_garbage() {
         assert_eq!(warnings.len(), 1, "{warnings:?}");
     }
     // Another section in the other byte order.
-    let other = [
-        section(&[], true),
-        interface(101, &[], true),
-        packet(0, 5, b"big", &[], true),
-    ];
+    let other = [section(&[], true), interface(101, &[], true), packet(0, 5, b"big", &[], true)];
     let file = [&front[..], &one, &[1; 40], &other.concat()].concat();
     let (found, _) = notes_of(&file);
     assert_eq!(found, [b"one", b"big"]);
@@ -237,13 +204,9 @@ fn resumes_after_garbage() {
 fn skips_but_counts_a_packet_longer_than_its_block() {
     let mut wrong = packet(0, 1, b"one", &[], false);
     wrong[20] = 200;
-    let file = [
-        section(&[], false),
-        interface(1, &[], false),
-        wrong,
-        packet(0, 2, b"two", &[], false),
-    ]
-    .concat();
+    let file =
+        [section(&[], false), interface(1, &[], false), wrong, packet(0, 2, b"two", &[], false)]
+            .concat();
     let (found, notes) = packets(&open(&file));
     assert_eq!((found.len(), found[0].0), (1, 2));
     assert!(matches!(notes[0].trouble, CaptureWarning::BadBlock { .. }));
@@ -258,10 +221,7 @@ fn a_damaged_file_yields_only_bytes_that_it_contains() {
             let mut damaged = file.clone();
             damaged[at] = value;
             let Ok(capture) = Capture::from_bytes(vec![damaged.clone()]) else {
-                assert!(
-                    at < 12,
-                    "only damage to a magic number is fatal, not at {at}"
-                );
+                assert!(at < 12, "only damage to a magic number is fatal, not at {at}");
                 continue;
             };
             let mut reader = PacketReader::new();
@@ -296,29 +256,17 @@ fn a_damaged_file_yields_only_bytes_that_it_contains() {
 #[test]
 fn keeps_a_last_packet_that_is_truncated_after_its_data() {
     for be in [false, true] {
-        let front = [
-            section(&[], be),
-            interface(1, &[], be),
-            packet(0, 1, b"one", &[], be),
-        ]
-        .concat();
+        let front =
+            [section(&[], be), interface(1, &[], be), packet(0, 1, b"one", &[], be)].concat();
         let comment = [option(1, b"look here", be), option(0, b"", be)].concat();
         let short = |number: u16| swap(&number.to_be_bytes(), be);
-        let old = [
-            short(0),
-            short(0),
-            words(&[0, 7, 5, 5], be),
-            padded(b"three"),
-        ];
+        let old = [short(0), short(0), words(&[0, 7, 5, 5], be), padded(b"three")];
         for (last, data_end) in [
             (packet(0, 2, b"three", &[], be), 28 + 5),
             (packet(0, 2, b"three", &comment, be), 28 + 5),
             (packet(0, 2, b"", &[], be), 28),
             (block(2, &old.concat(), be), 28 + 5),
-            (
-                block(3, &[words(&[5], be), padded(b"three")].concat(), be),
-                12 + 5,
-            ),
+            (block(3, &[words(&[5], be), padded(b"three")].concat(), be), 12 + 5),
         ] {
             let complete = notes_of(&[&front[..], &last].concat()).0;
             assert_eq!(complete.len(), 2);

@@ -10,16 +10,12 @@ use super::*;
 fn add(path: &Path, time: u32) {
     let mut file = OpenOptions::new().append(true).open(path).unwrap();
     let record = [time / 1000, time % 1000 * 1000, 1, 1].map(u32::to_le_bytes);
-    file.write_all(&[&record.concat()[..], &[time as u8]].concat())
-        .unwrap();
+    file.write_all(&[&record.concat()[..], &[time as u8]].concat()).unwrap();
 }
 
 fn start(path: &Path) {
     let complete = pcap(0xa1b2_c3d4, false);
-    File::create(path)
-        .unwrap()
-        .write_all(&complete[..24])
-        .unwrap();
+    File::create(path).unwrap().write_all(&complete[..24]).unwrap();
 }
 
 /// The time, record offset and number of each of the next `n` packets.

@@ -6,12 +6,7 @@ use crate::traffic::capture::format::{pcapng::Section, recovery};
 #[test]
 fn pcap_parser_accepts_well_formed_blocks_and_recovery_agrees() {
     let mut file = pcapng();
-    let name = [
-        &[0, 1, 0, 11][..],
-        &padded(b"\x0a\0\0\x01broker\0"),
-        &[0; 4],
-    ]
-    .concat();
+    let name = [&[0, 1, 0, 11][..], &padded(b"\x0a\0\0\x01broker\0"), &[0; 4]].concat();
     file.extend(block(4, &name, true));
     let mut rest = &file[..];
     let mut section = Section::new(rest, 0).unwrap();

@@ -7,11 +7,7 @@ const NOW: u32 = 1_700_000_000;
 
 /// A little-endian record with arbitrary header fields.
 fn record(seconds: u32, fraction: u32, captured: u32, original: u32, data: &[u8]) -> Vec<u8> {
-    [
-        &words(&[seconds, fraction, captured, original], false)[..],
-        data,
-    ]
-    .concat()
+    [&words(&[seconds, fraction, captured, original], false)[..], data].concat()
 }
 
 fn valid_record(seconds: u32, data: &[u8]) -> Vec<u8> {
@@ -61,19 +57,13 @@ fn names_unsupported_capture_formats() {
 #[test]
 fn accepts_implausible_records_if_the_file_continues() {
     let implausible = [
-        (
-            "longer than the snap length",
-            record(NOW, 0, 300, 300, &[7; 300]),
-        ),
+        ("longer than the snap length", record(NOW, 0, 300, 300, &[7; 300])),
         ("longer than the original", record(NOW, 0, 60, 54, &[7; 60])),
         ("nothing captured", record(NOW, 0, 0, 70, b"")),
         ("zero length", record(NOW, 0, 0, 0, b"")),
         ("zero original length", record(NOW, 0, 5, 0, b"12345")),
         ("another century", record(4_200_000_000, 0, 5, 5, b"12345")),
-        (
-            "nanoseconds by mistake",
-            record(NOW, 999_000_000, 5, 5, b"12345"),
-        ),
+        ("nanoseconds by mistake", record(NOW, 999_000_000, 5, 5, b"12345")),
     ];
     for (name, implausible) in implausible {
         let file = [
@@ -84,11 +74,7 @@ fn accepts_implausible_records_if_the_file_continues() {
         ]
         .concat();
         let (found, warnings) = read(&file);
-        assert_eq!(
-            (found.len(), warnings.len()),
-            (3, 0),
-            "{name}: {warnings:?}"
-        );
+        assert_eq!((found.len(), warnings.len()), (3, 0), "{name}: {warnings:?}");
         assert_eq!((&found[0][..], &found[2][..]), (&b"one"[..], &b"two"[..]));
         // As the last record, and as the only kind of record.
         let (found, warnings) =
@@ -112,14 +98,8 @@ fn resumes_after_garbage() {
         // The tail of a packet whose start is lost.
         long(3)[100..].to_vec(),
     ] {
-        let file = [
-            &head(0)[..],
-            &long(1),
-            &garbage,
-            &long(2),
-            &valid_record(NOW + DAY, b"end"),
-        ]
-        .concat();
+        let file =
+            [&head(0)[..], &long(1), &garbage, &long(2), &valid_record(NOW + DAY, b"end")].concat();
         let (found, warnings) = read(&file);
         assert_eq!(found, [vec![1; 200], vec![2; 200], b"end".to_vec()]);
         let len = garbage.len() as u64;
@@ -266,10 +246,7 @@ fn fast_path_matches_general_path_for_merged_files() {
     let file = |micros: std::ops::Range<u32>| {
         let head = [0xa1b2_c3d4, 0x0004_0002, 0, 0, 0xffff, 1];
         let records = micros.flat_map(|micros| [1_700_000_000, micros, 4, 4, micros]);
-        head.into_iter()
-            .chain(records)
-            .flat_map(u32::to_le_bytes)
-            .collect()
+        head.into_iter().chain(records).flat_map(u32::to_le_bytes).collect()
     };
     // Consecutive, touching and overlapping time ranges.
     for second in [600, 599, 300] {

@@ -97,11 +97,9 @@ fn only_known_data_counts_as_a_replay_of_a_finished_connection() {
         assert_eq!(sim.log.counts.len(), 1);
         sim.packet += 100_000;
     };
-    for (at, bytes, n_flows) in [
-        (6, b"ask".as_slice(), 2),
-        (6, b"ask more", 1),
-        (u32::MAX - 5, b"asked ask", 1),
-    ] {
+    for (at, bytes, n_flows) in
+        [(6, b"ask".as_slice(), 2), (6, b"ask more", 1), (u32::MAX - 5, b"asked ask", 1)]
+    {
         let mut sim = Simulation::new();
         abort(&mut sim);
         let seq = ISN.wrapping_add(1).wrapping_add(at);
@@ -130,13 +128,7 @@ fn reuse_ports(sim: &mut Simulation, start: Both<u32>) {
     for n in 0..3u32 {
         let (asked, answered) = (start.a.wrapping_add(n * 3), start.b.wrapping_add(n * 6));
         sim.send(End::A, asked, Some(answered), Flags::PSH, b"ASK");
-        sim.send(
-            End::B,
-            answered,
-            Some(asked.wrapping_add(3)),
-            Flags::PSH,
-            b"ANSWER",
-        );
+        sim.send(End::B, answered, Some(asked.wrapping_add(3)), Flags::PSH, b"ANSWER");
     }
 }
 
@@ -145,20 +137,12 @@ fn one_unreachable_number_indicates_port_reuse_after_an_idle_period() {
     let near = ISN.wrapping_add(5_000_000);
     let before = ISN.wrapping_sub(1 << 29);
     let beyond = ISN.wrapping_add(3 << 29);
-    for (a, b) in [
-        (near, before),
-        (before, near),
-        (near, beyond),
-        (beyond, near),
-    ] {
+    for (a, b) in [(near, before), (before, near), (near, beyond), (beyond, near)] {
         for at in [0, 20 << 20] {
             // Also with the client's number well ahead.
             let mut sim = Simulation::new();
             exchanges(&mut sim);
-            let start = Both {
-                a: a.wrapping_add(at),
-                b,
-            };
+            let start = Both { a: a.wrapping_add(at), b };
             sim.packet += 60_000;
             reuse_ports(&mut sim, start);
             let log = sim.end();
@@ -177,13 +161,7 @@ fn loss_during_an_idle_period_keeps_the_connection() {
     let mut sim = Simulation::new();
     exchanges(&mut sim);
     sim.packet += 60_000;
-    reuse_ports(
-        &mut sim,
-        Both {
-            a: ISN.wrapping_add(1 + 9),
-            b: far,
-        },
-    );
+    reuse_ports(&mut sim, Both { a: ISN.wrapping_add(1 + 9), b: far });
     let log = sim.end();
     assert_eq!(log.flows.len(), 1);
     assert_eq!(text(&log.flows[0].a), "askaskaskASKASKASK");
@@ -191,13 +169,7 @@ fn loss_during_an_idle_period_keeps_the_connection() {
     let mut sim = Simulation::new();
     exchanges(&mut sim);
     sim.packet += 60_000;
-    sim.send(
-        End::B,
-        ISN.wrapping_sub(1 << 29),
-        Some(ISN.wrapping_add(10)),
-        Flags::PSH,
-        b"damaged",
-    );
+    sim.send(End::B, ISN.wrapping_sub(1 << 29), Some(ISN.wrapping_add(10)), Flags::PSH, b"damaged");
     sim.data(End::B, 18, Some(9), b"more");
     sim.data(End::A, 9, Some(22), b"more");
     assert_eq!(text(&sim.end().flows[0].b), "answeransweranswermore");

@@ -20,16 +20,11 @@ pub(super) fn take_match(
         let fits = fit_per_api(catalogue, pending, frame, window);
         return pending.take_by_order(frame.at, |request| {
             request.correlation_id == correlation_id
-                && fits
-                    .iter()
-                    .all(|&(api, fit)| api != request.api || fit != SchemaFit::Mismatch)
+                && fits.iter().all(|&(api, fit)| api != request.api || fit != SchemaFit::Mismatch)
         });
     }
     // A client that does not pipeline is waiting only for its latest request.
-    let latest = pending
-        .candidates(correlation_id, frame.at)
-        .next_back()
-        .copied()?;
+    let latest = pending.candidates(correlation_id, frame.at).next_back().copied()?;
     let is_match = match fit(catalogue, frame, &latest, window) {
         Some(SchemaFit::Exact(_)) => true,
         Some(SchemaFit::Mismatch) if fits_matched_request(catalogue, pending, frame, window) => {

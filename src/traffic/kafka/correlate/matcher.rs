@@ -90,10 +90,7 @@ impl Correlator {
         let is_near =
             |other: i32| id.wrapping_sub(other).unsigned_abs() <= limits::MAX_CORRELATION_STEP;
         let requests_in_sync = requests.is_in_sync() && self.last_request_id.is_some();
-        [self.last_response_id, self.last_request_id]
-            .into_iter()
-            .flatten()
-            .any(is_near)
+        [self.last_response_id, self.last_request_id].into_iter().flatten().any(is_near)
             || !requests_in_sync
     }
 
@@ -101,12 +98,10 @@ impl Correlator {
     pub(in crate::traffic::kafka) fn fits_pending_request(&self, frame: &[u8]) -> bool {
         let n_older = self.pending.len().saturating_sub(MAX_COMPARED_REQUESTS);
         let latest = self.pending.iter().skip(n_older);
-        latest
-            .filter_map(|request| request.api)
-            .any(|(api_key, version)| {
-                let fit = validate::response_fit(self.catalogue, frame, api_key, version);
-                matches!(fit, SchemaFit::Exact(_))
-            })
+        latest.filter_map(|request| request.api).any(|(api_key, version)| {
+            let fit = validate::response_fit(self.catalogue, frame, api_key, version);
+            matches!(fit, SchemaFit::Exact(_))
+        })
     }
 
     /// Records a request at offset `at` of the client's stream.
@@ -210,19 +205,9 @@ impl Correlator {
                 let bytes = window.bytes(frame.at, frame.len as usize);
                 version = self.check_version(bytes, api_key, request_version, classification);
             }
-            Some(MatchedRequest {
-                ticket: request.exchange,
-                api_key,
-                request_version,
-                version,
-            })
+            Some(MatchedRequest { ticket: request.exchange, api_key, request_version, version })
         });
-        Some(StreamEvent::Response {
-            frame,
-            correlation_id,
-            answers: matched,
-            standing: status,
-        })
+        Some(StreamEvent::Response { frame, correlation_id, answers: matched, standing: status })
     }
 
     /// Identifies a frame from the broker as a raw SASL token, unless it is a response.

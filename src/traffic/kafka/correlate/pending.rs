@@ -167,9 +167,7 @@ impl PendingQueue {
         correlation_id: i32,
         at: u64,
     ) -> Option<PendingRequest> {
-        self.position(correlation_id, at)
-            .and_then(|idx| self.requests.get(idx))
-            .copied()
+        self.position(correlation_id, at).and_then(|idx| self.requests.get(idx)).copied()
     }
 
     /// Whether any pending request has this correlation id.
@@ -307,10 +305,7 @@ impl PendingQueue {
     pub(in crate::traffic::kafka) fn id_range(&self) -> Option<RangeInclusive<i32>> {
         let n_unordered = self.n_unordered();
         let ends = [self.requests.get(n_unordered), self.requests.back()];
-        let requests = self
-            .requests
-            .range(..n_unordered)
-            .chain(ends.into_iter().flatten());
+        let requests = self.requests.range(..n_unordered).chain(ends.into_iter().flatten());
         let ids = requests.map(|pending| pending.correlation_id);
         Some(ids.clone().min()?..=ids.max()?)
     }
@@ -318,10 +313,7 @@ impl PendingQueue {
     fn position(&self, correlation_id: i32, at: u64) -> Option<usize> {
         let next = self.requests.partition_point(|pending| pending.overtaken);
         if !self.reuses_ids
-            && self
-                .requests
-                .get(next)
-                .is_some_and(|next| next.awaits(correlation_id, at))
+            && self.requests.get(next).is_some_and(|next| next.awaits(correlation_id, at))
         {
             return Some(next);
         }
@@ -392,10 +384,7 @@ mod tests {
                 _ => {}
             }
             let all = || queue.iter().map(|pending| pending.correlation_id);
-            assert_eq!(
-                queue.id_range(),
-                Some(all().min().unwrap()..=all().max().unwrap())
-            );
+            assert_eq!(queue.id_range(), Some(all().min().unwrap()..=all().max().unwrap()));
             let oldest = queue.iter().find(|pending| !pending.skipped);
             assert_eq!(queue.oldest().as_ref(), oldest.or(queue.iter().next()));
             for id in ids {

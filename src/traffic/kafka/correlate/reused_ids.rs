@@ -111,10 +111,7 @@ impl OrderTracker {
     /// Discards all hypotheses, because there must be requests that were not captured.
     pub(super) fn reset(&mut self, requests: &mut VecDeque<PendingRequest>) {
         self.hypotheses = None;
-        if let Some(first) = requests
-            .iter_mut()
-            .find(|pending| self.is_eligible(pending))
-        {
+        if let Some(first) = requests.iter_mut().find(|pending| self.is_eligible(pending)) {
             first.max_lost_before = first.max_lost_before.max(MAX_IN_FLIGHT);
         }
     }
@@ -130,10 +127,7 @@ impl OrderTracker {
         let (min_skipped, max_skipped) = match self.response_loss.take() {
             Some(from) if from < at => {
                 let n_lost = usize::try_from((at - from) / MIN_RESPONSE_LEN);
-                (
-                    1,
-                    n_lost.map_or(MAX_HYPOTHESES, |n| n.clamp(1, MAX_HYPOTHESES)),
-                )
+                (1, n_lost.map_or(MAX_HYPOTHESES, |n| n.clamp(1, MAX_HYPOTHESES)))
             }
             _ => (0, 0),
         };
@@ -151,20 +145,11 @@ impl OrderTracker {
         let mut may_be_orphan = false;
         for hypothesis in hypotheses {
             let first = requests.partition_point(|pending| pending.exchange.0 < hypothesis.from);
-            let mut later = requests
-                .range(first..)
-                .filter(|pending| self.is_eligible(pending));
+            let mut later = requests.range(first..).filter(|pending| self.is_eligible(pending));
             // Try each possible number of requests whose responses were lost. The gap may instead
             // have held only responses to lost requests.
-            let max_lost_before = later
-                .clone()
-                .next()
-                .map_or(0, |first| first.max_lost_before);
-            let min_skipped = if max_lost_before > hypothesis.n_orphans {
-                0
-            } else {
-                min_skipped
-            };
+            let max_lost_before = later.clone().next().map_or(0, |first| first.max_lost_before);
+            let min_skipped = if max_lost_before > hypothesis.n_orphans { 0 } else { min_skipped };
             let mut hypothesis = hypothesis;
             for n_skipped in 0..=max_skipped {
                 let pending = later.next();
@@ -176,10 +161,7 @@ impl OrderTracker {
                     };
                     if hypothesis.n_orphans < max_lost_before {
                         may_be_orphan = true;
-                        next.push(Hypothesis {
-                            n_orphans: hypothesis.n_orphans + 1,
-                            ..hypothesis
-                        });
+                        next.push(Hypothesis { n_orphans: hypothesis.n_orphans + 1, ..hypothesis });
                     }
                     if let Some(pending) = pending
                         && pending.earliest_response <= at

@@ -33,11 +33,7 @@ impl OtherProtocol {
         at: u64,
         window: &mut impl Window,
     ) -> OtherProtocol {
-        OtherProtocol {
-            side,
-            protocol,
-            first_bytes: read_i32(window, at),
-        }
+        OtherProtocol { side, protocol, first_bytes: read_i32(window, at) }
     }
 }
 
@@ -87,19 +83,12 @@ impl Classification {
     /// Classifies the connection as another protocol and returns the event that reports it.
     pub(in crate::traffic::kafka) fn set_other(&mut self, other: OtherProtocol) -> StreamEvent {
         self.other_reported = true;
-        StreamEvent::Other {
-            side: other.side,
-            protocol: other.protocol,
-            first: other.first_bytes,
-        }
+        StreamEvent::Other { side: other.side, protocol: other.protocol, first: other.first_bytes }
     }
 
     /// Records a protocol that the connection resembles. The first recognised one is kept.
     pub(in crate::traffic::kafka) fn suggest(&mut self, other: OtherProtocol) {
-        if self
-            .fallback
-            .is_none_or(|fallback| fallback.protocol == Protocol::Unknown)
-        {
+        if self.fallback.is_none_or(|fallback| fallback.protocol == Protocol::Unknown) {
             self.fallback = Some(other);
         }
     }

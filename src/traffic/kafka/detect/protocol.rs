@@ -73,22 +73,9 @@ impl Protocol {
             // CONNECT: the remaining length, then the protocol name.
             [0x10, _, 0x00, 0x04, b'M', b'Q', b'T', b'T', ..] => Protocol::Mqtt,
             [0x00, 0x00, 0x00, 0x08, 0x04, 0xd2, 0x16, 0x2f | 0x30, ..] => Protocol::Postgres,
-            [
-                0x00,
-                0x00,
-                _,
-                _,
-                0x00,
-                0x03,
-                0x00,
-                0x00,
-                b'u',
-                b's',
-                b'e',
-                b'r',
-                0,
-                ..,
-            ] => Protocol::Postgres,
+            [0x00, 0x00, _, _, 0x00, 0x03, 0x00, 0x00, b'u', b's', b'e', b'r', 0, ..] => {
+                Protocol::Postgres
+            }
             // The server greeting: length, sequence 0, protocol 10, then a numeric version.
             [_, 0x00, 0x00, 0x00, 0x0a, b'0'..=b'9', ..] => Protocol::MySql,
             _ if starts(&[b"220 ", b"220-", b"EHLO ", b"HELO "]) => Protocol::Smtp,
@@ -137,16 +124,9 @@ fn is_redis(bytes: &[u8]) -> bool {
     };
     match bytes {
         [b'*' | b'$' | b':', rest @ ..] => line(rest),
-        _ => [
-            &b"+OK\r\n"[..],
-            b"+PONG",
-            b"-ERR ",
-            b"-NOAUTH",
-            b"PING\r\n",
-            b"-WRONGTYPE",
-        ]
-        .iter()
-        .any(|word| bytes.starts_with(word)),
+        _ => [&b"+OK\r\n"[..], b"+PONG", b"-ERR ", b"-NOAUTH", b"PING\r\n", b"-WRONGTYPE"]
+            .iter()
+            .any(|word| bytes.starts_with(word)),
     }
 }
 
@@ -186,22 +166,7 @@ fn is_memcached(bytes: &[u8]) -> bool {
     let Some((&head, _)) = bytes.split_first_chunk::<24>() else {
         return false;
     };
-    let [
-        0x80 | 0x81,
-        0x00..=0x24,
-        k0,
-        k1,
-        extras,
-        0,
-        _,
-        _,
-        b0,
-        b1,
-        b2,
-        b3,
-        ..,
-    ] = head
-    else {
+    let [0x80 | 0x81, 0x00..=0x24, k0, k1, extras, 0, _, _, b0, b1, b2, b3, ..] = head else {
         return false;
     };
     let inside = u32::from(u16::from_be_bytes([k0, k1])) + u32::from(extras);

@@ -62,10 +62,7 @@ impl ProxyProtocolHeader {
 
 /// Parses the source and destination addresses and ports: `TCP4 192.0.2.1 192.0.2.9 50000 9092`.
 fn client_of_v1(line: &[u8]) -> Option<SocketAddr> {
-    let words: Vec<&str> = std::str::from_utf8(line)
-        .ok()?
-        .split_ascii_whitespace()
-        .collect();
+    let words: Vec<&str> = std::str::from_utf8(line).ok()?.split_ascii_whitespace().collect();
     match words.as_slice() {
         &["TCP4" | "TCP6", addr, _, port, _] => {
             let addr: IpAddr = addr.parse().ok()?;
@@ -100,10 +97,7 @@ mod tests {
     use super::*;
 
     fn client(header: &[u8]) -> Option<String> {
-        assert_eq!(
-            ProxyProtocolHeader::of(header),
-            Some(ProxyProtocolHeader::Proxy(header.len()))
-        );
+        assert_eq!(ProxyProtocolHeader::of(header), Some(ProxyProtocolHeader::Proxy(header.len())));
         for len in 1..header.len() {
             assert_eq!(
                 ProxyProtocolHeader::of(&header[..len]),
@@ -118,20 +112,10 @@ mod tests {
     fn extracts_client_address() {
         let address = |client: &str| Some(client.to_owned());
         let v1 = |line: &str| client(format!("PROXY {line}\r\n").as_bytes());
-        assert_eq!(
-            v1("TCP4 192.0.2.1 192.0.2.9 50000 9092"),
-            address("192.0.2.1:50000")
-        );
-        assert_eq!(
-            v1("TCP6 2001:db8::1 2001:db8::9 50000 9092"),
-            address("[2001:db8::1]:50000")
-        );
-        for line in [
-            "UNKNOWN",
-            "UNKNOWN a b 1 2",
-            "TCP4 192.0.2.1 192.0.2.9 50000",
-            "TCP4 a b 1 2",
-        ] {
+        assert_eq!(v1("TCP4 192.0.2.1 192.0.2.9 50000 9092"), address("192.0.2.1:50000"));
+        assert_eq!(v1("TCP6 2001:db8::1 2001:db8::9 50000 9092"), address("[2001:db8::1]:50000"));
+        for line in ["UNKNOWN", "UNKNOWN a b 1 2", "TCP4 192.0.2.1 192.0.2.9 50000", "TCP4 a b 1 2"]
+        {
             assert_eq!(v1(line), None, "{line}");
         }
         let v2 = |header: [u8; 2], rest: &[u8]| {
@@ -151,11 +135,9 @@ mod tests {
             address("[2020:2020:2020:2020:2020:2020:2020:2020]:50000")
         );
         // A health check, a Unix socket, and truncated addresses.
-        for (header, rest) in [
-            ([0x20, 0x11], &v4[..]),
-            ([0x21, 0x31], &[b'/'; 216]),
-            ([0x21, 0x11], &v4[..9]),
-        ] {
+        for (header, rest) in
+            [([0x20, 0x11], &v4[..]), ([0x21, 0x31], &[b'/'; 216]), ([0x21, 0x11], &v4[..9])]
+        {
             assert_eq!(v2(header, rest), None, "{header:?}");
         }
     }

@@ -29,11 +29,9 @@ pub(super) fn mismatches_request(state: &ConnectionState, bytes: &[u8], id: i32,
 }
 
 fn fit(state: &ConnectionState, bytes: &[u8], pending: &PendingRequest) -> SchemaFit {
-    pending
-        .api
-        .map_or(SchemaFit::Unknown, |(api_key, version)| {
-            validate::response_fit(state.catalogue, bytes, api_key, version)
-        })
+    pending.api.map_or(SchemaFit::Unknown, |(api_key, version)| {
+        validate::response_fit(state.catalogue, bytes, api_key, version)
+    })
 }
 
 /// Where a frame really ends.
@@ -97,9 +95,7 @@ fn inner_candidates(
         return None;
     }
     let stream_end = window.end();
-    let scan_end = stream_end
-        .min(end + RESPONSE_PREFIX_LEN - 1)
-        .min(at + MAX_SCANNED_BYTES);
+    let scan_end = stream_end.min(end + RESPONSE_PREFIX_LEN - 1).min(at + MAX_SCANNED_BYTES);
     if window.lost(at..end.min(stream_end)).is_some() {
         return None;
     }
@@ -113,13 +109,11 @@ fn inner_candidates(
     let ids = queue.id_range()?;
     let bytes = window.bytes(at, (scan_end - at) as usize);
     let prefixes = bytes.windows(RESPONSE_PREFIX_LEN as usize).enumerate();
-    let offsets = prefixes
-        .skip(RESPONSE_PREFIX_LEN as usize)
-        .filter(|(_, prefix)| {
-            ResponsePrefix::parse(prefix).is_some_and(|next| {
-                next.has_plausible_size() && next.id != id && ids.contains(&next.id)
-            })
-        });
+    let offsets = prefixes.skip(RESPONSE_PREFIX_LEN as usize).filter(|(_, prefix)| {
+        ResponsePrefix::parse(prefix).is_some_and(|next| {
+            next.has_plausible_size() && next.id != id && ids.contains(&next.id)
+        })
+    });
     let offsets = offsets.map(|(idx, _)| at + idx as u64);
     Some((request, offsets.take(MAX_INNER_CANDIDATES).collect()))
 }

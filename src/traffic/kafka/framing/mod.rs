@@ -37,12 +37,7 @@ pub(super) struct FrameOrigin {
 impl FrameOrigin {
     #[inline(always)]
     fn frame(self, len: u32, had: u32) -> Frame {
-        Frame {
-            side: self.side,
-            at: self.at,
-            len,
-            had,
-        }
+        Frame { side: self.side, at: self.at, len, had }
     }
 }
 
@@ -57,12 +52,7 @@ pub(super) fn next_event(
 ) -> Option<StreamEvent> {
     loop {
         let at = state.streams[side].position()?;
-        let origin = FrameOrigin {
-            side,
-            at,
-            other_end: window.met(at),
-            exchange,
-        };
+        let origin = FrameOrigin { side, at, other_end: window.met(at), exchange };
         if let Break(event) = read_frame(state, origin, other_end, window) {
             return event;
         }
@@ -105,11 +95,7 @@ pub(super) fn read_in_segment<T>(
             return None;
         }
         let classification = &mut state.classification;
-        emit(
-            state
-                .correlator
-                .match_by_id(frame, id, bytes, classification)?,
-        )
+        emit(state.correlator.match_by_id(frame, id, bytes, classification)?)
     };
     state.streams[frame.side].resume_framing(frame.end());
     Some(emitted)
@@ -245,9 +231,7 @@ fn consume(
     let has_gap = window.lost(at..end.min(stream_end)).is_some();
     // A gap that starts in this frame and extends past its end also hides the next boundary.
     let overlapping_gap = match has_gap {
-        true => window
-            .lost(end.saturating_sub(1)..end)
-            .filter(|gap| gap.end > end),
+        true => window.lost(end.saturating_sub(1)..end).filter(|gap| gap.end > end),
         false => None,
     };
     let present = match &overlapping_gap {

@@ -37,10 +37,7 @@ pub(super) fn read(
             let one_way = bytes.get(4..6) == Some(&GSS_WRAP);
             let token = PendingRequest::token(origin.exchange, one_way);
             state.correlator.push_token(token, frame.at);
-            return Some(StreamEvent::TokenFromClient {
-                frame,
-                answered: !one_way,
-            });
+            return Some(StreamEvent::TokenFromClient { frame, answered: !one_way });
         }
         state.correlator.end_raw_sasl();
     }
@@ -78,12 +75,6 @@ pub(super) fn record(
     }
     let request = PendingRequest::new(origin.exchange, header, one_way, origin.other_end);
     let responses_in_sync = state.streams[frame.side.other()].mode() != Mode::Resync;
-    state
-        .correlator
-        .push_request(request, frame.at, responses_in_sync);
-    StreamEvent::Request {
-        frame,
-        head: header,
-        answered: !one_way,
-    }
+    state.correlator.push_request(request, frame.at, responses_in_sync);
+    StreamEvent::Request { frame, head: header, answered: !one_way }
 }

@@ -151,11 +151,7 @@ impl Message<'_> {
             let is_too_short = (self.is_suspect || !self.is_size_valid)
                 && !self.is_declared_end_credible(window)
                 && (ends_segment(end, window) || self.is_followed_at(end, window));
-            return if is_too_short {
-                measured
-            } else {
-                Length::AsDeclared
-            };
+            return if is_too_short { measured } else { Length::AsDeclared };
         }
         // The size is too large, unless the declared end covers trailing bytes.
         let is_mistake_likely = self.has_wrong_sizes || is_common_mistake(self.size, len);
@@ -195,10 +191,7 @@ impl Message<'_> {
             },
         };
         // Most messages are short, and reading more than a segment requires a copy.
-        let limits = [
-            limits::MAX_SHORT_MESSAGE_LEN,
-            limits::MAX_MALFORMED_LEN.into(),
-        ];
+        let limits = [limits::MAX_SHORT_MESSAGE_LEN, limits::MAX_MALFORMED_LEN.into()];
         for limit in limits {
             let bytes = captured_prefix(window, self.at, self.n_available.min(limit) as usize);
             let measurement = match api {

@@ -171,12 +171,7 @@ fn gap_starts(range: Range<u64>, window: &impl Window) -> HashSet<u64> {
 }
 
 fn correlation_id_at(at: u64, direction: Direction, window: &mut impl Window) -> Option<i32> {
-    let at = at
-        + if direction == Direction::Request {
-            8
-        } else {
-            4
-        };
+    let at = at + if direction == Direction::Request { 8 } else { 4 };
     read_i32(window, at)
 }
 

@@ -60,16 +60,10 @@ pub(super) fn check(state: &ConnectionState, at: u64, window: &mut impl Window) 
     }
     let mut last = None;
     let fits = frames.into_iter().all(|(at, frame)| {
-        let step = last
-            .replace(frame)
-            .map(|last| frame.id.wrapping_sub(last.id));
+        let step = last.replace(frame).map(|last| frame.id.wrapping_sub(last.id));
         fits(state, at, frame, step, window)
     });
-    if fits {
-        SequenceCheck::Confirmed
-    } else {
-        SequenceCheck::NotResponses
-    }
+    if fits { SequenceCheck::Confirmed } else { SequenceCheck::NotResponses }
 }
 
 /// Quick filter: whether a sequence could start at the beginning of `bytes`.
@@ -77,9 +71,7 @@ pub(super) fn may_start_in(bytes: &[u8]) -> bool {
     let Some(frame) = ResponsePrefix::parse(bytes) else {
         return false;
     };
-    let next = bytes
-        .get(frame.size as usize + 4..)
-        .and_then(ResponsePrefix::parse);
+    let next = bytes.get(frame.size as usize + 4..).and_then(ResponsePrefix::parse);
     continues(None, frame) && next.is_none_or(|next| continues(Some(frame), next))
 }
 
@@ -105,9 +97,7 @@ pub(super) fn extend_back(
     boundary: u64,
     window: &mut impl Window,
 ) -> u64 {
-    let min_offset = from
-        .max(window.start())
-        .max(boundary.saturating_sub(MAX_LOOKBACK));
+    let min_offset = from.max(window.start()).max(boundary.saturating_sub(MAX_LOOKBACK));
     let mut at = boundary;
     while let Some(previous) = previous_response(state, min_offset, at, window) {
         at = previous;
@@ -130,28 +120,19 @@ fn previous_response(
     let len = at.checked_sub(from)? as usize;
     let bytes = window.bytes(from, len);
     let ends_at_next = |&idx: &usize| {
-        bytes
-            .get(idx..)
-            .and_then(ResponsePrefix::parse)
-            .is_some_and(|frame| {
-                frame.size as usize + idx + 4 == len
-                    && frame.id > 0
-                    && (1..=limits::MAX_SMALL_FRAME_STEP).contains(&next.wrapping_sub(frame.id))
-            })
-    };
-    let starts: Vec<usize> = (0..len.saturating_sub(7))
-        .rev()
-        .filter(ends_at_next)
-        .collect();
-    starts
-        .into_iter()
-        .map(|idx| from + idx as u64)
-        .find(|&start| {
-            ResponsePrefix::read(start, window).is_some_and(|(frame, _)| {
-                let step = next.wrapping_sub(frame.id);
-                fits(state, start, frame, Some(step), window)
-            })
+        bytes.get(idx..).and_then(ResponsePrefix::parse).is_some_and(|frame| {
+            frame.size as usize + idx + 4 == len
+                && frame.id > 0
+                && (1..=limits::MAX_SMALL_FRAME_STEP).contains(&next.wrapping_sub(frame.id))
         })
+    };
+    let starts: Vec<usize> = (0..len.saturating_sub(7)).rev().filter(ends_at_next).collect();
+    starts.into_iter().map(|idx| from + idx as u64).find(|&start| {
+        ResponsePrefix::read(start, window).is_some_and(|(frame, _)| {
+            let step = next.wrapping_sub(frame.id);
+            fits(state, start, frame, Some(step), window)
+        })
+    })
 }
 
 fn continues(last: Option<ResponsePrefix>, frame: ResponsePrefix) -> bool {

@@ -19,11 +19,7 @@ pub(super) struct Scanner {
 
 impl Scanner {
     pub(super) fn new(from: u64) -> Scanner {
-        Scanner {
-            position: from,
-            last_gap_end: from,
-            n_scanned: 0,
-        }
+        Scanner { position: from, last_gap_end: from, n_scanned: 0 }
     }
 
     pub(super) fn position(&self) -> u64 {
@@ -67,10 +63,7 @@ impl Scanner {
             // A chunk ends at the next segment start, which is stronger evidence than other
             // offsets, or at the next gap, which no prefix may overlap.
             let chunk_end = from + limits::SCAN_CHUNK_LEN as u64;
-            let chunk_end = window
-                .next_segment(from + 1)
-                .unwrap_or(chunk_end)
-                .min(chunk_end);
+            let chunk_end = window.next_segment(from + 1).unwrap_or(chunk_end).min(chunk_end);
             let gap = window.lost(from..chunk_end + prefix_len as u64);
             let until = gap.map_or(chunk_end + prefix_len as u64 - 1, |gap| gap.start);
             let starts_segment = window.starts_segment(from);
@@ -80,19 +73,16 @@ impl Scanner {
                 return None;
             }
             let mut needs_sequence = false;
-            let found = bytes
-                .windows(prefix_len)
-                .enumerate()
-                .position(|(idx, prefix)| {
-                    if is_client {
-                        return looks_like_request(state.catalogue, prefix);
-                    }
-                    let is_response =
-                        looks_like_response(prefix, ids.as_ref(), starts_segment && idx == 0);
-                    needs_sequence =
-                        !is_response && bytes.get(idx..).is_some_and(id_sequence::may_start_in);
-                    is_response || needs_sequence
-                });
+            let found = bytes.windows(prefix_len).enumerate().position(|(idx, prefix)| {
+                if is_client {
+                    return looks_like_request(state.catalogue, prefix);
+                }
+                let is_response =
+                    looks_like_response(prefix, ids.as_ref(), starts_segment && idx == 0);
+                needs_sequence =
+                    !is_response && bytes.get(idx..).is_some_and(id_sequence::may_start_in);
+                is_response || needs_sequence
+            });
             let n_offsets = found.unwrap_or(n_bytes - prefix_len) as u64 + 1;
             self.n_scanned += n_offsets;
             self.position = from + n_offsets;

@@ -225,9 +225,9 @@ impl Search {
         let from = match first_undecided {
             Some(first) if client == Some(side) => first.max(candidate_limit),
             // Rejected bytes may hold responses that lead up to the next boundary.
-            Some(first) if client.is_some() => first
-                .min(end.saturating_sub(id_sequence::MAX_LOOKBACK))
-                .max(candidate_limit),
+            Some(first) if client.is_some() => {
+                first.min(end.saturating_sub(id_sequence::MAX_LOOKBACK)).max(candidate_limit)
+            }
             // A long candidate sent to a known broker is worth waiting for.
             Some(first) if state.classification.is_known_broker(side.other()) => {
                 first.max(candidate_limit).min(unclassified_limit)

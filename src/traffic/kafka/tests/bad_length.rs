@@ -19,18 +19,13 @@ fn responses_with_size(exchanges: &[[Vec<u8>; 2]], size: u32, len: usize) -> Vec
     for [request, _] in exchanges {
         conn.client_sends(request);
     }
-    let mut bytes: Vec<u8> = exchanges
-        .iter()
-        .flat_map(|[_, reply]| reply.clone())
-        .collect();
+    let mut bytes: Vec<u8> = exchanges.iter().flat_map(|[_, reply]| reply.clone()).collect();
     bytes[..4].copy_from_slice(&size.to_be_bytes());
     for segment in bytes.chunks(len) {
         conn.broker_sends(segment);
     }
     let events = conn.finish();
-    let responses = events
-        .into_iter()
-        .filter(|name| name.starts_with("response"));
+    let responses = events.into_iter().filter(|name| name.starts_with("response"));
     responses.collect()
 }
 

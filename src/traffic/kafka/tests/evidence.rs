@@ -111,11 +111,7 @@ fn known_broker_may_act_as_client() {
     conn.broker_sends(&response(5, &[0, 0]));
     assert_eq!(
         conn.finish(),
-        [
-            "client A",
-            "request 12:0 #5 36/36",
-            "response #5 10/10 to 0 as 12:0"
-        ]
+        ["client A", "request 12:0 #5 36/36", "response #5 10/10 to 0 as 12:0"]
     );
 }
 
@@ -127,11 +123,7 @@ fn response_with_id_zero_is_not_a_produce_request() {
     for _ in 0..4 {
         conn.broker_sends(&committed);
     }
-    assert!(
-        conn.finish()
-            .iter()
-            .all(|name| !name.starts_with("request"))
-    );
+    assert!(conn.finish().iter().all(|name| !name.starts_with("request")));
 }
 
 #[test]
@@ -201,13 +193,7 @@ fn truncated_fetch_responses_are_not_produce_requests() {
     for id in 1..6 {
         send_truncated(&mut conn, id);
     }
-    assert_eq!(
-        conn.finish()
-            .iter()
-            .filter(|name| name.starts_with("request"))
-            .count(),
-        0
-    );
+    assert_eq!(conn.finish().iter().filter(|name| name.starts_with("request")).count(), 0);
 
     // Truncated Produce requests differ in which field increases.
     let mut conn = TestConnection::midstream();
@@ -219,10 +205,7 @@ fn truncated_fetch_responses_are_not_produce_requests() {
         conn.drive();
     }
     let events = conn.finish();
-    let n_requests = events
-        .iter()
-        .filter(|name| name.starts_with("request"))
-        .count();
+    let n_requests = events.iter().filter(|name| name.starts_with("request")).count();
     assert_eq!(n_requests, 5, "{events:?}");
 }
 
@@ -240,11 +223,8 @@ fn matches_reused_id_to_latest_request() {
     conn.broker_sends(&response(7, &[0, 0]));
     conn.client_sends(&heartbeat(7));
     conn.broker_sends(&response(7, &[0, 27]));
-    let responses: Vec<_> = conn
-        .finish()
-        .into_iter()
-        .filter(|name| name.starts_with("response"))
-        .collect();
+    let responses: Vec<_> =
+        conn.finish().into_iter().filter(|name| name.starts_with("response")).collect();
     assert_eq!(
         responses,
         [
@@ -344,33 +324,15 @@ fn rejects_numbered_frames_of_other_protocols() {
         ("empty", all(&|_| Vec::new())),
         ("status", all(&|_| vec![0, 0])),
         ("zeros", all(&|_| vec![0; 8])),
-        (
-            "count",
-            all(&|id| [&[0; 4], &id.to_be_bytes()[..]].concat()),
-        ),
-        (
-            "short count",
-            all(&|id| [&[0; 4], &id.to_be_bytes()[2..]].concat()),
-        ),
-        (
-            "time",
-            all(&|id| (1_700_000_000_000 + i64::from(id)).to_be_bytes().to_vec()),
-        ),
+        ("count", all(&|id| [&[0; 4], &id.to_be_bytes()[..]].concat())),
+        ("short count", all(&|id| [&[0; 4], &id.to_be_bytes()[2..]].concat())),
+        ("time", all(&|id| (1_700_000_000_000 + i64::from(id)).to_be_bytes().to_vec())),
         ("code", all(&|id| vec![0, 0, 0, 0, 0, (id % 7) as u8])),
-        (
-            "codes",
-            all(&|id| vec![0, 0, 0, 0, 0, if id % 2 == 0 { 0 } else { 27 }]),
-        ),
-        (
-            "rare codes",
-            all(&|id| vec![0, 0, 0, 0, 0, if id % 60 == 9 { 5 } else { 0 }]),
-        ),
+        ("codes", all(&|id| vec![0, 0, 0, 0, 0, if id % 2 == 0 { 0 } else { 27 }])),
+        ("rare codes", all(&|id| vec![0, 0, 0, 0, 0, if id % 60 == 9 { 5 } else { 0 }])),
         ("text", all(&|id| format!("tick {id}").into_bytes())),
         ("types", of_type(1)),
-        (
-            "pings",
-            (0..n).map(|_| response(7, &[0, 0, 0, 0, 0, 0])).collect(),
-        ),
+        ("pings", (0..n).map(|_| response(7, &[0, 0, 0, 0, 0, 0])).collect()),
         ("back", (0..n).rev().map(|id| status_only(id, 0)).collect()),
         ("leaps", (0..n).map(|id| status_only(id * 100, 0)).collect()),
     ];
@@ -447,12 +409,7 @@ fn finds_message_that_contains_status_only_frames() {
     let frame = response(1, &body);
     let (prefix, back) = frame.split_at(head);
     let (middle, back) = back.split_at(embedded.len());
-    let events = broker_only(&[
-        prefix.to_vec(),
-        middle.to_vec(),
-        back.to_vec(),
-        coordinator(2),
-    ]);
+    let events = broker_only(&[prefix.to_vec(), middle.to_vec(), back.to_vec(), coordinator(2)]);
     assert_eq!(n_responses(&events), 2, "{events:?}");
 }
 

@@ -27,23 +27,13 @@ fn rejects_integer_sequences() {
     assert!(!is_classified_as_kafka(&counting[4..]));
     // A valid empty Produce request, followed by one with a huge size.
     let empty_produce = request(0, 0, 20, "", &[0, 0, 0, 0, 0, 21, 0, 0, 0, 0]);
-    let oversized = [
-        &[0x1a, 0, 0, 0][..],
-        &[0, 0, 0, 0, 0, 0, 0, 22, 0, 0, 0, 0, 0, 0, 0, 23],
-    ]
-    .concat();
-    assert!(!is_classified_as_kafka(
-        &[empty_produce.clone(), oversized].concat()
-    ));
+    let oversized =
+        [&[0x1a, 0, 0, 0][..], &[0, 0, 0, 0, 0, 0, 0, 22, 0, 0, 0, 0, 0, 0, 0, 23]].concat();
+    assert!(!is_classified_as_kafka(&[empty_produce.clone(), oversized].concat()));
     let mut from_start = TestConnection::from_start();
     from_start.hints.initiator = None;
     from_start.client_sends(&request(0, 0, 0, "", &[0, 0, 0, 0, 0, 9, 0, 0, 0, 0]));
-    assert!(
-        !from_start
-            .finish()
-            .iter()
-            .any(|name| name.starts_with("client"))
-    );
+    assert!(!from_start.finish().iter().any(|name| name.starts_with("client")));
 }
 
 /// A DeleteTopics v0 response with one topic per error code.
@@ -69,18 +59,9 @@ fn count_responses(frames: impl Iterator<Item = Vec<u8>>) -> usize {
 #[test]
 fn implausible_values_are_not_evidence() {
     let numbers = [183, 4711, 12, 999, 170, 3000, 36, 512];
-    assert_eq!(
-        count_responses((5..25).map(|id| delete_topics_response(id, "", &numbers))),
-        0
-    );
-    assert_eq!(
-        count_responses((5..25).map(|id| delete_topics_response(id, "", &[3; 8]))),
-        0
-    );
-    assert_eq!(
-        count_responses((5..25).map(|id| delete_topics_response(id, "o\x01", &[3; 8]))),
-        0
-    );
+    assert_eq!(count_responses((5..25).map(|id| delete_topics_response(id, "", &numbers))), 0);
+    assert_eq!(count_responses((5..25).map(|id| delete_topics_response(id, "", &[3; 8]))), 0);
+    assert_eq!(count_responses((5..25).map(|id| delete_topics_response(id, "o\x01", &[3; 8]))), 0);
     assert_eq!(
         count_responses((5..25).map(|id| delete_topics_response(id, "orders", &[3; 8]))),
         20
@@ -97,10 +78,7 @@ fn constant_negative_prefix_is_not_a_correlation_id() {
     // Framed Thrift: a version with its top bit set, the method name, a sequence number.
     let reply = |seq: i32| {
         let call = b"\0\0\0\x04ping";
-        response(
-            -0x7ffe_fffe,
-            &[&call[..], &seq.to_be_bytes(), &[8, 0, 0, 0, 0, 0, 7, 0]].concat(),
-        )
+        response(-0x7ffe_fffe, &[&call[..], &seq.to_be_bytes(), &[8, 0, 0, 0, 0, 0, 7, 0]].concat())
     };
     assert_eq!(count_responses((1..60).map(reply)), 0);
     assert_eq!(
@@ -118,11 +96,7 @@ fn tail_of_truncated_response_is_not_a_response() {
         conn.broker_sends(&no_topics(5));
         conn.client_sends(&request(14, 3, 6, "app", &[0xc5; 40]));
         conn.b.lose(9);
-        let assigned = [
-            &id.to_be_bytes()[..],
-            b"\0\x02\0\x06orders\0\0\0\x01\0\0\0\x02",
-        ]
-        .concat();
+        let assigned = [&id.to_be_bytes()[..], b"\0\x02\0\x06orders\0\0\0\x01\0\0\0\x02"].concat();
         conn.broker_sends(&sized(&assigned));
         conn.client_sends(&metadata(7));
         conn.broker_sends(&no_topics(7));
@@ -167,14 +141,9 @@ fn response_to_lost_request_is_not_a_sasl_token() {
     conn.client_sends(&request(17, 0, 1, "app", b"\0\x0dSCRAM-SHA-256"));
     conn.broker_sends(&response(1, b"\0\0\0\0\0\x01\0\x0dSCRAM-SHA-256"));
     conn.a.lose(40);
-    conn.broker_sends(&sized(
-        b"r=fyko+d2lbbFgONRv9qkxdawL,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096",
-    ));
+    conn.broker_sends(&sized(b"r=fyko+d2lbbFgONRv9qkxdawL,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"));
     let events = conn.finish();
-    assert!(
-        events.iter().any(|name| name.starts_with("token")),
-        "{events:?}"
-    );
+    assert!(events.iter().any(|name| name.starts_with("token")), "{events:?}");
 }
 
 #[test]
@@ -182,26 +151,14 @@ fn search_work_is_linear_in_stream_length() {
     let counting: Vec<u8> = (0..20_000_u32).flat_map(u32::to_be_bytes).collect();
     let beats: Vec<u8> = (1..6_000).flat_map(|id| response(id, &[0, 0])).collect();
     let rows: Vec<u8> = (0..3_000_u32)
-        .flat_map(|n| {
-            [
-                b"\0\x03\0\0\0\x04",
-                &(n % 60).to_be_bytes()[..],
-                b"\0\0\0\x02ab",
-            ]
-            .concat()
-        })
+        .flat_map(|n| [b"\0\x03\0\0\0\x04", &(n % 60).to_be_bytes()[..], b"\0\0\0\x02ab"].concat())
         .collect();
     for bytes in [counting, beats, rows] {
         for len in [7, 1448] {
             let mut conn = TestConnection::midstream();
-            bytes
-                .chunks(len)
-                .for_each(|segment| conn.broker_sends(segment));
+            bytes.chunks(len).for_each(|segment| conn.broker_sends(segment));
             let n_bytes_read = conn.b.n_bytes_read / bytes.len();
-            assert!(
-                n_bytes_read < 1_000,
-                "{len}: each byte was read {n_bytes_read} times"
-            );
+            assert!(n_bytes_read < 1_000, "{len}: each byte was read {n_bytes_read} times");
         }
     }
 }

@@ -37,12 +37,7 @@ fn finds_messages_after_lost_start_when_capture_ends() {
     conn.b.push(&no_topics(2));
     assert_eq!(
         conn.finish(),
-        [
-            "client A",
-            "request 3:1 #2 21/21",
-            "lost B",
-            "response #2 35/35 to 0 as 3:1"
-        ]
+        ["client A", "request 3:1 #2 21/21", "lost B", "response #2 35/35 to 0 as 3:1"]
     );
 }
 

@@ -211,34 +211,19 @@ fn header_check_is_skipped_only_for_resync_boundary() {
     conn.client_sends(&[b"\0\x10\0\0".as_slice(), &[0xee; 40]].concat());
     conn.client_sends(&heartbeat(2));
     let events = conn.finish();
-    assert_eq!(
-        (count(&events, "request"), count(&events, "request 12:0")),
-        (2, 2),
-        "{events:?}"
-    );
+    assert_eq!((count(&events, "request"), count(&events, "request 12:0")), (2, 2), "{events:?}");
 }
 
 #[test]
 fn first_topic_of_response_is_not_a_client_id() {
     // Fetch v1. It also reads as a complete, empty Produce request from client `orders`.
     let fetched = |id| {
-        response(
-            id,
-            &[
-                b"\0\0\0\0\0\0\0\x01\0\x06orders\0\0\0\x01".as_slice(),
-                &[0; 18],
-            ]
-            .concat(),
-        )
+        response(id, &[b"\0\0\0\0\0\0\0\x01\0\x06orders\0\0\0\x01".as_slice(), &[0; 18]].concat())
     };
     let mut conn = TestConnection::midstream();
     for id in 26..31 {
         conn.broker_sends(&fetched(id));
     }
     let events = conn.finish();
-    assert_eq!(
-        (count(&events, "request"), count(&events, "orphan")),
-        (0, 5),
-        "{events:?}"
-    );
+    assert_eq!((count(&events, "request"), count(&events, "orphan")), (0, 5), "{events:?}");
 }

@@ -44,21 +44,13 @@ fn pairs(apis: &[usize], lost_requests: &[usize], lost_responses: &[usize]) -> V
     }
     let events = conn.finish();
     let responses = events.iter().filter(|name| name.starts_with("response"));
-    responses
-        .map(|name| name.split(' ').skip(3).collect::<Vec<_>>().join(" "))
-        .collect()
+    responses.map(|name| name.split(' ').skip(3).collect::<Vec<_>>().join(" ")).collect()
 }
 
 #[test]
 fn content_restores_matching_after_lost_response() {
     let pairs = pairs(&[0, 1, 2, 0, 1, 2], &[], &[1]);
-    let expected = [
-        "to 0 as 12:0",
-        "to 2 as 10:0",
-        "to 3 as 12:0",
-        "to 4 as 3:1",
-        "to 5 as 10:0",
-    ];
+    let expected = ["to 0 as 12:0", "to 2 as 10:0", "to 3 as 12:0", "to 4 as 3:1", "to 5 as 10:0"];
     assert_eq!(pairs, expected);
 }
 
@@ -92,9 +84,6 @@ fn identical_requests_are_not_matched_by_guessing() {
     conn.broker_sends(&beat);
     conn.broker_sends(&beat);
     let events = conn.finish();
-    let n_orphans = events
-        .iter()
-        .filter(|name| name.ends_with("orphan"))
-        .count();
+    let n_orphans = events.iter().filter(|name| name.ends_with("orphan")).count();
     assert_eq!(n_orphans, 2, "{events:?}");
 }

@@ -43,10 +43,7 @@ fn message_tail_is_not_rescanned_for_each_segment() {
         for from_client in [true, false] {
             let (n_reads, n_bytes_read) = reads_per_segment(tail, len, from_client);
             assert!(n_reads < 60, "{len}, {from_client}: {n_reads} reads");
-            assert!(
-                n_bytes_read < 1_000,
-                "{len}, {from_client}: {n_bytes_read} bytes"
-            );
+            assert!(n_bytes_read < 1_000, "{len}, {from_client}: {n_bytes_read} bytes");
         }
     }
 }
@@ -65,10 +62,7 @@ fn complete_message_is_read_a_bounded_number_of_times() {
         }
         let n_segments = frame.len() / len + 2_000;
         let n_bytes_read = (conn.a.n_bytes_read + conn.b.n_bytes_read) / n_segments;
-        assert!(
-            n_bytes_read < 1_000,
-            "{len}: {n_bytes_read} bytes per segment"
-        );
+        assert!(n_bytes_read < 1_000, "{len}: {n_bytes_read} bytes per segment");
     }
 }
 

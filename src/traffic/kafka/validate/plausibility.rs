@@ -38,10 +38,7 @@ pub(in crate::traffic::kafka) struct Plausibility {
 impl Plausibility {
     /// Inspects a body or a prefix of one.
     pub(in crate::traffic::kafka) fn of(plan: &Plan, body: &[u8]) -> Plausibility {
-        let mut plausibility = Plausibility {
-            len: body.len(),
-            ..Plausibility::default()
-        };
+        let mut plausibility = Plausibility { len: body.len(), ..Plausibility::default() };
         // The walk may stop early. The values seen up to that point still count.
         let _ = plan.survey(body, &mut plausibility);
         plausibility
@@ -55,9 +52,7 @@ impl Plausibility {
     ) -> Plausibility {
         let plan = catalogue.api_plan(ApiKey(header.api_key), Direction::Request, header.version);
         let body = prefix.get(header.body_at as usize..);
-        plan.zip(body)
-            .map(|(plan, body)| Plausibility::of(plan, body))
-            .unwrap_or_default()
+        plan.zip(body).map(|(plan, body)| Plausibility::of(plan, body)).unwrap_or_default()
     }
 
     /// Whether a real peer could have sent the body. Unknown tagged fields are limited because they
@@ -94,21 +89,17 @@ pub(in crate::traffic::kafka) fn is_fetch_response_prefix(
     let Some((size, rest)) = prefix.split_first_chunk::<4>() else {
         return false;
     };
-    let frame = rest
-        .get(..u32::from_be_bytes(*size) as usize)
-        .unwrap_or(rest);
+    let frame = rest.get(..u32::from_be_bytes(*size) as usize).unwrap_or(rest);
     // The byte after the id is 0: either an empty tag section or the high byte of the throttle
     // time.
     let Some(rest @ [0, ..]) = frame.get(4..).filter(|rest| rest.len() > BATCH_FIELDS_LEN) else {
         return false;
     };
     let shapes = catalogue.response_shapes().iter();
-    shapes
-        .filter(|shape| shape.apis.contains(&ApiKey::FETCH))
-        .any(|shape| {
-            let body = rest.get(usize::from(shape.header_version > 0)..);
-            body.is_some_and(|body| Plausibility::of(shape.plan, body).leads_to_batch())
-        })
+    shapes.filter(|shape| shape.apis.contains(&ApiKey::FETCH)).any(|shape| {
+        let body = rest.get(usize::from(shape.header_version > 0)..);
+        body.is_some_and(|body| Plausibility::of(shape.plan, body).leads_to_batch())
+    })
 }
 
 /// Whether the record batch header in `prefix` is self-consistent and fits in `len` bytes; `None`

@@ -19,9 +19,7 @@ pub(in crate::traffic::kafka) fn request_fits(
     else {
         return false;
     };
-    frame
-        .get(header.body_at as usize..)
-        .is_some_and(|body| plan.fits(body))
+    frame.get(header.body_at as usize..).is_some_and(|body| plan.fits(body))
 }
 
 /// Whether `prefix` is consistent with a request of `frame_len` bytes. Produce gets an extra check
@@ -197,9 +195,7 @@ fn fitting_shapes<'f>(
 ) -> impl Iterator<Item = (&'static ResponseShape, &'f [u8])> {
     let bodies = [0, 1].map(|version| {
         let body = header::response_body(frame, version)?;
-        frame
-            .get(body.clone())
-            .filter(|_| body.start <= MAX_RESPONSE_HEADER_LEN)
+        frame.get(body.clone()).filter(|_| body.start <= MAX_RESPONSE_HEADER_LEN)
     });
     catalogue.response_shapes().iter().filter_map(move |shape| {
         let version = usize::try_from(shape.header_version).ok()?;
@@ -230,13 +226,11 @@ pub(in crate::traffic::kafka) fn any_response_is_distinctive(
 
 /// Whether `frame` is a response of any version of `api`.
 pub(super) fn any_version_fits(catalogue: &'static Catalogue, frame: &[u8], api: ApiKey) -> bool {
-    catalogue
-        .api(api, Direction::Response)
-        .is_some_and(|definition| {
-            definition.ever.iter().any(|version| {
-                response_fit(catalogue, frame, api.0, version) == SchemaFit::Exact(version)
-            })
+    catalogue.api(api, Direction::Response).is_some_and(|definition| {
+        definition.ever.iter().any(|version| {
+            response_fit(catalogue, frame, api.0, version) == SchemaFit::Exact(version)
         })
+    })
 }
 
 /// Whether a request is Produce with `acks=0`, the only request that gets no response.

@@ -13,20 +13,12 @@ pub(in crate::traffic::kafka) fn has_nonzero_body(frame: &[u8]) -> bool {
 
 /// Whether a frame has enough content that it is unlikely to fit a definition by chance.
 pub(in crate::traffic::kafka) fn has_distinctive_body(frame: &[u8]) -> bool {
-    has_body(
-        frame,
-        limits::MIN_DISTINCTIVE_SIZE,
-        limits::MIN_NONZERO_BYTES,
-    )
+    has_body(frame, limits::MIN_DISTINCTIVE_SIZE, limits::MIN_NONZERO_BYTES)
 }
 
 /// Whether a frame has so much content that fitting a definition is enough evidence on its own.
 pub(in crate::traffic::kafka) fn has_conclusive_body(frame: &[u8]) -> bool {
-    has_body(
-        frame,
-        limits::MIN_CONCLUSIVE_SIZE,
-        limits::MIN_CONCLUSIVE_NONZERO_BYTES,
-    )
+    has_body(frame, limits::MIN_CONCLUSIVE_SIZE, limits::MIN_CONCLUSIVE_NONZERO_BYTES)
 }
 
 fn has_body(frame: &[u8], min_size: u32, min_nonzero: usize) -> bool {

@@ -42,13 +42,7 @@ fn tcp(ip: &IpPacket<'_>, frame: Frame<'_>) -> Option<Segment> {
     let header = TcpHeaderSlice::from_slice(ip.payload).ok()?;
     let header_len = header.slice().len();
     let payload = frame.skip(header_len).piece(ip.payload.len() - header_len);
-    Some(Segment::new(
-        ip.source,
-        ip.destination,
-        &header,
-        payload,
-        ip.missing,
-    ))
+    Some(Segment::new(ip.source, ip.destination, &header, payload, ip.missing))
 }
 
 /// Handles a fragment of a TCP segment, or of a tunnel that may contain one.
@@ -71,11 +65,7 @@ fn fragment(
     if !is_tcp && !tunnel::may_be_tunnel(protocol) {
         return None;
     }
-    let key = FragmentKey {
-        source: ip.source,
-        destination: ip.destination,
-        id: header.id,
-    };
+    let key = FragmentKey { source: ip.source, destination: ip.destination, id: header.id };
     let fragment = Fragment {
         at: u32::from(header.offset),
         payload: frame.piece(ip.payload.len()),
@@ -84,26 +74,15 @@ fn fragment(
     };
     if is_tcp || header.offset > 0 {
         let bytes = is_tcp.then_some((protocol, ip.payload));
-        return parser
-            .fragments
-            .add(key, fragment, bytes, &mut parser.released);
+        return parser.fragments.add(key, fragment, bytes, &mut parser.released);
     }
     // The inner packet looks truncated, but its remaining bytes are in the other fragments.
     let segment = Segment {
         missing: ip.missing,
-        ..tunnel::read(
-            parser,
-            protocol,
-            frame.skip(tunnel_at),
-            ip.payload.get(tunnel_at..)?,
-        )?
+        ..tunnel::read(parser, protocol, frame.skip(tunnel_at), ip.payload.get(tunnel_at..)?)?
     };
     let start = fragment.payload.place.offset();
     let header_len = u32::try_from(segment.payload.place.offset().checked_sub(start)?).ok()?;
     let released = &mut parser.released;
-    Some(
-        parser
-            .fragments
-            .add_first(key, segment, header_len, fragment, released),
-    )
+    Some(parser.fragments.add_first(key, segment, header_len, fragment, released))
 }

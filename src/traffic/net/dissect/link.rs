@@ -120,11 +120,8 @@ pub(in crate::traffic::net) fn plain_ip_offset(link: LinkType, bytes: &[u8]) -> 
         _ => return None,
     };
     let ether_type = bytes.get(type_at..)?.first_chunk::<2>()?;
-    matches!(
-        EtherType(u16::from_be_bytes(*ether_type)),
-        EtherType::IPV4 | EtherType::IPV6
-    )
-    .then_some(ip_at)
+    matches!(EtherType(u16::from_be_bytes(*ether_type)), EtherType::IPV4 | EtherType::IPV6)
+        .then_some(ip_at)
 }
 
 /// Reads an Ethernet frame.
@@ -196,9 +193,7 @@ pub(super) fn mpls(parser: &mut SegmentParser, mut frame: Frame<'_>) -> Option<S
 /// and type are in the capturing host's byte order, so both orders are tried.
 fn nflog(frame: Frame<'_>) -> Option<Frame<'_>> {
     let orders: [fn([u8; 2]) -> u16; 2] = [u16::from_le_bytes, u16::from_be_bytes];
-    let mut found = orders
-        .into_iter()
-        .filter_map(|to_u16| nflog_payload(frame, to_u16));
+    let mut found = orders.into_iter().filter_map(|to_u16| nflog_payload(frame, to_u16));
     let first = found.next()?;
     // Prefer the order in which the payload ends with the message; a truncated one may do so in
     // neither.

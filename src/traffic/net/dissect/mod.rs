@@ -23,11 +23,7 @@ impl<'a> Frame<'a> {
     /// Starts at offset `at` of a packet, outside any tunnel.
     #[inline]
     pub(super) fn new(packet: &'a Packet<'a>, at: usize) -> Frame<'a> {
-        Frame {
-            packet,
-            at,
-            tunnels: 0,
-        }
+        Frame { packet, at, tunnels: 0 }
     }
 
     #[inline]
@@ -37,10 +33,7 @@ impl<'a> Frame<'a> {
 
     #[inline]
     fn skip(self, n: usize) -> Frame<'a> {
-        Frame {
-            at: self.at + n,
-            ..self
-        }
+        Frame { at: self.at + n, ..self }
     }
 
     /// Enters a tunnel whose headers are `n` bytes long; `None` if it is nested too deeply.

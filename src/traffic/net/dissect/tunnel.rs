@@ -68,10 +68,9 @@ fn gre(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Seg
     // supported, as it makes the header length variable.
     let (header_len, sequenced) = match version & 0x07 {
         0 if flags & 0x40 == 0 => (4 + 4 * count(flags, &[0x80, 0x20, 0x10]), flags & 0x10 != 0),
-        1 if ether_type == PPP => (
-            4 + 4 * (count(flags, &[0x20, 0x10]) + count(version, &[0x80])),
-            true,
-        ),
+        1 if ether_type == PPP => {
+            (4 + 4 * (count(flags, &[0x20, 0x10]) + count(version, &[0x80])), true)
+        }
         _ => return None,
     };
     match ether_type {
@@ -113,11 +112,7 @@ fn udp(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Seg
         (GENEVE, &[version_len, _, high, low, ..]) if version_len >> 6 == 0 => {
             let header_len = 8 + usize::from(version_len & 0x3f) * 4;
             let ether_type = EtherType(u16::from_be_bytes([high, low]));
-            link::payload(
-                parser,
-                ether_type,
-                frame.tunnel(UDP_HEADER_LEN + header_len)?,
-            )
+            link::payload(parser, ether_type, frame.tunnel(UDP_HEADER_LEN + header_len)?)
         }
         (GTP_U, payload) => {
             let header_len = gtp_u(payload)?;

@@ -31,10 +31,8 @@ fn places_fragments_in_any_order() {
             }
         }
         runs.sort_by_key(|segment| segment.seq);
-        let found: Vec<(u32, u32)> = runs
-            .iter()
-            .map(|segment| (segment.seq - 0x0102_0304, segment.payload.len))
-            .collect();
+        let found: Vec<(u32, u32)> =
+            runs.iter().map(|segment| (segment.seq - 0x0102_0304, segment.payload.len)).collect();
         assert_eq!(found, [(0, 4), (4, 24), (28, 12)], "{order:?}");
     }
 }
@@ -149,16 +147,8 @@ fn assert_reassembles(link: u16, parts: &[Vec<u8>], payload: &[u8]) {
 fn tcp_header_may_span_several_fragments() {
     let payload: Vec<u8> = (0..60).collect();
     let options = [1; 12];
-    let splits: [&[usize]; 8] = [
-        &[8],
-        &[16],
-        &[24],
-        &[32],
-        &[8, 16, 24],
-        &[16, 24],
-        &[8, 24, 48],
-        &[8, 16, 40],
-    ];
+    let splits: [&[usize]; 8] =
+        [&[8], &[16], &[24], &[32], &[8, 16, 24], &[16, 24], &[8, 24, 48], &[8, 16, 40]];
     for ends in splits {
         for options in [&options[..0], &options[..]] {
             let whole = build(tcp_v4().fin().options_raw(options).unwrap(), &payload);
@@ -216,17 +206,11 @@ fn counts_bytes_truncated_from_small_fragments() {
     let parts = v4(&build(tcp_v4(), &payload), &[16]);
     let mut parser = SegmentParser::new();
     assert_eq!(parser.read(&packet(101, &parts[0])), None);
-    let truncated = Packet {
-        original_len: parts[1].len() as u32,
-        ..packet(101, &parts[1][..34])
-    };
+    let truncated = Packet { original_len: parts[1].len() as u32, ..packet(101, &parts[1][..34]) };
     let first = parser.read(&truncated).unwrap();
     assert_eq!((first.payload.len, first.missing), (0, 0));
     let rest = parser.released().unwrap();
-    assert_eq!(
-        (rest.seq, rest.payload.len, rest.missing),
-        (0x0102_0304, 10, 50)
-    );
+    assert_eq!((rest.seq, rest.payload.len, rest.missing), (0x0102_0304, 10, 50));
     assert_eq!(parser.released(), None);
 }
 

@@ -31,12 +31,8 @@ fn detects_the_nflog_byte_order() {
             // Without final padding, and with a flag bit in the type.
             assert_payload(239, &alone[..8 + ip.len()], &payload);
             assert_payload(239, &nflog(&[(9 | 0x8000, &ip)], big_endian), &payload);
-            let more: [(u16, &[u8]); 4] = [
-                (1, &[8, 0, 3, 0]),
-                (10, b"kafka\0"),
-                (4, &[0, 0, 0, 2]),
-                (9, &ip),
-            ];
+            let more: [(u16, &[u8]); 4] =
+                [(1, &[8, 0, 3, 0]), (10, b"kafka\0"), (4, &[0, 0, 0, 2]), (9, &ip)];
             assert_payload(239, &nflog(&more, big_endian), &payload);
             // An attribute whose length is plausible in both byte orders.
             let even = nflog(&[(10, &[0; 0x0100 - 4]), (9, &ip)], big_endian);
@@ -44,10 +40,7 @@ fn detects_the_nflog_byte_order() {
         }
         let ip = build(tcp_v4(), &[0x4b; 212]);
         let whole = nflog(&[(9, &ip)], big_endian);
-        let truncated = Packet {
-            original_len: whole.len() as u32,
-            ..packet(239, &whole[..100])
-        };
+        let truncated = Packet { original_len: whole.len() as u32, ..packet(239, &whole[..100]) };
         let segment = SegmentParser::new().read(&truncated).unwrap();
         assert_eq!((segment.payload.len, segment.missing), (52, 160));
         for len in 0..whole.len() {
@@ -78,11 +71,7 @@ fn pktap_wraps_any_link_type() {
     let ip = build(tcp_v4(), b"kafka");
     for link in [149, 258] {
         assert_payload(link, &pktap(108, 1, &ethernet(&[8, 0], &ip)), b"kafka");
-        assert_payload(
-            link,
-            &pktap(156, 0, &[&[2, 0, 0, 0], &ip[..]].concat()),
-            b"kafka",
-        );
+        assert_payload(link, &pktap(156, 0, &[&[2, 0, 0, 0], &ip[..]].concat()), b"kafka");
         assert_payload(link, &pktap(156, 12, &ip), b"kafka");
     }
     for (bytes, unknown) in [(pktap(108, 105, &ip), 105), (ip, 149)] {

@@ -15,10 +15,7 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
     let (body, digest) = bytes.split_last_chunk::<20>().ok_or(DAMAGED)?;
     let entries = entries(body).ok_or(DAMAGED)?;
     let hasher = Sha1::new().chain_update(utf16(password));
-    let expected = hasher
-        .chain_update(b"Mighty Aphrodite")
-        .chain_update(body)
-        .finalize();
+    let expected = hasher.chain_update(b"Mighty Aphrodite").chain_update(body).finalize();
     let is_verified = expected.as_slice() == digest;
     if !is_verified && !password.is_empty() {
         return Err(Fault::Password);
@@ -39,9 +36,7 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
     });
     Ok(Contents {
         certificates: Vec::from_iter(
-            certificates
-                .into_iter()
-                .map(|certificate| certificate.content.into()),
+            certificates.into_iter().map(|certificate| certificate.content.into()),
         ),
         keys: keys.collect(),
     })
@@ -49,11 +44,8 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
 
 fn entries(mut body: &[u8]) -> Option<Vec<Entry>> {
     let mut header = Decoder::new(&mut body);
-    let (_magic, version, count) = (
-        header.read_u32().ok()?,
-        header.read_u32().ok()?,
-        header.read_u32().ok()?,
-    );
+    let (_magic, version, count) =
+        (header.read_u32().ok()?, header.read_u32().ok()?, header.read_u32().ok()?);
     let mut entries = Vec::new();
     for _ in 0..count {
         // The decoder allocates a chain before reading it.
@@ -68,9 +60,7 @@ fn entries(mut body: &[u8]) -> Option<Vec<Entry>> {
 /// The number of certificates that `entry` announces, if it is a private key.
 fn chain_len(entry: &[u8]) -> Option<u32> {
     const TIMESTAMP_LEN: usize = 8;
-    let (alias_len, rest) = entry
-        .strip_prefix(&1_u32.to_be_bytes())?
-        .split_first_chunk()?;
+    let (alias_len, rest) = entry.strip_prefix(&1_u32.to_be_bytes())?.split_first_chunk()?;
     let rest = rest.get(usize::from(u16::from_be_bytes(*alias_len)) + TIMESTAMP_LEN..)?;
     let (key_len, rest) = rest.split_first_chunk()?;
     let rest = rest.get(u32::from_be_bytes(*key_len) as usize..)?;

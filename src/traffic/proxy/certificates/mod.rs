@@ -93,8 +93,7 @@ struct Resolver {
 impl ResolvesClientCert for Resolver {
     /// Prefers a certificate from one of the `issuers` that the broker names.
     fn resolve(&self, issuers: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.is_lacking
-            .store(self.identities.is_empty(), Ordering::Relaxed);
+        self.is_lacking.store(self.identities.is_empty(), Ordering::Relaxed);
         let named = self.identities.iter().find(|identity| {
             let mut chain = identity.cert.iter().filter_map(|der| parse(der).ok());
             chain.any(|certificate| issuers.contains(&certificate.issuer().as_raw()))
@@ -146,13 +145,9 @@ fn chain_for(
     certificates: &[CertificateDer<'static>],
 ) -> Option<Vec<CertificateDer<'static>>> {
     let public_key = key.public_key()?;
-    let parsed = certificates
-        .iter()
-        .filter_map(|der| Some((der, parse(der).ok()?)));
+    let parsed = certificates.iter().filter_map(|der| Some((der, parse(der).ok()?)));
     let mut rest = Vec::from_iter(parsed);
-    let mut next = rest
-        .iter()
-        .position(|(_, own)| own.public_key().raw == public_key.as_ref());
+    let mut next = rest.iter().position(|(_, own)| own.public_key().raw == public_key.as_ref());
     let mut chain = Vec::new();
     while let Some(at) = next {
         let (der, certificate) = rest.remove(at);

@@ -53,12 +53,8 @@ fn contents(archives: &[Pkcs12Archive]) -> Contents {
     let certificates = archives.iter().flat_map(|archive| &archive.certs);
     let keys = archives.iter().flat_map(|archive| &archive.keys);
     Contents {
-        certificates: certificates
-            .map(|bag| bag.cert.as_der().to_vec().into())
-            .collect(),
-        keys: Ok(keys
-            .map(|bag| PrivateKeyDer::Pkcs8(bag.key.as_der().to_vec().into()))
-            .collect()),
+        certificates: certificates.map(|bag| bag.cert.as_der().to_vec().into()).collect(),
+        keys: Ok(keys.map(|bag| PrivateKeyDer::Pkcs8(bag.key.as_der().to_vec().into())).collect()),
     }
 }
 
@@ -87,19 +83,12 @@ pub(super) fn decrypt_key(
 
 /// Decrypts one safe, as a store of its own without a MAC.
 fn open(safe: &ContentInfo, password: &str) -> Result<Pkcs12Archive, Error> {
-    let pfx = Pfx {
-        version: Version::V3,
-        auth_safe: data(&vec![safe.clone()])?,
-        mac_data: None,
-    };
+    let pfx = Pfx { version: Version::V3, auth_safe: data(&vec![safe.clone()])?, mac_data: None };
     Pkcs12Archive::from_pkcs12(&pfx.to_der()?, password)
 }
 
 fn data(content: &impl Encode) -> der::Result<ContentInfo> {
-    Ok(ContentInfo {
-        content_type: DATA,
-        content: Any::new(Tag::OctetString, content.to_der()?)?,
-    })
+    Ok(ContentInfo { content_type: DATA, content: Any::new(Tag::OctetString, content.to_der()?)? })
 }
 
 /// A wrong password shows only as garbage after decryption.

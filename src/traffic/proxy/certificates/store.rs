@@ -82,10 +82,9 @@ impl Store {
     pub(super) fn explain(&self, fault: Fault) -> String {
         let name = &self.name;
         match fault {
-            Fault::Password => format!(
-                "wrong or missing password for {name}; set {}",
-                self.password.setting
-            ),
+            Fault::Password => {
+                format!("wrong or missing password for {name}; set {}", self.password.setting)
+            }
             Fault::KeyPassword => format!(
                 "wrong or missing password for the key in {name}; set {}",
                 self.key_password.setting

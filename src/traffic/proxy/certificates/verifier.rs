@@ -38,9 +38,9 @@ impl NameCheck {
         let host = host.map(|host| host.to_owned());
         match self {
             NameCheck::Host => host,
-            NameCheck::AnyOf(names) => host
-                .filter(|host| names.contains(host))
-                .or(names.first().cloned()),
+            NameCheck::AnyOf(names) => {
+                host.filter(|host| names.contains(host)).or(names.first().cloned())
+            }
             // No name is sent for an address.
             NameCheck::Off => host.or(Some(IpAddr::from([0; 4]).into())),
         }
@@ -51,10 +51,7 @@ impl NameCheck {
 #[derive(Debug, thiserror::Error)]
 pub(in crate::traffic::proxy) enum Rejection {
     #[error("its certificate is for {}, not for {expected}", presented.join(", "))]
-    WrongName {
-        expected: String,
-        presented: Vec<String>,
-    },
+    WrongName { expected: String, presented: Vec<String> },
     #[error("its certificate has no name that can be verified")]
     NoName,
     #[error(
@@ -106,11 +103,7 @@ impl Verifier {
                 })?))
             }
         };
-        Ok(Verifier {
-            trust,
-            name_check,
-            algorithms: provider.signature_verification_algorithms,
-        })
+        Ok(Verifier { trust, name_check, algorithms: provider.signature_verification_algorithms })
     }
 
     fn verify_chain(
@@ -149,10 +142,8 @@ impl Verifier {
         if issuers.peek().is_none() {
             return Err(Rejection::IndirectIssuer.into());
         }
-        let (message, signature) = (
-            certificate.tbs_certificate.as_ref(),
-            &certificate.signature_value.data,
-        );
+        let (message, signature) =
+            (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
         if !issuers.any(|issuer| has_signed(&issuer, message, signature, self.algorithms.all)) {
             return Err(CertificateError::BadSignature.into());
         }
@@ -182,9 +173,7 @@ impl ServerCertVerifier for Verifier {
         let mut presented = alternative_names(&certificate);
         let parsed = ParsedCertificate::try_from(der);
         let has_name = |name: &ServerName<'_>| {
-            parsed
-                .as_ref()
-                .is_ok_and(|parsed| verify_server_name(parsed, name).is_ok())
+            parsed.as_ref().is_ok_and(|parsed| verify_server_name(parsed, name).is_ok())
         };
         let mut is_named = expected.is_empty() || expected.iter().any(has_name);
         match &self.trust {
@@ -215,9 +204,7 @@ impl ServerCertVerifier for Verifier {
                         )
                         .is_ok()
                 {
-                    is_named = expected
-                        .iter()
-                        .any(|expected| matches_common_name(name, expected));
+                    is_named = expected.iter().any(|expected| matches_common_name(name, expected));
                     presented.push(name.to_owned());
                 }
             }
@@ -228,10 +215,7 @@ impl ServerCertVerifier for Verifier {
         if presented.is_empty() {
             return Err(Rejection::NoName.into());
         }
-        let presented = presented
-            .iter()
-            .take(8)
-            .map(|name| name.escape_debug().to_string());
+        let presented = presented.iter().take(8).map(|name| name.escape_debug().to_string());
         Err(Rejection::WrongName {
             expected: Vec::from_iter(expected.iter().map(ServerName::to_str)).join(" or "),
             presented: presented.collect(),
@@ -302,8 +286,7 @@ fn unconstrained<'a>(certificates: &[CertificateDer<'a>]) -> Vec<CertificateDer<
     let mut certificates = certificates.to_vec();
     certificates.retain(|der| {
         parse(der).is_ok_and(|ca| {
-            ca.iter_extensions()
-                .all(|extension| extension.oid != OID_X509_EXT_NAME_CONSTRAINTS)
+            ca.iter_extensions().all(|extension| extension.oid != OID_X509_EXT_NAME_CONSTRAINTS)
         })
     });
     certificates
@@ -326,9 +309,7 @@ fn has_signed(
 /// The DNS names and IP addresses among the subject alternative names.
 fn alternative_names(certificate: &X509Certificate<'_>) -> Vec<String> {
     let extension = certificate.subject_alternative_name().ok().flatten();
-    let names = extension
-        .iter()
-        .flat_map(|extension| &extension.value.general_names);
+    let names = extension.iter().flat_map(|extension| &extension.value.general_names);
     let names = names.filter_map(|name| match *name {
         GeneralName::DNSName(name) => Some(name.to_owned()),
         GeneralName::IPAddress(bytes) => {
@@ -344,18 +325,11 @@ fn alternative_names(certificate: &X509Certificate<'_>) -> Vec<String> {
 /// The most specific CN, which counts only if no alternative name is a DNS name (RFC 2818, 3.1).
 fn common_name<'a>(certificate: &'a X509Certificate<'_>) -> Option<&'a str> {
     let extension = certificate.subject_alternative_name().ok()?;
-    let mut names = extension
-        .iter()
-        .flat_map(|extension| &extension.value.general_names);
+    let mut names = extension.iter().flat_map(|extension| &extension.value.general_names);
     if names.any(|name| matches!(name, GeneralName::DNSName(_) | GeneralName::Invalid(..))) {
         return None;
     }
-    certificate
-        .subject()
-        .iter_common_name()
-        .last()?
-        .as_str()
-        .ok()
+    certificate.subject().iter_common_name().last()?.as_str().ok()
 }
 
 /// A wildcard stands for the first label. An IP address never matches.

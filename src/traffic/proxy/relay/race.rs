@@ -201,10 +201,8 @@ impl<'p> Race<'p, '_> {
         let mut winner = None;
         for (idx, attempt) in self.attempts.into_iter().enumerate() {
             let (broker, is_later) = (attempt.broker, winner.is_some());
-            let (mut failure, mut wait) = (
-                Failure::of_kind(FailureKind::Unanswered),
-                attempt.start.elapsed(),
-            );
+            let (mut failure, mut wait) =
+                (Failure::of_kind(FailureKind::Unanswered), attempt.start.elapsed());
             let (mut address, mut recorded) = (None, None);
             match attempt.progress {
                 Progress::Open(upstream, recording) if winner_idx == Some(idx) => {
@@ -244,12 +242,7 @@ impl<'p> Race<'p, '_> {
             self.recorder.warn(warning);
         }
         let (broker, upstream, recording) = winner?;
-        Some(Winner {
-            broker,
-            upstream,
-            recording,
-            greeting: self.greeting,
-        })
+        Some(Winner { broker, upstream, recording, greeting: self.greeting })
     }
 }
 

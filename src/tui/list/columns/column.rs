@@ -193,9 +193,9 @@ impl ListColumn {
     /// Whether cells are right-aligned.
     pub(crate) fn is_right_aligned(&self) -> bool {
         match self.source {
-            CellSource::DefaultColumn(_) => self
-                .as_default()
-                .is_some_and(|default| default.field.is_number()),
+            CellSource::DefaultColumn(_) => {
+                self.as_default().is_some_and(|default| default.field.is_number())
+            }
             CellSource::Broker => true,
             CellSource::Batch(_, column) => column.is_number,
             CellSource::Computed { is_number } => is_number,
@@ -204,15 +204,10 @@ impl ListColumn {
 
     /// The width when all columns fit on the screen.
     pub(crate) fn natural_width(&self) -> usize {
-        let max_auto_width = self
-            .as_default()
-            .map_or(COMPUTED_MAX_AUTO_WIDTH, |default| default.max_auto_width);
-        let wanted = self
-            .widest_cell
-            .max(self.title().width())
-            .min(max_auto_width);
-        self.width
-            .map_or(wanted, |width| width.max(self.width_floor))
+        let max_auto_width =
+            self.as_default().map_or(COMPUTED_MAX_AUTO_WIDTH, |default| default.max_auto_width);
+        let wanted = self.widest_cell.max(self.title().width()).min(max_auto_width);
+        self.width.map_or(wanted, |width| width.max(self.width_floor))
     }
 
     /// How the column is fitted to the screen. A width that the user has set is fixed.
@@ -222,11 +217,9 @@ impl ListColumn {
             (CellSource::Batch(_, it), _) => (usize::MAX, usize::MAX, it.hide_priority),
             (CellSource::Broker, _) if self.widest_cell == 0 => (usize::MAX, usize::MAX, u8::MAX),
             (CellSource::Broker, _) => (usize::MAX, usize::MAX, BROKER_PRIORITY),
-            (_, Some(it)) if self.is_empty => (
-                it.min_width,
-                it.preferred_width,
-                it.hide_priority.max(EMPTY_PRIORITY),
-            ),
+            (_, Some(it)) if self.is_empty => {
+                (it.min_width, it.preferred_width, it.hide_priority.max(EMPTY_PRIORITY))
+            }
             (_, Some(it)) => (it.min_width, it.preferred_width, it.hide_priority),
             (_, None) => (COMPUTED_MIN_WIDTH, COMPUTED_MIN_WIDTH, 0),
         };
@@ -245,10 +238,7 @@ impl ListColumn {
 
     /// Makes the number column wide enough for exchange numbers up to `max`.
     pub(crate) fn fit_numbers(&mut self, max: usize) {
-        if self
-            .as_default()
-            .is_some_and(|default| default.field == ExchangeField::N)
-        {
+        if self.as_default().is_some_and(|default| default.field == ExchangeField::N) {
             self.width_floor = max.to_string().len();
         }
     }

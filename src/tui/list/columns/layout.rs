@@ -109,11 +109,7 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
         last.width = available - last.x;
         is_clipped = true;
     }
-    ColumnLayout {
-        columns,
-        has_more_left: true,
-        has_more_right: is_clipped,
-    }
+    ColumnLayout { columns, has_more_left: true, has_more_right: is_clipped }
 }
 
 #[cfg(test)]
@@ -129,9 +125,7 @@ mod tests {
 
     fn shown(layout: &ColumnLayout) -> Vec<(usize, usize)> {
         let columns = layout.columns.iter();
-        columns
-            .map(|visible| (visible.idx, visible.width))
-            .collect()
+        columns.map(|visible| (visible.idx, visible.width)).collect()
     }
 
     #[test]

@@ -47,24 +47,14 @@ impl Default for Columns {
 
 impl Columns {
     fn new(all: Vec<ListColumn>) -> Columns {
-        Columns {
-            all,
-            cursor: 0,
-            scroll: None,
-            computed: HashMap::new(),
-            requested: Vec::new(),
-        }
+        Columns { all, cursor: 0, scroll: None, computed: HashMap::new(), requested: Vec::new() }
     }
 
     /// The columns for the batches of `n_partitions` partitions.
     pub(crate) fn for_batches(n_partitions: usize) -> Columns {
         let all = BATCH_COLUMNS.iter().enumerate();
         let shown = all.filter(|(_, column)| column.name != "partition" || n_partitions > 1);
-        Columns::new(
-            shown
-                .map(|(idx, column)| ListColumn::of_batches(idx, column))
-                .collect(),
-        )
+        Columns::new(shown.map(|(idx, column)| ListColumn::of_batches(idx, column)).collect())
     }
 
     /// Parses a column list. If every name starts with `+` or `-`, the names are added to or
@@ -146,9 +136,7 @@ impl Columns {
 
     /// Makes the number column wide enough for `len` exchanges.
     pub(crate) fn fit_numbers(&mut self, len: usize) {
-        self.all
-            .iter_mut()
-            .for_each(|column| column.fit_numbers(len));
+        self.all.iter_mut().for_each(|column| column.fit_numbers(len));
     }
 
     /// Returns a column to automatic width. Returns its name if it had a fixed width.
@@ -218,19 +206,13 @@ impl Columns {
             let computed = self.computed.get(exchange);
             computed.is_none_or(|computed| computed.sizes != row.text(F::Bytes))
         });
-        let missing: Vec<(usize, String)> = missing
-            .map(|(exchange, row)| (exchange, row.text(F::Bytes).to_owned()))
-            .collect();
+        let missing: Vec<(usize, String)> =
+            missing.map(|(exchange, row)| (exchange, row.text(F::Bytes).to_owned())).collect();
         if missing.iter().all(|one| self.requested.contains(one)) {
             return None;
         }
         self.requested = missing;
-        Some(
-            self.requested
-                .iter()
-                .map(|(exchange, _)| *exchange)
-                .collect(),
-        )
+        Some(self.requested.iter().map(|(exchange, _)| *exchange).collect())
     }
 
     /// Makes the cells be computed again.
@@ -249,17 +231,11 @@ impl Columns {
         }
         for (exchange, texts) in cells {
             let computed = self.all.iter_mut().filter(|column| column.is_computed());
-            computed
-                .zip(&texts)
-                .for_each(|(column, text)| column.observe_cell(text));
-            let requested = self
-                .requested
-                .iter()
-                .find(|(requested, _)| *requested == exchange);
+            computed.zip(&texts).for_each(|(column, text)| column.observe_cell(text));
+            let requested = self.requested.iter().find(|(requested, _)| *requested == exchange);
             if let Some((_, sizes)) = requested {
                 let sizes = sizes.clone();
-                self.computed
-                    .insert(exchange, ComputedCells { sizes, texts });
+                self.computed.insert(exchange, ComputedCells { sizes, texts });
             }
         }
     }
@@ -270,11 +246,7 @@ mod tests {
     use super::*;
 
     fn names(columns: &Columns) -> Vec<&str> {
-        columns
-            .all()
-            .iter()
-            .map(|column| column.name.as_str())
-            .collect()
+        columns.all().iter().map(|column| column.name.as_str()).collect()
     }
 
     fn parse(list: &str, before: &Columns) -> Result<Columns, String> {
@@ -285,21 +257,12 @@ mod tests {
     #[test]
     fn parses_names_widths_and_paths() {
         let default = Columns::default();
-        let columns = parse(
-            "n,latency_ms,api:30,throttle,body.Topics[0].Name:12",
-            &default,
-        )
-        .unwrap();
-        assert_eq!(
-            names(&columns),
-            ["n", "latency", "api", "throttle", "body.Topics[0].Name"]
-        );
+        let columns =
+            parse("n,latency_ms,api:30,throttle,body.Topics[0].Name:12", &default).unwrap();
+        assert_eq!(names(&columns), ["n", "latency", "api", "throttle", "body.Topics[0].Name"]);
         assert_eq!(columns.all()[2].width, Some(30));
         assert_eq!(columns.all()[4].title(), "Topics[0].Name");
-        assert_eq!(
-            columns.computed_names(),
-            ["throttle", "body.Topics[0].Name"]
-        );
+        assert_eq!(columns.computed_names(), ["throttle", "body.Topics[0].Name"]);
         let columns = parse("+throttle,-time", &default).unwrap();
         assert_eq!(names(&columns)[..2], ["n", "conn"]);
         assert_eq!(names(&columns).last(), Some(&"throttle"));
@@ -318,15 +281,8 @@ mod tests {
             let error = parse(list, &default).unwrap_err();
             assert!(error.contains(expected), "{list}: {error}");
         }
-        let all: Vec<String> = names(&default)
-            .iter()
-            .map(|name| format!("-{name}"))
-            .collect();
-        assert!(
-            Columns::parse(&all, &default)
-                .unwrap_err()
-                .contains("at least one column")
-        );
+        let all: Vec<String> = names(&default).iter().map(|name| format!("-{name}")).collect();
+        assert!(Columns::parse(&all, &default).unwrap_err().contains("at least one column"));
     }
 
     #[test]

@@ -31,9 +31,7 @@ impl<'a> Content<'a> {
 
     fn of(record: &Record<'_>, field: RecordField, bytes: Option<&'a [u8]>) -> Option<Content<'a>> {
         let (bytes, row) = (bytes?, RecordRow::new(record));
-        let column = TABLE_COLUMNS
-            .iter()
-            .find(|it| it.member() == field.name())?;
+        let column = TABLE_COLUMNS.iter().find(|it| it.member() == field.name())?;
         if matches!(column.value(&row), RecordValue::Bytes(_)) {
             return Some(Content::Bytes(bytes));
         }

@@ -27,11 +27,7 @@ impl Run {
     pub(super) fn push(runs: &mut Vec<Run>, id: RecordId) {
         match runs.last_mut() {
             Some(last) if last.idx == id.idx && last.positions().end == id.nth => last.len += 1,
-            _ => runs.push(Run {
-                idx: id.idx,
-                first: id.nth,
-                len: 1,
-            }),
+            _ => runs.push(Run { idx: id.idx, first: id.nth, len: 1 }),
         }
     }
 

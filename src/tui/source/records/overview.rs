@@ -4,12 +4,8 @@ use super::{row::shown_time, sort::RecordColumn};
 use crate::source::record_scan::{Provenance, Record};
 
 /// The columns that can have one value for a whole list.
-const COMPARED: [RecordColumn; 4] = [
-    RecordColumn::Direction,
-    RecordColumn::Client,
-    RecordColumn::Topic,
-    RecordColumn::Partition,
-];
+const COMPARED: [RecordColumn; 4] =
+    [RecordColumn::Direction, RecordColumn::Client, RecordColumn::Topic, RecordColumn::Partition];
 
 /// A summary of the records scanned so far.
 #[derive(Clone, Debug, Default)]

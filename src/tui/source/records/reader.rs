@@ -164,15 +164,8 @@ impl RecordReader<'_> {
         let Some(input) = self.input().filter(|_| !(self.stop)()) else {
             return false;
         };
-        let partial = self
-            .history
-            .0
-            .read()
-            .unwrap_or_else(PoisonError::into_inner);
-        let scanner = Scanner {
-            history: &partial.history,
-            secrecy: self.secrecy,
-        };
+        let partial = self.history.0.read().unwrap_or_else(PoisonError::into_inner);
+        let scanner = Scanner { history: &partial.history, secrecy: self.secrecy };
         let mut visitor = Adapter {
             on_record: |record: &Record<'_>| {
                 let nth = record.ordinal;
@@ -191,11 +184,7 @@ impl RecordReader<'_> {
         };
         let n_discarded = self.exchanges.n_discarded();
         loop {
-            let mut partial = self
-                .history
-                .0
-                .write()
-                .unwrap_or_else(PoisonError::into_inner);
+            let mut partial = self.history.0.write().unwrap_or_else(PoisonError::into_inner);
             if input.is_numbering_final() && !partial.is_numbering_final {
                 *partial = PartialHistory::default();
                 partial.is_numbering_final = true;

@@ -85,10 +85,7 @@ impl RecordRow {
             Some(self.outcome.clone()),
             labelled("key", self.key.as_deref()),
             labelled("value", self.value.as_deref()),
-            labelled(
-                "headers",
-                Some(self.headers.as_str()).filter(|it| !it.is_empty()),
-            ),
+            labelled("headers", Some(self.headers.as_str()).filter(|it| !it.is_empty())),
             labelled("client", self.client_id.as_deref()),
             labelled("topic", self.topic.as_deref()),
         ];

@@ -16,16 +16,11 @@ pub(crate) struct RowFields {
 impl RowFields {
     pub(crate) fn new(fields: impl IntoIterator<Item = (String, String)>) -> RowFields {
         let mut fields: Vec<(String, String)> = fields.into_iter().collect();
-        let members = fields
-            .iter()
-            .map(|(name, text)| (name.clone(), cell_json(text)));
+        let members = fields.iter().map(|(name, text)| (name.clone(), cell_json(text)));
         let mut json = Vec::new();
         push_json(&mut json, &Json::Object(members.collect::<Map<_, _>>()));
         fields.retain(|(_, text)| !text.is_empty());
-        RowFields {
-            fields,
-            json: String::from_utf8(json).unwrap_or_default(),
-        }
+        RowFields { fields, json: String::from_utf8(json).unwrap_or_default() }
     }
 }
 

@@ -46,11 +46,7 @@ pub(crate) struct ScanState {
 impl ScanState {
     /// The state before the first scan.
     pub(crate) fn new(sort: Option<RecordSort>, hides_routine: bool) -> ScanState {
-        ScanState {
-            sort,
-            hides_routine,
-            ..ScanState::default()
-        }
+        ScanState { sort, hides_routine, ..ScanState::default() }
     }
 }
 
@@ -92,10 +88,7 @@ pub(crate) fn scan(
     send: &mut dyn FnMut(ScanPart),
 ) {
     let is_numbering_final = reader.input().is_none_or(|it| it.is_numbering_final());
-    let mut basis = Basis {
-        is_numbering_final,
-        ..Basis::default()
-    };
+    let mut basis = Basis { is_numbering_final, ..Basis::default() };
     let status = reader.exchanges.status();
     let len = status.len;
     if let Some(sort) = state.sort {
@@ -191,10 +184,7 @@ fn predicate(
     match selection {
         RecordSelection::All => Box::new(|_| true),
         RecordSelection::Filter(text) => {
-            if ["marks", "aborted", "retry"]
-                .iter()
-                .any(|name| text.contains(name))
-            {
+            if ["marks", "aborted", "retry"].iter().any(|name| text.contains(name)) {
                 basis.history_len = reader.extend_history(len);
             }
             let filter = RecordFilter::parse(text).ok();

@@ -130,8 +130,7 @@ impl Ranking {
     pub(super) fn remove(&mut self, exchanges: &[usize]) {
         if !exchanges.is_empty() {
             let n_before = self.kept.len();
-            self.kept
-                .retain(|(_, id)| exchanges.binary_search(&id.idx).is_err());
+            self.kept.retain(|(_, id)| exchanges.binary_search(&id.idx).is_err());
             self.is_changed |= self.kept.len() < n_before;
         }
     }

@@ -40,9 +40,6 @@ pub(super) fn brokers(input: TableInput<'_>) -> TableData {
     for row in &mut data.rows {
         row.details.push(Detail::new("", LEGEND).toned(Tone::Dim));
     }
-    data.sort = Some(SortOrder {
-        column: OWN_MAX,
-        is_descending: true,
-    });
+    data.sort = Some(SortOrder { column: OWN_MAX, is_descending: true });
     data
 }

@@ -35,10 +35,7 @@ pub(crate) struct BuiltTable {
 
 impl From<TableData> for BuiltTable {
     fn from(data: TableData) -> BuiltTable {
-        BuiltTable {
-            data,
-            ..BuiltTable::default()
-        }
+        BuiltTable { data, ..BuiltTable::default() }
     }
 }
 
@@ -98,10 +95,7 @@ fn matching(
 ) -> Result<Option<Arc<Vec<u32>>>, String> {
     let mut members = None;
     if !filter.is_empty() {
-        let query = Query {
-            filter: filter.to_owned(),
-            ..Query::default()
-        };
+        let query = Query { filter: filter.to_owned(), ..Query::default() };
         let mut found = |result: QueryResult| members = Some(result.members);
         let chosen = exchanges.choose(&query, QueryResult::default(), stop, &mut found);
         chosen.map_err(|error| error.to_string())?;
@@ -124,10 +118,7 @@ pub(crate) fn of_capture(
         if *id != TableId::Findings {
             return capture_table(input, id).into();
         }
-        let options = Options {
-            extent: Extent::All,
-            slow: None,
-        };
+        let options = Options { extent: Extent::All, slow: None };
         let (entries, timeline) = check_with_timeline(session, input.index, input.keep, options);
         let mut built = of_entries(&entries, Some(input.index));
         built.timeline = timeline.map(|mut timeline| {
@@ -139,8 +130,7 @@ pub(crate) fn of_capture(
         let coverage = coverage_lines(&Coverage::of(session, input.index)).join("; ");
         built.data.placeholder += &format!("; {coverage}");
         for row in &mut built.data.rows {
-            row.details
-                .push(Detail::new("", &coverage).toned(Tone::Dim));
+            row.details.push(Detail::new("", &coverage).toned(Tone::Dim));
         }
         built
     })
@@ -183,11 +173,7 @@ pub(crate) fn with_input<T>(
         let flags = is_member.as_ref();
         flags.is_none_or(|flags| flags.get(n.wrapping_sub(1)) == Some(&true))
     };
-    build(TableInput {
-        session,
-        index,
-        keep: &keep,
-    })
+    build(TableInput { session, index, keep: &keep })
 }
 
 /// Builds a table of log segments.

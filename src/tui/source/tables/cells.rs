@@ -9,9 +9,8 @@ pub(super) use crate::output::render::wording::cells::{
 };
 
 pub(super) fn duration(nanos: Option<i64>) -> TableCell {
-    nanos.map_or_else(TableCell::missing, |nanos| {
-        TableCell::number(wording::duration(nanos), nanos)
-    })
+    nanos
+        .map_or_else(TableCell::missing, |nanos| TableCell::number(wording::duration(nanos), nanos))
 }
 
 /// The time of day, to the millisecond.
@@ -24,9 +23,7 @@ pub(super) fn time(nanos: i64) -> TableCell {
 /// The labelled texts that are not empty.
 pub(super) fn details<'a>(texts: impl IntoIterator<Item = (&'a str, String)>) -> Vec<Detail> {
     let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
-    texts
-        .map(|(label, text)| Detail::new(label, text))
-        .collect()
+    texts.map(|(label, text)| Detail::new(label, text)).collect()
 }
 
 /// Joins the first few of `items`, and counts the rest.

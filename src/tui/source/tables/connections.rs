@@ -83,10 +83,7 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
     let timeline = link.is_finished().then_some(link.tcp);
     let (sent, received) = (connection.counts.a, connection.counts.b);
     let size = |n| timeline.map_or_else(TableCell::missing, |_| cells::bytes(n));
-    let client_ids = traffic
-        .client_ids
-        .iter()
-        .map(|&id| escape_str(index.name(id)));
+    let client_ids = traffic.client_ids.iter().map(|&id| escape_str(index.name(id)));
     let client_ids = list(BTreeSet::from_iter(client_ids), ", ");
     let client = match (&connection.protocol, connection.tls) {
         _ if connection.n_exchanges > 0 => text(&client_ids),

@@ -25,19 +25,14 @@ pub(crate) fn differences_table(
         let values = [was, is].map(|value| value.as_deref().unwrap_or("absent"));
         let (parent, name) = it.path.rsplit_once('.').unwrap_or(("", &it.path));
         TableRow {
-            cells: [name, values[0], values[1], parent, &it.range]
-                .map(text)
-                .into(),
+            cells: [name, values[0], values[1], parent, &it.range].map(text).into(),
             details: details([("", it.path.clone()), ("", values.join(" -> "))]),
             id: it.path.clone(),
             ..TableRow::default()
         }
     });
     TableData {
-        title: format!(
-            "{first} -> {second}: {}",
-            counted(differences.len(), "difference")
-        ),
+        title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")),
         columns: vec![
             text_column("field", 20, 0),
             text_column("first", 12, 0),

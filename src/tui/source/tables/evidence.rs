@@ -105,9 +105,7 @@ impl EvidenceList {
                 text_column("in", 12, 2),
                 text_column("shows", 40, 0),
             ],
-            rows: rows
-                .map(|(idx, piece)| piece.row(idx, has_symptoms))
-                .collect(),
+            rows: rows.map(|(idx, piece)| piece.row(idx, has_symptoms)).collect(),
             note: (self.n_omitted > 0)
                 .then(|| format!("{} more are listed by check --all", self.n_omitted)),
             ..TableData::default()
@@ -119,16 +117,12 @@ impl Piece {
     fn new(kind: &'static str, evidence: &Evidence, index: Option<&Index>) -> Piece {
         let exchange = index.and_then(|index| index.exchange(evidence.n? as usize));
         let connection = index.and_then(|index| index.connection(evidence.connection?));
-        let api = exchange
-            .filter(|it| it.api.is_some())
-            .map(|it| it.api_key());
+        let api = exchange.filter(|it| it.api.is_some()).map(|it| it.api_key());
         Piece {
             evidence: evidence.clone(),
             kind,
             api: api.map(|api| api.to_string()).unwrap_or_default(),
-            server: connection
-                .map(|it| it.server.to_string())
-                .unwrap_or_default(),
+            server: connection.map(|it| it.server.to_string()).unwrap_or_default(),
         }
     }
 
@@ -145,12 +139,7 @@ impl Piece {
     }
 
     fn row(&self, idx: usize, shows_kind: bool) -> TableRow {
-        let Evidence {
-            n,
-            batch,
-            connection,
-            ..
-        } = self.evidence;
+        let Evidence { n, batch, connection, .. } = self.evidence;
         let number = |n: Option<u64>| {
             n.map_or_else(TableCell::default, |n| TableCell::number(n.to_string(), n))
         };

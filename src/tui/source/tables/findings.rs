@@ -36,12 +36,7 @@ const fn column(
     sizing: Sizing,
     hide_rank: u8,
 ) -> TableColumn {
-    TableColumn {
-        title,
-        short_title,
-        sizing,
-        hide_rank,
-    }
+    TableColumn { title, short_title, sizing, hide_rank }
 }
 
 /// The findings of the whole input in brief.
@@ -141,19 +136,14 @@ fn routine_row(entries: &[Entry], index: Option<&Index>) -> Option<TableRow> {
         id: ROUTINE.to_owned(),
         cells: cells.map(|cell| cell.toned(Tone::Dim)).into(),
         target: Some(target(EvidenceList::of(ROUTINE, &summary, notes(), index))),
-        details: [Detail::new("", summary)]
-            .into_iter()
-            .chain(details)
-            .collect(),
+        details: [Detail::new("", summary)].into_iter().chain(details).collect(),
         ..TableRow::default()
     })
 }
 
 /// A finding without evidence is about a file as a whole.
 fn target(evidence: Option<EvidenceList>) -> RowTarget {
-    evidence.map_or(RowTarget::View(View::Notes), |list| {
-        RowTarget::Evidence(Arc::new(list))
-    })
+    evidence.map_or(RowTarget::View(View::Notes), |list| RowTarget::Evidence(Arc::new(list)))
 }
 
 fn period(entry: &Entry) -> Option<(i64, i64)> {
@@ -167,10 +157,7 @@ fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
     let mut lines = entry_details(entry);
     if let Root::Finding(finding) = &entry.root {
         let code = entry.about.error_code;
-        lines.extend(
-            code.and_then(ErrorCode::advice)
-                .map(|it| (DetailLabel::Fix, it.into())),
-        );
+        lines.extend(code.and_then(ErrorCode::advice).map(|it| (DetailLabel::Fix, it.into())));
         lines.extend(period(entry).map(|(start, end)| match start == end {
             true => (DetailLabel::When, time_of_day(start)),
             false => {
@@ -189,10 +176,7 @@ fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
                 (.., Some(n)) => format!("connection {n}: "),
                 _ => String::new(),
             };
-            (
-                DetailLabel::Evidence,
-                place + &escape_unquoted(&seen.detail),
-            )
+            (DetailLabel::Evidence, place + &escape_unquoted(&seen.detail))
         }));
     }
     lines.sort_by_key(|&(label, _)| label);

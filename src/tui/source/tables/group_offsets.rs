@@ -9,14 +9,7 @@ use crate::output::render::cut_to_width;
 
 const UNKNOWN: &str = "?";
 
-const TITLES: [&str; 6] = [
-    "partition",
-    "member",
-    "committed",
-    "log end",
-    "lag",
-    "trend",
-];
+const TITLES: [&str; 6] = ["partition", "member", "committed", "log end", "lag", "trend"];
 
 /// The indexes of the titles whose columns are right-aligned.
 const NUMBERS: std::ops::Range<usize> = 2..5;
@@ -28,10 +21,7 @@ pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
         Some((lag, true)) => TableCell::number(lag.to_string(), lag),
         Some((lag, false)) => TableCell::number(format!("≥{lag}"), lag),
-        None => TableCell {
-            key: SortKey::Missing,
-            ..TableCell::text(UNKNOWN).toned(Tone::Dim)
-        },
+        None => TableCell { key: SortKey::Missing, ..TableCell::text(UNKNOWN).toned(Tone::Dim) },
     }
 }
 
@@ -49,17 +39,13 @@ pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
         }
     }
     let lines = rows.into_iter().map(|(cells, tone)| {
-        let padded = cells
-            .iter()
-            .zip(widths)
-            .enumerate()
-            .map(|(idx, (cell, width))| {
-                let pad = " ".repeat(width - cell.width());
-                match NUMBERS.contains(&idx) {
-                    true => format!("{pad}{cell}"),
-                    false => format!("{cell}{pad}"),
-                }
-            });
+        let padded = cells.iter().zip(widths).enumerate().map(|(idx, (cell, width))| {
+            let pad = " ".repeat(width - cell.width());
+            match NUMBERS.contains(&idx) {
+                true => format!("{pad}{cell}"),
+                false => format!("{cell}{pad}"),
+            }
+        });
         Detail::new("", Vec::from_iter(padded).join("  ").trim_end()).toned(tone)
     });
     lines.collect()

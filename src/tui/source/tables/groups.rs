@@ -22,11 +22,8 @@ use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::source::session::Entity;
 
 /// The columns that follow the group's id.
-const STATE_COLUMNS: [TableColumn; 3] = [
-    number_column("lag", "lag", 1),
-    text_column("finding", 24, 1),
-    text_column("topics", 12, 2),
-];
+const STATE_COLUMNS: [TableColumn; 3] =
+    [number_column("lag", "lag", 1), text_column("finding", 24, 1), text_column("topics", 12, 2)];
 
 /// All groups: those with findings in the order of `check`, then the most troubled.
 pub(super) fn groups(input: TableInput<'_>) -> TableData {
@@ -34,10 +31,7 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let groups = stats::groups(session, index, input.keep);
     let (mut offsets, mut entries) = (Vec::new(), Vec::new());
     if !groups.is_empty() {
-        let options = Options {
-            extent: Extent::First(1),
-            slow: None,
-        };
+        let options = Options { extent: Extent::First(1), slow: None };
         let endings = Endings::of(session, index);
         let (found, history) = check_with_history(session, index, &endings, input.keep, options);
         (offsets, entries) = (stats::group_offsets(&history), found);
@@ -47,13 +41,10 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let mut rows = Vec::from_iter(rows.map(|(trouble, analysis)| {
         let group = analysis.group;
         let offsets = offsets.iter().find(|offsets| offsets.is_of(group));
-        let worst = entries
-            .iter()
-            .enumerate()
-            .find_map(|(rank, entry)| match &entry.root {
-                Root::Incident(incident) => Some((rank, about_group(incident, &group.id)?)),
-                Root::Finding(_) => None,
-            });
+        let worst = entries.iter().enumerate().find_map(|(rank, entry)| match &entry.root {
+            Root::Incident(incident) => Some((rank, about_group(incident, &group.id)?)),
+            Root::Finding(_) => None,
+        });
         let mut row = group_row((trouble, &analysis), offsets, worst.map(|(_, it)| it));
         row.details.extend(traffic.get(&*group.id).cloned());
         (worst.map_or(usize::MAX, |(rank, _)| rank), row)
@@ -126,13 +117,7 @@ fn group_row(
         ("problems", trouble.problems()),
         ("group", about),
     ]));
-    TableRow {
-        id,
-        cells,
-        details: lines,
-        target: Some(target),
-        ..TableRow::default()
-    }
+    TableRow { id, cells, details: lines, target: Some(target), ..TableRow::default() }
 }
 
 /// The rebalances of a group, each with its cause.
@@ -143,11 +128,7 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
         let rows = rebalances.map(|(it, epoch)| rebalance_row(analysis, it, epoch, exchanges));
         let n_rebalances = analysis.n_rebalances();
         let n_start_ups = analysis.rebalances.len() - n_rebalances;
-        let start_up = if n_start_ups > 0 {
-            " after start-up"
-        } else {
-            ""
-        };
+        let start_up = if n_start_ups > 0 { " after start-up" } else { "" };
         // Members that come and go are routine, so start at the first other cause.
         let is_routine = |it: &Rebalance| {
             use Trigger::{Joined, Left, SecondRound, Unknown};
@@ -305,10 +286,7 @@ fn event_row(
     let member = event.member.map(|at| escape_str(analysis.member_name(at)));
     let member = member.unwrap_or_default();
     let what = wording::group_event(analysis, event);
-    let mut about = vec![Detail::new(
-        "event",
-        format!("{member} {what}").trim_start(),
-    )];
+    let mut about = vec![Detail::new("event", format!("{member} {what}").trim_start())];
     let tone = match event.what {
         GroupEventKind::Failed(failure) => {
             about.extend(error_details(failure.code));
@@ -329,12 +307,7 @@ fn event_row(
     };
     TableRow {
         id: nth.to_string(),
-        cells: vec![
-            cells::time(event.time),
-            number(event.n),
-            text(member),
-            text(what).toned(tone),
-        ],
+        cells: vec![cells::time(event.time), number(event.n), text(member), text(what).toned(tone)],
         details: about,
         target: Some(RowTarget::Exchanges(all.clone().selecting(event.n))),
         ..TableRow::default()

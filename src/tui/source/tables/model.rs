@@ -180,11 +180,7 @@ pub(crate) struct Detail {
 
 impl Detail {
     pub(crate) fn new(label: impl Into<String>, text: impl Into<String>) -> Detail {
-        Detail {
-            label: label.into(),
-            text: text.into(),
-            tone: Tone::Normal,
-        }
+        Detail { label: label.into(), text: text.into(), tone: Tone::Normal }
     }
 
     pub(crate) fn toned(self, tone: Tone) -> Detail {
@@ -227,18 +223,11 @@ impl ExchangeSet {
         let mut members: Vec<u32> = members.collect();
         members.sort_unstable();
         members.dedup();
-        ExchangeSet {
-            label: label.into(),
-            members: Arc::new(members),
-            ..ExchangeSet::default()
-        }
+        ExchangeSet { label: label.into(), members: Arc::new(members), ..ExchangeSet::default() }
     }
 
     /// Selects the exchange with the one-based number `n`.
     pub(crate) fn selecting(self, n: u32) -> ExchangeSet {
-        ExchangeSet {
-            selected: n.checked_sub(1),
-            ..self
-        }
+        ExchangeSet { selected: n.checked_sub(1), ..self }
     }
 }

@@ -58,11 +58,9 @@ pub(super) fn segments(
     };
     match listing {
         Ok(listing) => table(session, &listing),
-        Err(placeholder) => TableData {
-            title: "no segments".to_owned(),
-            placeholder,
-            ..TableData::default()
-        },
+        Err(placeholder) => {
+            TableData { title: "no segments".to_owned(), placeholder, ..TableData::default() }
+        }
     }
 }
 
@@ -116,10 +114,7 @@ fn of_connection(
         ControlFlow::Continue(())
     });
     Some(Listing {
-        subject: format!(
-            "connection {n}, {} to {}",
-            connection.client, connection.server
-        ),
+        subject: format!("connection {n}, {} to {}", connection.client, connection.server),
         segments: kept.into(),
         selected,
         is_cut,
@@ -129,16 +124,9 @@ fn of_connection(
 fn table(session: &Session, listing: &Listing) -> TableData {
     let all = &listing.segments;
     let mut packets = all.iter().filter_map(|it| Some(it.packet?.number));
-    let mut title = format!(
-        "{} of {}",
-        counted(packets.clone().count(), "segment"),
-        listing.subject
-    );
-    if let n @ 1.. = all
-        .iter()
-        .filter(|it| !it.analysis.flags.is_empty())
-        .count()
-    {
+    let mut title =
+        format!("{} of {}", counted(packets.clone().count(), "segment"), listing.subject);
+    if let n @ 1.. = all.iter().filter(|it| !it.analysis.flags.is_empty()).count() {
         title.push_str(&format!(", {n} flagged"));
     }
     let mut notes = Vec::new();
@@ -175,19 +163,10 @@ fn row(session: &Session, segment: &TcpSegment) -> TableRow {
         Direction::Request => (Side::Request, "client to server"),
         Direction::Response => (Side::Response, "server to client"),
     };
-    let facts = [
-        ("", time.as_str()),
-        ("", route),
-        ("seq ", seq),
-        ("ack ", ack),
-        ("", file),
-    ];
+    let facts = [("", time.as_str()), ("", route), ("seq ", seq), ("ack ", ack), ("", file)];
     let facts = facts.iter().filter(|(_, text)| !text.is_empty());
     let facts = Vec::from_iter(facts.map(|(label, text)| format!("{label}{text}")));
-    lines.extend(details([
-        ("segment", facts.join(", ")),
-        ("carries", carries.clone()),
-    ]));
+    lines.extend(details([("segment", facts.join(", ")), ("carries", carries.clone())]));
     let carried = segment.carried.iter().map(|it| CarriedBytes {
         exchange: it.exchange as usize - 1,
         side,

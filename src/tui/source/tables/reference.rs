@@ -34,12 +34,7 @@ fn api_row(api: ApiKey) -> Option<TableRow> {
     };
     Some(TableRow {
         id: api.to_string(),
-        cells: vec![
-            number(api.0),
-            text(api.to_string()),
-            text(ever),
-            text(purpose),
-        ],
+        cells: vec![number(api.0), text(api.to_string()), text(ever), text(purpose)],
         details: details([
             ("API", api.to_string()),
             ("purpose", purpose.to_owned()),

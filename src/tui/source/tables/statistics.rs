@@ -106,18 +106,12 @@ fn finish(
     columns: Vec<TableColumn>,
     mut rows: Vec<TableRow>,
 ) -> TableData {
-    let sort = SortOrder {
-        column: columns.len(),
-        is_descending: true,
-    };
+    let sort = SortOrder { column: columns.len(), is_descending: true };
     let totals = Detail::new("total", totals(stats));
     for row in &mut rows {
         row.details.push(totals.clone());
     }
-    let mut title = format!(
-        "statistics of {}",
-        counted(stats.total.exchanges, "exchange")
-    );
+    let mut title = format!("statistics of {}", counted(stats.total.exchanges, "exchange"));
     if let Some(latency) = stats.total.latency.without_waits() {
         let has_waits = stats.total.latency.waits().next().is_some();
         let scope = if has_waits { " without waits" } else { "" };
@@ -142,10 +136,7 @@ fn finish(
 fn totals(stats: &Stats) -> String {
     let mut text = counted(stats.n_connections, "connection");
     if let Some((first, last)) = stats.span {
-        text.push_str(&format!(
-            " in {}",
-            wording::duration(last.saturating_sub(first))
-        ));
+        text.push_str(&format!(" in {}", wording::duration(last.saturating_sub(first))));
     }
     let latencies = &stats.total.latency;
     if let Some(quantiles) = latencies.without_waits() {
@@ -170,16 +161,8 @@ fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
         )
     });
     let omitted = [
-        (
-            latencies.n_backwards(),
-            "response",
-            "captured before the request",
-        ),
-        (
-            encrypted(input.index).len() as u64,
-            "TLS connection",
-            "not decrypted",
-        ),
+        (latencies.n_backwards(), "response", "captured before the request"),
+        (encrypted(input.index).len() as u64, "TLS connection", "not decrypted"),
     ];
     let omitted = omitted.into_iter().filter(|(n, ..)| *n > 0);
     let omitted = omitted.map(|(n, noun, what)| format!("{} {what}", counted(n, noun)));

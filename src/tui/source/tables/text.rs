@@ -58,10 +58,7 @@ pub(crate) fn to_text(data: &TableData) -> ViewText {
             TextLine::of(&format!("    {}", text.trim()))
         }));
     }
-    ViewText {
-        title: data.title.clone(),
-        lines,
-    }
+    ViewText { title: data.title.clone(), lines }
 }
 
 fn link(target: &RowTarget) -> Option<Link> {

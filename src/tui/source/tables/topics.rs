@@ -38,12 +38,8 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         let Key::Topic(topic) = &row.key else {
             return false;
         };
-        let mut of = |role| {
-            list(
-                names.remove(&(topic.to_string(), role)).unwrap_or_default(),
-                ", ",
-            )
-        };
+        let mut of =
+            |role| list(names.remove(&(topic.to_string(), role)).unwrap_or_default(), ", ");
         let (producers, consumers) = (of(ClientRole::Producer), of(ClientRole::Consumer));
         shown.cells.extend([text(&producers), text(&consumers)]);
         shown.details = details([
@@ -61,18 +57,12 @@ pub(super) fn of_topic(input: TableInput<'_>, name: &str, table: TopicTable) -> 
     let (session, index, keep) = (input.session, input.index, input.keep);
     let data = match table {
         TopicTable::Partitions => partitions(input, name),
-        TopicTable::Offsets => account(wording::topic_offsets_table(
-            session,
-            index,
-            keep,
-            Some(name),
-        )),
+        TopicTable::Offsets => {
+            account(wording::topic_offsets_table(session, index, keep, Some(name)))
+        }
         TopicTable::Clients => account(wording::clients_table(session, index, keep, Some(name))),
     };
-    TableData {
-        title: format!("topic {}: {}", escape_str(name), data.title),
-        ..data
-    }
+    TableData { title: format!("topic {}: {}", escape_str(name), data.title), ..data }
 }
 
 /// The filter for the exchanges that name a topic.
@@ -84,10 +74,7 @@ pub(super) fn topic_filter(name: &str) -> String {
 fn partitions(input: TableInput<'_>, name: &str) -> TableData {
     let names_topic = |exchange: &Exchange| input.index.topics(exchange).any(|topic| topic == name);
     let keep = |exchange: &Exchange| (input.keep)(exchange) && names_topic(exchange);
-    let input = TableInput {
-        keep: &keep,
-        ..input
-    };
+    let input = TableInput { keep: &keep, ..input };
     let (mut indexes, mut n_counted) = (Vec::new(), 0);
     let columns = wording::key_columns(By::Partition);
     let mut data = extended(input, &[By::Topic, By::Partition], columns, |row, shown| {

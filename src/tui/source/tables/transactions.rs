@@ -244,16 +244,10 @@ fn transaction_row(
             cell(&|it| text(wording::partitions(&it.partitions))),
         ],
         details: about,
-        target: Some(RowTarget::Table(TableId::Transaction(
-            id.id.to_string(),
-            nth,
-        ))),
+        target: Some(RowTarget::Table(TableId::Transaction(id.id.to_string(), nth))),
         ..TableRow::default()
     };
-    (
-        n_faults > 0 || matches!(tone, Tone::Error | Tone::Warning),
-        row,
-    )
+    (n_faults > 0 || matches!(tone, Tone::Error | Tone::Warning), row)
 }
 
 /// The row of an idempotent producer, and whether it has faults.
@@ -319,19 +313,10 @@ fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) 
     let rows = entries.iter().enumerate().map(|(nth, entry)| {
         let (time, n) = entry.place();
         let mut about = vec![Detail::new("event", entry.text())];
-        about.extend(
-            entry
-                .error()
-                .into_iter()
-                .flat_map(|(code, _)| error_details(code)),
-        );
+        about.extend(entry.error().into_iter().flat_map(|(code, _)| error_details(code)));
         TableRow {
             id: nth.to_string(),
-            cells: vec![
-                cells::time(time),
-                number(n),
-                text(entry.text()).toned(entry.tone()),
-            ],
+            cells: vec![cells::time(time), number(n), text(entry.text()).toned(entry.tone())],
             details: about,
             target: Some(RowTarget::Exchanges(all.clone().selecting(n))),
             ..TableRow::default()

@@ -53,23 +53,14 @@ fn only_advice(traffic: &Traffic) -> String {
 #[test]
 fn automatic_commits_are_advised_only_with_their_safeguard() {
     for (client, expected) in [
-        (
-            JAVA,
-            "enable.auto.commit=true, which loses records in a crash unless",
-        ),
-        (
-            LIBRDKAFKA,
-            "enable.auto.commit=true with enable.auto.offset.store=false",
-        ),
+        (JAVA, "enable.auto.commit=true, which loses records in a crash unless"),
+        (LIBRDKAFKA, "enable.auto.commit=true with enable.auto.offset.store=false"),
         ((None, "rdkafka"), "enable.auto.offset.store=false"),
         (SARAMA, "MarkMessage, after processing"),
         (FRANZ_GO, "MarkCommitRecords after processing"),
         (KAFKA_GO, "CommitMessages after processing"),
         (KAFKAJS, "raise minBytes"),
-        (
-            KAFKA_PYTHON,
-            "enable_auto_commit=True, which loses records in a crash unless",
-        ),
+        (KAFKA_PYTHON, "enable_auto_commit=True, which loses records in a crash unless"),
         (AIOKAFKA, "in the background, which loses records"),
         (UNKNOWN, "precede processing, which loses records"),
     ] {
@@ -80,11 +71,7 @@ fn automatic_commits_are_advised_only_with_their_safeguard() {
         });
         assert!(advice.contains(expected), "{client:?}: {advice}");
         let has_setting = [JAVA, LIBRDKAFKA, (None, "rdkafka")].contains(&client);
-        assert_eq!(
-            advice.contains("enable.auto.commit"),
-            has_setting,
-            "{advice}"
-        );
+        assert_eq!(advice.contains("enable.auto.commit"), has_setting, "{advice}");
     }
 }
 
@@ -105,10 +92,7 @@ fn a_setting_has_the_name_that_the_library_gives_it() {
     ] {
         let fetch = |_| [json!({"MaxWaitMs": 10, "MinBytes": 1}), json!({})];
         let advice = advice(client, ("Fetch", 12), 170, fetch);
-        assert!(
-            advice.contains(&format!("with {name};")),
-            "{client:?}: {advice}"
-        );
+        assert!(advice.contains(&format!("with {name};")), "{client:?}: {advice}");
     }
 }
 
@@ -160,10 +144,7 @@ fn an_incident_of_several_libraries_says_whose_setting_it_names() {
         traffic.exchange(connection, client.1, ("Fetch", 12), &request, &response);
     }
     let advice = only_advice(&traffic);
-    assert!(
-        advice.contains("auto.offset.reset=earliest (Java, librdkafka)"),
-        "{advice}"
-    );
+    assert!(advice.contains("auto.offset.reset=earliest (Java, librdkafka)"), "{advice}");
     assert!(advice.contains("skips any unread records"), "{advice}");
 }
 
@@ -192,10 +173,7 @@ fn each_kind_of_group_has_its_own_session_timeout() {
             heartbeat(&mut traffic, 1, "steady", [epoch, epoch + 1]);
         }
         let advice = only_advice(&traffic);
-        assert!(
-            advice.ends_with(&format!("group.{kind}.session.timeout.ms")),
-            "{advice}"
-        );
+        assert!(advice.ends_with(&format!("group.{kind}.session.timeout.ms")), "{advice}");
     }
 }
 
@@ -204,9 +182,6 @@ fn an_open_transaction_is_not_aborted_on_one_partition() {
     let data = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
     let file = format!("{data}/librdkafka-3.9.2-hanging-transaction.pcap.zst");
     let text = kafscope(&["check", &file], "").stdout;
-    assert!(
-        text.contains("wait for the transaction to time out"),
-        "{text}"
-    );
+    assert!(text.contains("wait for the transaction to time out"), "{text}");
     assert!(text.contains("only if find-hanging lists it"), "{text}");
 }

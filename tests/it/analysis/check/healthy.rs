@@ -8,9 +8,7 @@ fn severities_after(mut traffic: Traffic, seconds: u64) -> Vec<Json> {
     heartbeat(&mut traffic, 0);
     let found = traffic.json(&["check"]).into_iter();
     let unanswered = found.filter(|finding| finding["kind"] == "unanswered");
-    unanswered
-        .map(|finding| finding["severity"].clone())
-        .collect()
+    unanswered.map(|finding| finding["severity"].clone()).collect()
 }
 
 #[test]
@@ -48,12 +46,7 @@ fn rebalances_and_quotas_delay_responses() {
 #[test]
 fn a_stalled_produce_is_a_warning() {
     let mut traffic = healthy_traffic();
-    traffic.ask(
-        2,
-        "app",
-        ("Produce", 9),
-        &json!({"Acks": -1, "TimeoutMs": 30_000}),
-    );
+    traffic.ask(2, "app", ("Produce", 9), &json!({"Acks": -1, "TimeoutMs": 30_000}));
     assert_eq!(severities_after(traffic, 4), ["warning"]);
 }
 
@@ -61,12 +54,7 @@ fn a_stalled_produce_is_a_warning() {
 fn accepted_trailing_bytes_are_a_note_with_what_the_broker_read() {
     // Metadata 13 with four zero bytes for the null topic array.
     let request = |id: u8| {
-        [
-            &b"\0\0\0\x15\0\x03\0\x0d\0\0\0"[..],
-            &[id],
-            b"\0\x03app\0\0\0\0\0\x01\0\0",
-        ]
-        .concat()
+        [&b"\0\0\0\x15\0\x03\0\x0d\0\0\0"[..], &[id], b"\0\x03app\0\0\0\0\0\x01\0\0"].concat()
     };
     let findings = |error: i16| {
         let mut traffic = healthy_traffic();
@@ -79,12 +67,6 @@ fn accepted_trailing_bytes_are_a_note_with_what_the_broker_read() {
     let accepted = findings(0);
     assert_eq!(brief(&accepted)[0], "note irregular Metadata 13 request 2");
     let message = accepted[0]["message"].as_str().unwrap();
-    assert!(
-        message.contains("read Topics = null, AllowAutoTopicCreation = false"),
-        "{message}"
-    );
-    assert_eq!(
-        brief(&findings(42))[0],
-        "error malformed Metadata 13 request 2"
-    );
+    assert!(message.contains("read Topics = null, AllowAutoTopicCreation = false"), "{message}");
+    assert_eq!(brief(&findings(42))[0], "error malformed Metadata 13 request 2");
 }

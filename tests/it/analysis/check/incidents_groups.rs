@@ -44,10 +44,7 @@ impl Classic {
     }
 
     fn join_request(&self, connection: u8, id: &str) -> Json {
-        let metadata = versioned(
-            "ConsumerProtocolSubscription",
-            &json!({"Topics": [self.topic]}),
-        );
+        let metadata = versioned("ConsumerProtocolSubscription", &json!({"Topics": [self.topic]}));
         json!({"GroupId": "g", "MemberId": id, "SessionTimeoutMs": 10_000,
             "GroupInstanceId": self.is_static.then(|| format!("instance-{connection}")),
             "RebalanceTimeoutMs": self.poll_interval_ms, "ProtocolType": "consumer",
@@ -59,8 +56,7 @@ impl Classic {
         let id = format!("m{}", self.n_joined);
         let request = self.join_request(connection, "");
         let response = json!({"ErrorCode": 79, "MemberId": id});
-        self.traffic
-            .exchange(connection, "app", ("JoinGroup", 5), &request, &response);
+        self.traffic.exchange(connection, "app", ("JoinGroup", 5), &request, &response);
         self.heartbeats(27);
         self.members.push((connection, id));
         self.rebalance();
@@ -70,8 +66,7 @@ impl Classic {
         let at = self.members.iter().position(|of| of.0 == connection);
         let (_, id) = self.members.remove(at.unwrap());
         let request = json!({"GroupId": "g", "Members": [{"MemberId": id, "Reason": reason}]});
-        self.traffic
-            .exchange(connection, "app", ("LeaveGroup", 5), &request, &json!({}));
+        self.traffic.exchange(connection, "app", ("LeaveGroup", 5), &request, &json!({}));
         self.heartbeats(27);
         self.rebalance();
     }
@@ -80,8 +75,7 @@ impl Classic {
         for (connection, id) in &self.members {
             let request = json!({"GroupId": "g", "GenerationId": self.generation, "MemberId": id});
             let response = json!({"ErrorCode": error});
-            self.traffic
-                .exchange(*connection, "app", ("Heartbeat", 3), &request, &response);
+            self.traffic.exchange(*connection, "app", ("Heartbeat", 3), &request, &response);
         }
     }
 
@@ -95,10 +89,7 @@ impl Classic {
         let mut pending = Vec::new();
         for (connection, id) in &self.members {
             let request = self.join_request(*connection, id);
-            pending.push(
-                self.traffic
-                    .ask(*connection, "app", ("JoinGroup", 5), &request),
-            );
+            pending.push(self.traffic.ask(*connection, "app", ("JoinGroup", 5), &request));
             self.traffic.wait(1_000);
         }
         for (at, (_, id)) in self.members.iter().enumerate() {
@@ -113,8 +104,7 @@ impl Classic {
             let own = json!({"AssignedPartitions": [{"Topic": self.topic, "Partitions": own}]});
             let request = json!({"GroupId": "g", "GenerationId": self.generation, "MemberId": id});
             let response = json!({"Assignment": versioned("ConsumerProtocolAssignment", &own)});
-            self.traffic
-                .exchange(*connection, "app", ("SyncGroup", 3), &request, &response);
+            self.traffic.exchange(*connection, "app", ("SyncGroup", 3), &request, &response);
         }
     }
 
@@ -164,9 +154,7 @@ fn epochs(traffic: &Traffic) -> Vec<Json> {
 
 fn triggers(traffic: &Traffic) -> String {
     let epochs = epochs(traffic);
-    let names = epochs
-        .iter()
-        .map(|epoch| epoch["cause"]["trigger"].as_str().unwrap());
+    let names = epochs.iter().map(|epoch| epoch["cause"]["trigger"].as_str().unwrap());
     names.collect::<Vec<_>>().join(" ")
 }
 
@@ -177,10 +165,7 @@ fn the_third_restart_in_succession_is_a_loop() {
     let found = only(&traffic, "rebalance-loop");
     assert_eq!(found["severity"], "warning");
     assert_eq!(found["figures"]["rebalances"], 7);
-    assert_eq!(
-        triggers(&traffic),
-        format!("joined joined{}", " left restarted".repeat(3))
-    );
+    assert_eq!(triggers(&traffic), format!("joined joined{}", " left restarted".repeat(3)));
 }
 
 #[test]
@@ -219,15 +204,8 @@ fn cooperative_second_rounds_are_named_and_are_not_a_loop() {
         group.n_assigned = 6;
         group.rebalance();
     }
-    assert_eq!(
-        triggers(&group.traffic),
-        format!("joined{}", " joined second-round".repeat(6))
-    );
-    assert!(
-        epochs(&group.traffic)
-            .iter()
-            .all(|epoch| epoch["unowned"] == json!([]))
-    );
+    assert_eq!(triggers(&group.traffic), format!("joined{}", " joined second-round".repeat(6)));
+    assert!(epochs(&group.traffic).iter().all(|epoch| epoch["unowned"] == json!([])));
     assert_healthy(&group.traffic);
 }
 
@@ -245,13 +223,7 @@ fn five_rebalances_of_the_same_members_are_a_loop() {
     let expected = format!("joined{} rejected", " subscription-changed".repeat(4));
     assert_eq!(triggers(&group.traffic), expected);
     let found = only(&group.traffic, "rebalance-loop");
-    assert!(
-        found["advice"]
-            .as_str()
-            .unwrap()
-            .starts_with("subscribe once"),
-        "{found}"
-    );
+    assert!(found["advice"].as_str().unwrap().starts_with("subscribe once"), "{found}");
 }
 
 #[test]
@@ -267,13 +239,7 @@ fn a_crash_loop_shows_as_expired_sessions() {
     }
     assert!(triggers(&group.traffic).ends_with("session-expired restarted session-expired"));
     let found = only(&group.traffic, "rebalance-loop");
-    assert!(
-        found["advice"]
-            .as_str()
-            .unwrap()
-            .contains("session.timeout.ms"),
-        "{found}"
-    );
+    assert!(found["advice"].as_str().unwrap().contains("session.timeout.ms"), "{found}");
 }
 
 #[test]
@@ -282,15 +248,10 @@ fn the_text_starts_with_a_table_and_folds_loops() {
     group.n_assigned = 4;
     group.rebalance();
     let quiet = json!({"GroupId": "a-quiet-group-".repeat(8)});
-    group
-        .traffic
-        .exchange(99, "app", ("OffsetCommit", 8), &quiet, &json!({}));
+    group.traffic.exchange(99, "app", ("OffsetCommit", 8), &quiet, &json!({}));
     let text = group.traffic.run(&["stats", "--groups"]).stdout;
     let table: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
-    assert!(
-        table.iter().all(|line| line.chars().count() <= 80),
-        "{text}"
-    );
+    assert!(table.iter().all(|line| line.chars().count() <= 80), "{text}");
     assert!(
         table[2].starts_with("  g ") && table[2].ends_with("12  loop, 2 unowned partitions"),
         "{text}"
@@ -304,10 +265,7 @@ fn the_text_starts_with_a_table_and_folds_loops() {
         assert!(text.contains(part), "{part}\n{text}");
     }
     let all = group.traffic.run(&["stats", "--groups", "--all"]).stdout;
-    assert_eq!(
-        (all.matches("cause: ").count(), all.contains("folded")),
-        (13, false)
-    );
+    assert_eq!((all.matches("cause: ").count(), all.contains("folded")), (13, false));
 }
 
 #[test]
@@ -348,11 +306,7 @@ fn a_leave_without_a_reason_is_a_poll_timeout_only_after_a_stall() {
     assert_healthy(&scenario((100, 60), None, 2));
     assert_healthy(&scenario((100, 10), None, 1));
     assert_healthy(&scenario((1, 30), None, 1));
-    assert_healthy(&scenario(
-        (100, 60),
-        Some("the consumer unsubscribed from all topics"),
-        1,
-    ));
+    assert_healthy(&scenario((100, 60), Some("the consumer unsubscribed from all topics"), 1));
 }
 
 #[test]
@@ -396,13 +350,7 @@ fn rejoining_consumer(seconds: u64, is_same_process: bool) -> Traffic {
         let api = ("ConsumerGroupHeartbeat", 1);
         let join = json!({"GroupId": "g", "MemberId": id, "RebalanceTimeoutMs": 10_000,
             "SubscribedTopicNames": ["orders"]});
-        traffic.exchange(
-            connection,
-            "app",
-            api,
-            &join,
-            &json!({"MemberEpoch": nth * 2}),
-        );
+        traffic.exchange(connection, "app", api, &join, &json!({"MemberEpoch": nth * 2}));
         traffic.wait(seconds * SECOND);
         let leave = json!({"GroupId": "g", "MemberId": id, "MemberEpoch": -1});
         traffic.exchange(connection, "app", api, &leave, &json!({"MemberEpoch": -1}));
@@ -418,10 +366,7 @@ fn consumer_groups_tell_poll_timeouts_from_restarts() {
     only(&rejoining_consumer(3, true), "rebalance-loop");
     let restarting = rejoining_consumer(10, false);
     only(&restarting, "rebalance-loop");
-    assert_eq!(
-        triggers(&restarting),
-        "joined restarted restarted restarted"
-    );
+    assert_eq!(triggers(&restarting), "joined restarted restarted restarted");
 }
 
 #[test]
@@ -434,15 +379,11 @@ fn a_consumer_that_stops_fetching_and_outlives_its_leave_has_timed_out() {
         let records =
             json!({"Responses": [{"Topic": "orders", "Partitions": [{"Records": [batch]}]}]});
         let fetch = ("Fetch", 12);
-        group
-            .traffic
-            .exchange(1, "app", fetch, &json!({}), &records);
+        group.traffic.exchange(1, "app", fetch, &json!({}), &records);
         group.run_for(pause);
         group.leave(1, None);
         group.traffic.wait(closes_after * SECOND);
-        group
-            .traffic
-            .exchange(1, "app", fetch, &json!({}), &json!({}));
+        group.traffic.exchange(1, "app", fetch, &json!({}), &json!({}));
         group.traffic
     };
     only(&scenario(30, 5), "poll-timeout");

@@ -27,10 +27,7 @@ fn a_crash_is_one_incident_for_all_ports_with_the_time_to_recover() {
     net.wait(11_000);
     net.bootstrap(2, 9092);
     let finding = net.only("broker-unavailable");
-    assert_eq!(
-        finding["subject"],
-        "broker 2 at 10.0.1.2:9092 and 10.0.1.2:9094"
-    );
+    assert_eq!(finding["subject"], "broker 2 at 10.0.1.2:9092 and 10.0.1.2:9094");
     let figures = json!({"lost_connections": 2, "failed_attempts": 5, "leader_moves": 1,
         "failover_ms": 9_000, "downtime_ms": 20_000});
     assert_eq!(finding["figures"], figures);
@@ -60,10 +57,7 @@ fn a_frozen_broker_is_unavailable_once_its_partitions_move() {
     net.ask(&mut frozen, METADATA, &json!({}));
     net.wait(9_000);
     net.exchange(&mut survivor, METADATA, &metadata(&[1], 1));
-    assert_eq!(
-        net.only("broker-unavailable")["figures"]["failover_ms"],
-        9_000
-    );
+    assert_eq!(net.only("broker-unavailable")["figures"]["failover_ms"], 9_000);
 }
 
 #[test]
@@ -122,10 +116,7 @@ fn tls_to_a_plaintext_port_needs_no_kafka_exchange() {
         }
         net
     };
-    assert_mentions(
-        &rejected(9092, 2).only("security-mismatch"),
-        "TLS to a plaintext port",
-    );
+    assert_mentions(&rejected(9092, 2).only("security-mismatch"), "TLS to a plaintext port");
     rejected(9092, 1).assert_healthy();
     rejected(443, 5).assert_healthy();
 }
@@ -154,10 +145,7 @@ fn a_close_after_api_versions_means_sasl_only_if_the_version_is_supported() {
         }
         net
     };
-    assert_mentions(
-        &closed(9).only("security-mismatch"),
-        "no SASL on a SASL port",
-    );
+    assert_mentions(&closed(9).only("security-mismatch"), "no SASL on a SASL port");
     closed(8).only("unanswered");
 }
 
@@ -166,10 +154,7 @@ fn sasl_on_a_plaintext_port_is_a_mismatch() {
     let mut net = Network::new();
     let mut socket = net.connect(1, 9092);
     net.exchange(&mut socket, ("SaslHandshake", 1), &json!({"ErrorCode": 34}));
-    assert_mentions(
-        &net.only("security-mismatch"),
-        "use PLAINTEXT, by setting security.protocol",
-    );
+    assert_mentions(&net.only("security-mismatch"), "use PLAINTEXT, by setting security.protocol");
 }
 
 #[test]
@@ -186,19 +171,14 @@ fn churn_needs_many_successive_connections() {
     };
     let figures =
         json!({"connections": 15, "requests": 15, "duration_ms": 14_020, "median_lifetime_ms": 20});
-    assert_eq!(
-        reconnecting(15, 980).only("connection-churn")["figures"],
-        figures
-    );
+    assert_eq!(reconnecting(15, 980).only("connection-churn")["figures"], figures);
     reconnecting(14, 980).assert_healthy();
     reconnecting(15, 10_000).assert_healthy();
 
     let mut net = Network::new();
     let mut concurrent: Vec<Socket> = (0..30).map(|_| net.bootstrap(1, 9092)).collect();
     net.wait(100);
-    concurrent
-        .iter_mut()
-        .for_each(|socket| net.close(socket, CLIENT));
+    concurrent.iter_mut().for_each(|socket| net.close(socket, CLIENT));
     net.assert_healthy();
 }
 
@@ -252,10 +232,7 @@ fn only_retransmissions_after_a_timeout_are_stalls() {
         net
     };
     let figures = json!({"stalls": 12, "connections": 1, "lost_ms": 2_448, "longest_ms": 204});
-    assert_eq!(
-        repeated(204, false).only("network-stall")["figures"],
-        figures
-    );
+    assert_eq!(repeated(204, false).only("network-stall")["figures"], figures);
     // Tail-loss probes, and copies from an interface whose clock differs.
     repeated(40, false).assert_healthy();
     repeated(204, true).assert_healthy();

@@ -148,10 +148,7 @@ fn fetches_by_id_are_matched_with_commits_by_name_without_metadata() {
         });
         traffic
     };
-    let ids = [
-        "00000000-0000-0000-0000-0000000000a1",
-        "00000000-0000-0000-0000-0000000000a2",
-    ];
+    let ids = ["00000000-0000-0000-0000-0000000000a1", "00000000-0000-0000-0000-0000000000a2"];
     let found = only(&processing(20, &ids[..1]), "consumer-lag");
     assert_eq!(found["topics"], json!(["orders"]));
     assert_eq!(found["figures"]["peak_lag"], 1_700);
@@ -334,23 +331,12 @@ fn busy_polling_needs_empty_fetches_that_the_client_causes() {
     let found = only(&poller(short(), 25, json!({})), "busy-polling");
     assert_eq!(found["figures"]["requests"], 150);
     assert_eq!(found["figures"]["max_wait_ms"], 25);
-    let found = only(
-        &poller(json!({"MinBytes": 0}), 25, json!({})),
-        "busy-polling",
-    );
-    assert!(
-        found["advice"]
-            .as_str()
-            .unwrap()
-            .contains("fetch.min.bytes")
-    );
+    let found = only(&poller(json!({"MinBytes": 0}), 25, json!({})), "busy-polling");
+    assert!(found["advice"].as_str().unwrap().contains("fetch.min.bytes"));
     assert_none(&poller(short(), 100, json!({})), "busy-polling");
     let records = json!({"Records": [batch(1, 1)]});
     assert_none(&poller(short(), 25, records), "busy-polling");
-    assert_none(
-        &poller(short(), 25, json!({"ErrorCode": 6})),
-        "busy-polling",
-    );
+    assert_none(&poller(short(), 25, json!({"ErrorCode": 6})), "busy-polling");
 }
 
 #[test]

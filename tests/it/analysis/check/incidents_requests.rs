@@ -23,10 +23,7 @@ fn only(traffic: &Traffic, kind: &str, text: &str) -> Json {
     assert_eq!(found.len(), 1, "{found:?}");
     let incident = found.remove(0);
     assert_eq!(incident["kind"], kind, "{incident}");
-    assert!(
-        incident["message"].as_str().unwrap().contains(text),
-        "{incident}"
-    );
+    assert!(incident["message"].as_str().unwrap().contains(text), "{incident}");
     incident
 }
 
@@ -40,13 +37,8 @@ struct Batch {
     transactional_id: Option<&'static str>,
 }
 
-const BATCH: Batch = Batch {
-    partition: 0,
-    n_records: 1,
-    sequence: 0,
-    producer: (7, 0),
-    transactional_id: None,
-};
+const BATCH: Batch =
+    Batch { partition: 0, n_records: 1, sequence: 0, producer: (7, 0), transactional_id: None };
 
 fn produce(traffic: &mut Traffic, batch: Batch, error: i16) {
     let records = json!([{"producer_id": batch.producer.0, "producer_epoch": batch.producer.1,
@@ -87,22 +79,8 @@ fn a_retriable_produce_error_must_persist() {
     for (n, next, is_reported) in [
         (30, BATCH, false),
         (31, BATCH, true),
-        (
-            4,
-            Batch {
-                partition: 1,
-                ..BATCH
-            },
-            true,
-        ),
-        (
-            4,
-            Batch {
-                producer: (8, 0),
-                ..BATCH
-            },
-            true,
-        ),
+        (4, Batch { partition: 1, ..BATCH }, true),
+        (4, Batch { producer: (8, 0), ..BATCH }, true),
     ] {
         let mut traffic = failing(n);
         produce(&mut traffic, next, 0);
@@ -122,14 +100,8 @@ fn sequence_errors_that_a_retry_resolves_are_not_failures() {
 #[test]
 fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it() {
     let at = |sequence| Batch { sequence, ..BATCH };
-    let bumped = Batch {
-        producer: (7, 1),
-        ..BATCH
-    };
-    let next_transaction = Batch {
-        producer: (7, 1),
-        ..TRANSACTIONAL
-    };
+    let bumped = Batch { producer: (7, 1), ..BATCH };
+    let next_transaction = Batch { producer: (7, 1), ..TRANSACTIONAL };
     let cases: [(_, &[_], _); 10] = [
         ("librdkafka", &[(at(0), 0), (at(1), 45)], true),
         ("librdkafka", &[(at(1), 6), (at(2), 45), (at(1), 45)], true),
@@ -137,11 +109,7 @@ fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it(
         ("librdkafka", &[(at(2), 45), (at(1), 0)], false),
         ("sarama", &[(at(1), 45), (bumped, 0)], true),
         ("apache-kafka-java", &[(at(1), 45)], false),
-        (
-            "apache-kafka-java",
-            &[(TRANSACTIONAL, 45), (next_transaction, 0)],
-            true,
-        ),
+        ("apache-kafka-java", &[(TRANSACTIONAL, 45), (next_transaction, 0)], true),
         ("kgo", &[(at(1), 45)], false),
         ("", &[(at(1), 45)], true),
         ("", &[(at(1), 45), (bumped, 0)], false),
@@ -153,11 +121,7 @@ fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it(
         for &(batch, error) in batches {
             produce(&mut traffic, batch, error);
         }
-        assert_eq!(
-            incidents(&traffic).len(),
-            usize::from(is_final),
-            "case {nth}"
-        );
+        assert_eq!(incidents(&traffic).len(), usize::from(is_final), "case {nth}");
         if is_final {
             only(&traffic, "produce-failures", "OUT_OF_ORDER_SEQUENCE_NUMBER");
         }
@@ -175,16 +139,8 @@ fn only_the_java_producer_splits_an_oversized_batch() {
         traffic
     };
     assert_none(&rejected("apache-kafka-java", 2));
-    only(
-        &rejected("apache-kafka-java", 1),
-        "produce-failures",
-        "MESSAGE_TOO_LARGE",
-    );
-    only(
-        &rejected("librdkafka", 2),
-        "produce-failures",
-        "MESSAGE_TOO_LARGE",
-    );
+    only(&rejected("apache-kafka-java", 1), "produce-failures", "MESSAGE_TOO_LARGE");
+    only(&rejected("librdkafka", 2), "produce-failures", "MESSAGE_TOO_LARGE");
 }
 
 fn metadata(traffic: &mut Traffic, (connection, client): (u8, &str), error: i16) {
@@ -266,11 +222,7 @@ fn an_offset_reset_is_reported_with_its_distance() {
         traffic
     };
     let kind = "offset-out-of-range";
-    only(
-        &resuming(-1, None),
-        kind,
-        "offset 100 of partition 2; no later fetch",
-    );
+    only(&resuming(-1, None), kind, "offset 100 of partition 2; no later fetch");
     only(&resuming(-1, Some(350)), kind, "skipped 250 offsets");
     only(&resuming(-1, Some(40)), kind, "went back 60 offsets");
     assert_none(&resuming(-1, Some(100)));
@@ -284,13 +236,7 @@ fn log_in(traffic: &mut Traffic, connection: u8, steps: &[i16]) {
     traffic.exchange(connection, "app", ("SaslHandshake", 1), &request, &response);
     for error in &steps[1..] {
         let response = json!({"ErrorCode": error});
-        traffic.exchange(
-            connection,
-            "app",
-            ("SaslAuthenticate", 1),
-            &json!({}),
-            &response,
-        );
+        traffic.exchange(connection, "app", ("SaslAuthenticate", 1), &json!({}), &response);
     }
 }
 
@@ -305,11 +251,7 @@ fn a_failed_login_is_final_unless_a_later_one_succeeds() {
     };
     let text = "SASL SCRAM-SHA-256 authentication failed once";
     only(&logins(&[&[0, 0, 58]]), "auth-failures", text);
-    only(
-        &logins(&[&[33]]),
-        "auth-failures",
-        "the listener offers PLAIN",
-    );
+    only(&logins(&[&[33]]), "auth-failures", "the listener offers PLAIN");
     assert_none(&logins(&[&[33], &[0, 0]]));
 }
 
@@ -317,20 +259,13 @@ fn a_failed_login_is_final_unless_a_later_one_succeeds() {
 fn a_raw_token_is_rejected_by_closing_the_connection() {
     let closed_by = |side| {
         let mut traffic = Traffic::new();
-        let (request, response) = (
-            json!({"Mechanism": "PLAIN"}),
-            json!({"Mechanisms": ["PLAIN"]}),
-        );
+        let (request, response) = (json!({"Mechanism": "PLAIN"}), json!({"Mechanisms": ["PLAIN"]}));
         traffic.exchange(1, "app", ("SaslHandshake", 0), &request, &response);
         traffic.send(1, Direction::Request, b"\0\0\0\x0b\0user\0wrong");
         traffic.close(1, side, SegmentKind::Fin);
         traffic
     };
-    let incident = only(
-        &closed_by(Direction::Response),
-        "auth-failures",
-        "closed the connection",
-    );
+    let incident = only(&closed_by(Direction::Response), "auth-failures", "closed the connection");
     assert_eq!(incident["client_ids"], json!(["app"]));
     assert_none(&closed_by(Direction::Request));
 }
@@ -354,30 +289,15 @@ fn a_denied_operation_names_its_resource_and_explains_the_failed_produce() {
 fn init_producer(traffic: &mut Traffic, (connection, client): (u8, &str), epoch: i16, error: i16) {
     let request = json!({"TransactionalId": "tx", "ProducerId": -1, "ProducerEpoch": -1});
     let response = json!({"ErrorCode": error, "ProducerId": 7, "ProducerEpoch": epoch});
-    traffic.exchange(
-        connection,
-        client,
-        ("InitProducerId", 4),
-        &request,
-        &response,
-    );
+    traffic.exchange(connection, client, ("InitProducerId", 4), &request, &response);
 }
 
 fn abort(traffic: &mut Traffic, error: i16) {
     let request = json!({"TransactionalId": "tx", "ProducerId": 7, "ProducerEpoch": 0});
-    traffic.exchange(
-        1,
-        "app",
-        ("EndTxn", 3),
-        &request,
-        &json!({"ErrorCode": error}),
-    );
+    traffic.exchange(1, "app", ("EndTxn", 3), &request, &json!({"ErrorCode": error}));
 }
 
-const TRANSACTIONAL: Batch = Batch {
-    transactional_id: Some("tx"),
-    ..BATCH
-};
+const TRANSACTIONAL: Batch = Batch { transactional_id: Some("tx"), ..BATCH };
 
 #[test]
 fn a_second_producer_fences_the_first_from_its_first_attempt() {

@@ -422,11 +422,9 @@ fn one_final_error_is_enough_if_the_client_gives_up() {
 
 #[test]
 fn a_refused_session_timeout_is_compared_with_the_limits() {
-    for (ms, phrase) in [
-        (5_000, "5 s is below"),
-        (10_000, "10 s is outside"),
-        (3_600_000, "60 min is above"),
-    ] {
+    for (ms, phrase) in
+        [(5_000, "5 s is below"), (10_000, "10 s is outside"), (3_600_000, "60 min is above")]
+    {
         let traffic = attempts(3, 2, |traffic| {
             let request = json!({"GroupId": "g", "SessionTimeoutMs": ms});
             traffic.call(1, ("JoinGroup", 5), request, json!({"ErrorCode": 26}));
@@ -437,10 +435,9 @@ fn a_refused_session_timeout_is_compared_with_the_limits() {
 
 #[test]
 fn a_missing_coordinator_is_compared_with_the_number_of_brokers() {
-    for (n_brokers, phrase) in [
-        (1, "set offsets.topic.replication.factor to 1"),
-        (3, "is missing or has no leader"),
-    ] {
+    for (n_brokers, phrase) in
+        [(1, "set offsets.topic.replication.factor to 1"), (3, "is missing or has no leader")]
+    {
         let traffic = attempts(4, 4, |traffic| {
             let broker = |id| json!({"NodeId": id, "Host": format!("10.0.1.{id}"), "Port": 9092});
             let metadata = json!({"Brokers": Json::from_iter((1..=n_brokers).map(broker))});

@@ -53,13 +53,7 @@ impl Scene {
         let ends = self.ends.iter().enumerate();
         let acks = Vec::from_iter(ends.map(|(at, end)| json!({"Index": at, "BaseOffset": end})));
         let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": acks}]});
-        (self.traffic).exchange(
-            PRODUCER,
-            "shop",
-            ("Produce", 9),
-            &json!({"Acks": -1}),
-            &response,
-        );
+        (self.traffic).exchange(PRODUCER, "shop", ("Produce", 9), &json!({"Acks": -1}), &response);
         self.ends.iter_mut().for_each(|end| *end += 2);
     }
 
@@ -82,10 +76,8 @@ impl Scene {
                 (from < end).then(|| json!({"base_offset": from, "records": records})),
             );
             asked.push(json!({"Partition": at, "FetchOffset": from}));
-            got.push(
-                json!({"PartitionIndex": at, "HighWatermark": end, "LastStableOffset": end,
-                "LogStartOffset": 0, "Records": batches}),
-            );
+            got.push(json!({"PartitionIndex": at, "HighWatermark": end, "LastStableOffset": end,
+                "LogStartOffset": 0, "Records": batches}));
             self.positions[at] = end;
         }
         let mut request = self.settings.clone();
@@ -149,8 +141,7 @@ impl Scene {
     /// The findings that are incidents.
     fn incidents(&self) -> Vec<Json> {
         let all = self.traffic.json(&["check"]).into_iter();
-        all.filter(|finding| finding["advice"].is_string())
-            .collect()
+        all.filter(|finding| finding["advice"].is_string()).collect()
     }
 
     #[track_caller]
@@ -190,10 +181,7 @@ fn a_partition_is_unread_exactly_if_its_pause_lasts() {
         });
         scene.read(if resumes { 3 } else { 0 }, &all);
         if seconds > if resumes { 30 } else { 15 } {
-            let found = scene.only(
-                "unread-records",
-                &format!("nobody read orders-{paused} for"),
-            );
+            let found = scene.only("unread-records", &format!("nobody read orders-{paused} for"));
             assert!(found["message"].to_string().contains("stopped fetching"));
             let waited = found["figures"]["duration_ms"].as_u64().unwrap();
             assert!(waited.abs_diff(seconds as u64 * 1_000) <= 2_100, "{waited}");
@@ -549,13 +537,6 @@ fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
         let skips = findings.filter(|found| found["kind"] == "skipped-records");
         let skipped =
             Json::from_iter(skips.map(|found| found["figures"]["skipped_offsets"].clone()));
-        assert_eq!(
-            skipped,
-            if starts_again {
-                json!([])
-            } else {
-                json!([106])
-            }
-        );
+        assert_eq!(skipped, if starts_again { json!([]) } else { json!([106]) });
     }
 }

@@ -45,9 +45,7 @@ impl Recording {
     /// Drops 5% of the packets in three bursts.
     fn with_drops(&self, random: &mut Random) -> Vec<u8> {
         let len = self.records.len();
-        let bursts = [(); 3]
-            .map(|()| random.below(len))
-            .map(|at| at..at + len / 60);
+        let bursts = [(); 3].map(|()| random.below(len)).map(|at| at..at + len / 60);
         self.keep(|idx| !bursts.iter().any(|burst| burst.contains(&idx)))
     }
 
@@ -64,14 +62,12 @@ impl Recording {
             panic!("packet {idx} is not TCP");
         };
         let (from, to): (IpAddr, IpAddr) = match packet.net.unwrap() {
-            LaxNetSlice::Ipv4(ip) => (
-                ip.header().source().into(),
-                ip.header().destination().into(),
-            ),
-            LaxNetSlice::Ipv6(ip) => (
-                ip.header().source().into(),
-                ip.header().destination().into(),
-            ),
+            LaxNetSlice::Ipv4(ip) => {
+                (ip.header().source().into(), ip.header().destination().into())
+            }
+            LaxNetSlice::Ipv6(ip) => {
+                (ip.header().source().into(), ip.header().destination().into())
+            }
             LaxNetSlice::Arp(_) => panic!("a TCP segment in an ARP packet"),
         };
         let mut ends = [(tcp.source_port(), from), (tcp.destination_port(), to)];
@@ -120,10 +116,7 @@ fn capture_loss_is_one_finding_in_text_and_one_for_each_host_in_json() {
     let text = kafscope(&["check", "-", "--wide"], &capture).stdout;
     let warnings = Vec::from_iter(text.lines().filter(|line| line.contains("[gap]")));
     let expected = format!("[gap] capture: packets from {} hosts", gaps.len());
-    assert!(
-        matches!(warnings[..], [only] if only.contains(&expected)),
-        "{text}"
-    );
+    assert!(matches!(warnings[..], [only] if only.contains(&expected)), "{text}");
     assert!(!text.contains("[lost-framing]"), "{text}");
     assert!(!text.contains("note [unanswered]"), "{text}");
 }
@@ -249,10 +242,7 @@ fn a_slow_broker_is_described_by_its_stalls() {
     }
     let slow = net.only("slow-broker");
     let message = slow["message"].as_str().unwrap();
-    assert!(
-        message.starts_with("stalled twice, for about 6 s each."),
-        "{message}"
-    );
+    assert!(message.starts_with("stalled twice, for about 6 s each."), "{message}");
 }
 
 #[test]
@@ -268,20 +258,12 @@ fn a_long_poll_is_no_delay_if_its_acknowledgment_was_missed() {
 
 /// The incidents in several unrelated recordings, read as one capture.
 fn ranked(names: &[&str]) -> Vec<String> {
-    let paths = Vec::from_iter(
-        names
-            .iter()
-            .map(|name| format!("{RECORDINGS}/{name}.pcap.zst")),
-    );
+    let paths = Vec::from_iter(names.iter().map(|name| format!("{RECORDINGS}/{name}.pcap.zst")));
     let paths = paths.iter().map(String::as_str);
     let args = Vec::from_iter(["check", "--json"].into_iter().chain(paths));
     let mut found = lines(&kafscope(&args, ""));
     found.retain(|line| line["figures"].is_object());
-    Vec::from_iter(
-        found
-            .iter()
-            .map(|line| line["kind"].as_str().unwrap().to_owned()),
-    )
+    Vec::from_iter(found.iter().map(|line| line["kind"].as_str().unwrap().to_owned()))
 }
 
 #[test]
@@ -292,12 +274,7 @@ fn harm_to_records_comes_before_outages_failures_and_delays() {
         "kafkajs-4.4.0-idle-timeout-reset",
         "kafkajs-4.4.0-duplicate-writes",
     ]);
-    let expected = [
-        "duplicate-writes",
-        "idle-timeout",
-        "produce-failures",
-        "throttled",
-    ];
+    let expected = ["duplicate-writes", "idle-timeout", "produce-failures", "throttled"];
     assert_eq!(found, expected);
 }
 
@@ -337,10 +314,7 @@ fn a_cause_names_the_records_that_its_effect_lost() {
     let path = format!("{RECORDINGS}/java-4.4.0-broker-unavailable-unclean-election.pcap.zst");
     let first = lines(&kafscope(&["check", "--json", &path], "")).remove(0);
     let symptoms = first["symptoms"].as_array().unwrap();
-    let loss = symptoms
-        .iter()
-        .find(|it| it["kind"] == "lost-records")
-        .unwrap();
+    let loss = symptoms.iter().find(|it| it["kind"] == "lost-records").unwrap();
     for member in ["message", "advice"] {
         let text = first[member].as_str().unwrap();
         assert!(text.contains(loss[member].as_str().unwrap()), "{text}");

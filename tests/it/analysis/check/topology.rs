@@ -35,11 +35,9 @@ fn layout(brokers: &[i32], replicas: &[i32], n: i32) -> Json {
 fn the_timeline_lists_each_change_once_with_the_field_that_shows_it() {
     let mut net = Network::new();
     let mut socket = net.connect(1, 9092);
-    for response in [
-        layout(&[1, 2], &[2, 1], 1),
-        layout(&[1], &[2, 1], 1),
-        layout(&[1], &[2, 1], 3),
-    ] {
+    for response in
+        [layout(&[1, 2], &[2, 1], 1), layout(&[1], &[2, 1], 1), layout(&[1], &[2, 1], 3)]
+    {
         for _ in 0..2 {
             net.exchange(&mut socket, METADATA, &response);
             net.wait(1_500);
@@ -52,18 +50,8 @@ fn the_timeline_lists_each_change_once_with_the_field_that_shows_it() {
         Json::from_iter(changes.map(brief)),
         json!([
             [3, "broker-left", "broker 2", "Brokers"],
-            [
-                3,
-                "leader-moved",
-                "partition orders-0",
-                "Topics[0].Partitions[0].LeaderId"
-            ],
-            [
-                5,
-                "partitions-added",
-                "topic orders",
-                "Topics[0].Partitions[2].PartitionIndex"
-            ],
+            [3, "leader-moved", "partition orders-0", "Topics[0].Partitions[0].LeaderId"],
+            [5, "partitions-added", "topic orders", "Topics[0].Partitions[2].PartitionIndex"],
         ])
     );
 }
@@ -106,10 +94,7 @@ fn a_partition_is_offline_once_it_outlasts_a_failover() {
             None => net.assert_healthy(),
             Some(advice) => {
                 let found = net.only("offline-partition");
-                assert!(
-                    found["advice"].as_str().unwrap().contains(advice),
-                    "{found}"
-                );
+                assert!(found["advice"].as_str().unwrap().contains(advice), "{found}");
             }
         }
     }
@@ -130,10 +115,7 @@ fn a_shared_address_is_a_fault_only_if_requests_go_astray() {
         }
         match error {
             0 => net.assert_healthy(),
-            _ => assert_eq!(
-                net.only("advertised-listener")["figures"]["failed_attempts"],
-                5
-            ),
+            _ => assert_eq!(net.only("advertised-listener")["figures"]["failed_attempts"], 5),
         }
     }
 }
@@ -142,13 +124,7 @@ fn produce(traffic: &mut Traffic, records: Json, base_offset: i64) {
     let topic = json!({"Name": "orders", "PartitionData": [{"Records": records}]});
     let request = json!({"Acks": 1, "TopicData": [topic]});
     let topic = json!({"Name": "orders", "PartitionResponses": [{"BaseOffset": base_offset}]});
-    traffic.exchange(
-        1,
-        "app",
-        ("Produce", 2),
-        &request,
-        &json!({"Responses": [topic]}),
-    );
+    traffic.exchange(1, "app", ("Produce", 2), &request, &json!({"Responses": [topic]}));
 }
 
 /// The named members of each row of `stats --offsets`.
@@ -169,11 +145,7 @@ fn a_name_stands_for_a_new_topic_after_a_deletion_or_with_a_new_id() {
                 traffic.exchange(1, "app", ("Metadata", 12), &json!({}), &response);
             }
             for offset in 0..n_records {
-                produce(
-                    &mut traffic,
-                    json!([{"records": [{"value": "61"}]}]),
-                    offset,
-                );
+                produce(&mut traffic, json!([{"records": [{"value": "61"}]}]), offset);
             }
             if is_deletion_seen {
                 let deleted = json!({"Responses": [{"Name": "orders"}]});
@@ -183,10 +155,7 @@ fn a_name_stands_for_a_new_topic_after_a_deletion_or_with_a_new_id() {
         let members = ["/recreations", "/acknowledged", "/log_end"];
         assert_eq!(account(&traffic, &members), json!([[0, 5, 5], [1, 2, 2]]));
         let findings = traffic.json(&["check"]);
-        assert!(
-            !findings.iter().any(|found| found["figures"].is_object()),
-            "{findings:?}"
-        );
+        assert!(!findings.iter().any(|found| found["figures"].is_object()), "{findings:?}");
     }
 }
 
@@ -200,10 +169,7 @@ fn a_compressed_message_set_counts_as_its_messages() {
     for offset in [0, 10, 20] {
         produce(&mut traffic, json!(hex(&wrapper)), offset);
     }
-    assert_eq!(
-        account(&traffic, &["/produced", "/log_end"]),
-        json!([[30, 30]])
-    );
+    assert_eq!(account(&traffic, &["/produced", "/log_end"]), json!([[30, 30]]));
 }
 
 fn commit(traffic: &mut Traffic, api: (&str, i16), offset: i64, errors: [i16; 2]) {

@@ -78,14 +78,8 @@ fn fetch(traffic: &mut Traffic, isolation: i8, partition: Json) {
 
 /// Fetches a batch that was written in a leader epoch.
 fn read(traffic: &mut Traffic, offset: i64, epoch: i32) {
-    let records = [batch(
-        json!({"base_offset": offset, "partition_leader_epoch": epoch}),
-    )];
-    fetch(
-        traffic,
-        0,
-        json!({"HighWatermark": offset + 5, "Records": records}),
-    );
+    let records = [batch(json!({"base_offset": offset, "partition_leader_epoch": epoch}))];
+    fetch(traffic, 0, json!({"HighWatermark": offset + 5, "Records": records}));
 }
 
 /// Metadata for `orders-0`, whose replicas are brokers 2 and 1. The capture is of broker 1.
@@ -113,11 +107,7 @@ fn an_acknowledgement_below_an_earlier_one_means_lost_records() {
     let found = only(&acknowledged(1, &offsets), "lost-records", "acks=all");
     let figures = json!({"records": 10, "partitions": 1, "from_offset": 115, "to_offset": 105});
     assert_eq!(found["figures"], figures);
-    only(
-        &acknowledged(-1, &offsets),
-        "lost-records",
-        "unclean.leader.election",
-    );
+    only(&acknowledged(-1, &offsets), "lost-records", "unclean.leader.election");
 }
 
 #[test]
@@ -130,11 +120,7 @@ fn a_log_that_starts_again_may_be_a_new_topic_unless_a_leader_was_elected() {
     metadata(&mut traffic, 2, 4, &[2]);
     metadata(&mut traffic, 1, 5, &[1]);
     produce(&mut traffic, -1, batch(json!({})), 0);
-    let found = only(
-        &traffic,
-        "lost-records",
-        "broker 1 became its leader although",
-    );
+    let found = only(&traffic, "lost-records", "broker 1 became its leader although");
     assert_eq!(found["figures"]["records"], 105);
 }
 
@@ -159,10 +145,7 @@ fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does() {
                 };
                 stored.extend((connection == 1).then_some(end));
                 let request = produce_request(-1, sent);
-                waiting.push((
-                    traffic.ask(connection, "shop", ("Produce", 9), &request),
-                    end,
-                ));
+                waiting.push((traffic.ask(connection, "shop", ("Produce", 9), &request), end));
                 traffic.wait(MS);
                 end += 5;
             }
@@ -179,11 +162,7 @@ fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does() {
             }
         }
         let found = of_kind(&traffic, "lost-records");
-        assert_eq!(
-            found.len(),
-            usize::from(truncation.is_some()),
-            "seed {seed}"
-        );
+        assert_eq!(found.len(), usize::from(truncation.is_some()), "seed {seed}");
     }
 }
 
@@ -217,11 +196,7 @@ fn a_high_watermark_may_lag_but_not_grow_again_from_below() {
         traffic
     };
     assert_intact(&watermarks(&[100, 200, 190, 190, 200, 210]));
-    only(
-        &watermarks(&[100, 200, 150, 160]),
-        "lost-records",
-        "from offset 200 to 150",
-    );
+    only(&watermarks(&[100, 200, 150, 160]), "lost-records", "from offset 200 to 150");
 }
 
 #[test]
@@ -247,11 +222,7 @@ fn a_later_leader_epoch_cannot_have_offsets_that_were_read() {
     assert_intact(&epoch_end(3, 110));
     assert_intact(&epoch_end(2, 100));
     let text = "from offset 110 to 105";
-    only(
-        &reading(&|traffic| read(traffic, 105, 4)),
-        "lost-records",
-        text,
-    );
+    only(&reading(&|traffic| read(traffic, 105, 4)), "lost-records", text);
     only(&epoch_end(3, 105), "lost-records", text);
 }
 
@@ -290,21 +261,9 @@ fn a_close_after_a_write_with_acks_zero_loses_it() {
 fn a_limit_of_the_log_may_be_out_of_step_for_one_response() {
     let records = [batch(json!({"base_offset": 100}))];
     for (isolation, excess, text) in [
-        (
-            0,
-            json!({"LastStableOffset": 105}),
-            "last stable offset 105, above",
-        ),
-        (
-            0,
-            json!({"LogStartOffset": 105}),
-            "log start offset 105, above",
-        ),
-        (
-            0,
-            json!({"Records": records}),
-            "past the high watermark 100",
-        ),
+        (0, json!({"LastStableOffset": 105}), "last stable offset 105, above"),
+        (0, json!({"LogStartOffset": 105}), "log start offset 105, above"),
+        (0, json!({"Records": records}), "past the high watermark 100"),
         (
             1,
             json!({"HighWatermark": 200, "LastStableOffset": 100, "Records": records}),
@@ -334,11 +293,7 @@ fn a_high_watermark_that_always_trails_the_records_is_broken() {
         let mut traffic = Traffic::new();
         for offset in (0..n_fetches).map(|nth| 5 * nth) {
             let records = [batch(json!({"base_offset": offset}))];
-            fetch(
-                &mut traffic,
-                0,
-                json!({"HighWatermark": offset + 4, "Records": records}),
-            );
+            fetch(&mut traffic, 0, json!({"HighWatermark": offset + 4, "Records": records}));
         }
         assert_eq!(of_kind(&traffic, "broken-guarantee").len(), n_incidents);
     }
@@ -351,25 +306,13 @@ fn the_batches_of_a_log_ascend_and_an_idempotent_one_is_stored_once() {
         let records = batches
             .map(|(offset, sequence)| with(idempotent(sequence), json!({"base_offset": offset})));
         for _ in 0..2 {
-            fetch(
-                &mut traffic,
-                0,
-                json!({"HighWatermark": 200, "Records": records}),
-            );
+            fetch(&mut traffic, 0, json!({"HighWatermark": 200, "Records": records}));
         }
         traffic
     };
     assert_intact(&delivered([(100, 0), (105, 5)]));
-    only(
-        &delivered([(100, 0), (103, 5)]),
-        "broken-guarantee",
-        "offset 103 after 104",
-    );
-    only(
-        &delivered([(100, 5), (105, 5)]),
-        "broken-guarantee",
-        "at offsets 100 and 105",
-    );
+    only(&delivered([(100, 0), (103, 5)]), "broken-guarantee", "offset 103 after 104");
+    only(&delivered([(100, 5), (105, 5)]), "broken-guarantee", "at offsets 100 and 105");
 }
 
 #[test]
@@ -405,11 +348,7 @@ fn offset_fetch_returns_the_last_commit() {
         );
         traffic
     };
-    only(
-        &resuming(&[10, 20], 1, 10),
-        "broken-guarantee",
-        "10 after it had accepted 20",
-    );
+    only(&resuming(&[10, 20], 1, 10), "broken-guarantee", "10 after it had accepted 20");
     assert_intact(&resuming(&[10, 20], 1, 20));
     assert_intact(&resuming(&[10, 20, 10], 1, 10));
     // A client outside the capture may have moved the group.
@@ -487,13 +426,7 @@ fn transaction(timeout_ms: Option<i32>, seconds: u64, error: i16) -> Traffic {
     traffic.exchange(1, "shop", ("AddPartitionsToTxn", 3), &request, &json!({}));
     traffic.wait(seconds * SECOND);
     let request = json!({"TransactionalId": "tx", "ProducerId": 7, "Committed": true});
-    traffic.exchange(
-        1,
-        "shop",
-        ("EndTxn", 3),
-        &request,
-        &json!({"ErrorCode": error}),
-    );
+    traffic.exchange(1, "shop", ("EndTxn", 3), &request, &json!({"ErrorCode": error}));
     traffic
 }
 
@@ -533,11 +466,7 @@ fn a_refused_batch_is_compared_with_what_was_declared() {
         (10, json!({}), "max.message.bytes is 64"),
         (19, json!({}), "lower min.insync.replicas to 2"),
         (7, json!({}), "TimeoutMs of 30 s"),
-        (
-            32,
-            json!({"base_timestamp": microseconds}),
-            "in microseconds",
-        ),
+        (32, json!({"base_timestamp": microseconds}), "in microseconds"),
         (87, json!({}), "5 of 5 records without a key"),
     ] {
         let mut traffic = Traffic::new();
@@ -570,13 +499,7 @@ fn keyed_writes(key_prefix: &str, partition: impl Fn(u8, u8, u8) -> u8) -> Traff
         };
         let request = json!({"Acks": -1, "TopicData": [{"Name": "orders", "PartitionData": [
             {"Index": partition(producer, key, round), "Records": [{"records": [{"key": bytes}]}]}]}]});
-        traffic.exchange(
-            producer,
-            &format!("p{producer}"),
-            ("Produce", 9),
-            &request,
-            &json!({}),
-        );
+        traffic.exchange(producer, &format!("p{producer}"), ("Produce", 9), &request, &json!({}));
     }
     traffic
 }
@@ -590,10 +513,7 @@ fn producers_must_agree_on_the_partition_of_a_key() {
     assert_none(&keyed_writes("6b", differing(2)), kind);
     // Masked keys, and producers that do not partition by key.
     assert_none(&keyed_writes("2a", differing(6)), kind);
-    assert_none(
-        &keyed_writes("6b", |producer, _, round| producer + round),
-        kind,
-    );
+    assert_none(&keyed_writes("6b", |producer, _, round| producer + round), kind);
 }
 
 #[test]
@@ -620,10 +540,7 @@ fn the_first_finding_of_a_recording_names_its_harm_and_remedy() {
     for (name, text) in [
         ("kafkajs-4.4.0-duplicate-writes", "which needs acks=all"),
         ("kafkago-4.4.0-lost-records-acks-zero", "max.message.bytes"),
-        (
-            "java-4.4.0-broker-unavailable-unclean-election",
-            "lost 355 records",
-        ),
+        ("java-4.4.0-broker-unavailable-unclean-election", "lost 355 records"),
         // The broker acknowledges writes with acks=1 when it wakes, although it has been replaced.
         ("java-4.4.0-broker-unavailable-frozen", "lost 23 records"),
     ] {

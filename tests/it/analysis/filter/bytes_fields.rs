@@ -16,14 +16,7 @@ fn on_records(condition: &str) -> String {
 #[test]
 fn text_and_hex_select_the_same_records() {
     let mut traffic = Traffic::new();
-    let keys: [&[u8]; 6] = [
-        b"key-1",
-        b"42",
-        b"B",
-        b"\x06\xb0",
-        "caf\u{e9}".as_bytes(),
-        b"123",
-    ];
+    let keys: [&[u8]; 6] = [b"key-1", b"42", b"B", b"\x06\xb0", "caf\u{e9}".as_bytes(), b"123"];
     for key in keys {
         let key: String = key.iter().map(|byte| format!("{byte:02x}")).collect();
         let record = json!({"key": key, "value": key, "headers": [{"key": "id", "value": key}]});
@@ -49,19 +42,12 @@ fn text_and_hex_select_the_same_records() {
         ("r.key.endsWith('-1')", &[1]),
         ("r.key.contains('k')", &[1]),
         ("r.key.contains('6b')", &[1, 4]),
-        (
-            "r.headers.exists(h, h.key == 'id' && h.value == 'key-1')",
-            &[1],
-        ),
+        ("r.headers.exists(h, h.key == 'id' && h.value == 'key-1')", &[1]),
         ("r.key.matches('^6b')", &[1]),
         ("r.key == 'key-2'", &[]),
     ];
     for (condition, expected) in cases {
-        assert_eq!(
-            matching_numbers(&session, &on_records(condition)),
-            expected,
-            "{condition}"
-        );
+        assert_eq!(matching_numbers(&session, &on_records(condition)), expected, "{condition}");
     }
     let filter = "body.Assignments.exists(a, a.Assignment == 'm-1' && a.MemberId == 'm-1')";
     assert_eq!(matching_numbers(&session, filter), [7]);

@@ -78,15 +78,7 @@ fn errors_offer_the_whole_working_filter() {
 
 #[test]
 fn nothing_is_offered_without_a_plausible_meaning() {
-    for typed in [
-        "",
-        "n == 1 n",
-        "qqqq == 1",
-        "key == \"k\"",
-        "api ==",
-        "((",
-        "é =",
-    ] {
+    for typed in ["", "n == 1 n", "qqqq == 1", "key == \"k\"", "api ==", "((", "é ="] {
         let error = Filter::parse(typed).err().expect(typed);
         assert_eq!(error.pointer().lines().count(), 2, "{}", error.pointer());
         assert!(error.to_string().len() <= 76, "{error}");

@@ -33,12 +33,7 @@ fn long_chains_are_refused_briefly() {
         assert_eq!(run.status, 2, "{start}{link}");
         assert!(run.stderr.len() < 600, "{start}{link}: {}", run.stderr);
     }
-    let error = |n| {
-        Filter::parse(&format!("n{}>0", "+1".repeat(n)))
-            .err()
-            .unwrap()
-            .to_string()
-    };
+    let error = |n| Filter::parse(&format!("n{}>0", "+1".repeat(n))).err().unwrap().to_string();
     assert!(error(249).contains("too deep: 251 levels"));
     assert!(error(65_000).contains("the limit is 250"));
     assert!(error(66_000).contains("too long"));
@@ -67,10 +62,7 @@ fn long_columns_and_sort_keys_are_refused_briefly() {
     for link in [".Topics", "[0]", "x"] {
         let text = format!("body.Topics{}", link.repeat(20_000));
         for error in [columns(&text).unwrap_err(), Sort::parse(&text).unwrap_err()] {
-            assert!(
-                error.to_string().len() + error.pointer().len() < 600,
-                "{link}"
-            );
+            assert!(error.to_string().len() + error.pointer().len() < 600, "{link}");
         }
     }
 }

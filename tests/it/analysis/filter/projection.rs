@@ -53,20 +53,13 @@ fn pruned_and_full_decoding_match_the_same_exchanges() {
             "body.Responses.exists(t, t.Partitions.exists(p, p.Records.exists(b, {condition})))"
         )
     });
-    for filter in FILTERS
-        .into_iter()
-        .chain(on_batches.iter().map(String::as_str))
-    {
+    for filter in FILTERS.into_iter().chain(on_batches.iter().map(String::as_str)) {
         // A message that is used as a whole is decoded in full.
         let full = format!("({filter}) && [request, response].size() == 2");
         let mut n_matches = 0;
         for (session, capture) in sessions.iter().zip(CAPTURES) {
             let matches = matching_numbers(session, filter);
-            assert_eq!(
-                matches,
-                matching_numbers(session, &full),
-                "{capture}: {filter}"
-            );
+            assert_eq!(matches, matching_numbers(session, &full), "{capture}: {filter}");
             n_matches += matches.len();
         }
         assert!(n_matches > 0, "nothing matches {filter}");

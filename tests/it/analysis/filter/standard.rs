@@ -31,10 +31,7 @@ fn standard_functions_follow_the_specification() {
     }
     let typed = matching_numbers(&session, "has(request.body.Topics)");
     assert!(!typed.is_empty());
-    assert_eq!(
-        matching_numbers(&session, "has(dyn(request).body.Topics)"),
-        typed
-    );
+    assert_eq!(matching_numbers(&session, "has(dyn(request).body.Topics)"), typed);
 }
 
 #[test]

@@ -4,10 +4,7 @@ use super::*;
 use crate::support::{capture_builder::lines, program::kafscope};
 
 fn fixture(name: &str) -> Vec<Json> {
-    let path = format!(
-        "{}/tests/data/checks/{name}.pcap",
-        env!("CARGO_MANIFEST_DIR")
-    );
+    let path = format!("{}/tests/data/checks/{name}.pcap", env!("CARGO_MANIFEST_DIR"));
     lines(&kafscope(&["stats", "--transactions", "--json", &path], ""))
 }
 
@@ -19,10 +16,7 @@ fn each(lines: &[Json], member: &str) -> Vec<Json> {
 
 #[test]
 fn a_timed_out_transaction_is_aborted_once() {
-    assert_eq!(
-        each(&fixture("txn-timeout"), "outcome"),
-        ["aborted", "committed"]
-    );
+    assert_eq!(each(&fixture("txn-timeout"), "outcome"), ["aborted", "committed"]);
 }
 
 #[test]
@@ -32,24 +26,15 @@ fn the_coordinator_decides_whether_a_stale_epoch_means_fenced() {
         add_partitions(&mut traffic, 0, 0);
         produce(&mut traffic, Some("t"), (9, 0), 0, 1, 47);
         end_txn(&mut traffic, 0, false, abort_error);
-        assert_eq!(
-            each(&traffic.json(&["stats", "--transactions"]), "outcome"),
-            [outcome]
-        );
+        assert_eq!(each(&traffic.json(&["stats", "--transactions"]), "outcome"), [outcome]);
     }
 }
 
 #[test]
 fn late_markers_belong_to_the_transaction_that_ended() {
     let lines = fixture("txn-marker");
-    let marker = lines
-        .iter()
-        .find(|line| line["event"] == "markers-written")
-        .unwrap();
-    assert_eq!(
-        (&marker["commit"], &marker["transaction"]),
-        (&json!(true), &json!(1))
-    );
+    let marker = lines.iter().find(|line| line["event"] == "markers-written").unwrap();
+    assert_eq!((&marker["commit"], &marker["transaction"]), (&json!(true), &json!(1)));
 }
 
 #[test]
@@ -76,14 +61,8 @@ fn a_member_keeps_its_regex_and_stays_after_a_rejected_leave() {
     traffic.exchange(1, "app", api, &leave, &json!({"ErrorCode": 16}));
     traffic.exchange(1, "app", api, &leave, &json!({"MemberEpoch": -1}));
     let lines = traffic.json(&["stats", "--groups"]);
-    assert_eq!(
-        lines[0]["members"][0]["topic_patterns"],
-        json!(["orders.*"])
-    );
-    assert_eq!(
-        values(&lines, "group-event", "event"),
-        ["began", "joined", "error", "left"]
-    );
+    assert_eq!(lines[0]["members"][0]["topic_patterns"], json!(["orders.*"]));
+    assert_eq!(values(&lines, "group-event", "event"), ["began", "joined", "error", "left"]);
 }
 
 #[test]
@@ -94,20 +73,13 @@ fn undecodable_requests_invent_no_group_or_transaction() {
         traffic.exchange(1, "app", ("Metadata", 9), &json!({}), &json!({}));
         for key in [8, 11, 12, 25, 26, 28, 68, 76, 88] {
             let header = [0, 0, 0, 16, 0, key, 0, version, 0, 0, 0, key];
-            traffic.send(
-                1,
-                Direction::Request,
-                &[&header[..], b"\0\x03app\0\x70g"].concat(),
-            );
+            traffic.send(1, Direction::Request, &[&header[..], b"\0\x03app\0\x70g"].concat());
         }
         assert_eq!(traffic.json(&["list"]).len(), 10);
         for flag in ["--groups", "--transactions"] {
             let run = traffic.run(&["stats", flag]);
             assert_eq!(run.stdout, "");
-            assert_eq!(
-                run.stderr.contains("version is unknown in 9 of 10"),
-                version == 99
-            );
+            assert_eq!(run.stderr.contains("version is unknown in 9 of 10"), version == 99);
         }
     }
 }

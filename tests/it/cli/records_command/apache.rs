@@ -29,11 +29,7 @@ fn assert_records_equal(recording: &str) {
     let columns = "direction,client,client_id,topic,partition,offset,timestamp,key,value,headers";
     let args = ["--json", "--show-secrets", "--columns", columns];
     let run = run(&format!("{recording}.pcap.gz"), &args);
-    assert!(
-        !run.stderr.contains("kafscope: exchange "),
-        "{}",
-        run.stderr
-    );
+    assert!(!run.stderr.contains("kafscope: exchange "), "{}", run.stderr);
     let in_hex = |bytes: &mut Json| {
         *bytes = match bytes.as_str() {
             Some(text) => hex(text.as_bytes()).into(),
@@ -53,15 +49,8 @@ fn assert_records_equal(recording: &str) {
     assert_eq!(actual.len(), expected.len());
     for rows in [&mut actual, &mut expected] {
         rows.sort_by_cached_key(|row| {
-            let members = [
-                "client",
-                "direction",
-                "partition",
-                "offset",
-                "timestamp",
-                "key",
-                "value",
-            ];
+            let members =
+                ["client", "direction", "partition", "offset", "timestamp", "key", "value"];
             members.map(|member| row[member].to_string())
         });
     }
@@ -94,13 +83,9 @@ fn expected_rows(recording: &str) -> Vec<Json> {
     let responses: HashMap<_, _> = of_kind("response").map(|m| (id(m), &m["value"])).collect();
     let described = responses.values().flat_map(|value| items(&value["topics"]));
     let named = described.filter(|topic| topic["name"].is_string() && topic["errorCode"] == 0);
-    let names: HashMap<_, _> = named
-        .map(|t| (t["topicId"].to_string(), &t["name"]))
-        .collect();
+    let names: HashMap<_, _> = named.map(|t| (t["topicId"].to_string(), &t["name"])).collect();
     let topic_name = |topic: &Json| match topic.get("topicId") {
-        Some(id) => names
-            .get(&id.to_string())
-            .map_or(Json::Null, |&name| name.clone()),
+        Some(id) => names.get(&id.to_string()).map_or(Json::Null, |&name| name.clone()),
         None => either(topic, ["name", "topic"]).clone(),
     };
     let mut rows = Vec::new();

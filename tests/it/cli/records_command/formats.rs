@@ -27,13 +27,7 @@ fn the_table_and_csv_escape_binary_data() {
 fn raw_values_are_unchanged() {
     let (_root, dir) = partition("orders-0", &mixed());
     let output = Command::new(env!("CARGO_BIN_EXE_kafscope"))
-        .args([
-            "records",
-            &dir,
-            "--raw",
-            r"--delimiter=\0|\xff",
-            "--filter=offset > 0",
-        ])
+        .args(["records", &dir, "--raw", r"--delimiter=\0|\xff", "--filter=offset > 0"])
         .output();
     assert_eq!(output.unwrap().stdout, b"\xfeneedle\0|\xff\0|\xff");
 }
@@ -43,10 +37,7 @@ fn parquet_has_one_schema_and_binary_values() {
     let (root, dir) = partition("orders-0", &mixed());
     let path = root.path().join("records.parquet");
     let write = |input: &str, args: &[&str]| {
-        run(
-            input,
-            &[&["--parquet", path.to_str().unwrap()], args].concat(),
-        );
+        run(input, &[&["--parquet", path.to_str().unwrap()], args].concat());
         let reader = SerializedFileReader::new(fs::File::open(&path).unwrap()).unwrap();
         let rows = reader.get_row_iter(None).unwrap().map(Result::unwrap);
         let rows: Vec<Row> = rows.collect();

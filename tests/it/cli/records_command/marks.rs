@@ -35,18 +35,10 @@ fn marker(id: i64, offset: i64, is_commit: bool) -> Vec<u8> {
 #[test]
 fn a_produced_record_takes_its_outcome_from_the_response() {
     let mut traffic = Traffic::new();
-    produce(
-        &mut traffic,
-        &batch(0, &["a", "b"]).bytes(),
-        json!({"BaseOffset": 7}),
-    );
+    produce(&mut traffic, &batch(0, &["a", "b"]).bytes(), json!({"BaseOffset": 7}));
     let appended = json!({"BaseOffset": 9, "LogAppendTimeMs": TIME + 3});
     produce(&mut traffic, &batch(0, &["c"]).bytes(), appended);
-    produce(
-        &mut traffic,
-        &batch(0, &["d"]).bytes(),
-        json!({"ErrorCode": 10, "BaseOffset": -1}),
-    );
+    produce(&mut traffic, &batch(0, &["d"]).bytes(), json!({"ErrorCode": 10, "BaseOffset": -1}));
     let expected = json!([
         [7, TIME, false, "acknowledged", null],
         [8, TIME, false, "acknowledged", null],
@@ -106,10 +98,7 @@ fn marks_replica_fetches_and_records_that_the_consumer_discards() {
         [[], null, 3],
         [["skipped"], null, null],
     ]);
-    assert_eq!(
-        captured_cells(&traffic, "marks,replica_id,delivery_count"),
-        expected
-    );
+    assert_eq!(captured_cells(&traffic, "marks,replica_id,delivery_count"), expected);
 }
 
 #[test]
@@ -142,11 +131,7 @@ fn an_abort_marks_every_row_of_the_record() {
     let fetched = in_transaction(1, 5);
     for evidence in ["none", "commit", "EndTxn", "marker", "list"] {
         let mut traffic = Traffic::new();
-        produce(
-            &mut traffic,
-            &in_transaction(1, 0),
-            json!({"BaseOffset": 5}),
-        );
+        produce(&mut traffic, &in_transaction(1, 0), json!({"BaseOffset": 5}));
         fetch(&mut traffic, 2, 5, &fetched, json!({}));
         match evidence {
             "commit" | "EndTxn" => {
@@ -161,10 +146,7 @@ fn an_abort_marks_every_row_of_the_record() {
             }
             _ => {}
         }
-        for row in captured_cells(&traffic, "offset,aborted")
-            .as_array()
-            .unwrap()
-        {
+        for row in captured_cells(&traffic, "offset,aborted").as_array().unwrap() {
             let is_aborted = row[0] == 5 && !matches!(evidence, "none" | "commit");
             assert_eq!(row[1], is_aborted, "{evidence}: {row}");
         }
@@ -266,10 +248,7 @@ fn a_fetch_session_keeps_the_offsets_that_its_requests_omit() {
     for (steps, expected) in [
         (&[((0, 0), Some(102))][..], [true, true, false]),
         (&[((0, 0), Some(102)), ((7, 1), None)], [true, true, false]),
-        (
-            &[((0, 0), Some(102)), ((7, 1), Some(101))],
-            [true, false, false],
-        ),
+        (&[((0, 0), Some(102)), ((7, 1), Some(101))], [true, false, false]),
         // The capture starts after the session.
         (&[((7, 40), Some(101))], [true, false, false]),
         // The missing request may have had another offset.

@@ -11,10 +11,7 @@ fn output(args: &[&str], input: &str) -> String {
 }
 
 fn capture(name: &str) -> String {
-    format!(
-        "{}/tests/data/releases/{name}.pcap",
-        env!("CARGO_MANIFEST_DIR")
-    )
+    format!("{}/tests/data/releases/{name}.pcap", env!("CARGO_MANIFEST_DIR"))
 }
 
 fn encode(spec: &str, value: &Json) -> String {
@@ -28,21 +25,9 @@ fn decode(spec: &str, hex: &str) -> Json {
 #[test]
 fn a_renamed_field_is_encoded_and_decoded_under_both_names() {
     for (spec, former, current) in [
-        (
-            "TxnOffsetCommitRequest:3",
-            "GenerationId",
-            "GenerationIdOrMemberEpoch",
-        ),
-        (
-            "TxnOffsetCommitRequest:6",
-            "GenerationId",
-            "GenerationIdOrMemberEpoch",
-        ),
-        (
-            "StreamsGroupHeartbeatResponse:0",
-            "AcceptableRecoveryLag",
-            "AcceptableRecoveryLagLegacy",
-        ),
+        ("TxnOffsetCommitRequest:3", "GenerationId", "GenerationIdOrMemberEpoch"),
+        ("TxnOffsetCommitRequest:6", "GenerationId", "GenerationIdOrMemberEpoch"),
+        ("StreamsGroupHeartbeatResponse:0", "AcceptableRecoveryLag", "AcceptableRecoveryLagLegacy"),
     ] {
         let hex = encode(spec, &json!({former: 7}));
         assert_eq!(encode(spec, &json!({current: 7})), hex);
@@ -59,10 +44,7 @@ fn a_renamed_field_is_encoded_and_decoded_under_both_names() {
 #[test]
 fn a_reused_name_is_not_an_alias() {
     let spec = "StreamsGroupHeartbeatResponse:1";
-    let line = decode(
-        spec,
-        &encode(spec, &json!({"AcceptableRecoveryLag": i64::MAX})),
-    );
+    let line = decode(spec, &encode(spec, &json!({"AcceptableRecoveryLag": i64::MAX})));
     assert_eq!(line["value"]["AcceptableRecoveryLag"], i64::MAX);
     assert_eq!(line["value"].get("AcceptableRecoveryLagLegacy"), None);
 }
@@ -72,17 +54,8 @@ fn filters_and_columns_accept_both_names() {
     let [former, current] = ["GenerationId", "GenerationIdOrMemberEpoch"].map(|name| {
         let column = format!("request.body.{name}");
         let filter = format!("api == 'TxnOffsetCommit' && {column} >= -1");
-        let table = output(
-            &[
-                "list",
-                &capture("kafka44"),
-                "--filter",
-                &filter,
-                "--columns",
-                &column,
-            ],
-            "",
-        );
+        let table =
+            output(&["list", &capture("kafka44"), "--filter", &filter, "--columns", &column], "");
         table.lines().nth(1).unwrap().trim().parse::<i32>().unwrap()
     });
     assert_eq!(former, current);
@@ -101,23 +74,16 @@ fn topic_names_without_a_version_encode_in_the_last_version_that_has_them() {
 fn enumerations_are_named() {
     let text = output(&["show", &capture("enums"), "1-3", "--wide"], "")
         + &output(&["example", "StreamsGroupDescribe"], "");
-    for name in [
-        "1 (stable)",
-        "5 (assignment delayed)",
-        "3 (archiving)",
-        "3 (sink)",
-        "3 (available)",
-    ] {
+    for name in
+        ["1 (stable)", "5 (assignment delayed)", "3 (archiving)", "3 (sink)", "3 (available)"]
+    {
         assert!(text.contains(name), "{name}: {text}");
     }
 }
 
 #[test]
 fn tiered_storage_records_need_their_frame_version() {
-    let line = output(
-        &["show", &capture("remote-log"), "1", "--response", "--json"],
-        "",
-    );
+    let line = output(&["show", &capture("remote-log"), "1", "--response", "--json"], "");
     let line: Json = serde_json::from_str(&line).unwrap();
     assert_eq!(line["embedded"].as_array().unwrap().len(), 2);
     assert_eq!(line["embedded"][0]["as"], "RemoteLogSegmentMetadataRecord");
@@ -125,16 +91,7 @@ fn tiered_storage_records_need_their_frame_version() {
 
 #[test]
 fn cooperative_sticky_data_of_librdkafka_is_decoded() {
-    let line = output(
-        &[
-            "show",
-            &capture("cooperative-sticky"),
-            "1",
-            "--request",
-            "--json",
-        ],
-        "",
-    );
+    let line = output(&["show", &capture("cooperative-sticky"), "1", "--request", "--json"], "");
     let line: Json = serde_json::from_str(&line).unwrap();
     assert_eq!(line["embedded"][1]["as"], "StickyAssignorUserData");
     assert_eq!(line["problems"], json!([]));
@@ -142,26 +99,14 @@ fn cooperative_sticky_data_of_librdkafka_is_decoded() {
 
 #[test]
 fn a_layout_shows_the_fields_of_a_nullable_struct() {
-    let tree = output(
-        &[
-            "layout",
-            "ConsumerGroupHeartbeat",
-            "--response",
-            "--only",
-            "tree",
-        ],
-        "",
-    );
+    let tree = output(&["layout", "ConsumerGroupHeartbeat", "--response", "--only", "tree"], "");
     assert!(tree.contains("TopicId"), "{tree}");
 }
 
 #[test]
 fn a_streams_assignment_is_decoded_inside_sync_group() {
     let info = encode("StreamsAssignmentInfo:11", &json!({"Version": 11}));
-    let assignment = encode(
-        "ConsumerProtocolAssignment",
-        &json!({"UserData": info.trim()}),
-    );
+    let assignment = encode("ConsumerProtocolAssignment", &json!({"UserData": info.trim()}));
     let sync = json!({"ProtocolName": "stream", "Assignment": assignment.trim()});
     let spec = "SyncGroupResponse:5";
     let line = decode(spec, &encode(spec, &sync));

@@ -191,11 +191,7 @@ fn a_stated_framing_excludes_the_others() {
     }
     let run = kafscope(&["decode", "--key-framing", "aws"], "00");
     assert_eq!(run.status, 2);
-    assert!(
-        run.stderr.contains("unknown framing 'aws'"),
-        "{}",
-        run.stderr
-    );
+    assert!(run.stderr.contains("unknown framing 'aws'"), "{}", run.stderr);
 }
 
 #[test]
@@ -207,23 +203,14 @@ fn top_level_bytes_have_no_length_after_confluents_id() {
         b"\x06abc".to_vec(),
         glue(b"\x06abc"),
     ];
-    let line = decoded(
-        &batch_of_values(&values).bytes(),
-        &["--value-schema", &schema],
-    );
-    assert_eq!(
-        embedded(&line, "value"),
-        ["06616263", "6869", "616263", "616263"]
-    );
+    let line = decoded(&batch_of_values(&values).bytes(), &["--value-schema", &schema]);
+    assert_eq!(embedded(&line, "value"), ["06616263", "6869", "616263", "616263"]);
 }
 
 #[test]
 fn only_kafkas_own_topics_are_exempt_from_general_schemas() {
     let row = |topic| records(topic, &[value("avro")], &AVRO).remove(0);
-    assert_eq!(
-        row("__debezium-heartbeat.shop")["value_fields"],
-        avro_order()
-    );
+    assert_eq!(row("__debezium-heartbeat.shop")["value_fields"], avro_order());
     assert_eq!(row("__consumer_offsets").get("value_fields"), None);
 }
 

@@ -38,9 +38,9 @@ fn select_records(
 ) -> String {
     let (name, text) = schema.unwrap_or_default();
     let (dir, schema) = schema_file(&format!("schema-{name}"), text);
-    let batch = values.iter().fold(Batch::new(0, 0), |batch, value| {
-        batch.record(0, Some(value), Some(value), &[])
-    });
+    let batch = values
+        .iter()
+        .fold(Batch::new(0, 0), |batch, value| batch.record(0, Some(value), Some(value), &[]));
     let segment = dir.path().join("00000000000000000000.log");
     fs::write(&segment, batch.bytes()).unwrap();
     let columns = paths.iter().map(|path| format!(",{root}{path}"));
@@ -53,10 +53,7 @@ fn select_records(
         let run = kafscope(&args, "");
         assert!(run.status < 2, "{}", run.stderr);
         // Only a value that is decoded can be ambiguous.
-        let notes = run
-            .stderr
-            .lines()
-            .filter(|it| !it.contains("without framing"));
+        let notes = run.stderr.lines().filter(|it| !it.contains("without framing"));
         (run.stdout, Vec::from_iter(notes.map(str::to_owned)))
     };
     // A value in a list is read whole, and the columns then share it.
@@ -132,49 +129,28 @@ fn json() -> BoxedStrategy<Vec<u8>> {
         let member = prop_oneof![
             (words(r"n n \u006e s f b a 10"), scalar.clone()),
             (words("next e m"), inner.clone()),
-            (
-                words("xs ns"),
-                vec(inner, 0..4).prop_map(|all| format!("[ {}]", all.join(" ,")))
-            ),
+            (words("xs ns"), vec(inner, 0..4).prop_map(|all| format!("[ {}]", all.join(" ,")))),
         ];
         let member = member.prop_map(|(name, value)| format!("\"{name}\" : {value}\n"));
         let members = vec(member, 0..6);
-        members
-            .prop_map(|all| format!("{{{}}}", all.join(", ")))
-            .boxed()
+        members.prop_map(|all| format!("{{{}}}", all.join(", "))).boxed()
     };
     let root = object(object(words(usual).boxed()));
     root.prop_map(String::into_bytes).boxed()
 }
 
 fn avro(depth: u32) -> BoxedStrategy<Vec<u8>> {
-    let scalars = (
-        0..5_u8,
-        select(vec![&b"\0"[..], b"\x02a", b"\x04\xc3\xa9"]),
-        0..2_u8,
-    );
+    let scalars = (0..5_u8, select(vec![&b"\0"[..], b"\x02a", b"\x04\xc3\xa9"]), 0..2_u8);
     let scalars =
         scalars.prop_map(|(n, s, bit)| [&[n], s, &[0, 0, 0x80, 0x3f, bit, 2 * bit]].concat());
-    let other = select(vec![
-        &b"\0"[..],
-        b"\x04\x02",
-        b"\x06\0\0\0\0\0\0\0\0",
-        b"\x08\x02a",
-    ]);
+    let other = select(vec![&b"\0"[..], b"\x04\x02", b"\x06\0\0\0\0\0\0\0\0", b"\x08\x02a"]);
     let other = other.prop_map(<[u8]>::to_vec);
-    let map = select(vec![
-        &b"\0"[..],
-        b"\x04\x02a\x02\x02a\x04\0",
-        b"\x01\x06\x02b\0\0",
-    ]);
+    let map = select(vec![&b"\0"[..], b"\x04\x02a\x02\x02a\x04\0", b"\x01\x06\x02b\0\0"]);
     let (next, elements) = match depth {
         0 => (other.boxed(), Just(Vec::new()).boxed()),
         _ => {
             let node = avro(depth - 1).prop_map(|node| [vec![2], node].concat());
-            (
-                prop_oneof![other, node.clone()].boxed(),
-                vec(node, 0..4).boxed(),
-            )
+            (prop_oneof![other, node.clone()].boxed(), vec(node, 0..4).boxed())
         }
     };
     // The branch of a node is also the count of a block with one element.
@@ -211,11 +187,7 @@ fn protobuf(depth: u32) -> BoxedStrategy<Vec<u8>> {
         0 => plain.boxed(),
         _ => {
             let message = (select(vec![3, 4, 4, 4, 8]), protobuf(depth - 1));
-            prop_oneof![
-                plain,
-                message.prop_map(|(number, node)| delimited(number, &node))
-            ]
-            .boxed()
+            prop_oneof![plain, message.prop_map(|(number, node)| delimited(number, &node))].boxed()
         }
     };
     vec(field, 0..7).prop_map(|all| all.concat()).boxed()
@@ -227,19 +199,11 @@ fn check(schema: Option<(&str, &str)>, values: &[Vec<u8>], query: &Query) {
     select_records(schema, (root, values), &filter, &[one, other]);
 }
 
-type Query = (
-    &'static str,
-    (String, &'static str, String),
-    (String, String),
-);
+type Query = (&'static str, (String, &'static str, String), (String, String));
 
 fn query() -> impl Strategy<Value = Query> {
     let filter = (condition(), select(vec!["||", "||", "&&"]), condition());
-    (
-        select(vec!["value", "value", "key"]),
-        filter,
-        (path(), path()),
-    )
+    (select(vec!["value", "value", "key"]), filter, (path(), path()))
 }
 
 proptest! {
@@ -282,44 +246,25 @@ fn a_fault_in_skipped_json_makes_the_value_undecodable() {
     skipped.extend(faults.map(<[u8]>::to_vec));
     let value = |skipped: Vec<u8>| [br#"{"n":1,"z":"#, &*skipped, b"}"].concat();
     let values: Vec<_> = skipped.into_iter().map(value).collect();
-    assert_eq!(
-        select_records(None, ("value", &values), "$.n == 1", &[]),
-        "0\n1\n"
-    );
+    assert_eq!(select_records(None, ("value", &values), "$.n == 1", &[]), "0\n1\n");
 }
 
 #[test]
 fn nesting_in_skipped_fields_has_the_same_limit() {
     let avro = |depth| {
         let head = b"\x02\0\0\0\0\0\0\0\x02".repeat(depth);
-        [
-            head,
-            b"\x02\0\0\0\0\0\0\0\0".to_vec(),
-            vec![0; 2 * depth + 2],
-        ]
-        .concat()
+        [head, b"\x02\0\0\0\0\0\0\0\0".to_vec(), vec![0; 2 * depth + 2]].concat()
     };
     let values = [avro(99), avro(100)];
-    assert_eq!(
-        select_records(Some(AVRO), ("value", &values), "$.n == 1", &[]),
-        "0\n"
-    );
+    assert_eq!(select_records(Some(AVRO), ("value", &values), "$.n == 1", &[]), "0\n");
     let protobuf = |depth| (0..depth).fold(vec![8, 1], |inner, _| delimited(3, &inner));
     let values = [protobuf(100), protobuf(101)];
-    assert_eq!(
-        select_records(Some(PROTO), ("value", &values), "$.n == 0", &[]),
-        "0\n"
-    );
+    assert_eq!(select_records(Some(PROTO), ("value", &values), "$.n == 0", &[]), "0\n");
 }
 
 #[test]
 fn merged_messages_number_their_elements_together() {
-    let part = |n| {
-        delimited(
-            3,
-            &[delimited(4, &[8, n]), delimited(4, &[8, n + 1])].concat(),
-        )
-    };
+    let part = |n| delimited(3, &[delimited(4, &[8, n]), delimited(4, &[8, n + 1])].concat());
     let values = [[part(1), part(3)].concat()];
     let filter = "$.next.xs[2].n == 3";
     let rows = select_records(Some(PROTO), ("value", &values), filter, &[".next.xs[3].n"]);
@@ -333,12 +278,7 @@ fn ambiguous_framing_is_decided_by_all_fields() {
         {"name": "c", "type": "int"}, {"name": "s", "type": "string"}]}"#;
     // Without framing, `s` has control characters.
     let values = [b"\0\0\0\0\x0c\x02\x02\x02\x02\x02a".to_vec()];
-    let rows = select_records(
-        Some(("r.avsc", schema)),
-        ("value", &values),
-        "$.n == 1",
-        &[".n"],
-    );
+    let rows = select_records(Some(("r.avsc", schema)), ("value", &values), "$.n == 1", &[".n"]);
     assert_eq!(rows, "0\t1\n");
 }
 
@@ -384,15 +324,9 @@ fn any_part_of_any_decoded_text_finds_its_record() {
     let json =
         br#"{"caf\u00e9": ["line\nbreak", "a\/b", "\u006frder-17", "\ud83d\ude00"], "q": "\"q\""}"#;
     let mut zlib = ZlibEncoder::new([&[3, 5][..], &[7; 16]].concat(), Compression::best());
-    zlib.write_all(br#"{"note": "zipped zipped zipped zipped"}"#)
-        .unwrap();
-    let avro = [
-        &b"\0\x06\xca\xfe\x17\0\0\xc0\x7f\x14"[..],
-        &[0x11; 10],
-        &[0xab; 16],
-        b"\x0aplain",
-    ]
-    .concat();
+    zlib.write_all(br#"{"note": "zipped zipped zipped zipped"}"#).unwrap();
+    let avro = [&b"\0\x06\xca\xfe\x17\0\0\xc0\x7f\x14"[..], &[0x11; 10], &[0xab; 16], b"\x0aplain"]
+        .concat();
     let proto = b"\x08\x01\x1a\x02\xca\xfe\x22\x06\x08\xb9\x60\x12\x01x\x2a\x02\x08\x01\x32\x05plain\x52\x02\xbe\xef";
     let mut random = Random(50);
     for (schema, value) in [
@@ -412,10 +346,8 @@ fn any_part_of_any_decoded_text_finds_its_record() {
         texts(&fields, "$", &mut found);
         assert!(found.len() >= 2, "{fields}");
         for (path, text, is_name) in found {
-            let part: String = text
-                .chars()
-                .skip(random.below(text.chars().count().max(1)))
-                .collect();
+            let part: String =
+                text.chars().skip(random.below(text.chars().count().max(1))).collect();
             let (text, part) = (json!(text), json!(part));
             let filter = match is_name {
                 true => format!("{text} in {path} && {path}.exists(k, k.contains({part}))"),
@@ -430,9 +362,7 @@ fn any_part_of_any_decoded_text_finds_its_record() {
 fn quantifiers_compare_like_the_evaluator() {
     let scalars = r#"1 2 2.0 2.5 -0.0 9007199254740993 9007199254740992.0 18446744073709551615 "2" "é" null true [] {}"#;
     let scalars = Vec::from_iter(scalars.split(' '));
-    let pairs = scalars
-        .iter()
-        .flat_map(|a| scalars.iter().map(move |b| (a, b)));
+    let pairs = scalars.iter().flat_map(|a| scalars.iter().map(move |b| (a, b)));
     let values = pairs.map(|(a, b)| format!(r#"{{"n": {a}, "xs": [{{"n": {b}}}, {{"n": 2}}]}}"#));
     let values = Vec::from_iter(values.map(String::into_bytes));
     for operator in ["==", "!=", "<", ">="] {
@@ -441,12 +371,7 @@ fn quantifiers_compare_like_the_evaluator() {
             "!$.xs.exists(x, x.n ? 2.5 && $.n ? 'b')",
             "$.xs.exists(x, !(2 ? x.n))",
         ] {
-            select_records(
-                None,
-                ("value", &values),
-                &filter.replace('?', operator),
-                &[],
-            );
+            select_records(None, ("value", &values), &filter.replace('?', operator), &[]);
         }
     }
 }

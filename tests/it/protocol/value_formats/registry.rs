@@ -69,18 +69,11 @@ impl Registry {
                 write!(stream, "HTTP/1.1 {status} X\r\n{headers}\r\n\r\n{body}").unwrap();
             }
         });
-        Registry {
-            address,
-            requests,
-            thread: Some(thread),
-        }
+        Registry { address, requests, thread: Some(thread) }
     }
 
     fn flag(&self, credentials: &str) -> String {
-        format!(
-            "--schema-registry=http://{credentials}{}{BASE_PATH}/",
-            self.address
-        )
+        format!("--schema-registry=http://{credentials}{}{BASE_PATH}/", self.address)
     }
 
     fn requests(&self) -> Vec<String> {
@@ -98,11 +91,7 @@ impl Drop for Registry {
 /// Runs a command on a capture of the named fixtures.
 fn run(command: &str, names: &[&str], args: &[&str], env: &[(&str, &str)]) -> Run {
     let capture = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(
-        &capture,
-        produce(&["orders"], &batch_of(names).bytes()).file(),
-    )
-    .unwrap();
+    std::fs::write(&capture, produce(&["orders"], &batch_of(names).bytes()).file()).unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_kafscope"))
         .arg(command)
         .arg(capture.path())
@@ -128,20 +117,9 @@ fn show(names: &[&str], flag: &str, env: &[(&str, &str)]) -> (Json, String) {
 #[test]
 fn fetches_each_schema_and_reference_once() {
     let registry = Registry::start(|_| {});
-    let names = [
-        "avro",
-        "protobuf",
-        "json",
-        "avro-header",
-        "protobuf-header",
-        "json-header",
-    ];
+    let names = ["avro", "protobuf", "json", "avro-header", "protobuf-header", "json-header"];
     let (line, warnings) = show(&names.repeat(2), &registry.flag("kiln:p%40ss/word@"), &[]);
-    let each = [
-        avro_order(),
-        protobuf_order(),
-        json!({"id": "größe", "amount": 150}),
-    ];
+    let each = [avro_order(), protobuf_order(), json!({"id": "größe", "amount": 150})];
     assert_eq!(embedded(&line, "value"), vec![each; 4].concat());
     assert_eq!(warnings, "");
     // Three ids, three GUIDs and two references.
@@ -162,10 +140,7 @@ fn accepts_source_text_a_missing_type_and_a_deleted_reference() {
         }
     });
     let (line, warnings) = show(&["avro", "protobuf", "json"], &registry.flag(""), &[AUTH]);
-    assert_eq!(
-        embedded(&line, "value")[..2],
-        [avro_order(), protobuf_order()]
-    );
+    assert_eq!(embedded(&line, "value")[..2], [avro_order(), protobuf_order()]);
     assert_eq!(warnings, "");
 }
 
@@ -174,15 +149,9 @@ fn a_missing_schema_is_requested_once_and_does_not_affect_others() {
     let registry = Registry::start(|routes| drop(routes.remove("/schemas/ids/2")));
     let (line, warnings) = show(&["avro", "avro", "protobuf"], &registry.flag(""), &[AUTH]);
     let reason = json!("schema 2 is not in the registry");
-    assert_eq!(
-        embedded(&line, "error"),
-        [reason.clone(), reason, Json::Null]
-    );
+    assert_eq!(embedded(&line, "error"), [reason.clone(), reason, Json::Null]);
     assert_eq!(warnings.lines().count(), 1, "{warnings}");
-    assert_eq!(
-        registry.requests()[..2],
-        ["/schemas/ids/2", "/schemas/ids/4"]
-    );
+    assert_eq!(registry.requests()[..2], ["/schemas/ids/2", "/schemas/ids/4"]);
 }
 
 #[test]
@@ -207,10 +176,9 @@ fn message_indexes_count_what_the_registered_text_declares() {
     let siblings = "message Paid { int64 paid = 1; } message Refunded { int64 refunded = 1; }";
     let entry = "message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
                  repeated TagsEntry tags = 1;";
-    for (tags, expected) in [
-        ("map<string, string> tags = 1;", json!({"refunded": 5})),
-        (entry, json!({"paid": 5})),
-    ] {
+    for (tags, expected) in
+        [("map<string, string> tags = 1;", json!({"refunded": 5})), (entry, json!({"paid": 5}))]
+    {
         let text = format!("syntax = 'proto3'; message Event {{ {tags} {siblings} }}");
         let registry = Registry::start(|routes| {
             routes.insert("/schemas/ids/9".to_owned(), json!({"schema": text}));
@@ -224,34 +192,20 @@ fn message_indexes_count_what_the_registered_text_declares() {
 fn apicurios_long_id_may_name_another_schema() {
     let framed = [&[0; 4][..], &value("avro")].concat();
     let entry = look_up(&Registry::start(|_| {}), &framed);
-    assert_eq!(
-        (&entry["value"], &entry["guess"]),
-        (&avro_order(), &json!(true))
-    );
+    assert_eq!((&entry["value"], &entry["guess"]), (&avro_order(), &json!(true)));
 }
 
 #[test]
 fn rejected_credentials_cost_one_request_and_are_never_printed() {
     let registry = Registry::start(|_| {});
-    let (line, warnings) = show(
-        &["avro", "protobuf", "json"],
-        &registry.flag("kiln:s3cret@"),
-        &[],
-    );
-    assert_eq!(
-        (registry.requests().len(), warnings.lines().count()),
-        (1, 1)
-    );
+    let (line, warnings) = show(&["avro", "protobuf", "json"], &registry.flag("kiln:s3cret@"), &[]);
+    assert_eq!((registry.requests().len(), warnings.lines().count()), (1, 1));
     assert!(warnings.contains("401 Unauthorized"), "{warnings}");
     assert!(!format!("{line}{warnings}").contains("s3cret"));
     // What needs no schema is still decoded.
     assert_eq!(embedded(&line, "as"), ["bytes", "Protobuf", "JSON"]);
 
-    for url in [
-        "ftp://kiln:s3cret@localhost",
-        "kiln:s3cret@localhost",
-        "http://kiln:s3cret",
-    ] {
+    for url in ["ftp://kiln:s3cret@localhost", "kiln:s3cret@localhost", "http://kiln:s3cret"] {
         let run = run("list", &["avro"], &["--schema-registry", url], &[]);
         assert_eq!(run.status, 2, "{url}");
         assert!(!run.stderr.contains("s3cret"), "{}", run.stderr);
@@ -267,9 +221,7 @@ fn an_unresponsive_registry_costs_one_timeout() {
     assert!(registry.requests().len() <= 1);
     assert_eq!(warnings.lines().count(), 1, "{warnings}");
     let errors = embedded(&line, "error");
-    let timed_out = errors
-        .iter()
-        .filter(|error| error.to_string().contains("timed out"));
+    let timed_out = errors.iter().filter(|error| error.to_string().contains("timed out"));
     assert_eq!(timed_out.count(), 2, "{line}");
 }
 
@@ -277,11 +229,7 @@ fn an_unresponsive_registry_costs_one_timeout() {
 fn nothing_is_requested_without_the_flag_or_a_use_for_the_fields() {
     let registry = Registry::start(|_| {});
     let url = format!("http://{}{BASE_PATH}", registry.address);
-    let env = [
-        AUTH,
-        ("SCHEMA_REGISTRY_URL", &url),
-        ("KAFSCOPE_SCHEMA_REGISTRY", &url),
-    ];
+    let env = [AUTH, ("SCHEMA_REGISTRY_URL", &url), ("KAFSCOPE_SCHEMA_REGISTRY", &url)];
     assert_eq!(run("show", &["avro"], &["1"], &env).status, 0);
     let flag = registry.flag("");
     for (command, args) in [

@@ -37,21 +37,13 @@ fn invalid_schemas_give_the_place_and_cause() {
     let record = |field: &str| format!(r#"{{"type":"record","name":"R","fields":[{field}]}}"#);
     for (name, text, expected) in [
         ("s.avsc", "/* a\n */ {]".to_owned(), "line 2 column 6"),
-        (
-            "s.avsc",
-            r#"["int",["null"]]"#.to_owned(),
-            "contains a union",
-        ),
+        ("s.avsc", r#"["int",["null"]]"#.to_owned(), "contains a union"),
         (
             "s.avsc",
             record(r#"{"name":"a","type":{"type":"array"}}"#),
             r#"record R: field a: "items" is missing"#,
         ),
-        (
-            "s.avsc",
-            record(r#"{"name":"\u001b[2J","type":"int"}"#),
-            "invalid name",
-        ),
+        ("s.avsc", record(r#"{"name":"\u001b[2J","type":"int"}"#), "invalid name"),
         (
             "s.proto",
             "// a\nedition = \"2023\"; message M {}".to_owned(),

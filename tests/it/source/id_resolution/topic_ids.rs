@@ -29,19 +29,14 @@ fn every_output_has_the_id_until_the_name_is_supplied() {
         "stats --by partition --json",
         "export --format csv",
     ] {
-        let mut args: Vec<&str> = command
-            .split(' ')
-            .chain([CAPTURE, "--filter", "api == 'Produce'"])
-            .collect();
+        let mut args: Vec<&str> =
+            command.split(' ').chain([CAPTURE, "--filter", "api == 'Produce'"]).collect();
         let run = kafscope(&args, "");
         assert!(run.stdout.contains(ID), "{command}: {}", run.stderr);
         assert!(run.stderr.contains("1 topic id is unresolved"), "{command}");
         args.extend(["--topic-ids", DESCRIBE]);
         let run = kafscope(&args, "");
-        assert!(
-            run.stdout.contains("orders1") && !run.stdout.contains(ID),
-            "{command}"
-        );
+        assert!(run.stdout.contains("orders1") && !run.stdout.contains(ID), "{command}");
         assert!(!run.stderr.contains("unresolved"), "{command}");
     }
 }
@@ -50,11 +45,7 @@ fn every_output_has_the_id_until_the_name_is_supplied() {
 fn a_topic_filter_warns_of_unresolved_ids() {
     for command in ["list", "show", "stats", "check"] {
         let run = kafscope(&[command, CAPTURE, "--filter", "'orders1' in topics"], "");
-        for expected in [
-            "1 topic id is unresolved",
-            ID,
-            "of 129 exchanges; filter by the id",
-        ] {
+        for expected in ["1 topic id is unresolved", ID, "of 129 exchanges; filter by the id"] {
             assert!(run.stderr.contains(expected), "{command}: {}", run.stderr);
         }
     }
@@ -72,19 +63,8 @@ fn names_come_from_describe_output_or_a_log_directory() {
     let text = format!("\u{feff}{}", fs::read_to_string(DESCRIBE).unwrap());
     let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(at("utf16.txt"), utf16).unwrap();
-    for source in [
-        DESCRIBE,
-        LOGS,
-        &at(""),
-        &at("orders1-2"),
-        &file,
-        &at("utf16.txt"),
-    ] {
-        assert_eq!(
-            n_produce("orders1", &["--topic-ids", source]),
-            39,
-            "{source}"
-        );
+    for source in [DESCRIBE, LOGS, &at(""), &at("orders1-2"), &file, &at("utf16.txt")] {
+        assert_eq!(n_produce("orders1", &["--topic-ids", source]), 39, "{source}");
     }
     fs::write(&file, "version: 0\ntopic_id: x").unwrap();
     for (source, expected) in [
@@ -109,11 +89,7 @@ fn by_id() -> Traffic {
             json!({"Acks": 1, "TopicData": [{"TopicId": ORDERS}]}),
             topic("Responses"),
         ),
-        (
-            ("Fetch", 17),
-            json!({"SessionId": 5, "SessionEpoch": 2}),
-            topic("Responses"),
-        ),
+        (("Fetch", 17), json!({"SessionId": 5, "SessionEpoch": 2}), topic("Responses")),
         (("Fetch", 17), topic("ForgottenTopicsData"), json!({})),
         (("ShareFetch", 1), json!({}), topic("Responses")),
         (("ShareAcknowledge", 1), topic("Topics"), json!({})),
@@ -126,13 +102,7 @@ fn by_id() -> Traffic {
 
 fn name_orders(traffic: &mut Traffic) {
     let response = metadata(1, "kafka-1", ORDERS, "orders");
-    traffic.exchange(
-        2,
-        "c",
-        ("Metadata", 12),
-        &json!({"Topics": null}),
-        &response,
-    );
+    traffic.exchange(2, "c", ("Metadata", 12), &json!({"Topics": null}), &response);
 }
 
 #[test]
@@ -155,9 +125,8 @@ fn a_large_file_is_read_until_the_name_is_found() {
     let mut bytes = traffic.file();
     let before_name = bytes.len();
     // 76 MB of other packets: smaller files are always indexed completely.
-    let mut packet = [(traffic.now / 1_000_000 + 1) as u32, 0, 60, 60]
-        .map(u32::to_le_bytes)
-        .concat();
+    let mut packet =
+        [(traffic.now / 1_000_000 + 1) as u32, 0, 60, 60].map(u32::to_le_bytes).concat();
     packet.resize(16 + 60, 0);
     bytes.extend(packet.repeat(1_000_000));
     traffic.wait(2_000_000);
@@ -169,20 +138,10 @@ fn a_large_file_is_read_until_the_name_is_found() {
     for args in [
         &["show", path, "1"][..],
         &["list", path, "--limit", "1"],
-        &[
-            "list",
-            path,
-            "--limit",
-            "1",
-            "--filter",
-            "'orders' in topics",
-        ],
+        &["list", path, "--limit", "1", "--filter", "'orders' in topics"],
     ] {
         let run = kafscope(args, "");
-        assert!(
-            run.stdout.contains("Produce") && run.stdout.contains("orders"),
-            "{args:?}"
-        );
+        assert!(run.stdout.contains("Produce") && run.stdout.contains("orders"), "{args:?}");
         assert!(!run.stderr.contains("unresolved"), "{args:?}");
     }
 }
@@ -201,8 +160,7 @@ fn the_tui_reapplies_a_topic_filter_when_the_name_arrives() {
     terminal.send("f'orders' in topics\r");
     terminal.wait_for("shows all; 1 topic id is unresolved");
     name_orders(&mut traffic);
-    file.write_all(&traffic.file()[before_name.len()..])
-        .unwrap();
+    file.write_all(&traffic.file()[before_name.len()..]).unwrap();
     terminal.wait_for("OffsetCommit");
     terminal.send("q");
     assert!(terminal.end().success());
@@ -213,11 +171,8 @@ fn a_live_topic_filter_warns_before_the_input_ends() {
     let file = tempfile::NamedTempFile::new().unwrap();
     fs::write(&file, by_id().file()).unwrap();
     let path = file.path().to_str().unwrap();
-    let mut terminal = Terminal::start(
-        &["list", "--follow", path, "--filter", "'orders' in topics"],
-        200,
-        50,
-    );
+    let mut terminal =
+        Terminal::start(&["list", "--follow", path, "--filter", "'orders' in topics"], 200, 50);
     assert!(terminal.wait_for(ORDERS_ID).contains("unresolved"));
     terminal.send("\x03");
     terminal.wait_for("6 of 6 exchanges");

@@ -54,11 +54,7 @@ fn tls() -> Vec<u8> {
 fn decompression_bombs_are_refused_after_the_valid_part() {
     for (capture, n_exchanges) in [(topics(), 24), (tls(), 5)] {
         for (compress, filler) in [(gzip as fn(&[u8]) -> Vec<u8>, 0), (zstd, 0xa5)] {
-            let bomb = [
-                compress(&capture),
-                compress(&vec![filler; 1 << 20]).repeat(1024),
-            ]
-            .concat();
+            let bomb = [compress(&capture), compress(&vec![filler; 1 << 20]).repeat(1024)].concat();
             for argument in ["input", "-"] {
                 let run = list(argument, &bomb, &[(INVALID, "256K")]);
                 assert_eq!(run.stdout.lines().count(), n_exchanges);
@@ -100,10 +96,7 @@ fn a_limit_fails_only_the_trace_that_exceeds_it() {
             assert_eq!(open(&sound).unwrap().exchanges().count(), 24);
         }
         let error = failing.join().unwrap();
-        assert!(
-            error.contains("truncated was not read completely"),
-            "{error}"
-        );
+        assert!(error.contains("truncated was not read completely"), "{error}");
     });
 }
 
@@ -126,12 +119,7 @@ fn spooling_resumes_when_the_reader_catches_up() {
     let mut record = capture[24..32].to_vec();
     record.extend([65_000_u32; 2].map(u32::to_le_bytes).concat());
     record.resize(16 + 65_000, 0);
-    let large = [
-        zstd(&capture[..24]),
-        zstd(&record).repeat(2200),
-        zstd(&capture[24..]),
-    ]
-    .concat();
+    let large = [zstd(&capture[..24]), zstd(&record).repeat(2200), zstd(&capture[24..])].concat();
     let run = list("input", &large, &[]);
     assert_eq!((run.status, run.stdout.lines().count()), (0, 24));
 }
@@ -154,9 +142,7 @@ fn the_spool_limit_covers_compressed_piped_and_decrypted_data() {
 
 #[test]
 fn a_compressed_segment_may_be_preallocated_but_not_endless() {
-    let batch = Batch::new(0, 0)
-        .record(0, None, Some(b"value"), &[])
-        .bytes();
+    let batch = Batch::new(0, 0).record(0, None, Some(b"value"), &[]).bytes();
     let run = |filler: u8, mib: usize| {
         let tail = zstd(&vec![filler; 1 << 20]).repeat(mib);
         let run = list("input", &[zstd(&batch), tail].concat(), &[(INVALID, "1M")]);

@@ -42,10 +42,7 @@ fn file(bytes: &[u8]) -> NamedTempFile {
 /// Java's configuration is in ISO 8859-1.
 fn config(text: &str) -> NamedTempFile {
     let text = text.replace("CERTS", CERTS);
-    file(&Vec::from_iter(
-        text.chars()
-            .map(|character| u8::try_from(character).unwrap()),
-    ))
+    file(&Vec::from_iter(text.chars().map(|character| u8::try_from(character).unwrap())))
 }
 
 fn inline_pem() -> String {
@@ -68,9 +65,7 @@ fn librdkafka(key: &str) -> String {
 /// The status and all output of a proxy that ends at once. Without traffic, its status is 1.
 fn run(config: &NamedTempFile, flags: &str) -> (i32, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
-    command
-        .args(["list", "--duration=0.001", "--command-config"])
-        .arg(config.path());
+    command.args(["list", "--duration=0.001", "--command-config"]).arg(config.path());
     command.args(flags.split(' ').map(|flag| flag.replace("CERTS", CERTS)));
     command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     let output = command.output().unwrap();
@@ -82,23 +77,16 @@ fn run(config: &NamedTempFile, flags: &str) -> (i32, String) {
 fn the_configuration_alone_gives_mutual_tls() {
     for text in [
         JKS.to_owned(),
-        JKS.replace("\\u00f6", "\u{f6}")
-            .replace('\n', " \r\n")
-            .replace("\\ \r", "\\\r"),
+        JKS.replace("\\u00f6", "\u{f6}").replace('\n', " \r\n").replace("\\ \r", "\\\r"),
         PKCS12.to_owned(),
         inline_pem(),
         librdkafka("client-des3.key"),
         librdkafka("client-pbe.der"),
     ] {
         let broker = Broker::new();
-        let config = config(&format!(
-            "{text}bootstrap.servers=SSL://localhost\\:{}",
-            broker.port()
-        ));
-        let proxy = Proxy::start(&format!(
-            "check --command-config {}",
-            config.path().display()
-        ));
+        let config =
+            config(&format!("{text}bootstrap.servers=SSL://localhost\\:{}", broker.port()));
+        let proxy = Proxy::start(&format!("check --command-config {}", config.path().display()));
         let mut client = connect(proxy.port);
         let server = accept(&broker, "broker.pem", true);
         pass(&mut client, &mut server.expect(&text), b"bytes");
@@ -108,9 +96,8 @@ fn the_configuration_alone_gives_mutual_tls() {
 #[test]
 fn flags_override_it_and_names_can_be_left_unchecked() {
     let broker = Broker::new();
-    let config = config(&format!(
-        "{PKCS12}bootstrap.servers=b:1\nssl.endpoint.identification.algorithm="
-    ));
+    let config =
+        config(&format!("{PKCS12}bootstrap.servers=b:1\nssl.endpoint.identification.algorithm="));
     let (path, port) = (config.path().display(), broker.port());
     let mut proxy = Proxy::start(&format!(
         "check --command-config {path} --proxy localhost:{port} --tls-ca CERTS/ca2.pem"
@@ -127,58 +114,32 @@ fn flags_override_it_and_names_can_be_left_unchecked() {
 fn each_setting_is_used_or_explained() {
     for (more, status, expected) in [
         ("", 1, "security.protocol=PLAINTEXT in a copy"),
-        (
-            "security.protocol=SASL_SSL",
-            1,
-            "security.protocol=SASL_PLAINTEXT in a copy",
-        ),
+        ("security.protocol=SASL_SSL", 1, "security.protocol=SASL_PLAINTEXT in a copy"),
         (
             "ssl.truststore.location=CERTS/truststore.jks\nssl.truststore.password=",
             1,
             "give the client",
         ),
-        (
-            "security.protocol=PLAINTEXT",
-            1,
-            "security.protocol is not SSL",
-        ),
+        ("security.protocol=PLAINTEXT", 1, "security.protocol is not SSL"),
         ("ssl.crl.location=x", 1, "revocation is not checked"),
         ("ssl.keystore.type=PKCS11", 1, "reads only files"),
         ("ssl.new=1", 1, "its ssl setting is unknown"),
-        (
-            "enable.ssl.certificate.verification=false",
-            1,
-            "always verified",
-        ),
+        ("enable.ssl.certificate.verification=false", 1, "always verified"),
         ("security.protocol=TLS", 2, "is not PLAINTEXT"),
         ("bootstrap.servers=", 2, "add --proxy"),
         ("bootstrap.servers=b", 2, "not a list of HOST:PORT"),
-        (
-            "ssl.truststore.password=x",
-            2,
-            "set ssl.truststore.password (line 8",
-        ),
+        ("ssl.truststore.password=x", 2, "set ssl.truststore.password (line 8"),
         ("ssl.key.password=x", 2, "set ssl.key.password (line 8"),
         ("ssl.ca.location=x", 2, "conflicts with"),
         ("x=\\u12", 2, "line 8 has a malformed"),
-        (
-            "config.providers=env\nssl.key.password=${env:KEY}",
-            2,
-            "config provider",
-        ),
+        ("config.providers=env\nssl.key.password=${env:KEY}", 2, "config provider"),
     ] {
         let config = config(&format!("bootstrap.servers=localhost:1\n{PKCS12}{more}"));
         let output = run(&config, "--listen=0");
-        assert!(
-            output.0 == status && output.1.contains(expected),
-            "{more}: {output:?}"
-        );
+        assert!(output.0 == status && output.1.contains(expected), "{more}: {output:?}");
     }
     let (status, text) = run(&config("metadata.broker.list=localhost"), "--listen=9092");
-    assert!(
-        status == 2 && text.contains("already points at the proxy"),
-        "{text}"
-    );
+    assert!(status == 2 && text.contains("already points at the proxy"), "{text}");
 }
 
 #[test]
@@ -229,10 +190,8 @@ fn damaged_stores_do_not_crash() {
                 _ => bytes[at..at + 4].fill(0xff),
             }
             let store = file(&bytes);
-            let (status, output) = run(
-                &config,
-                &format!("--listen=0 --tls-ca {}", store.path().display()),
-            );
+            let (status, output) =
+                run(&config, &format!("--listen=0 --tls-ca {}", store.path().display()));
             assert!(
                 matches!(status, 1 | 2) && !output.contains("panic"),
                 "{name} at {at}: {output}"

@@ -29,12 +29,7 @@ fn path(proxy: &Proxy, name: &str) -> String {
 fn only_finding(proxy: &mut Proxy, status: i32) -> Json {
     let run = proxy.stop();
     let saved = kafscope(&["check", "--json", &path(proxy, "s.pcapng")], "");
-    assert_eq!(
-        (run.status, saved.status),
-        (status, status),
-        "{}",
-        run.stdout
-    );
+    assert_eq!((run.status, saved.status), (status, status), "{}", run.stdout);
     assert_eq!(lines(&run), lines(&saved));
     let mut roots = lines(&run);
     roots.retain(|finding| finding.get("figures").is_some());
@@ -65,10 +60,7 @@ fn failures_without_any_exchange_are_counted_and_survive_export() {
         let export = kafscope(&[&["export", &saved, "-o", &copy], options].concat(), "");
         assert_eq!(export.status, 0, "{}", export.stderr);
         let report = kafscope(&["check", "--wide", &copy], "").stdout;
-        assert!(
-            report.contains("could not forward 3 connections"),
-            "{report}"
-        );
+        assert!(report.contains("could not forward 3 connections"), "{report}");
         assert_eq!(report.contains("localhost"), has_name, "{report}");
     }
 }
@@ -119,11 +111,7 @@ fn a_forgotten_tls_option_is_named() {
     let broker = Broker::new();
     let mut proxy = start(&format!("localhost:{}", broker.port()));
     let (mut client, mut server) = (connect(proxy.port), broker.accept());
-    pass(
-        &mut client,
-        &mut server,
-        &request(API_VERSIONS, 1, &json!({})),
-    );
+    pass(&mut client, &mut server, &request(API_VERSIONS, 1, &json!({})));
     server.write_all(&[21, 3, 3, 0, 2, 2, 80]).unwrap();
     drop(server);
     client.read_to_end(&mut Vec::new()).unwrap();
@@ -144,30 +132,19 @@ fn a_cause_from_a_file_cannot_control_the_terminal() {
     bytes[at..at + 9].copy_from_slice(br"\u001b[2J");
     fs::write(&saved, bytes).unwrap();
     let report = kafscope(&["check", &saved], "").stdout;
-    assert!(
-        report.contains("[2J") && !report.contains('\x1b'),
-        "{report}"
-    );
+    assert!(report.contains("[2J") && !report.contains('\x1b'), "{report}");
 }
 
 #[test]
 fn a_hung_bootstrap_server_is_skipped_and_then_avoided() {
     let (hung, healthy) = (Broker::new(), Broker::new());
-    let mut proxy = start(&format!(
-        "localhost:{},localhost:{}",
-        hung.port(),
-        healthy.port()
-    ));
+    let mut proxy = start(&format!("localhost:{},localhost:{}", hung.port(), healthy.port()));
     for _ in 0..2 {
         let (mut client, greeting) = (connect(proxy.port), request(API_VERSIONS, 1, &json!({})));
         client.write_all(&greeting).unwrap();
         let mut server = healthy.accept();
         assert_eq!(read_frame(&mut server), greeting);
-        pass(
-            &mut server,
-            &mut client,
-            &response(API_VERSIONS, 1, &json!({})),
-        );
+        pass(&mut server, &mut client, &response(API_VERSIONS, 1, &json!({})));
     }
     let finding = only_finding(&mut proxy, 0);
     assert_eq!(finding["kind"], "skipped-broker");
@@ -178,10 +155,7 @@ fn a_hung_bootstrap_server_is_skipped_and_then_avoided() {
 #[test]
 fn a_client_that_left_without_sending_is_not_reported() {
     let broker = Broker::new();
-    let mut proxy = start(&format!(
-        "localhost:{} --tls-ca CERTS/ca.pem",
-        broker.port()
-    ));
+    let mut proxy = start(&format!("localhost:{} --tls-ca CERTS/ca.pem", broker.port()));
     let mut client = connect(proxy.port);
     client.shutdown(Shutdown::Write).unwrap();
     drop(broker.accept());

@@ -15,24 +15,13 @@ pub(super) type Api = (&'static str, i16);
 
 pub(super) fn request((name, version): Api, id: i32, values: &Json) -> Vec<u8> {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(name).unwrap());
-    let plan = catalogue
-        .api_plan(api, Direction::Request, version)
-        .unwrap();
-    request_frame(
-        catalogue,
-        api,
-        version,
-        id,
-        Some("app"),
-        &body(plan, values).unwrap(),
-    )
+    let plan = catalogue.api_plan(api, Direction::Request, version).unwrap();
+    request_frame(catalogue, api, version, id, Some("app"), &body(plan, values).unwrap())
 }
 
 pub(super) fn response((name, version): Api, id: i32, values: &Json) -> Vec<u8> {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(name).unwrap());
-    let plan = catalogue
-        .api_plan(api, Direction::Response, version)
-        .unwrap();
+    let plan = catalogue.api_plan(api, Direction::Response, version).unwrap();
     response_frame(catalogue, api, version, id, &body(plan, values).unwrap())
 }
 
@@ -54,9 +43,7 @@ pub(super) fn pass(from: &mut impl Write, to: &mut impl Read, bytes: &[u8]) {
 
 fn bounded(socket: TcpStream) -> TcpStream {
     socket.set_nodelay(true).unwrap();
-    socket
-        .set_read_timeout(Some(Duration::from_secs(60)))
-        .unwrap();
+    socket.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
     socket
 }
 
@@ -93,10 +80,7 @@ impl Proxy {
     pub(super) fn command(line: &str) -> Command {
         let certificates = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/proxy");
         let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
-        command.args(
-            line.split(' ')
-                .map(|word| word.replace("CERTS", certificates)),
-        );
+        command.args(line.split(' ').map(|word| word.replace("CERTS", certificates)));
         if !line.contains("--listen") {
             command.arg("--listen=127.0.0.1:0");
         }
@@ -115,12 +99,7 @@ impl Proxy {
         let command = command.current_dir(&dir).stdout(Stdio::piped());
         let mut child = command.stderr(Stdio::piped()).spawn().unwrap();
         let stderr = BufReader::new(child.stderr.take().unwrap());
-        let mut proxy = Proxy {
-            child,
-            stderr,
-            port: 0,
-            dir,
-        };
+        let mut proxy = Proxy { child, stderr, port: 0, dir };
         let settings = proxy.wait_for("bootstrap.servers=");
         let (_, rest) = settings.split_once("bootstrap.servers=").unwrap();
         let (_, port) = rest.split(' ').next().unwrap().rsplit_once(':').unwrap();
@@ -151,9 +130,7 @@ impl Proxy {
     }
 
     pub(super) fn signal(&self, name: &str) {
-        let kill = Command::new("kill")
-            .args(["-s", name, &self.child.id().to_string()])
-            .status();
+        let kill = Command::new("kill").args(["-s", name, &self.child.id().to_string()]).status();
         assert!(kill.unwrap().success());
     }
 
@@ -161,19 +138,10 @@ impl Proxy {
     pub(super) fn stop(&mut self) -> Run {
         self.signal("INT");
         let (mut stdout, mut stderr) = (String::new(), String::new());
-        self.child
-            .stdout
-            .take()
-            .unwrap()
-            .read_to_string(&mut stdout)
-            .unwrap();
+        self.child.stdout.take().unwrap().read_to_string(&mut stdout).unwrap();
         self.stderr.read_to_string(&mut stderr).unwrap();
         let status = self.child.wait().unwrap().code().expect("an exit status");
-        Run {
-            stdout,
-            stderr,
-            status,
-        }
+        Run { stdout, stderr, status }
     }
 }
 

@@ -31,10 +31,7 @@ fn is_free(port: u16) -> bool {
 }
 
 fn start(state: &Path, listen: u16, bootstrap: &Broker) -> Proxy {
-    let line = format!(
-        "check --proxy localhost:{} --listen {listen}",
-        bootstrap.port()
-    );
+    let line = format!("check --proxy localhost:{} --listen {listen}", bootstrap.port());
     let mut command = Proxy::command(&line);
     command.env("XDG_STATE_HOME", state);
     Proxy::spawn(command)
@@ -75,14 +72,10 @@ fn ports_are_open_again_after_a_restart_for_the_same_cluster_only() {
     let ports = local_ports(&proxy, &bootstrap, &advertised);
     assert_eq!(local_ports(&proxy, &bootstrap, &advertised), ports);
     assert!(ports[0] == listen + 1 && ports[1] != listen + 2);
-    let line = format!(
-        "broker 1 at localhost:{} is proxied on 127.0.0.1:{}",
-        advertised[1], ports[1]
-    );
+    let line =
+        format!("broker 1 at localhost:{} is proxied on 127.0.0.1:{}", advertised[1], ports[1]);
     assert_eq!(proxy.stop().stderr.matches(&line).count(), 1);
-    let permissions = fs::metadata(state_file(state.path()))
-        .unwrap()
-        .permissions();
+    let permissions = fs::metadata(state_file(state.path())).unwrap().permissions();
     assert_eq!(permissions.mode() & 0o777, 0o600);
     drop(preferred);
 
@@ -92,11 +85,7 @@ fn ports_are_open_again_after_a_restart_for_the_same_cluster_only() {
 
     let proxy = start(state.path(), listen, &bootstrap);
     for (port, broker) in ports.iter().zip(&brokers) {
-        pass(
-            &mut connect(*port),
-            &mut broker.accept(),
-            b"no Metadata yet",
-        );
+        pass(&mut connect(*port), &mut broker.accept(), b"no Metadata yet");
     }
     let moved = Broker::new();
     let advertised = [moved.port(), advertised[1]];
@@ -118,11 +107,7 @@ fn ports_that_cannot_be_restored_are_a_warning() {
     fs::write(&blocker, "").unwrap();
     run("cannot save the brokers' ports");
     fs::remove_file(blocker).unwrap();
-    local_ports(
-        &start(state.path(), listen, &bootstrap),
-        &bootstrap,
-        &[9093],
-    );
+    local_ports(&start(state.path(), listen, &bootstrap), &bootstrap, &[9093]);
     fs::write(state_file(state.path()), "{\"listen").unwrap();
     run("cannot read the brokers' previous ports");
     let _taken = TcpListener::bind(("127.0.0.1", listen + 1)).unwrap();
@@ -157,11 +142,7 @@ fn the_proxy_never_connects_to_itself() {
 #[test]
 fn the_advertised_host_is_validated_and_given_to_the_client() {
     let bootstrap = Broker::new();
-    for (given, host) in [
-        ("my_host.test", "my_host.test"),
-        ("[::1]", "::1"),
-        ("::1", "::1"),
-    ] {
+    for (given, host) in [("my_host.test", "my_host.test"), ("[::1]", "::1"), ("::1", "::1")] {
         let command = format!("check --advertise {given}");
         let (mut proxy, mut client, mut server) = Proxy::connected(&command, &bootstrap);
         let port = discover(&mut client, &mut server, 9093);
@@ -173,17 +154,7 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
         assert!(proxy.wait_for(&format!(":{port}")).contains(host));
     }
     let long = "a".repeat(254);
-    for given in [
-        "",
-        "a:1",
-        "[::1]:1",
-        "0.0.0.0",
-        "::",
-        "a..b",
-        "a/b",
-        "1.2.3.400",
-        &long,
-    ] {
+    for given in ["", "a:1", "[::1]:1", "0.0.0.0", "::", "a..b", "a/b", "1.2.3.400", &long] {
         let mut command = Proxy::command(&format!("check --proxy b:1 --advertise={given}"));
         let output = command.output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{given}");
@@ -229,16 +200,9 @@ fn is_hinted(habit: Habit) -> bool {
         server.write_all(&response(METADATA, id, &values)).unwrap();
         read_frame(&mut client);
         if habit == Habit::ProducesOnBootstrap {
-            pass(
-                &mut client,
-                &mut server,
-                &request(("Produce", 9), 9, &json!({"Acks": 0})),
-            );
+            pass(&mut client, &mut server, &request(("Produce", 9), 9, &json!({"Acks": 0})));
         }
-        if !matches!(
-            habit,
-            Habit::ListsAndLeaves | Habit::PausesAndBootstrapsAgain
-        ) {
+        if !matches!(habit, Habit::ListsAndLeaves | Habit::PausesAndBootstrapsAgain) {
             thread::sleep(Duration::from_millis(550));
         }
         if matches!(

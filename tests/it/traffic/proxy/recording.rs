@@ -27,18 +27,11 @@ fn a_file_in_the_way_of_the_rotation_ends_only_the_copy() {
         let (mut proxy, mut client, mut server) = Proxy::connected(&line, &broker);
         fs::write(proxy.path("k_00002.pcapng"), "precious").unwrap();
         exchange(&mut client, &mut server, 2);
-        while !proxy
-            .wait_for("kafscope")
-            .contains("still forwarded and analysed")
-        {}
+        while !proxy.wait_for("kafscope").contains("still forwarded and analysed") {}
         exchange(&mut client, &mut server, 3);
         let run = proxy.stop();
         assert_eq!(run.status, 2, "{command}");
-        assert!(
-            run.stderr.contains("UTC on are not saved"),
-            "{}",
-            run.stderr
-        );
+        assert!(run.stderr.contains("UTC on are not saved"), "{}", run.stderr);
         match command {
             "list" => assert_eq!(run.stdout.matches("ApiVersions").count(), 5),
             _ => assert!(

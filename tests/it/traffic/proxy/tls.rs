@@ -45,10 +45,7 @@ fn accept_with(
     let builder = ServerConfig::builder_with_provider(provider).with_protocol_versions(&[version]);
     let builder = builder.unwrap().with_client_cert_verifier(verifier);
     let config = builder.with_cert_resolver(Arc::new(identity));
-    let (mut tls, mut socket) = (
-        ServerConnection::new(config.into()).unwrap(),
-        broker.accept(),
-    );
+    let (mut tls, mut socket) = (ServerConnection::new(config.into()).unwrap(), broker.accept());
     tls.complete_io(&mut socket).ok()?;
     Some(StreamOwned::new(tls, socket))
 }
@@ -76,10 +73,7 @@ fn each_broker_is_reached_by_its_name_with_the_client_certificate() {
                 let mut buffer = [0; 1 << 16];
                 for _ in 0..bytes.len() / buffer.len() {
                     server.read_exact(&mut buffer).unwrap();
-                    server
-                        .write_all(&buffer)
-                        .and_then(|()| server.flush())
-                        .unwrap();
+                    server.write_all(&buffer).and_then(|()| server.flush()).unwrap();
                 }
             });
             let mut echoed = vec![0; bytes.len()];
@@ -97,30 +91,10 @@ fn each_broker_is_reached_by_its_name_with_the_client_certificate() {
 #[test]
 fn a_failed_handshake_names_the_broker_and_the_cause() {
     for (host, options, certificate, expected) in [
-        (
-            "localhost",
-            "--tls-ca CERTS/client.pem",
-            "broker.pem",
-            "unknown issuer",
-        ),
-        (
-            "localhost",
-            "--tls-ca CERTS/ca.pem",
-            "expired.pem",
-            "has expired",
-        ),
-        (
-            "127.0.0.1",
-            "--tls-ca CERTS/ca.pem",
-            "broker.pem",
-            "wrong name",
-        ),
-        (
-            "localhost",
-            "--tls-ca CERTS/ca.pem",
-            "broker.pem",
-            "certificate required",
-        ),
+        ("localhost", "--tls-ca CERTS/client.pem", "broker.pem", "unknown issuer"),
+        ("localhost", "--tls-ca CERTS/ca.pem", "expired.pem", "has expired"),
+        ("127.0.0.1", "--tls-ca CERTS/ca.pem", "broker.pem", "wrong name"),
+        ("localhost", "--tls-ca CERTS/ca.pem", "broker.pem", "certificate required"),
         (
             "localhost",
             "--tls-ca CERTS/ca.pem --tls-cert CERTS/expired.pem",
@@ -140,32 +114,16 @@ fn a_failed_handshake_names_the_broker_and_the_cause() {
 #[test]
 fn unusable_certificate_files_are_explained() {
     for (options, password, expected) in [
-        (
-            "--tls-cert CERTS/client.p12",
-            "wrong",
-            "set KAFSCOPE_TLS_PASSWORD",
-        ),
+        ("--tls-cert CERTS/client.p12", "wrong", "set KAFSCOPE_TLS_PASSWORD"),
         ("--tls-cert CERTS/ca.pem", "", "has no private key"),
         (
             "--tls-cert CERTS/ca.pem --tls-key CERTS/client.pem",
             "",
             "has no certificate for the key",
         ),
-        (
-            "--tls-cert CERTS/README.md",
-            "",
-            "as PEM, DER, PKCS#12 or JKS",
-        ),
-        (
-            "--tls-cert CERTS/keystore.jks",
-            "",
-            "set KAFSCOPE_TLS_PASSWORD",
-        ),
-        (
-            "--tls-cert CERTS/keystore.p12",
-            "store-secret",
-            "set KAFSCOPE_TLS_KEY_PASSWORD",
-        ),
+        ("--tls-cert CERTS/README.md", "", "as PEM, DER, PKCS#12 or JKS"),
+        ("--tls-cert CERTS/keystore.jks", "", "set KAFSCOPE_TLS_PASSWORD"),
+        ("--tls-cert CERTS/keystore.p12", "store-secret", "set KAFSCOPE_TLS_KEY_PASSWORD"),
         (
             "--tls-cert CERTS/client.pem --tls-key CERTS/client-aes.key",
             "wrong",
@@ -175,15 +133,9 @@ fn unusable_certificate_files_are_explained() {
     ] {
         let mut command =
             Proxy::command(&format!("list --proxy b:1 --tls-ca CERTS/ca.pem {options}"));
-        let output = command
-            .env("KAFSCOPE_TLS_PASSWORD", password)
-            .output()
-            .unwrap();
+        let output = command.env("KAFSCOPE_TLS_PASSWORD", password).output().unwrap();
         let stderr = String::from_utf8(output.stderr).unwrap();
-        assert!(
-            output.status.code() == Some(2) && stderr.contains(expected),
-            "{stderr}"
-        );
+        assert!(output.status.code() == Some(2) && stderr.contains(expected), "{stderr}");
     }
 }
 
@@ -195,17 +147,13 @@ fn certificates_that_clients_accept_are_accepted() {
         ("ca.cer", "broker.pem"),
         ("ca2.pem", "version-1.pem"),
         ("ca2.pem", "common-name.pem"),
-        (
-            "ca2.pem --tls-name a.invalid,kafka.invalid",
-            "other-name.pem",
-        ),
+        ("ca2.pem --tls-name a.invalid,kafka.invalid", "other-name.pem"),
     ] {
         for version in [&TLS12, &TLS13] {
             let broker = Broker::new();
             let port = broker.port();
-            let proxy = Proxy::start(&format!(
-                "check --proxy localhost:{port} --tls-ca CERTS/{options}"
-            ));
+            let proxy =
+                Proxy::start(&format!("check --proxy localhost:{port} --tls-ca CERTS/{options}"));
             let mut client = connect(proxy.port);
             let server = accept_with(&broker, (certificate, certificate), version, false);
             pass(&mut client, &mut server.expect(options), b"bytes");
@@ -216,75 +164,31 @@ fn certificates_that_clients_accept_are_accepted() {
 #[test]
 fn no_option_skips_the_chain_the_period_or_the_handshake_signature() {
     for (options, certificate, key, expected) in [
-        (
-            "ca.pem --tls-any-name",
-            "other-name.pem",
-            None,
-            "unknown issuer",
-        ),
-        (
-            "ca.pem --tls-any-name",
-            "self-signed.pem",
-            None,
-            "not signed directly",
-        ),
+        ("ca.pem --tls-any-name", "other-name.pem", None, "unknown issuer"),
+        ("ca.pem --tls-any-name", "self-signed.pem", None, "not signed directly"),
         ("ca.pem", "version-1.pem", None, "not signed directly"),
         ("ca2.pem --tls-any-name", "forged.pem", None, "signature"),
-        (
-            "expired.pem --tls-any-name",
-            "expired.pem",
-            None,
-            "has expired",
-        ),
-        (
-            "self-signed.pem",
-            "self-signed.pem",
-            Some("broker.pem"),
-            "signature",
-        ),
+        ("expired.pem --tls-any-name", "expired.pem", None, "has expired"),
+        ("self-signed.pem", "self-signed.pem", Some("broker.pem"), "signature"),
         ("ca2.pem", "version-1.pem", Some("broker.pem"), "signature"),
-        (
-            "self-signed.pem --tls-name b",
-            "self-signed.pem",
-            None,
-            "for localhost, not for b",
-        ),
-        (
-            "ca2.pem --tls-name b",
-            "version-1.pem",
-            None,
-            "for localhost, not for b",
-        ),
+        ("self-signed.pem --tls-name b", "self-signed.pem", None, "for localhost, not for b"),
+        ("ca2.pem --tls-name b", "version-1.pem", None, "for localhost, not for b"),
         // CN counts neither beside a DNS name nor under name constraints.
-        (
-            "ca2.pem",
-            "other-name.pem",
-            None,
-            "for kafka.invalid, not for localhost",
-        ),
-        (
-            "constrained-ca.pem",
-            "constrained.pem",
-            None,
-            "no name that can be verified",
-        ),
+        ("ca2.pem", "other-name.pem", None, "for kafka.invalid, not for localhost"),
+        ("constrained-ca.pem", "constrained.pem", None, "no name that can be verified"),
         ("p521.pem", "p521.pem", Some("broker.pem"), "P-521 key"),
     ] {
         for version in [&TLS12, &TLS13] {
             let broker = Broker::new();
             let port = broker.port();
-            let mut proxy = Proxy::start(&format!(
-                "check --proxy localhost:{port} --tls-ca CERTS/{options}"
-            ));
+            let mut proxy =
+                Proxy::start(&format!("check --proxy localhost:{port} --tls-ca CERTS/{options}"));
             if options.contains("--tls-any-name") {
                 proxy.wait_for("names are not verified");
             }
             let _client = connect(proxy.port);
             let identity = (certificate, key.unwrap_or(certificate));
-            assert!(
-                accept_with(&broker, identity, version, false).is_none(),
-                "{options}"
-            );
+            assert!(accept_with(&broker, identity, version, false).is_none(), "{options}");
             proxy.wait_for(expected);
         }
     }

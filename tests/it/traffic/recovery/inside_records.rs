@@ -12,25 +12,10 @@ type ValueGenerator = fn(&mut dyn FnMut() -> u32) -> Vec<u8>;
 /// Values full of plausible sizes, API keys and increasing ids.
 const VALUES: [(&str, ValueGenerator); 5] = [
     ("zeros", |_| vec![0; 100]),
-    ("padded", |next| {
-        format!("event-{:\0<94}", next()).into_bytes()
-    }),
-    ("longs", |next| {
-        (0..20)
-            .flat_map(|_| u64::from(next() % 30).to_be_bytes())
-            .collect()
-    }),
-    ("sparse", |next| {
-        (0..30)
-            .flat_map(|_| (next() % 2 * (next() % 40)).to_be_bytes())
-            .collect()
-    }),
-    ("counting", |next| {
-        (next() % 50..)
-            .take(100)
-            .flat_map(u32::to_be_bytes)
-            .collect()
-    }),
+    ("padded", |next| format!("event-{:\0<94}", next()).into_bytes()),
+    ("longs", |next| (0..20).flat_map(|_| u64::from(next() % 30).to_be_bytes()).collect()),
+    ("sparse", |next| (0..30).flat_map(|_| (next() % 2 * (next() % 40)).to_be_bytes()).collect()),
+    ("counting", |next| (next() % 50..).take(100).flat_map(u32::to_be_bytes).collect()),
 ];
 
 /// A batch of `n_records` records.
@@ -41,10 +26,7 @@ fn batch(values: ValueGenerator, n_records: usize) -> Json {
         state >> 16
     };
     let record = |_| {
-        let hex: String = values(&mut next)
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect();
+        let hex: String = values(&mut next).iter().map(|byte| format!("{byte:02x}")).collect();
         json!({"value": hex})
     };
     json!([{"records": (0..n_records).map(record).collect::<Json>()}])
@@ -65,9 +47,7 @@ fn repeated(
     let response = encode(Direction::Response, &response);
     let mut conn = Connection::opened(client_id, [1_000, 5_000]);
     for id in 20..20 + n_times {
-        conn.send_requests(&[request_frame(
-            catalogue, api, version, id, client_id, &request,
-        )]);
+        conn.send_requests(&[request_frame(catalogue, api, version, id, client_id, &request)]);
         conn.send_responses(&[response_frame(catalogue, api, version, id, &response)]);
     }
     conn
@@ -90,14 +70,8 @@ fn fetching(client_id: Option<&'static str>, records: &Json) -> Connection {
 
 /// The packets of `conn` without the first packet of the `nth` message in a direction.
 fn without_message_start(conn: &Connection, direction: Direction, nth: usize) -> Vec<&Packet> {
-    let mut messages = conn
-        .messages
-        .iter()
-        .filter(|sent| sent.direction == direction);
-    let start = (
-        direction == Direction::Request,
-        messages.nth(nth).unwrap().at,
-    );
+    let mut messages = conn.messages.iter().filter(|sent| sent.direction == direction);
+    let start = (direction == Direction::Request, messages.nth(nth).unwrap().at);
     // For the first message, drop the handshake too, so that the capture starts mid-stream.
     let is_kept = |packet: &&Packet| match packet.flags & SYN {
         0 => (packet.from_client, packet.at) != start,

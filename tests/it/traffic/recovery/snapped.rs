@@ -23,10 +23,7 @@ fn uncaptured_bytes_are_not_read_as_zeros() {
 
 #[test]
 fn a_partial_client_id_identifies_unanswered_requests() {
-    for mut conn in [
-        Connection::opened(CLIENT, [1, 2]),
-        Connection::new(CLIENT, [1, 2]),
-    ] {
+    for mut conn in [Connection::opened(CLIENT, [1, 2]), Connection::new(CLIENT, [1, 2])] {
         for id in 1..6 {
             conn.send_requests(&[conn.produce(id, 0)]);
         }
@@ -57,10 +54,7 @@ fn a_truncated_request_after_sasl_is_not_a_token() {
     conn.send_requests(&[conn.heartbeat(2)]);
     conn.send_responses(&[heartbeat(2)]);
     let all = exchanges(capture(&conn.packets, HEADERS + 44));
-    assert_eq!(
-        (all[2].api, all[2].status),
-        (Some((12, 0)), Status::Answered)
-    );
+    assert_eq!((all[2].api, all[2].status), (Some((12, 0)), Status::Answered));
 }
 
 #[test]
@@ -87,10 +81,7 @@ fn truncated_foreign_protocols_are_not_detected_as_kafka() {
             conn.packet(true, ACK, &frame(&[before, &id, after, &text]));
             conn.packet(false, ACK, &frame(&[before, &id, &text]));
         }
-        for (skip, len) in [14, 30, 62, 134]
-            .into_iter()
-            .flat_map(|len| [(0, len), (6, len)])
-        {
+        for (skip, len) in [14, 30, 62, 134].into_iter().flat_map(|len| [(0, len), (6, len)]) {
             assert_eq!(
                 exchanges(capture(&conn.packets[skip..], HEADERS + len)),
                 [],
@@ -106,10 +97,7 @@ fn an_ambiguous_first_request_is_confirmed_by_the_next() {
     conn.send_requests(&[conn.heartbeat(0)]);
     (1..5).for_each(|id| conn.send_requests(&[conn.metadata(id)]));
     let all: Vec<&Packet> = conn.packets.iter().collect();
-    assert_eq!(
-        found(&conn, &all, HEADERS + conn.metadata(1).len()).len(),
-        5
-    );
+    assert_eq!(found(&conn, &all, HEADERS + conn.metadata(1).len()).len(), 5);
 }
 
 #[test]
@@ -119,10 +107,7 @@ fn the_next_correlation_id_confirms_a_request_without_a_client_id() {
         conn.send_requests(&[id, id + 1, id + 2].map(|id| conn.fetch(id)));
     }
     let all: Vec<&Packet> = conn.packets.iter().collect();
-    assert_eq!(
-        found(&conn, &all, HEADERS + conn.fetch(1).len() + 16).len(),
-        6
-    );
+    assert_eq!(found(&conn, &all, HEADERS + conn.fetch(1).len() + 16).len(), 6);
 }
 
 #[test]
@@ -136,8 +121,6 @@ fn truncated_noise_with_a_large_size_does_not_hide_later_messages() {
         conn.send_responses(&[metadata(id)]);
     }
     let all = exchanges(capture(&conn.packets, HEADERS + 200));
-    let answered = all
-        .iter()
-        .filter(|exchange| exchange.status == Status::Answered);
+    let answered = all.iter().filter(|exchange| exchange.status == Status::Answered);
     assert_eq!(answered.count(), 8);
 }

@@ -46,12 +46,7 @@ fn idleness(link: &Link<'_>) -> Option<Absence> {
 
 /// `suspects` include connections that failed alike, but prove nothing.
 fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
-    let links = Vec::from_iter(
-        suspects
-            .iter()
-            .copied()
-            .filter(|link| survived(link).is_some()),
-    );
+    let links = Vec::from_iter(suspects.iter().copied().filter(|link| survived(link).is_some()));
     // A broker's own FIN can cross a request, and encrypted data may not be one.
     let is_proof = |link: &&Link<'_>| {
         link.ending.pending.is_some() && link.ending.outcome != Outcome::Server(Close::Fin)
@@ -60,15 +55,11 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
     let exact = links.iter().filter(|link| !link.ending.is_idle_partial);
     let upper = exact.filter_map(|link| link.ending.idle).min();
     let lower = links.iter().filter_map(|link| survived(link));
-    let lower = lower
-        .filter(|&lower| upper.is_none_or(|upper| lower < upper))
-        .max()
-        .unwrap_or(0);
+    let lower = lower.filter(|&lower| upper.is_none_or(|upper| lower < upper)).max().unwrap_or(0);
     let bounds = match upper.map(duration) {
-        Some(upper) if lower >= SECOND => format!(
-            "; the idle limit is between {} and {upper}",
-            duration(lower)
-        ),
+        Some(upper) if lower >= SECOND => {
+            format!("; the idle limit is between {} and {upper}", duration(lower))
+        }
         Some(upper) => format!("; the idle limit is below {upper}"),
         None => "; they were idle when the capture began, so the limit is unknown".to_owned(),
     };
@@ -77,10 +68,8 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
         Outcome::Server(Close::Reset) => "got a reset",
         _ => "got a FIN",
     };
-    let mut figures = vec![
-        ("connections", links.len() as i64),
-        ("survived_idle_ms", lower / MILLISECOND),
-    ];
+    let mut figures =
+        vec![("connections", links.len() as i64), ("survived_idle_ms", lower / MILLISECOND)];
     figures.extend(upper.map(|upper| ("failed_idle_ms", upper / MILLISECOND)));
     let library = traffic.library(links.iter().map(|link| link.n));
     Some(Incident {
@@ -92,10 +81,7 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
         advice: format!(
             "raise the idle timeout of the load balancer, firewall or NAT on the path, or send TCP \
              keep-alives more often than that{}",
-            library.mention(
-                ", or close idle connections sooner with ",
-                Setting::IdleTimeout
-            ),
+            library.mention(", or close idle connections sooner with ", Setting::IdleTimeout),
         ),
         figures,
         absences: links.iter().filter_map(|link| idleness(link)).collect(),
@@ -107,14 +93,8 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
                 }
                 _ => link.failure(),
             };
-            let idle = link
-                .ending
-                .idle
-                .map(|idle| format!("after {} idle, ", duration(idle)));
-            (
-                segment,
-                format!("{}the request {}", idle.unwrap_or_default(), effect(link)),
-            )
+            let idle = link.ending.idle.map(|idle| format!("after {} idle, ", duration(idle)));
+            (segment, format!("{}the request {}", idle.unwrap_or_default(), effect(link)))
         })
     })
 }

@@ -52,10 +52,7 @@ fn incident(
     let evidence = links.iter().map(|link| {
         let (segment, detail) = cite(link);
         let time = link.ending.sent.unwrap_or(link.tcp.start);
-        Evidence {
-            n: link.ending.pending,
-            ..Evidence::segment(segment, Some(time), detail)
-        }
+        Evidence { n: link.ending.pending, ..Evidence::segment(segment, Some(time), detail) }
     });
     Incident {
         scope: scope_of(traffic, links),

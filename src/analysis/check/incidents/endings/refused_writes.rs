@@ -23,15 +23,11 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident>
         return Vec::new();
     }
     let by_client = group(links, |link| {
-        let has_such_writes = link
-            .exchanges()
-            .any(|exchange| is_unacknowledged(&exchange));
+        let has_such_writes = link.exchanges().any(|exchange| is_unacknowledged(&exchange));
         has_such_writes.then(|| link.client(traffic))
     });
     let clients = by_client.values();
-    clients
-        .filter_map(|links| of_client(traffic, links))
-        .collect()
+    clients.filter_map(|links| of_client(traffic, links)).collect()
 }
 
 fn is_refused(link: &Link<'_>) -> bool {
@@ -100,10 +96,7 @@ fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
     let onset = refused.iter().map(Exchange::time).min()?;
     let topology = &traffic.history.topology;
     let topics = refused.iter().flat_map(|exchange| {
-        let (names, cluster) = (
-            traffic.index.topics(exchange),
-            topology.cluster_of(exchange),
-        );
+        let (names, cluster) = (traffic.index.topics(exchange), topology.cluster_of(exchange));
         names.map(move |name| Subject::Topic(topology.topic(cluster, name, onset)))
     });
     let subjects = Vec::from_iter(BTreeSet::from_iter(topics));

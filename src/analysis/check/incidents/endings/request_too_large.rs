@@ -12,9 +12,7 @@ use crate::protocol::event::counted;
 const PREFIX_LEN: u32 = 4;
 
 pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
-    let by_host = group(links, |link| {
-        accepted(link).map(|_| link.client(traffic).address)
-    });
+    let by_host = group(links, |link| accepted(link).map(|_| link.client(traffic).address));
     let hosts = by_host.values();
     hosts.filter_map(|links| of_host(traffic, links)).collect()
 }
@@ -39,16 +37,9 @@ fn of_host(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
         _ => format!("; the largest that it answered had {accepted} bytes"),
     };
     let mut incident = incident(traffic, IncidentKind::RequestTooLarge, links, |link| {
-        (
-            link.failure(),
-            format!("closed on a request of {} bytes", size(link)),
-        )
+        (link.failure(), format!("closed on a request of {} bytes", size(link)))
     });
-    for piece in incident
-        .evidence
-        .iter_mut()
-        .filter(|piece| piece.n.is_some())
-    {
+    for piece in incident.evidence.iter_mut().filter(|piece| piece.n.is_some()) {
         piece.pointer = Pointer::Field(FieldRef::request(&["size"]));
     }
     Some(Incident {

@@ -24,9 +24,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incide
             duration(lifetime)
         ),
     };
-    let has_unacknowledged = links
-        .iter()
-        .any(|link| link.last_unacknowledged().is_some());
+    let has_unacknowledged = links.iter().any(|link| link.last_unacknowledged().is_some());
     let (records, consequence) = match has_unacknowledged {
         true => (RecordHarm::Lost, ", and records sent with acks=0 were lost"),
         false => (RecordHarm::Intact, ""),
@@ -47,20 +45,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incide
         ],
         records,
         ..incident(traffic, IncidentKind::SaslSessionExpiry, &links, |link| {
-            (
-                link.failure(),
-                "closed on the first request after the session expired".to_owned(),
-            )
+            (link.failure(), "closed on the first request after the session expired".to_owned())
         })
     })
 }
 
 fn lifetime(link: &Link<'_>) -> Option<(i64, bool)> {
     match link.ending.reason? {
-        Reason::SessionExpired {
-            lifetime,
-            is_declared,
-        } => Some((lifetime, is_declared)),
+        Reason::SessionExpired { lifetime, is_declared } => Some((lifetime, is_declared)),
         _ => None,
     }
 }

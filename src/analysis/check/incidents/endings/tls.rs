@@ -19,15 +19,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident>
         Some((cause, link.client(traffic).address))
     });
     // Clients that fail alike are one incident.
-    let proven = by_host
-        .into_values()
-        .filter(|links| is_proven(links))
-        .flatten();
+    let proven = by_host.into_values().filter(|links| is_proven(links)).flatten();
     let by_cause = group(proven, |link| Some(failure(link)?.cause));
     let causes = by_cause.values();
-    causes
-        .filter_map(|links| of_cause(traffic, links))
-        .collect()
+    causes.filter_map(|links| of_cause(traffic, links)).collect()
 }
 
 fn failure(link: &Link<'_>) -> Option<TlsFailure> {
@@ -117,9 +112,7 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
         ),
         advice: advice.to_owned(),
         figures,
-        telling: links
-            .iter()
-            .position(|link| failure(link) == Some(clearest)),
+        telling: links.iter().position(|link| failure(link) == Some(clearest)),
         ..incident
     })
 }

@@ -76,24 +76,14 @@ impl Grant<'_> {
 
     /// The partition in the member's assignment.
     fn cite(&self, traffic: &Traffic<'_>) -> Option<Evidence> {
-        let Grant {
-            topic, partition, ..
-        } = *self;
+        let Grant { topic, partition, .. } = *self;
         let detail = format!("{} is assigned {topic}-{partition}", self.member.client());
-        traffic.cite(
-            self.event.n,
-            FieldRef::response(&[]).in_partition(topic, partition),
-            detail,
-        )
+        traffic.cite(self.event.n, FieldRef::response(&[]).in_partition(topic, partition), detail)
     }
 
     fn is_unwanted(&self) -> bool {
         let topics = self.member.subscription_at(self.event.time);
-        topics.is_some_and(|topics| {
-            topics
-                .binary_search_by(|it| (**it).cmp(self.topic))
-                .is_err()
-        })
+        topics.is_some_and(|topics| topics.binary_search_by(|it| (**it).cmp(self.topic)).is_err())
     }
 }
 
@@ -156,8 +146,5 @@ fn incident(
     let evidence = by_exchange.values().filter_map(|grant| grant.cite(traffic));
     let mut scope = scope(group, by_exchange.values().map(|grant| grant.member));
     (scope.topics).extend(by_exchange.values().map(|grant| grant.topic.to_owned()));
-    Incident {
-        scope,
-        ..Incident::new(kind, format!("group {}", group.id), evidence.collect())
-    }
+    Incident { scope, ..Incident::new(kind, format!("group {}", group.id), evidence.collect()) }
 }

@@ -54,10 +54,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<Exchange>> = BTreeMap::new();
     for exchange in traffic.of_api(ApiKey::OFFSET_COMMIT) {
         if traffic.index.errors(&exchange).is_empty() {
-            by_client
-                .entry(traffic.client(&exchange))
-                .or_default()
-                .push(exchange);
+            by_client.entry(traffic.client(&exchange)).or_default().push(exchange);
         }
     }
     let fetches = LazyCell::new(|| fetches_with_records(traffic));
@@ -68,9 +65,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             if let Some(request) = traffic.request(&exchange)
                 && let Some(group) = request.text("GroupId")
             {
-                own.entry(group.to_owned())
-                    .or_default()
-                    .add(exchange, &request);
+                own.entry(group.to_owned()).or_default().add(exchange, &request);
             }
         }
         for (group, commits) in own
@@ -81,9 +76,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let groups = by_group.into_iter();
-    groups
-        .filter_map(|(group, clients)| incident(traffic, group, &clients))
-        .collect()
+    groups.filter_map(|(group, clients)| incident(traffic, group, &clients)).collect()
 }
 
 type Fetches<'a> = HashMap<ClientKey<'a>, Vec<Exchange>>;
@@ -91,10 +84,7 @@ type Fetches<'a> = HashMap<ClientKey<'a>, Vec<Exchange>>;
 fn fetches_with_records<'a>(traffic: &Traffic<'a>) -> Fetches<'a> {
     let mut fetches = Fetches::new();
     for fetch in traffic.of_api(ApiKey::FETCH).filter(|it| it.records > 0) {
-        fetches
-            .entry(traffic.client(&fetch))
-            .or_default()
-            .push(fetch);
+        fetches.entry(traffic.client(&fetch)).or_default().push(fetch);
     }
     fetches
 }
@@ -116,14 +106,8 @@ impl Commits {
                 else {
                     continue;
                 };
-                let partition = (
-                    topic.text("Name").map(Into::into),
-                    topic.id("TopicId"),
-                    index,
-                );
-                let before = self
-                    .offsets
-                    .insert((exchange.connection, partition), offset);
+                let partition = (topic.text("Name").map(Into::into), topic.id("TopicId"), index);
+                let before = self.offsets.insert((exchange.connection, partition), offset);
                 let advance = offset.saturating_sub(before.unwrap_or(offset)).max(0);
                 self.n_records = self.n_records.saturating_add(advance);
                 if furthest.is_none_or(|(most, ..)| most < advance) {
@@ -131,22 +115,19 @@ impl Commits {
                 }
             }
         }
-        self.evidence
-            .extend(furthest.map(|(advance, topic, index, offset)| {
-                let id = || topic.id("TopicId").unwrap_or_default().to_string();
-                let topic = topic.text("Name").map_or_else(id, str::to_owned);
-                self.example = self.example.or((advance == 1).then_some(exchange.n));
-                let field =
-                    FieldRef::request(&["CommittedOffset"]).in_partition(topic, index as i32);
-                let detail = match advance {
-                    0 => format!("commits offset {offset}"),
-                    _ => format!("commits offset {offset}, {advance} more than before"),
-                };
-                Evidence::field(&exchange, field, detail)
-            }));
+        self.evidence.extend(furthest.map(|(advance, topic, index, offset)| {
+            let id = || topic.id("TopicId").unwrap_or_default().to_string();
+            let topic = topic.text("Name").map_or_else(id, str::to_owned);
+            self.example = self.example.or((advance == 1).then_some(exchange.n));
+            let field = FieldRef::request(&["CommittedOffset"]).in_partition(topic, index as i32);
+            let detail = match advance {
+                0 => format!("commits offset {offset}"),
+                _ => format!("commits offset {offset}, {advance} more than before"),
+            };
+            Evidence::field(&exchange, field, detail)
+        }));
         let before = self.last_times.insert(exchange.connection, exchange.time());
-        self.intervals
-            .extend(before.map(|time| exchange.time() - time));
+        self.intervals.extend(before.map(|time| exchange.time() - time));
         self.exchanges.push(exchange);
     }
 
@@ -174,11 +155,7 @@ impl Commits {
 
     fn is_per_record(&self) -> bool {
         let n_commits = self.exchanges.len();
-        let n_close = self
-            .intervals
-            .iter()
-            .filter(|&&gap| gap <= MAX_INTERVAL)
-            .count();
+        let n_close = self.intervals.iter().filter(|&&gap| gap <= MAX_INTERVAL).count();
         n_commits >= MIN_COMMITS
             && n_close * 2 >= n_commits
             && RECORDS_PER_COMMIT.contains(&(self.n_records as f64 / n_commits as f64))
@@ -198,11 +175,8 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     let subject = format!("group {group}");
     let mut scope = traffic.scope(exchanges());
     scope.groups.insert(group);
-    let evidence = Vec::from_iter(
-        clients
-            .iter()
-            .flat_map(|commits| commits.evidence.iter().cloned()),
-    );
+    let evidence =
+        Vec::from_iter(clients.iter().flat_map(|commits| commits.evidence.iter().cloned()));
     let example = clients.iter().find_map(|commits| commits.example);
     Some(Incident {
         telling: evidence.iter().position(|piece| piece.n == example),
@@ -214,9 +188,7 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
         ),
         advice: format!(
             "commit once per batch of processed records, as each commit is a replicated write; {}",
-            traffic
-                .library(exchanges().map(|seen| seen.connection))
-                .periodic_commits(),
+            traffic.library(exchanges().map(|seen| seen.connection)).periodic_commits(),
         ),
         scope,
         figures: vec![

@@ -54,15 +54,11 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
     let mut scope = Scope::default();
     scope.groups.insert(group.id.to_string());
     let coordinators = group.coordinators.iter();
-    scope
-        .brokers
-        .extend(coordinators.map(|broker| broker.endpoint.to_string()));
+    scope.brokers.extend(coordinators.map(|broker| broker.endpoint.to_string()));
     for member in members {
         let client_id = member.client_id.as_deref().filter(|id| !id.is_empty());
         scope.client_ids.extend(client_id.map(str::to_owned));
-        scope
-            .topics
-            .extend(member.topics.iter().map(ToString::to_string));
+        scope.topics.extend(member.topics.iter().map(ToString::to_string));
     }
     scope
 }
@@ -84,10 +80,7 @@ pub(super) fn session_timeout_setting(
 ) -> String {
     match kind {
         Some(GroupKind::Classic) => library.mention(lead, Setting::SessionTimeout),
-        Some(kind) => format!(
-            "{lead}the broker's group.{}.session.timeout.ms",
-            kind.name()
-        ),
+        Some(kind) => format!("{lead}the broker's group.{}.session.timeout.ms", kind.name()),
         None => format!("{lead}the session timeout"),
     }
 }
@@ -109,11 +102,7 @@ pub(super) fn silence(
     period: Range<i64>,
 ) -> Option<Absence> {
     let connection = traffic.index.connection(member.last_request?.0)?;
-    Some(Absence {
-        period,
-        client: Some(connection.client.addr),
-        server: Some(connection.server),
-    })
+    Some(Absence { period, client: Some(connection.client.addr), server: Some(connection.server) })
 }
 
 /// The exchanges in `periods` that start a rebalance, or that one disrupted.
@@ -142,9 +131,7 @@ pub(super) fn consequences(
 
 /// The group's exchanges in `period` that a rebalance made fail or left unanswered.
 fn disrupted(traffic: &Traffic<'_>, group: &Group, period: &Range<i64>) -> Vec<u32> {
-    let start = group
-        .events
-        .partition_point(|event| event.time < period.start);
+    let start = group.events.partition_point(|event| event.time < period.start);
     let events = group.events.iter().skip(start);
     let mut numbers = Vec::new();
     for event in events.take_while(|event| event.time < period.end) {

@@ -22,21 +22,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         Some(GroupKind::Classic) => group.protocol_type.as_deref() == Some("consumer"),
         kind => kind == Some(GroupKind::Consumer),
     });
-    groups
-        .filter_map(|group| incident(traffic, group))
-        .collect()
+    groups.filter_map(|group| incident(traffic, group)).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
     // Each member's number of partitions, and the event that last changed it.
     let mut owned: BTreeMap<usize, (usize, &Event)> = BTreeMap::new();
     // Partitions move about while a group shuts down.
-    let end = group
-        .members
-        .iter()
-        .map(|it| it.last)
-        .max()?
-        .saturating_sub(AFTERMATH);
+    let end = group.members.iter().map(|it| it.last).max()?.saturating_sub(AFTERMATH);
     let events = group.events.iter().take_while(|it| it.time <= end);
     for (at, event) in events.filter_map(|it| Some((it.member?, it))) {
         if let GroupEventKind::Left { .. } | GroupEventKind::Gone { .. } = event.what {
@@ -46,10 +39,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
             continue;
         };
         let n_partitions = topics.iter().map(|topic| topic.partitions.len()).sum();
-        if owned
-            .get(&at)
-            .is_none_or(|&(before, _)| before != n_partitions)
-        {
+        if owned.get(&at).is_none_or(|&(before, _)| before != n_partitions) {
             owned.insert(at, (n_partitions, event));
         }
     }
@@ -60,11 +50,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         (n == 0 && time >= MIN_SETTLED).then_some((member, event.n, time))
     });
     let idle = Vec::from_iter(idle);
-    let longest = idle
-        .iter()
-        .map(|&(.., time)| time)
-        .max()
-        .filter(|_| n_partitions > 0)?;
+    let longest = idle.iter().map(|&(.., time)| time).max().filter(|_| n_partitions > 0)?;
     let members = || idle.iter().map(|&(member, ..)| member);
     let evidence = idle.iter().filter_map(|&(member, n, _)| {
         traffic.cite(

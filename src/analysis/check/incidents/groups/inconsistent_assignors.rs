@@ -48,14 +48,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         };
         let mut protocols = group.epochs.iter().filter_map(|it| it.protocol.as_deref());
         let own_type = group.protocol_type.as_deref();
-        let (offers, uses) =
-            match own_type.filter(|it| refusals.protocol_types.iter().any(|of| of != it)) {
-                Some(own) => (
-                    format!("protocol type {}", list(&refusals.protocol_types)),
-                    Some(own),
-                ),
-                None => (list(&refusals.assignors), protocols.next_back()),
-            };
+        let (offers, uses) = match own_type
+            .filter(|it| refusals.protocol_types.iter().any(|of| of != it))
+        {
+            Some(own) => (format!("protocol type {}", list(&refusals.protocol_types)), Some(own)),
+            None => (list(&refusals.assignors), protocols.next_back()),
+        };
         let exchanges = &refusals.exchanges;
         let is_unsupported =
             |it: &&Exchange| traffic.index.errors(it).contains(&UNSUPPORTED_ASSIGNOR);
@@ -80,11 +78,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let mut scope = traffic.scope(exchanges);
         scope.groups.insert(group.id.to_string());
         let cite = |exchange| {
-            Evidence::field(
-                exchange,
-                FieldRef::error(None),
-                format!("refused with {offers}"),
-            )
+            Evidence::field(exchange, FieldRef::error(None), format!("refused with {offers}"))
         };
         let evidence = exchanges.iter().map(cite).collect();
         incidents.push(Incident {
@@ -94,9 +88,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 times(exchanges.len()),
             ),
             advice: advice.to_owned(),
-            telling: exchanges
-                .iter()
-                .position(|exchange| is_unsupported(&exchange)),
+            telling: exchanges.iter().position(|exchange| is_unsupported(&exchange)),
             scope,
             figures: vec![("failed_requests", exchanges.len() as i64)],
             ..Incident::new(

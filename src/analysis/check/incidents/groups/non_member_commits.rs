@@ -91,11 +91,7 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
     let over = (span > 0).then(|| format!(" in {}", duration(span)));
     let cite = |commit| {
         let field = FieldRef::request(&["GenerationIdOrMemberEpoch", "GroupId"]);
-        Evidence::field(
-            commit,
-            field,
-            "no generation, refused with UNKNOWN_MEMBER_ID".to_owned(),
-        )
+        Evidence::field(commit, field, "no generation, refused with UNKNOWN_MEMBER_ID".to_owned())
     };
     Some(Incident {
         summary: format!(
@@ -115,10 +111,6 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
             ("failed_requests", commits.len() as i64),
             ("duration_ms", span / MILLISECOND),
         ],
-        ..Incident::new(
-            IncidentKind::NonMemberCommits,
-            subject,
-            commits.iter().map(cite).collect(),
-        )
+        ..Incident::new(IncidentKind::NonMemberCommits, subject, commits.iter().map(cite).collect())
     })
 }

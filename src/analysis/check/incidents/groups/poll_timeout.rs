@@ -17,9 +17,7 @@ use crate::protocol::event::MILLISECOND;
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let (group, timeouts) = (analysis.group, &analysis.poll_timeouts);
     let (first, last) = timeouts.first().zip(timeouts.last())?;
-    let members = timeouts
-        .iter()
-        .filter_map(|of| group.members.get(of.member));
+    let members = timeouts.iter().filter_map(|of| group.members.get(of.member));
     let members: Vec<&Member> = members.collect();
     let clients: BTreeSet<&str> = members.iter().map(|member| member.client()).collect();
     let interval_ms = timeouts.iter().filter_map(|of| of.interval_ms).min();
@@ -29,20 +27,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     let is_stated = timeouts.iter().any(|of| of.sign == PollTimeoutSign::Stated);
     let mut summary = format!(
         "{} {} {}exceeded {}{} and dropped out of the group {}",
-        if clients.len() == 1 {
-            "client"
-        } else {
-            "clients"
-        },
+        if clients.len() == 1 { "client" } else { "clients" },
         list(&clients),
         if is_stated { "" } else { "apparently " },
-        library
-            .name(Setting::PollInterval)
-            .unwrap_or("the poll interval"),
-        interval_ms.map_or(String::new(), |ms| format!(
-            " ({})",
-            duration(ms.saturating_mul(MILLISECOND))
-        )),
+        library.name(Setting::PollInterval).unwrap_or("the poll interval"),
+        interval_ms
+            .map_or(String::new(), |ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND)))),
         times(timeouts.len()),
     );
     if let Some(absence) = absence {
@@ -55,17 +45,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     ];
 
     // The consumer's late commit fails when it resumes, and its return is another rebalance.
-    let end = last
-        .time
-        .saturating_add(absence.unwrap_or(0))
-        .saturating_add(AFTERMATH);
+    let end = last.time.saturating_add(absence.unwrap_or(0)).saturating_add(AFTERMATH);
     let explained_exchanges = consequences(traffic, analysis, std::iter::once(first.time..end));
     // An inferred timeout rests on a poll interval without a commit or a join.
     let absences = timeouts.iter().filter(|_| !is_stated).filter_map(|of| {
         let member = group.members.get(of.member)?;
-        let start = of
-            .time
-            .saturating_sub(of.interval_ms?.saturating_mul(MILLISECOND));
+        let start = of.time.saturating_sub(of.interval_ms?.saturating_mul(MILLISECOND));
         silence(traffic, member, start.max(member.first)..of.time)
     });
     let evidence = timeouts.iter();
@@ -84,18 +69,11 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
             "move slow work off the polling thread",
         ]),
         scope: scope(group, members),
-        figures: figures
-            .into_iter()
-            .filter_map(|(name, value)| Some((name, value?)))
-            .collect(),
+        figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        telling: timeouts
-            .iter()
-            .position(|of| of.sign == PollTimeoutSign::Stated),
+        telling: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
         periods: Vec::from_iter(
-            timeouts
-                .iter()
-                .map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0)))),
+            timeouts.iter().map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0)))),
         ),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())

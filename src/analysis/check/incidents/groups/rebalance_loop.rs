@@ -33,20 +33,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     let span = end.saturating_sub(first.time);
     let causes = analysis.count_causes(&rebalances);
     let named = causes.iter().take(MAX_NAMED_CAUSES);
-    let named: Vec<String> = named
-        .map(|(cause, n)| format!("{cause} ({})", times(*n)))
-        .collect();
-    let mut summary = format!(
-        "went through {} in {}",
-        counted(rebalances.len(), "rebalance"),
-        duration(span)
-    );
+    let named: Vec<String> = named.map(|(cause, n)| format!("{cause} ({})", times(*n))).collect();
+    let mut summary =
+        format!("went through {} in {}", counted(rebalances.len(), "rebalance"), duration(span));
     let n_unowned = analysis.n_unowned();
     if n_unowned > 0 {
-        summary += &format!(
-            ", leaving {} without an owner",
-            counted(n_unowned, "partition")
-        );
+        summary += &format!(", leaving {} without an owner", counted(n_unowned, "partition"));
     }
     summary += &format!(": {}", named.join(", "));
     let evidence = rebalances.iter();
@@ -103,10 +95,7 @@ fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: String) -> Option<
 /// The advice for the most frequent kind of trigger. A fault outranks the joins that follow it.
 fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>, library: Library) -> String {
     let mut counts = std::collections::BTreeMap::new();
-    for remedy in rebalances
-        .iter()
-        .filter_map(|of| remedy(&of.trigger, kind, library))
-    {
+    for remedy in rebalances.iter().filter_map(|of| remedy(&of.trigger, kind, library)) {
         *counts.entry(remedy).or_insert(0_usize) += 1;
     }
     let most_frequent = counts.into_iter().max_by_key(|&(_, n)| n);
@@ -132,10 +121,7 @@ fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Optio
             "find out why the consumer stops without leaving",
             &session_timeout_setting("if it only pauses, raise ", kind, library),
         ]),
-        Trigger::Rejected {
-            code: FENCED_INSTANCE_ID,
-            ..
-        } => {
+        Trigger::Rejected { code: FENCED_INSTANCE_ID, .. } => {
             "give each process its own instance id".to_owned()
                 + &static_membership(" with ", kind, library)
         }

@@ -59,23 +59,14 @@ pub(super) fn incident(
     let figures = [
         ("waits", Some(waits.len() as i64)),
         ("longest_ms", Some(longest.duration() / MILLISECOND)),
-        (
-            "session_timeout_ms",
-            member.and_then(|it| it.session_timeout_ms),
-        ),
+        ("session_timeout_ms", member.and_then(|it| it.session_timeout_ms)),
     ];
     let incident = Incident {
         summary,
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
-        figures: (figures.into_iter())
-            .filter_map(|(name, value)| Some((name, value?)))
-            .collect(),
-        periods: Vec::from_iter(
-            waits
-                .iter()
-                .map(|wait| (wait.period.start, wait.period.end)),
-        ),
+        figures: (figures.into_iter()).filter_map(|(name, value)| Some((name, value?))).collect(),
+        periods: Vec::from_iter(waits.iter().map(|wait| (wait.period.start, wait.period.end))),
         absences: Vec::from_iter(absence(traffic, longest, member)),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
@@ -111,10 +102,7 @@ fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evid
 fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
     let last = (member.last_request).and_then(|(_, n)| traffic.index.exchange(n as usize));
     let is_move = |code: &i16| {
-        matches!(
-            *code,
-            NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS
-        )
+        matches!(*code, NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS)
     };
     last.is_some_and(|last| traffic.index.errors(&last).iter().any(is_move))
 }
@@ -160,10 +148,9 @@ fn describe(analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
     };
     match &wait.holdup {
         Holdup::Session => format!("a rebalance waited {time} for {}", session()),
-        Holdup::Takeover => format!(
-            "partitions went unread for {time}, until {}, had passed",
-            session()
-        ),
+        Holdup::Takeover => {
+            format!("partitions went unread for {time}, until {}, had passed", session())
+        }
         Holdup::Rejoin => format!("a rebalance waited {time} for {name} to rejoin"),
         Holdup::Sync => {
             format!("a rebalance waited {time} for the assignment from its leader, {name}")

@@ -36,22 +36,14 @@ pub(super) fn evictions<'g>(
 ) -> BTreeMap<usize, Eviction<'g>> {
     let group = analysis.group;
     let gone = group.events.iter().filter_map(|event| {
-        let GroupEventKind::Gone {
-            since,
-            timeout_ms: Some(_),
-        } = event.what
-        else {
+        let GroupEventKind::Gone { since, timeout_ms: Some(_) } = event.what else {
             return None;
         };
         let (connection, n) = group.members.get(event.member?)?.last_request?;
         let link = traffic.endings.link(connection)?;
-        let close = link
-            .client_close()
-            .or(link.server_close().map(|(time, _)| time));
+        let close = link.client_close().or(link.server_close().map(|(time, _)| time));
         // In a crash loop, the connections of dead members can stay open.
-        let is_used_again = link
-            .last_exchange()
-            .is_some_and(|it| it.time() > event.time);
+        let is_used_again = link.last_exchange().is_some_and(|it| it.time() > event.time);
         let is_open = close.is_none_or(|time| time > event.time);
         let is_running = (is_used_again || is_open && analysis.loops.is_empty())
             && traffic.index.exchange(n as usize)?.response.is_some();
@@ -64,15 +56,8 @@ pub(super) fn evictions<'g>(
     });
     let evictions = gone.chain(rejected).filter_map(|(at, n, silence)| {
         let member = group.members.get(at)?;
-        let timeout = member
-            .session_timeout_ms
-            .map(|ms| ms.saturating_mul(MILLISECOND));
-        let eviction = Eviction {
-            member,
-            n,
-            silent_since: silence.start,
-            time: silence.end,
-        };
+        let timeout = member.session_timeout_ms.map(|ms| ms.saturating_mul(MILLISECOND));
+        let eviction = Eviction { member, n, silent_since: silence.start, time: silence.end };
         (eviction.silence() >= timeout.unwrap_or(MIN_SESSION_TIMEOUT)).then_some((at, eviction))
     });
     let mut evictions = BTreeMap::from_iter(evictions);
@@ -104,11 +89,7 @@ pub(super) fn incident(
     let library = library(traffic, members());
     let evidence = evictions.iter().filter_map(|(&at, it)| {
         let (name, silence) = (analysis.member_name(at), duration(it.silence()));
-        departure(
-            traffic,
-            it.n,
-            format!("{name} was evicted after {silence} of silence"),
-        )
+        departure(traffic, it.n, format!("{name} was evicted after {silence} of silence"))
     });
     let figures = [
         ("timeouts", Some(evictions.len() as i64)),
@@ -128,17 +109,11 @@ pub(super) fn incident(
             &session_timeout_setting("raise ", group.kind, library),
         ]),
         scope: scope(group, members()),
-        figures: (figures.into_iter())
-            .filter_map(|(name, value)| Some((name, value?)))
-            .collect(),
+        figures: (figures.into_iter()).filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        telling: evictions
-            .values()
-            .position(|eviction| eviction.silence() == longest),
+        telling: evictions.values().position(|eviction| eviction.silence() == longest),
         periods: Vec::from_iter(
-            evictions
-                .values()
-                .map(|eviction| (eviction.silent_since, eviction.time)),
+            evictions.values().map(|eviction| (eviction.silent_since, eviction.time)),
         ),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(

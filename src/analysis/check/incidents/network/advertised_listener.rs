@@ -46,10 +46,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             if link.has_failed() {
                 failed.entry((client, server)).or_default().push(link);
             } else if link.is_established() {
-                reached
-                    .entry((client, server.port))
-                    .or_default()
-                    .insert(server.addr);
+                reached.entry((client, server.port)).or_default().insert(server.addr);
             }
         }
     }
@@ -67,10 +64,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             && found.is_misconfigured(topology, reached.map_or(0, HashSet::len))
             && let Some(response) = found.view.exchange.response
         {
-            by_bootstrap_port
-                .entry(response.source.port)
-                .or_default()
-                .push(found);
+            by_bootstrap_port.entry(response.source.port).or_default().push(found);
         }
     }
     let groups = by_bootstrap_port.values();
@@ -90,26 +84,16 @@ impl<'c> Unreached<'c> {
         // An address that was tried before Metadata named a host need not belong to that name.
         let is_identified =
             !is_bootstrap_address || listeners.iter().all(|at| at.address.is_some());
-        let has_timeout = attempts
-            .iter()
-            .any(|link| link.tcp.handshake == Handshake::TimedOut);
+        let has_timeout = attempts.iter().any(|link| link.tcp.handshake == Handshake::TimedOut);
         let is_persistent = has_timeout || attempts.len() >= MIN_REFUSALS;
-        (is_identified && is_persistent).then_some(Unreached {
-            view,
-            listeners,
-            attempts,
-        })
+        (is_identified && is_persistent).then_some(Unreached { view, listeners, attempts })
     }
 
     /// Rules out a broker that died, and host names that the `n_reached` addresses with the same
     /// port can account for.
     fn is_misconfigured(&self, topology: &Topology, n_reached: usize) -> bool {
-        let has_left = |at: &&Listener| {
-            topology
-                .brokers
-                .first_omission(at.node, self.view.time)
-                .is_some()
-        };
+        let has_left =
+            |at: &&Listener| topology.brokers.first_omission(at.node, self.view.time).is_some();
         let is_resolved = self.listeners.iter().all(|at| at.address.is_some());
         // The connection that carried the Metadata may have gone to a bootstrap address.
         let may_be_unreached = is_resolved || n_reached <= self.listeners.len();
@@ -118,20 +102,14 @@ impl<'c> Unreached<'c> {
 }
 
 fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
-    let attempts: Vec<&Link<'_>> = group
-        .iter()
-        .flat_map(|found| found.attempts.clone())
-        .collect();
+    let attempts: Vec<&Link<'_>> = group.iter().flat_map(|found| found.attempts.clone()).collect();
     let listeners = group.iter().flat_map(|found| &found.listeners);
     let advertised = BTreeSet::from_iter(listeners.map(ToString::to_string));
-    let views = group
-        .iter()
-        .map(|found| (found.view.exchange.n, found.view));
+    let views = group.iter().map(|found| (found.view.exchange.n, found.view));
     let views: BTreeMap<u32, &View> = views.collect();
     let exchanges = || views.values().map(|view| &view.exchange);
-    let clients: BTreeSet<String> = exchanges()
-        .map(|seen| traffic.client(seen).to_string())
-        .collect();
+    let clients: BTreeSet<String> =
+        exchanges().map(|seen| traffic.client(seen).to_string()).collect();
     let mut scope = traffic.scope(exchanges());
     let subject = format!("listener {}", list(&scope.brokers));
     scope.brokers.extend(advertised.iter().cloned());
@@ -142,10 +120,7 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let listings = group.iter().filter_map(|found| {
         let (n, listener) = (found.view.exchange.n, found.listeners.first()?);
         let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listener.node.id);
-        let detail = format!(
-            "Metadata advertises {listener} for broker {}",
-            listener.node.id
-        );
+        let detail = format!("Metadata advertises {listener} for broker {}", listener.node.id);
         Some((n, traffic.cite_response(n, host, detail)?))
     });
     let listings = BTreeMap::from_iter(listings.rev()).into_values();
@@ -173,10 +148,6 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
             ("duration_ms", elapsed / MILLISECOND),
         ],
         explained_connections: attempts.iter().map(|link| link.n).collect(),
-        ..Incident::new(
-            IncidentKind::AdvertisedListener,
-            subject,
-            evidence.collect(),
-        )
+        ..Incident::new(IncidentKind::AdvertisedListener, subject, evidence.collect())
     }
 }

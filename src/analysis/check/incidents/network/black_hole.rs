@@ -78,11 +78,7 @@ impl<'c> Flow<'c> {
             (stall.cause, stall.sender) == (StallCause::Retransmission, self.sender)
         };
         let stall = *self.link.tcp.stalls.iter().rfind(is_own)?;
-        (stall.end - stall.start >= MIN_STALL).then_some(Stuck {
-            flow: self,
-            len,
-            stall,
-        })
+        (stall.end - stall.start >= MIN_STALL).then_some(Stuck { flow: self, len, stall })
     }
 
     fn largest_acked(self) -> u32 {
@@ -125,10 +121,7 @@ fn incident(
     let evidence = stuck.iter().map(|Stuck { flow, len, stall }| {
         let stuck_for = duration(stall.end - stall.start);
         let detail = format!("a segment of {len} bytes was still unacknowledged after {stuck_for}");
-        let begun = flow
-            .link
-            .exchanges()
-            .take_while(|it| it.time() <= stall.start);
+        let begun = flow.link.exchanges().take_while(|it| it.time() <= stall.start);
         let sender = flow.link.side(flow.sender);
         let segment = SegmentRef::next(flow.link.n, Sign::Retransmission, sender, stall.start);
         Evidence {
@@ -160,11 +153,7 @@ fn incident(
         ],
         impact: Impact::Outage,
         telling: stuck.iter().position(|stuck| stuck.len == smallest),
-        periods: Vec::from_iter(
-            stuck
-                .iter()
-                .map(|stuck| (stuck.stall.start, stuck.stall.end)),
-        ),
+        periods: Vec::from_iter(stuck.iter().map(|stuck| (stuck.stall.start, stuck.stall.end))),
         end: stuck.iter().map(|stuck| stuck.stall.end).max(),
         explained_connections: links.iter().map(|link| link.n).collect(),
         ..incident

@@ -94,10 +94,7 @@ fn final_leaders(topology: &Topology) -> Leaders<'_> {
     for (partition, states) in &topology.partitions {
         if let Some(last) = states.last() {
             let (cluster, id) = (partition.topic.instance.cluster, last.row.leader);
-            leaders
-                .entry(Node { cluster, id })
-                .or_default()
-                .push(partition);
+            leaders.entry(Node { cluster, id }).or_default().push(partition);
         }
     }
     leaders
@@ -151,26 +148,16 @@ impl<'c> Failover<'c> {
 
 /// Whether there is more evidence than connections that a broker may close when they are idle.
 fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
-    let n_failed = outage
-        .attempts
-        .iter()
-        .filter(|link| link.has_failed())
-        .count();
+    let n_failed = outage.attempts.iter().filter(|link| link.has_failed()).count();
     // Clients absorb an interruption that is over within their reconnect backoff.
-    if outage
-        .recovered
-        .is_some_and(|time| time - outage.start < RECONNECT_BACKOFF)
-    {
+    if outage.recovered.is_some_and(|time| time - outage.start < RECONNECT_BACKOFF) {
         return false;
     }
     let is_interrupted = !outage.interrupted.is_empty();
     let is_fenced = || {
-        outage.node.is_some_and(|node| {
-            topology
-                .brokers
-                .first_omission(node, outage.start)
-                .is_some()
-        })
+        outage
+            .node
+            .is_some_and(|node| topology.brokers.first_omission(node, outage.start).is_some())
     };
     n_failed >= MIN_FAILED_ATTEMPTS
         || is_interrupted && (n_failed > 0 || outage.attempts.len() >= MIN_UNSERVED_ATTEMPTS)
@@ -184,13 +171,8 @@ fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Top
         return false;
     }
     let views = topology.views_from(outage.start - REQUEST_TIMEOUT).iter();
-    let latest = views
-        .take_while(|view| view.time <= outage.start + RECONNECT_BACKOFF)
-        .last();
-    outage
-        .node
-        .zip(latest)
-        .is_some_and(|(node, view)| view.omits(node))
+    let latest = views.take_while(|view| view.time <= outage.start + RECONNECT_BACKOFF).last();
+    outage.node.zip(latest).is_some_and(|(node, view)| view.omits(node))
         || failover.n_handed_over > 0 && failover.stranded.is_empty()
 }
 
@@ -227,11 +209,7 @@ fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> b
 
 pub(super) fn has_error(traffic: &Traffic<'_>, exchange: &Exchange, names: &[&str]) -> bool {
     let mut codes = traffic.index.errors(exchange).iter();
-    codes.any(|&code| {
-        ErrorCode(code)
-            .name()
-            .is_some_and(|name| names.contains(&name))
-    })
+    codes.any(|&code| ErrorCode(code).name().is_some_and(|name| names.contains(&name)))
 }
 
 /// The response times and numbers of the exchanges with errors that a failover can cause.
@@ -240,9 +218,7 @@ pub(super) fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
         has_error(traffic, exchange, HANDOVER_ERRORS)
             || has_error(traffic, exchange, FAILOVER_ERRORS)
     });
-    failed
-        .filter_map(|exchange| Some((exchange.response?.time, exchange.n)))
-        .collect()
+    failed.filter_map(|exchange| Some((exchange.response?.time, exchange.n))).collect()
 }
 
 /// The requests that the broker left open on its own connections to other nodes.
@@ -252,9 +228,7 @@ fn own_requests(closed: &[(i64, &Link<'_>)], outage: &Outage<'_>) -> Vec<u32> {
         let client = canonical(link.connection.client.addr);
         outage.servers.iter().any(|server| server.addr == client)
     });
-    own.flat_map(unanswered)
-        .map(|exchange| exchange.n)
-        .collect()
+    own.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>) -> Incident {
@@ -264,10 +238,8 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         None => format!("broker at {servers}"),
     };
     let (n_interrupted, n_attempts) = (outage.interrupted.len(), outage.attempts.len());
-    let mut figures = vec![
-        ("lost_connections", n_interrupted as i64),
-        ("failed_attempts", n_attempts as i64),
-    ];
+    let mut figures =
+        vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
     let mut symptoms = Vec::new();
     if n_interrupted > 0 {
         symptoms.push(format!("{} lost", counted(n_interrupted, "connection")));
@@ -283,10 +255,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         None => format!("went down and was not seen again: {}", list(symptoms)),
     };
 
-    let interrupted = outage
-        .interrupted
-        .iter()
-        .map(|link| interruption(link, outage.start));
+    let interrupted = outage.interrupted.iter().map(|link| interruption(link, outage.start));
     let attempts = outage.attempts.iter().map(|link| link.failed_attempt());
     let mut evidence: Vec<Evidence> = interrupted.chain(attempts).collect();
     let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
@@ -296,10 +265,8 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
             true => counted(n_moved, "partition"),
             false => format!("{n_moved} of {n_stranded} partitions"),
         };
-        summary += &format!(
-            "; clients saw a new leader for {partitions} after {}",
-            duration(elapsed)
-        );
+        summary +=
+            &format!("; clients saw a new leader for {partitions} after {}", duration(elapsed));
         figures.push(("leader_moves", n_moved as i64));
         figures.push(("failover_ms", elapsed / MILLISECOND));
         let (leader, partition) = (last.to.id, &last.partition);
@@ -308,10 +275,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
             .in_partition(partition.topic.name.clone(), partition.index);
         evidence.extend(traffic.cite_response(last.n, field, detail));
     } else if n_stranded > 0 {
-        summary += &format!(
-            "; no new leader was seen for {}",
-            counted(n_stranded, "partition")
-        );
+        summary += &format!("; no new leader was seen for {}", counted(n_stranded, "partition"));
     }
     let mut advice = advice(outage).to_owned();
     let leaderless = failover.stranded.keys().filter_map(|&partition| {
@@ -328,9 +292,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     }
     let links = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
     let mut scope = scope_of(traffic, &links);
-    scope
-        .topics
-        .extend(failover.stranded.keys().map(|at| at.topic.name.to_string()));
+    scope.topics.extend(failover.stranded.keys().map(|at| at.topic.name.to_string()));
     let open_requests = outage.interrupted.iter().flat_map(|link| unanswered(link));
     Incident {
         summary,

@@ -88,24 +88,17 @@ fn incident(
 ) -> Incident {
     let mut lifetimes: Vec<i64> = links.iter().filter_map(|link| lifetime(link)).collect();
     lifetimes.sort_unstable();
-    let median = lifetimes
-        .get(lifetimes.len() / 2)
-        .copied()
-        .unwrap_or_default();
+    let median = lifetimes.get(lifetimes.len() / 2).copied().unwrap_or_default();
     let start = links.iter().map(|link| link.tcp.start).min();
     let end = links.iter().filter_map(|link| link.client_close()).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
     let n_requests: usize = links.iter().map(|link| link.exchange_numbers.len()).sum();
     let evidence = links.iter().map(|link| {
         let requests = counted(link.exchange_numbers.len(), "request");
-        let detail = format!(
-            "closed after {requests} in {}",
-            duration(lifetime(link).unwrap_or_default())
-        );
+        let detail =
+            format!("closed after {requests} in {}", duration(lifetime(link).unwrap_or_default()));
         Evidence {
-            n: link
-                .exchanges()
-                .find_map(|seen| link.number_if_successful(&seen)),
+            n: link.exchanges().find_map(|seen| link.number_if_successful(&seen)),
             ..Evidence::segment(SegmentRef::close(link.n), Some(link.tcp.start), detail)
         }
     });
@@ -130,10 +123,6 @@ fn incident(
             ("median_lifetime_ms", median / MILLISECOND),
         ],
         share: n_requests as f64 / n_exchanges.max(1) as f64,
-        ..Incident::new(
-            IncidentKind::ConnectionChurn,
-            client.to_string(),
-            evidence.collect(),
-        )
+        ..Incident::new(IncidentKind::ConnectionChurn, client.to_string(), evidence.collect())
     }
 }

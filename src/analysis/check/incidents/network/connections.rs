@@ -20,12 +20,8 @@ impl<'a> Connections<'a> {
         links.retain(|link| link.is_like_direct() || link.last_heard().is_some());
         // A client tries every address of a name such as `localhost`, although the broker may
         // listen on only one address family.
-        let family = |link: &Link<'_>| {
-            (
-                link.connection.server.port,
-                link.connection.server.addr.is_ipv6(),
-            )
-        };
+        let family =
+            |link: &Link<'_>| (link.connection.server.port, link.connection.server.addr.is_ipv6());
         let reached = links.iter().filter(|link| link.is_established());
         let reached: HashSet<(u16, bool)> = reached.map(family).collect();
         links.retain(|link| {

@@ -49,11 +49,7 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
                 _ => run.clear(),
             }
         }
-        runs.extend(
-            slow.into_values()
-                .filter(|it| it.len() >= MIN_RUN)
-                .flatten(),
-        );
+        runs.extend(slow.into_values().filter(|it| it.len() >= MIN_RUN).flatten());
         let closed = link.tcp.close.map(|(time, ..)| time);
         let end = || closed.unwrap_or_else(|| traffic.history.blind().watched_until(link));
         let open = unanswered(link).filter_map(|exchange| delay(traffic, exchange, end()));

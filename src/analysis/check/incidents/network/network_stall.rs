@@ -51,12 +51,7 @@ impl Delay<'_> {
 
     /// The retransmission, the closed window or the late acknowledgment.
     fn segment(&self) -> SegmentRef {
-        let Stall {
-            cause,
-            sender,
-            start,
-            ..
-        } = self.stall;
+        let Stall { cause, sender, start, .. } = self.stall;
         let halfway = start.saturating_add(self.nanos() / 2);
         let (sign, from, since) = match cause {
             StallCause::Retransmission => (Sign::Retransmission, sender, start),
@@ -73,24 +68,16 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     let explained = BTreeSet::from_iter(explained.copied());
     let is_stalled = |link: &&Link<'_>| !link.tcp.stalls.is_empty() && !explained.contains(&link.n);
     let mut by_cause: BTreeMap<(StallCause, bool), Vec<Delay<'_>>> = BTreeMap::new();
-    let brokers = connections
-        .by_server
-        .values()
-        .filter(|links| is_broker(links));
+    let brokers = connections.by_server.values().filter(|links| is_broker(links));
     for link in brokers.flatten().filter(is_stalled) {
-        let exchanges: Vec<Exchange> = link
-            .exchanges()
-            .filter(|seen| seen.request.is_some())
-            .collect();
+        let exchanges: Vec<Exchange> =
+            link.exchanges().filter(|seen| seen.request.is_some()).collect();
         for &stall in &link.tcp.stalls {
             let is_request = stall.sender == link.connection.client_end();
             if let Some(delay) = delay(link, &exchanges, stall, is_request) {
                 // Packet loss is a property of the path, whichever direction it hits.
                 let is_request = is_request && stall.cause != StallCause::Retransmission;
-                by_cause
-                    .entry((stall.cause, is_request))
-                    .or_default()
-                    .push(delay);
+                by_cause.entry((stall.cause, is_request)).or_default().push(delay);
             }
         }
     }
@@ -108,20 +95,14 @@ fn delay<'c>(
     is_request: bool,
 ) -> Option<Delay<'c>> {
     let message = |exchange: &Exchange| {
-        if is_request {
-            exchange.request
-        } else {
-            exchange.response
-        }
+        if is_request { exchange.request } else { exchange.response }
     };
     let n_begun = exchanges.partition_point(|exchange| exchange.time() <= stall.start);
     let (begun, _) = exchanges.split_at_checked(n_begun)?;
     // Responses come in order, so this is the request that the broker had yet to finish with.
     let oldest_open = begun.partition_point(|exchange| {
         !exchange.answered
-            || exchange
-                .response
-                .is_some_and(|response| response.last_time < stall.start)
+            || exchange.response.is_some_and(|response| response.last_time < stall.start)
     });
     let open = begun.get(oldest_open..).unwrap_or_default();
     let interrupted = open.iter().chain(begun.last()).find(|exchange| {
@@ -136,9 +117,7 @@ fn delay<'c>(
             // A broker does not read from a connection while it handles a request from it.
             let is_broker_busy = is_request
                 && open.iter().any(|exchange| {
-                    exchange
-                        .request
-                        .is_some_and(|request| request.last_time <= stall.start)
+                    exchange.request.is_some_and(|request| request.last_time <= stall.start)
                         && exchange
                             .response
                             .is_some_and(|response| response.time >= stall.end - MIN_ZERO_WINDOW)
@@ -146,9 +125,7 @@ fn delay<'c>(
             stall.end - stall.start >= MIN_ZERO_WINDOW && !is_broker_busy
         }
     };
-    let n = interrupted
-        .or(begun.last())
-        .and_then(|exchange| link.number_if_successful(exchange));
+    let n = interrupted.or(begun.last()).and_then(|exchange| link.number_if_successful(exchange));
     is_lost_time.then_some(Delay { link, stall, n })
 }
 
@@ -236,12 +213,9 @@ fn incident(
         (StallCause::DelayedAck, true) | (StallCause::ZeroWindow, false)
     );
     let subject = match is_client_at_fault {
-        true => list(
-            links
-                .iter()
-                .map(|link| link.client(traffic).to_string())
-                .collect::<BTreeSet<_>>(),
-        ),
+        true => {
+            list(links.iter().map(|link| link.client(traffic).to_string()).collect::<BTreeSet<_>>())
+        }
         false => format!("broker at {}", list(&scope.brokers)),
     };
     Some(Incident {
@@ -259,11 +233,7 @@ fn incident(
             ("longest_ms", longest / MILLISECOND),
         ],
         telling: delays.iter().position(|delay| delay.nanos() == longest),
-        periods: Vec::from_iter(
-            delays
-                .iter()
-                .map(|delay| (delay.stall.start, delay.stall.end)),
-        ),
+        periods: Vec::from_iter(delays.iter().map(|delay| (delay.stall.start, delay.stall.end))),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,

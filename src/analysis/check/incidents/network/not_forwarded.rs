@@ -25,10 +25,7 @@ type Failed<'l> = (&'l Link<'l>, &'l ResetCause);
 /// Reports the failures that none of `others` accounts for.
 pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident> {
     let outages = others.iter().filter(|other| {
-        matches!(
-            other.kind,
-            IncidentKind::AdvertisedListener | IncidentKind::BrokerUnavailable
-        )
+        matches!(other.kind, IncidentKind::AdvertisedListener | IncidentKind::BrokerUnavailable)
     });
     let explained = outages.flat_map(|outage| &outage.explained_connections);
     let explained: HashSet<u32> = explained.copied().collect();
@@ -44,9 +41,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident
         }
     }
     let groups = groups.into_iter();
-    groups
-        .filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed))
-        .collect()
+    groups.filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed)).collect()
 }
 
 fn kind_of(link: &Link<'_>, cause: &ResetCause) -> IncidentKind {

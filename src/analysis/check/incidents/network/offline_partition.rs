@@ -82,21 +82,14 @@ fn incident(
     let cite = |Offline { partition, .. }: &Offline<'_>, n| {
         let field =
             FieldRef::response(&["LeaderId"]).in_partition(topic.name.clone(), partition.index);
-        traffic.cite_response(
-            n,
-            field,
-            format!("Metadata names no leader for {partition}"),
-        )
+        traffic.cite_response(n, field, format!("Metadata names no leader for {partition}"))
     };
     let reports = periods
         .iter()
         .flat_map(|offline| [offline.first.n, offline.last_n].map(|n| cite(offline, n)));
     let evidence = reports.flatten().collect();
     let span = |offline: &Offline<'_>| {
-        (
-            offline.first.time,
-            offline.first.time.saturating_add(offline.nanos),
-        )
+        (offline.first.time, offline.first.time.saturating_add(offline.nanos))
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
     let (reason, advice) = explain(longest.first);
@@ -114,19 +107,12 @@ fn incident(
             duration(longest.nanos),
         ),
         advice: advice.to_owned(),
-        scope: Scope {
-            topics: [topic.name.to_string()].into(),
-            ..Scope::default()
-        },
+        scope: Scope { topics: [topic.name.to_string()].into(), ..Scope::default() },
         figures: vec![
             ("partitions", partitions.len() as i64),
             ("duration_ms", longest.nanos / MILLISECOND),
         ],
-        ..Incident::new(
-            IncidentKind::OfflinePartition,
-            format!("topic {}", topic.name),
-            evidence,
-        )
+        ..Incident::new(IncidentKind::OfflinePartition, format!("topic {}", topic.name), evidence)
     };
     Some(incident.naming(cite(longest, longest.first.n)?))
 }

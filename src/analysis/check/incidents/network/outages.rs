@@ -36,12 +36,7 @@ pub(super) struct Outage<'c> {
 pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) -> Vec<Outage<'c>> {
     let mut of_ports = Vec::new();
     for (&server, links) in &connections.by_server {
-        let mut port = Port {
-            server,
-            open: Vec::new(),
-            last_heard: None,
-            was_up: false,
-        };
+        let mut port = Port { server, open: Vec::new(), last_heard: None, was_up: false };
         let is_broker = is_broker(links);
         let mut attempts = Vec::new();
         for link in links {
@@ -101,9 +96,7 @@ fn interruption(link: &Link<'_>, silent_since: i64) -> Option<i64> {
     }
     let waiting_since = unanswered(link).last()?.time().max(silent_since);
     let has_waited = |closed: i64| closed - waiting_since >= MAX_FIRST_RESPONSE_DELAY;
-    link.client_close()
-        .is_none_or(has_waited)
-        .then_some(waiting_since)
+    link.client_close().is_none_or(has_waited).then_some(waiting_since)
 }
 
 /// One port of a server, as its connections are visited in time order.

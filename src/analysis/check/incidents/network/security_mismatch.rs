@@ -34,22 +34,17 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         }
     }
     let groups = by_mismatch.into_iter();
-    groups
-        .map(|(mismatch, links)| incident(traffic, mismatch, &links))
-        .collect()
+    groups.map(|(mismatch, links)| incident(traffic, mismatch, &links)).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> Incident {
-    let clients: BTreeSet<String> = links
-        .iter()
-        .map(|link| link.client(traffic).to_string())
-        .collect();
+    let clients: BTreeSet<String> =
+        links.iter().map(|link| link.client(traffic).to_string()).collect();
     let is_encrypted = links.iter().any(|link| link.has_tls_session());
     let (effect, protocol) = match mismatch {
-        Mismatch::PlaintextToTls => (
-            "rejected by TLS",
-            "SSL (SASL_SSL if the listener also needs SASL)",
-        ),
+        Mismatch::PlaintextToTls => {
+            ("rejected by TLS", "SSL (SASL_SSL if the listener also needs SASL)")
+        }
         Mismatch::TlsToPlaintext => (
             "closed without a reply to the ClientHello",
             "PLAINTEXT (SASL_PLAINTEXT if the listener needs SASL)",
@@ -61,10 +56,9 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> I
                 false => "SASL_PLAINTEXT, with a mechanism and credentials",
             },
         ),
-        Mismatch::UnexpectedSasl => (
-            "rejected with ILLEGAL_SASL_STATE",
-            if is_encrypted { "SSL" } else { "PLAINTEXT" },
-        ),
+        Mismatch::UnexpectedSasl => {
+            ("rejected with ILLEGAL_SASL_STATE", if is_encrypted { "SSL" } else { "PLAINTEXT" })
+        }
     };
     let evidence = links.iter().map(|link| {
         let exchange = mismatch.rejected(link);

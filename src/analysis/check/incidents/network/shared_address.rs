@@ -33,9 +33,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let Some((view, listeners)) = topology.shared_listeners(server) else {
             continue;
         };
-        let address = list(BTreeSet::from_iter(
-            listeners.iter().map(ToString::to_string),
-        ));
+        let address = list(BTreeSet::from_iter(listeners.iter().map(ToString::to_string)));
         let (.., rejected) = (shared.entry(address)).or_insert((view, listeners, Vec::new()));
         let exchanges = links.iter().flat_map(|link| link.exchanges());
         rejected.extend(exchanges.filter(|exchange| has_error(traffic, exchange, HANDOVER_ERRORS)));
@@ -84,10 +82,6 @@ fn incident(
             ("failed_attempts", rejected.len() as i64),
             ("duration_ms", elapsed / MILLISECOND),
         ],
-        ..Incident::new(
-            IncidentKind::AdvertisedListener,
-            format!("listener {address}"),
-            evidence,
-        )
+        ..Incident::new(IncidentKind::AdvertisedListener, format!("listener {address}"), evidence)
     })
 }

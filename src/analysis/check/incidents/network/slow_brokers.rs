@@ -98,9 +98,7 @@ fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
     delays.retain(|delay| {
         while (outages.next_if(|((_, end), _)| end + MIN_FAILOVER < delay.start)).is_some() {}
         let during = (outages.peek_mut()).filter(|((start, _), _)| *start <= delay.end);
-        during
-            .map(|(_, outage)| outage.explained_exchanges.push(delay.exchange.n))
-            .is_none()
+        during.map(|(_, outage)| outage.explained_exchanges.push(delay.exchange.n)).is_none()
     });
 }
 
@@ -145,10 +143,7 @@ impl<'c, 'a> Context<'c, 'a> {
         for link in connections.all() {
             let (times, served) = servers.entry(link.connection.server).or_default();
             let mut since = (link.tcp.handshake == Handshake::NotCaptured).then_some(i64::MIN);
-            for (it, time) in link
-                .exchanges()
-                .filter_map(|it| Some((it, it.response?.time)))
-            {
+            for (it, time) in link.exchanges().filter_map(|it| Some((it, it.response?.time))) {
                 since.get_or_insert(time);
                 // Rounding bounds the size of the set.
                 times.insert(time - time % (10 * MILLISECOND));
@@ -159,12 +154,7 @@ impl<'c, 'a> Context<'c, 'a> {
         let servers = servers.into_iter();
         let servers =
             servers.map(|(at, (times, served))| (at, (times, Periods::from_iter(served))));
-        Context {
-            traffic,
-            topology,
-            servers: servers.collect(),
-            handovers,
-        }
+        Context { traffic, topology, servers: servers.collect(), handovers }
     }
 
     /// Names the cause, and keeps only the delays that show it. A broker is at fault if requests
@@ -236,12 +226,7 @@ impl<'c, 'a> Context<'c, 'a> {
             || total >= LONG_WAIT.max(last.saturating_sub(first) / 10);
         // Bulk transfers and deep pipelines take a second or two all the time.
         let is_harmful = is_sustained && worst.part == WaitPart::Broker
-            || worst.nanos
-                >= if kind == LongWait {
-                    LONG_WAIT
-                } else {
-                    LONG_DELAY
-                };
+            || worst.nanos >= if kind == LongWait { LONG_WAIT } else { LONG_DELAY };
         (is_harmful || kind == BrokerUnavailable).then_some(())?;
         let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server));
         let node = |&at: &Endpoint| self.topology.broker_at(at, first);
@@ -274,9 +259,7 @@ impl<'c, 'a> Context<'c, 'a> {
                 ("longest_ms", worst.nanos / MILLISECOND),
             ],
             end: delays.iter().map(|it| it.end).max(),
-            telling: delays
-                .iter()
-                .position(|delay| delay.exchange.n == worst.exchange.n),
+            telling: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),
             periods: Vec::from_iter(episodes.iter().map(|&(_, start, end)| (start, end))),
             ..Incident::new(kind, subject, evidence)
         };

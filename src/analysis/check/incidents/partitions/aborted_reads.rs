@@ -32,26 +32,24 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             *total += n_aborted;
         }
     }
-    let incidents = consumers
-        .into_iter()
-        .map(|(consumer, (evidence, total, n_delivered))| {
-            let (kind, subject) = (IncidentKind::AbortedReads, consumer.to_string());
-            let incident = evidence.incident((traffic, offsets), kind, subject, consumer.group());
-            Incident {
-                summary: format!(
-                    "received {} of aborted transactions from {}, because it fetches with \
+    let incidents = consumers.into_iter().map(|(consumer, (evidence, total, n_delivered))| {
+        let (kind, subject) = (IncidentKind::AbortedReads, consumer.to_string());
+        let incident = evidence.incident((traffic, offsets), kind, subject, consumer.group());
+        Incident {
+            summary: format!(
+                "received {} of aborted transactions from {}, because it fetches with \
                  read_uncommitted",
-                    n_records(total),
-                    list(&incident.scope.topics),
-                ),
-                advice: format!(
-                    "read only committed records{}, which also makes it wait for open transactions",
-                    (traffic.library_of(&incident)).mention(" with ", Setting::IsolationLevel),
-                ),
-                figures: vec![("records", total)],
-                share: share(total, n_delivered),
-                ..incident
-            }
-        });
+                n_records(total),
+                list(&incident.scope.topics),
+            ),
+            advice: format!(
+                "read only committed records{}, which also makes it wait for open transactions",
+                (traffic.library_of(&incident)).mention(" with ", Setting::IsolationLevel),
+            ),
+            figures: vec![("records", total)],
+            share: share(total, n_delivered),
+            ..incident
+        }
+    });
     incidents.collect()
 }

@@ -35,10 +35,7 @@ pub(in crate::analysis::check::incidents) struct Request {
 
 impl Request {
     pub(in crate::analysis::check::incidents) fn of(exchange: &Exchange) -> Request {
-        Request {
-            time: exchange.time(),
-            n: exchange.n,
-        }
+        Request { time: exchange.time(), n: exchange.n }
     }
 
     pub(in crate::analysis::check::incidents) fn exchange(
@@ -155,10 +152,6 @@ pub(in crate::analysis::check::incidents) fn incident(
         ],
         ..Incident::new(kind, client.to_string(), evidence)
     };
-    let load = Load {
-        requests,
-        duration,
-        per_second,
-    };
+    let load = Load { requests, duration, per_second };
     Some((incident, load))
 }

@@ -39,10 +39,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let mut polled: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
     for (connection, partition) in offsets.fetched.keys() {
         if let Some(fetcher) = offsets.fetchers.get(connection) {
-            polled
-                .entry(fetcher.client)
-                .or_default()
-                .insert(offsets.reader.topic(*partition));
+            polled.entry(fetcher.client).or_default().insert(offsets.reader.topic(*partition));
         }
     }
     let mut incidents = Vec::new();
@@ -90,10 +87,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         incident.figures.push(("max_wait_ms", max_wait_ms));
         incident.figures.push(("min_bytes", min_bytes));
         let topics = polled.get(&client).into_iter().flatten();
-        incident
-            .scope
-            .topics
-            .extend(topics.map(|&topic| topic.to_owned()));
+        incident.scope.topics.extend(topics.map(|&topic| topic.to_owned()));
         incidents.push(incident);
     }
     incidents

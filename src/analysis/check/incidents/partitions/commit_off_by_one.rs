@@ -99,8 +99,7 @@ impl Tally {
             self.n_short += 1;
             self.n_proofs += usize::from(named.start < commit.offset || is_settled);
             let detail = format!("commits offset {}, the last received", commit.offset);
-            self.evidence
-                .add(commit.n, partition, Shown::Position, detail);
+            self.evidence.add(commit.n, partition, Shown::Position, detail);
         }
         Some(())
     }

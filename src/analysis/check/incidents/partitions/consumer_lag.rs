@@ -128,9 +128,7 @@ impl Progress {
         let mut pairs = samples.iter().zip(samples.iter().skip(1));
         let seek = pairs.rposition(|(before, after)| after.at.offset < before.at.offset);
         samples.drain(..seek.map_or(0, |at| at + 1));
-        let still = samples
-            .chunk_by(|a, b| a.at.offset == b.at.offset)
-            .next_back();
+        let still = samples.chunk_by(|a, b| a.at.offset == b.at.offset).next_back();
         samples.truncate(samples.len() - still.map_or(0, |still| still.len() - 1));
         let ends = samples.first().zip(samples.last());
         Progress {
@@ -154,13 +152,8 @@ fn growth(samples: &[Sample]) -> Option<&[Sample]> {
     let is_steady = lowest(early)? < lowest(middle)? && lowest(middle)? < lowest(late)?;
     // The log may have been idle for a long time after the first sample.
     let second = rising.get(1)?;
-    let start = first.at.time.max(
-        second
-            .at
-            .time
-            .saturating_sub(second.delay)
-            .saturating_sub(MIN_DELAY),
-    );
+    let start =
+        first.at.time.max(second.at.time.saturating_sub(second.delay).saturating_sub(MIN_DELAY));
     let period = peak.at.time.saturating_sub(start);
     let gained = peak.lag - first.lag;
     let produced = gained as f64 + peak.at.offset.saturating_sub(first.at.offset) as f64;
@@ -255,11 +248,7 @@ fn lag(
         absences: Vec::from_iter(other_commits),
         ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence).naming(worst?.1)
     };
-    Some(Lag {
-        incident,
-        partitions: affected,
-        gained: to.saturating_sub(from),
-    })
+    Some(Lag { incident, partitions: affected, gained: to.saturating_sub(from) })
 }
 
 /// The position of a sample, and the lag of its partition. For a total, that is the one with the
@@ -286,10 +275,7 @@ fn cite(
     let (shown, lag) = match partitions {
         &[only] => (Some((only, *sample)), format!("lag {}", sample.lag)),
         _ => (
-            partitions
-                .iter()
-                .filter_map(part)
-                .max_by_key(|(_, own)| own.lag),
+            partitions.iter().filter_map(part).max_by_key(|(_, own)| own.lag),
             format!("lag {} on {} partitions", sample.lag, partitions.len()),
         ),
     };
@@ -297,10 +283,8 @@ fn cite(
         return Some((0, traffic.cite(sample.at.n, field, lag)?));
     };
     let (label, offset) = (offsets.reader.label(partition), own.at.offset);
-    let detail = format!(
-        "{label}: {verb} {offset}, log end {}; {lag}",
-        offset.saturating_add(own.lag)
-    );
+    let detail =
+        format!("{label}: {verb} {offset}, log end {}; {lag}", offset.saturating_add(own.lag));
     let field = field.in_partition(offsets.reader.topic(partition), partition.index);
     Some((own.lag, traffic.cite(sample.at.n, field, detail)?))
 }
@@ -317,11 +301,7 @@ fn advice(
     };
     let client_of = |at| Some(ownership.fetcher(offsets, (group, at), i64::MAX)?.client);
     let behind = BTreeSet::from_iter(partitions.iter().filter_map(|&at| client_of(at)));
-    let all = ownership
-        .fetches
-        .get(group)
-        .into_iter()
-        .flat_map(Starts::keys);
+    let all = ownership.fetches.get(group).into_iter().flat_map(Starts::keys);
     let theirs = all.filter(|&&at| client_of(at).is_some_and(|client| behind.contains(&client)));
     match theirs.count() > behind.len() {
         true => "add consumers to the group, up to one per partition, or process records faster",

@@ -46,13 +46,7 @@ impl Shown {
             (Shown::Position, ApiKey::METADATA) => FieldRef::response(&["PartitionIndex"]),
             (Shown::Position, _) => FieldRef::request(&["FetchOffset", "CommittedOffset"]),
             (Shown::LogEnd(offset), _) => FieldRef::holding(
-                &[
-                    "HighWatermark",
-                    "LastStableOffset",
-                    "BaseOffset",
-                    "EndOffset",
-                    "base_offset",
-                ],
+                &["HighWatermark", "LastStableOffset", "BaseOffset", "EndOffset", "base_offset"],
                 offset,
             ),
         };
@@ -72,9 +66,7 @@ impl Citations {
         shown: Shown,
         detail: String,
     ) {
-        self.by_exchange
-            .entry(n)
-            .or_insert((partition, shown, detail));
+        self.by_exchange.entry(n).or_insert((partition, shown, detail));
     }
 
     /// Adds the most telling evidence, in place of any other in its exchange.
@@ -133,9 +125,7 @@ impl Citations {
         scope.groups.extend(group.map(str::to_owned));
         Incident {
             scope,
-            telling: evidence
-                .iter()
-                .position(|piece| piece.n == self.most_telling),
+            telling: evidence.iter().position(|piece| piece.n == self.most_telling),
             ..Incident::new(kind, subject, evidence)
         }
     }
@@ -166,10 +156,7 @@ pub(in crate::analysis::check::incidents) fn distances<'j>(
 ) -> (i64, i64) {
     let distances = jumps.into_iter().map(Jump::distance);
     distances.fold((0, 0), |(skipped, rewound): (i64, i64), by| {
-        (
-            skipped.saturating_add(by.max(0)),
-            rewound.saturating_sub(by.min(0)),
-        )
+        (skipped.saturating_add(by.max(0)), rewound.saturating_sub(by.min(0)))
     })
 }
 

@@ -71,15 +71,11 @@ fn skew(
     let span = |(low, high): (Position, Position)| high.time.saturating_sub(low.time) as f64;
     let &(partition, hot) = logs.iter().max_by_key(|(_, ends)| added(*ends))?;
     let others = logs.iter().filter(|(at, _)| *at != partition);
-    let others = Vec::from_iter(
-        others.filter_map(|&(at, ends)| match waiting.contains(&at) {
-            true => Some(added(ends) as f64),
-            // A consumer that is behind fetches rarely, and so sees only part of the period.
-            false => {
-                (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0))
-            }
-        }),
-    );
+    let others = Vec::from_iter(others.filter_map(|&(at, ends)| match waiting.contains(&at) {
+        true => Some(added(ends) as f64),
+        // A consumer that is behind fetches rarely, and so sees only part of the period.
+        false => (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0)),
+    }));
     let sum: f64 = others.iter().sum();
     let is_above = |ratio| added(hot) as f64 * others.len() as f64 > ratio * sum;
     if !is_above(MIN_RATIO_WITH_KEY) {
@@ -100,9 +96,7 @@ fn dominant_key(
     partition: Partition,
 ) -> Option<DominantKey> {
     let brokers = BTreeSet::from_iter(offsets.fetchers.values().map(|fetcher| fetcher.broker));
-    let logs = brokers
-        .into_iter()
-        .filter_map(|at| offsets.logs.get(&(at, partition)));
+    let logs = brokers.into_iter().filter_map(|at| offsets.logs.get(&(at, partition)));
     let all = Vec::from_iter(logs.flat_map(|log| &log.watermarks));
     let (mut keys, mut total) = (BTreeMap::<Option<Vec<u8>>, (usize, u32, u32)>::new(), 0);
     for seen in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
@@ -114,20 +108,12 @@ fn dominant_key(
             }
         });
     }
-    let (key, (count, n, ordinal)) = keys
-        .into_iter()
-        .find(|(_, (count, ..))| count * 2 > total)?;
+    let (key, (count, n, ordinal)) = keys.into_iter().find(|(_, (count, ..))| count * 2 > total)?;
     let (quoted, percent) = (quoted_key(key.as_deref())?, count * 100 / total);
-    let detail = format!(
-        "{}: key {quoted}, like {percent}% of the sample",
-        offsets.reader.label(partition)
-    );
+    let detail =
+        format!("{}: key {quoted}, like {percent}% of the sample", offsets.reader.label(partition));
     let example = traffic.cite(n, FieldRef::response(&["key"]).in_record(ordinal), detail)?;
-    Some(DominantKey {
-        quoted,
-        percent,
-        example,
-    })
+    Some(DominantKey { quoted, percent, example })
 }
 
 fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
@@ -145,10 +131,7 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
         ("records", hot),
         ("share_percent", share),
     ];
-    if let Some(DominantKey {
-        quoted, percent, ..
-    }) = &skew.key
-    {
+    if let Some(DominantKey { quoted, percent, .. }) = &skew.key {
         summary += &format!("; {percent}% of those sampled have the key {quoted}");
         figures.push(("key_percent", *percent as i64));
     }

@@ -16,11 +16,7 @@ use crate::protocol::schema::{ApiKey, error_codes::*};
 /// second (`retry.backoff.max.ms`) or, in Sarama, stay at four.
 const REQUESTS_PER_SECOND: usize = 5;
 /// The errors after which a client is expected to ask again.
-const RETRIABLE: [i16; 3] = [
-    UNKNOWN_TOPIC_OR_PARTITION,
-    LEADER_NOT_AVAILABLE,
-    UNKNOWN_TOPIC_ID,
-];
+const RETRIABLE: [i16; 3] = [UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_ID];
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut asked = HashSet::default();
@@ -50,11 +46,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         incident.summary = format!(
             "repeated a Metadata request{} {} times in {} ({} per second, {bytes} bytes of \
              responses)",
-            if is_for_all_topics {
-                " for all topics"
-            } else {
-                ""
-            },
+            if is_for_all_topics { " for all topics" } else { "" },
             load.requests,
             duration(load.duration),
             load.per_second,

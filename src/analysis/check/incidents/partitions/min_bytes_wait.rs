@@ -43,12 +43,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     };
     let mut responses: BTreeMap<(u32, u32), Response<'_>> = BTreeMap::new();
     for (&(connection, partition), reading) in &offsets.readings {
-        if offsets
-            .fetchers
-            .get(&connection)
-            .filter(is_patient)
-            .is_some()
-        {
+        if offsets.fetchers.get(&connection).filter(is_patient).is_some() {
             for delivery in &reading.deliveries {
                 let response = responses.entry((connection, delivery.end.n)).or_default();
                 response.push((partition, delivery));
@@ -63,9 +58,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let Some((fetcher, latency)) = offsets.fetchers.get(&connection).zip(latency) else {
             continue;
         };
-        let held = clients
-            .entry((fetcher.client, fetcher.min_bytes))
-            .or_default();
+        let held = clients.entry((fetcher.client, fetcher.min_bytes)).or_default();
         let sizes = response.iter().map(|(_, delivery)| delivery.n_offsets());
         held.n_delivered = sizes.fold(held.n_delivered, i64::saturating_add);
         if let Some(delay) = delay(&mut ends, fetcher, &response, latency) {
@@ -86,10 +79,7 @@ fn delay(
 ) -> Option<i64> {
     let waits = response.iter().filter_map(|&(partition, delivery)| {
         let offset = delivery.start;
-        let first = Position {
-            offset,
-            ..delivery.end
-        };
+        let first = Position { offset, ..delivery.end };
         Some(ends.sample(fetcher, partition, first)?.delay.min(latency))
     });
     let max_wait = fetcher.max_wait_ms.saturating_mul(MILLISECOND);
@@ -108,10 +98,7 @@ impl Held {
     fn add(&mut self, fetcher: &Fetcher<'_>, response: &Response<'_>, delay: i64) {
         for &(partition, delivery) in response {
             let detail = format!("held for up to {}", duration(delay));
-            let (n, shown) = (
-                delivery.end.n,
-                Shown::Other(FieldRef::request(&["MinBytes"])),
-            );
+            let (n, shown) = (delivery.end.n, Shown::Other(FieldRef::request(&["MinBytes"])));
             match delay > self.longest {
                 true => self.evidence.name(n, partition, shown, detail),
                 false => self.evidence.add(n, partition, shown, detail),

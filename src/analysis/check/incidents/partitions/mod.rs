@@ -21,17 +21,11 @@ use super::{Detector, incident::Incident, traffic::Traffic};
 use crate::source::session::PartitionRules;
 
 /// No incident rests on what follows a gap or an error in a message.
-const RULES: PartitionRules = PartitionRules {
-    stops_at_damage: true,
-    has_bare_indexes: false,
-    counts_records: false,
-};
+const RULES: PartitionRules =
+    PartitionRules { stops_at_damage: true, has_bare_indexes: false, counts_records: false };
 
-pub(super) const DETECTORS: &[Detector] = &[
-    stale_leader::detect,
-    detect_in_offsets,
-    metadata_storm::detect,
-];
+pub(super) const DETECTORS: &[Detector] =
+    &[stale_leader::detect, detect_in_offsets, metadata_storm::detect];
 
 /// Runs the detectors that share the account of offsets.
 fn detect_in_offsets(traffic: &Traffic<'_>) -> Vec<Incident> {

@@ -23,16 +23,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let id = consumer.group()?;
         let group = offsets.groups.get(id).filter(|group| !group.has_commits)?;
         // A commit would be in the capture if the member's requests to its coordinator all are.
-        let is_whole = |&n: &u32| {
-            traffic
-                .index
-                .connection(n)
-                .is_some_and(|it| it.counts.a.lost == 0)
-        };
-        let watched = group
-            .members
-            .iter()
-            .filter(|(_, all)| all.iter().all(is_whole));
+        let is_whole =
+            |&n: &u32| traffic.index.connection(n).is_some_and(|it| it.counts.a.lost == 0);
+        let watched = group.members.iter().filter(|(_, all)| all.iter().all(is_whole));
         let watched = BTreeSet::from_iter(watched.map(|(client, _)| client));
         let is_watched = |pass: &Pass| {
             (offsets.fetchers.get(&pass.connection)).is_some_and(|it| watched.contains(&it.client))
@@ -75,18 +68,11 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         };
         let (skipped, rewound) = distances(jumps);
         let (min_duration, consequence) = match (skipped, rewound) {
-            (0, 0) => (
-                MIN_WITHOUT_RESTART,
-                "a restart would lose its position".to_owned(),
-            ),
-            (0, _) => (
-                MIN_WITH_RESTART,
-                format!("on resuming it went back {}", n_offsets(rewound)),
-            ),
-            _ => (
-                MIN_WITH_RESTART,
-                format!("on resuming it skipped {}", n_offsets(skipped)),
-            ),
+            (0, 0) => (MIN_WITHOUT_RESTART, "a restart would lose its position".to_owned()),
+            (0, _) => {
+                (MIN_WITH_RESTART, format!("on resuming it went back {}", n_offsets(rewound)))
+            }
+            _ => (MIN_WITH_RESTART, format!("on resuming it skipped {}", n_offsets(skipped))),
         };
         let (kind, subject) = (IncidentKind::NoCommits, consumer.to_string());
         (longest >= min_duration).then(|| Incident {

@@ -66,8 +66,7 @@ impl Topic {
             if !pass.rejections.is_empty() && (is_final || pass.rejected_for() >= MAX_FOLLOWER_LAG)
             {
                 (self.positions).extend(pass.rejections.iter().map(|&at| (partition, at)));
-                self.rejections
-                    .extend(pass.rejections.iter().map(|at| at.n));
+                self.rejections.extend(pass.rejections.iter().map(|at| at.n));
                 self.has_stopped |= next.is_none() && pass.answered.is_none();
             }
         }
@@ -86,10 +85,9 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
     let &(partition, first) = topic.positions.iter().min_by_key(|(_, at)| at.time)?;
     let mut evidence = Citations::default();
     let describe = |Position { n, offset, .. }| match topic.rejections.contains(&n) {
-        true => (
-            Shown::Own(FieldRef::error(OFFSET_OUT_OF_RANGE)),
-            "OFFSET_OUT_OF_RANGE".to_owned(),
-        ),
+        true => {
+            (Shown::Own(FieldRef::error(OFFSET_OUT_OF_RANGE)), "OFFSET_OUT_OF_RANGE".to_owned())
+        }
         false => (Shown::Position, format!("at offset {offset}")),
     };
     let (shown, detail) = describe(first);
@@ -98,20 +96,12 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         let (shown, detail) = describe(position);
         evidence.add(position.n, partition, shown, detail);
     }
-    for (partition, jump) in topic
-        .jumps
-        .iter()
-        .filter(|it| it.1.cause == JumpCause::OutOfRange)
-    {
+    for (partition, jump) in topic.jumps.iter().filter(|it| it.1.cause == JumpCause::OutOfRange) {
         evidence.add_jump(*partition, jump);
     }
     let subject = format!("topic {}", offsets.reader.topic(partition));
-    let mut incident = evidence.incident(
-        (traffic, offsets),
-        IncidentKind::OffsetOutOfRange,
-        subject,
-        None,
-    );
+    let mut incident =
+        evidence.incident((traffic, offsets), IncidentKind::OffsetOutOfRange, subject, None);
     incident.scope.groups = topic.groups;
     let (skipped, rewound) = distances(topic.jumps.iter().map(|(_, jump)| jump));
     let partitions = BTreeSet::from_iter(topic.positions.iter().map(|(at, _)| at));
@@ -127,10 +117,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         (0, 0) => "it resumed later".to_owned(),
         (_, 0) => format!("the reset skipped {}", n_offsets(skipped)),
         (0, _) => format!("the reset went back {}", n_offsets(rewound)),
-        _ => format!(
-            "resets skipped {} and went back {rewound}",
-            n_offsets(skipped)
-        ),
+        _ => format!("resets skipped {} and went back {rewound}", n_offsets(skipped)),
     };
     let exchanges = topic.positions.iter();
     let exchanges = exchanges.filter_map(|(_, at)| traffic.index.exchange(at.n as usize));
@@ -140,10 +127,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         0 => format!(
             "{who} had to resume outside the log, at {place}; {consequence} without an error code"
         ),
-        n => format!(
-            "{who} got OFFSET_OUT_OF_RANGE {} at {place}; {consequence}",
-            times(n)
-        ),
+        n => format!("{who} got OFFSET_OUT_OF_RANGE {} at {place}; {consequence}", times(n)),
     };
     let advice = match (skipped, rewound) {
         (0, 0) => {
@@ -161,9 +145,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
     };
     incident.advice = format!(
         "{advice}; a reset to the earliest offset{} skips the fewest records, but can repeat some",
-        traffic
-            .library_of(&incident)
-            .mention(" with ", Setting::ResetToEarliest),
+        traffic.library_of(&incident).mention(" with ", Setting::ResetToEarliest),
     );
     incident.records = RecordHarm::of_jumps(skipped, rewound);
     // Without an error code, a commit that was not captured could explain it.

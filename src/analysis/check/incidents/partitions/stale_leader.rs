@@ -75,10 +75,7 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
     for exchange in apis.flat_map(|api| traffic.of_api(api)) {
         let errors = traffic.index.errors(&exchange);
         if !errors.iter().any(|code| REJECTIONS.contains(code))
-            || reader
-                .read(&exchange, Direction::Request)
-                .replica_id
-                .is_some()
+            || reader.read(&exchange, Direction::Request).replica_id.is_some()
         {
             continue;
         }
@@ -127,13 +124,7 @@ impl Notice {
         (leader, epoch): (Option<i64>, Option<i64>),
         is_hint: bool,
     ) -> Option<Notice> {
-        Some(Notice {
-            n: exchange.n,
-            time: exchange.response?.last_time,
-            leader,
-            epoch,
-            is_hint,
-        })
+        Some(Notice { n: exchange.n, time: exchange.response?.last_time, leader, epoch, is_hint })
     }
 }
 
@@ -144,36 +135,21 @@ fn episodes(
 ) -> Vec<Episode> {
     let changes = changes(history.notices);
     let topology = &traffic.history.topology;
-    history
-        .rejected
-        .sort_by_key(|seen| (seen.connection, seen.time()));
+    history.rejected.sort_by_key(|seen| (seen.connection, seen.time()));
     let mut episodes = Vec::new();
-    for rejected in history
-        .rejected
-        .chunk_by(|a, b| a.connection == b.connection)
-    {
-        let first = rejected
-            .first()
-            .and_then(|seen| seen.request.zip(seen.response));
+    for rejected in history.rejected.chunk_by(|a, b| a.connection == b.connection) {
+        let first = rejected.first().and_then(|seen| seen.request.zip(seen.response));
         let Some((request, response)) = first else {
             continue;
         };
-        let (addr, port) = (
-            canonical(request.destination.addr),
-            request.destination.port,
-        );
+        let (addr, port) = (canonical(request.destination.addr), request.destination.port);
         let server = Endpoint { addr, port };
         // The client cannot choose among brokers that share an address.
         if topology.shared_listeners(server).is_some() {
             continue;
         }
-        let listeners = topology
-            .first_listing(server)
-            .map(|view| view.listeners_at(server));
-        let listener = listeners
-            .into_iter()
-            .flatten()
-            .find(|at| at.address.is_some());
+        let listeners = topology.first_listing(server).map(|view| view.listeners_at(server));
+        let listener = listeners.into_iter().flatten().find(|at| at.address.is_some());
         let node = listener.map(|listener| listener.node.id);
         let mut stale: BTreeMap<usize, (Notice, Vec<Exchange>)> = BTreeMap::new();
         for exchange in rejected {
@@ -252,9 +228,7 @@ fn incident(
     let partitions: BTreeSet<_> = episodes.iter().map(|episode| &episode.partition).collect();
     let mut scope =
         traffic.scope_without_topics(episodes.iter().flat_map(|episode| &episode.stale));
-    let topics = partitions
-        .iter()
-        .map(|partition| partition.topic.name.to_string());
+    let topics = partitions.iter().map(|partition| partition.topic.name.to_string());
     scope.topics = topics.collect();
     let summary = format!(
         "sent {} for {} to the former leader at {}, up to {} after {} named the new one (exchange \
@@ -263,11 +237,7 @@ fn incident(
         list(&partitions),
         list(&scope.brokers),
         duration(longest),
-        if first.notice.is_hint {
-            "a leader hint"
-        } else {
-            "Metadata"
-        },
+        if first.notice.is_hint { "a leader hint" } else { "Metadata" },
         first.notice.n,
     );
     let rejected = episodes.iter().flat_map(|episode| &episode.rejected);

@@ -121,10 +121,7 @@ fn incident(
         duration(period),
     );
     if stalls.len() > 1 {
-        summary += &format!(
-            " (likewise on {})",
-            counted(stalls.len() - 1, "other partition")
-        );
+        summary += &format!(" (likewise on {})", counted(stalls.len() - 1, "other partition"));
     }
     let mut figures = vec![
         ("partitions", stalls.len() as i64),
@@ -133,14 +130,7 @@ fn incident(
         ("attempts", passes.len() as i64),
         ("duration_ms", period / MILLISECOND),
     ];
-    if let Some(Suspect {
-        offset,
-        n,
-        field,
-        description,
-        ..
-    }) = &suspect
-    {
+    if let Some(Suspect { offset, n, field, description, .. }) = &suspect {
         let detail = format!("the record at offset {offset} {description}");
         evidence.name(*n, partition, Shown::Own(field.clone()), detail);
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
@@ -180,16 +170,9 @@ fn suspect(
     let (first, last) = (deliveries.next()?, deliveries.next_back()?);
     let range = passes.first()?.start.offset..first.offset;
     let mut reader = PartitionReader::new(traffic.session, super::RULES);
-    reader.read(
-        &traffic.index.exchange(last.n as usize)?,
-        Direction::Response,
-    );
+    reader.read(&traffic.index.exchange(last.n as usize)?, Direction::Response);
     let label = offsets.reader.label(partition);
-    let row = reader
-        .body
-        .rows
-        .iter()
-        .find(|row| reader.label(row.partition) == label);
+    let row = reader.body.rows.iter().find(|row| reader.label(row.partition) == label);
     let headers = batches(row.map_or(&[][..], |row| reader.records(row))).map(|(batch, _)| batch);
     let compressed =
         headers.filter(|it| it.last_offset >= range.start && it.base_offset < Some(range.end));
@@ -207,9 +190,7 @@ fn suspect(
         if partition_of(&offsets.reader, record) == Some(partition) {
             let (count, example) = formats.entry(Format::of(record.value)).or_default();
             *count += 1;
-            if let Some(offset) = record
-                .offset
-                .filter(|at| example.is_none() && range.contains(at))
+            if let Some(offset) = record.offset.filter(|at| example.is_none() && range.contains(at))
             {
                 *example = Some((offset, record.ordinal, describe(record.key, record.value)));
             }
@@ -221,34 +202,20 @@ fn suspect(
     let examples = examples.filter_map(|(count, it)| Some((count * 2 > total || !has_usual, it?)));
     let record = |ordinal| FieldRef::response(&[]).in_record(ordinal);
     let (suspicion, offset, field, description) = match (examples.min(), compressed) {
-        (Some((false, (offset, ordinal, text))), _) => (
-            Suspicion::Unusual,
-            offset,
-            record(ordinal),
-            format!("differs from most: it {text}"),
-        ),
+        (Some((false, (offset, ordinal, text))), _) => {
+            (Suspicion::Unusual, offset, record(ordinal), format!("differs from most: it {text}"))
+        }
         (_, Some((base, offset, codec))) => {
             let attributes = FieldRef::response(&["attributes"]).in_batch();
             let field = attributes.beside_int(&["base_offset", "offset"], base);
-            (
-                Suspicion::Compressed,
-                offset,
-                field,
-                format!("is the first in a {codec} batch"),
-            )
+            (Suspicion::Compressed, offset, field, format!("is the first in a {codec} batch"))
         }
         (Some((true, (offset, ordinal, text))), None) => {
             (Suspicion::First, offset, record(ordinal), text)
         }
         (None, None) => return None,
     };
-    Some(Suspect {
-        suspicion,
-        offset,
-        n: last.n,
-        field,
-        description,
-    })
+    Some(Suspect { suspicion, offset, n: last.n, field, description })
 }
 
 /// The formats of values that one deserialiser would not all accept.
@@ -281,8 +248,5 @@ fn describe(key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     };
     let format = guess(value).filter(|_| !is_mask(value));
     let format = format.map_or(String::new(), |it| format!(" that looks like {it}"));
-    format!(
-        "has {key}a value of {}{format}",
-        counted(value.len(), "byte")
-    )
+    format!("has {key}a value of {}{format}", counted(value.len(), "byte"))
 }

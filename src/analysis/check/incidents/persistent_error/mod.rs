@@ -34,11 +34,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         for (run, verdict) in runs::lasting(traffic, api) {
             by_code.entry(run.code.0).or_default().push((run, verdict));
         }
-        incidents.extend(
-            by_code
-                .values()
-                .filter_map(|runs| incident(traffic, api, runs)),
-        );
+        incidents.extend(by_code.values().filter_map(|runs| incident(traffic, api, runs)));
     }
     incidents
 }
@@ -82,9 +78,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
             ("failed_requests", failed.len() as i64),
             ("duration_ms", span / MILLISECOND),
         ],
-        absences: gave_up
-            .filter_map(|(run, _)| no_retry(traffic, run))
-            .collect(),
+        absences: gave_up.filter_map(|(run, _)| no_retry(traffic, run)).collect(),
         ..Incident::new(
             IncidentKind::PersistentError,
             format!("{api} {code}"),

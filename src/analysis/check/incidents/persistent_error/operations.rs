@@ -42,9 +42,7 @@ pub(super) fn describe(api: ApiKey, request: &Fields) -> String {
 /// The first group that a request is about.
 pub(super) fn group(api: ApiKey, request: &Fields) -> Option<&str> {
     if api == ApiKey::FIND_COORDINATOR {
-        let key = request
-            .text("Key")
-            .or(request.texts("CoordinatorKeys").next());
+        let key = request.text("Key").or(request.texts("CoordinatorKeys").next());
         return key.filter(|_| request.int("KeyType").unwrap_or(GROUP_KEY) == GROUP_KEY);
     }
     let row = request.rows("Groups").next().unwrap_or(request);
@@ -109,10 +107,7 @@ pub(super) fn is_fatal(api: ApiKey, code: i16) -> bool {
 
 /// Whether a code sends the client to another broker.
 pub(super) fn is_redirect(code: i16) -> bool {
-    matches!(
-        code,
-        NOT_LEADER_OR_FOLLOWER | FENCED_LEADER_EPOCH | NOT_COORDINATOR | NOT_CONTROLLER
-    )
+    matches!(code, NOT_LEADER_OR_FOLLOWER | FENCED_LEADER_EPOCH | NOT_COORDINATOR | NOT_CONTROLLER)
 }
 
 /// The older API that clients try when a broker refuses this one.

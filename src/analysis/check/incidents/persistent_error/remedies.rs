@@ -60,11 +60,9 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) ->
     let topology = &traffic.history.topology;
     let cluster = topology.cluster_of(failed);
     let (topic, settings, api) = match group(ApiKey::FIND_COORDINATOR, request) {
-        Some(_) => (
-            "__consumer_offsets",
-            "offsets.topic.replication.factor",
-            ApiKey::OFFSET_COMMIT,
-        ),
+        Some(_) => {
+            ("__consumer_offsets", "offsets.topic.replication.factor", ApiKey::OFFSET_COMMIT)
+        }
         None => (
             "__transaction_state",
             "transaction.state.log.replication.factor and transaction.state.log.min.isr",
@@ -89,11 +87,7 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) ->
         _ => Remedy {
             reason: format!(
                 "Metadata lists up to {brokers}, but its partition of {topic} {}",
-                if is_written {
-                    "has no leader"
-                } else {
-                    "is missing or has no leader"
-                },
+                if is_written { "has no leader" } else { "is missing or has no leader" },
             ),
             advice: format!(
                 "describe {topic}, and start the brokers that hold its offline partitions"
@@ -109,19 +103,11 @@ fn session_timeout(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -
     let ms = request.int("SessionTimeoutMs")?;
     let time = |ms: i64| duration(ms.saturating_mul(MILLISECOND));
     let library = traffic.library([failed.connection]);
-    let setting = library
-        .name(Setting::SessionTimeout)
-        .unwrap_or("the session timeout");
-    let (min, max) = (
-        "group.min.session.timeout.ms",
-        "group.max.session.timeout.ms",
-    );
+    let setting = library.name(Setting::SessionTimeout).unwrap_or("the session timeout");
+    let (min, max) = ("group.min.session.timeout.ms", "group.max.session.timeout.ms");
     let (relation, advice) = match ms {
         ..MIN_SESSION_TIMEOUT_MS => (
-            format!(
-                "below the broker's {min} ({} by default)",
-                time(MIN_SESSION_TIMEOUT_MS)
-            ),
+            format!("below the broker's {min} ({} by default)", time(MIN_SESSION_TIMEOUT_MS)),
             format!("raise {setting} to at least the broker's {min}"),
         ),
         MIN_SESSION_TIMEOUT_MS..=MAX_SESSION_TIMEOUT_MS => (
@@ -129,10 +115,7 @@ fn session_timeout(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -
             format!("set {setting} between the broker's {min} and {max}"),
         ),
         _ => (
-            format!(
-                "above the broker's {max} ({} by default)",
-                time(MAX_SESSION_TIMEOUT_MS)
-            ),
+            format!("above the broker's {max} ({} by default)", time(MAX_SESSION_TIMEOUT_MS)),
             format!("lower {setting} to at most the broker's {max}"),
         ),
     };
@@ -141,9 +124,7 @@ fn session_timeout(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -
 }
 
 fn shared_instance_id(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -> Remedy {
-    let id = request
-        .text("GroupInstanceId")
-        .or(request.text("InstanceId"));
+    let id = request.text("GroupInstanceId").or(request.text("InstanceId"));
     let library = traffic.library([failed.connection]);
     Remedy {
         reason: format!(
@@ -152,9 +133,7 @@ fn shared_instance_id(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields
         ),
         advice: format!(
             "give each process its own {}, and close a consumer before its successor starts",
-            library
-                .name(Setting::InstanceId)
-                .unwrap_or("group instance id"),
+            library.name(Setting::InstanceId).unwrap_or("group instance id"),
         ),
     }
 }

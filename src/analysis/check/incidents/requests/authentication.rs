@@ -21,9 +21,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Only the last step on a connection gives the result: SCRAM accepts the first one from anyone.
     let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
     let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
-    for step in traffic
-        .of_api(ApiKey::SASL_HANDSHAKE)
-        .chain(traffic.of_api(ApiKey::SASL_AUTHENTICATE))
+    for step in
+        traffic.of_api(ApiKey::SASL_HANDSHAKE).chain(traffic.of_api(ApiKey::SASL_AUTHENTICATE))
     {
         handshakes.entry(step.connection).or_insert(step);
         let last = last_steps.entry(step.connection).or_insert(step);
@@ -39,26 +38,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
     last_steps.sort_by_key(|step| (step.time(), step.n));
     let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
-    let is_failure = |code| {
-        matches!(
-            code,
-            SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM
-        )
-    };
+    let is_failure = |code| matches!(code, SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM);
     let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
-    for streak in streaks(traffic, last_steps, is_failure)
-        .into_iter()
-        .chain(rejected_tokens)
-    {
+    for streak in streaks(traffic, last_steps, is_failure).into_iter().chain(rejected_tokens) {
         let code = streak.failures.last().map_or(0, |last| last.code);
-        by_client
-            .entry((clients([streak.client]), code))
-            .or_default()
-            .push(streak);
+        by_client.entry((clients([streak.client]), code)).or_default().push(streak);
     }
-    let failing = by_client
-        .into_iter()
-        .filter(|((_, code), streaks)| is_reported(*code, streaks));
+    let failing = by_client.into_iter().filter(|((_, code), streaks)| is_reported(*code, streaks));
     failing
         .map(|((client, code), streaks)| report(traffic, &handshakes, client, code, &streaks))
         .collect()
@@ -70,16 +56,10 @@ fn take_rejected_tokens<'a>(
     traffic: &Traffic<'a>,
     last_steps: &mut Vec<Exchange>,
 ) -> Vec<Streak<'a>> {
-    if !last_steps
-        .iter()
-        .any(|step| step.api_key() == ApiKey::SASL_HANDSHAKE)
-    {
+    if !last_steps.iter().any(|step| step.api_key() == ApiKey::SASL_HANDSHAKE) {
         return Vec::new();
     }
-    let tokens = traffic
-        .index
-        .exchanges()
-        .filter(|exchange| exchange.kind == Kind::SaslToken);
+    let tokens = traffic.index.exchanges().filter(|exchange| exchange.kind == Kind::SaslToken);
     let rejected = tokens.filter(|token| {
         let connection = traffic.index.connection(token.connection);
         token.status == Status::Unanswered
@@ -95,19 +75,11 @@ fn take_rejected_tokens<'a>(
     let last_logins: HashMap<_, Exchange> =
         logins.map(|step| (traffic.client(step), *step)).collect();
     let streaks = handshakes.iter().filter_map(|handshake| {
-        let (client, token) = (
-            traffic.client(handshake),
-            rejected.get(&handshake.connection)?,
-        );
-        let recovery = last_logins
-            .get(&client)
-            .filter(|login| login.time() > token.time());
+        let (client, token) = (traffic.client(handshake), rejected.get(&handshake.connection)?);
+        let recovery = last_logins.get(&client).filter(|login| login.time() > token.time());
         Some(Streak {
             client,
-            target: Target {
-                name: String::new(),
-                partition: None,
-            },
+            target: Target { name: String::new(), partition: None },
             failures: vec![Failure {
                 n: token.n,
                 code: SASL_AUTHENTICATION_FAILED,
@@ -128,9 +100,7 @@ fn is_reported(code: i16, streaks: &[Streak<'_>]) -> bool {
     let failures = streaks.iter().flat_map(|streak| &streak.failures);
     let mut failures: Vec<Failure> = failures.copied().collect();
     failures.sort_by_key(|failure| failure.sent);
-    streaks
-        .iter()
-        .any(|streak| streak.recovery.is_none() || streak.persists())
+    streaks.iter().any(|streak| streak.recovery.is_none() || streak.persists())
         || code == SASL_AUTHENTICATION_FAILED && persist(&failures, false)
 }
 
@@ -150,10 +120,7 @@ fn report(
         .collect();
     let handshake = connections.iter().find_map(|n| handshakes.get(n));
     let request = handshake.and_then(|handshake| traffic.request(handshake));
-    let mechanism = match request
-        .as_ref()
-        .and_then(|request| request.text("Mechanism"))
-    {
+    let mechanism = match request.as_ref().and_then(|request| request.text("Mechanism")) {
         Some(mechanism) => format!("SASL {mechanism}"),
         None => "SASL".to_owned(),
     };
@@ -162,11 +129,7 @@ fn report(
     let library = traffic.library_of(&incident);
     if code == UNSUPPORTED_SASL_MECHANISM {
         let response = handshake.and_then(|handshake| traffic.response(handshake));
-        let enabled = list(
-            response
-                .iter()
-                .flat_map(|response| response.texts("Mechanisms")),
-        );
+        let enabled = list(response.iter().flat_map(|response| response.texts("Mechanisms")));
         incident.summary = format!("{brokers} rejected the mechanism {mechanism} {attempts}");
         if !enabled.is_empty() {
             incident.summary += &format!("; the listener offers {enabled}");
@@ -194,9 +157,6 @@ fn report(
             library.mention(" in ", credentials),
         );
     }
-    incident.figures = vec![
-        ("error_code", code.into()),
-        ("failed_requests", n_failed as i64),
-    ];
+    incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
     incident
 }

@@ -38,17 +38,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
             if streak.recovery.is_none() || streak.persists() {
                 let code = streak.failures.last().map_or(NONE, |last| last.code);
-                by_client
-                    .entry((clients([streak.client]), code))
-                    .or_default()
-                    .push(streak);
+                by_client.entry((clients([streak.client]), code)).or_default().push(streak);
             }
         }
     }
     let denied = by_client.into_iter();
-    denied
-        .map(|((client, code), streaks)| report(traffic, client, code, &streaks))
-        .collect()
+    denied.map(|((client, code), streaks)| report(traffic, client, code, &streaks)).collect()
 }
 
 /// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.
@@ -63,11 +58,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
     let mut names = BTreeSet::new();
     let mut decoded = BTreeSet::new();
     for streak in streaks {
-        let Some(exchange) = streak
-            .failures
-            .last()
-            .and_then(|last| last.exchange(traffic))
-        else {
+        let Some(exchange) = streak.failures.last().and_then(|last| last.exchange(traffic)) else {
             continue;
         };
         apis.insert(api_name(&exchange));
@@ -117,9 +108,6 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
         "grant the client's principal an ACL for these operations on {resource} \
          (kafka-acls.sh --add), or check that it logs in as the intended user"
     );
-    incident.figures = vec![
-        ("error_code", code.into()),
-        ("failed_requests", n_failed as i64),
-    ];
+    incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
     incident
 }

@@ -36,11 +36,7 @@ impl Layout {
         name: &'static str,
         partitions: Option<(&'static str, &'static str)>,
     ) -> Layout {
-        Layout {
-            topics,
-            name,
-            partitions,
-        }
+        Layout { topics, name, partitions }
     }
 
     /// The layout of a Produce or Fetch request.
@@ -83,10 +79,7 @@ impl Layout {
                 (None, Some(id)) => cluster.topic_or_id(id),
                 (None, None) => continue,
             };
-            let target = |partition| Target {
-                name: name.clone(),
-                partition,
-            };
+            let target = |partition| Target { name: name.clone(), partition };
             match self.partitions {
                 Some((array, index)) => {
                     rows.extend(topic.rows(array).map(|row| (target(row.int(index)), row)));
@@ -111,9 +104,8 @@ pub(super) fn outcomes(
     };
     let message = |fields: &Fields| {
         // The message of a rejected record is more specific than that of its batch.
-        let of_record = fields
-            .rows("RecordErrors")
-            .find_map(|row| row.text("BatchIndexErrorMessage"));
+        let of_record =
+            fields.rows("RecordErrors").find_map(|row| row.text("BatchIndexErrorMessage"));
         let message = of_record.or(fields.text("ErrorMessage"));
         message.filter(|text| !text.is_empty()).map(str::to_owned)
     };
@@ -122,10 +114,7 @@ pub(super) fn outcomes(
         let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
         return vec![Outcome {
             target: Target {
-                name: traffic
-                    .request(exchange)
-                    .and_then(owner)
-                    .unwrap_or_default(),
+                name: traffic.request(exchange).and_then(owner).unwrap_or_default(),
                 partition: None,
             },
             code,
@@ -145,12 +134,7 @@ pub(super) fn outcomes(
 
 /// The group or transactional id that a request names.
 fn owner(request: Fields) -> Option<String> {
-    let names = [
-        "GroupId",
-        "TransactionalId",
-        "V3AndBelowTransactionalId",
-        "Key",
-    ];
+    let names = ["GroupId", "TransactionalId", "V3AndBelowTransactionalId", "Key"];
     let arrays = ["CoordinatorKeys", "GroupIds", "Groups", "GroupsNames"];
     let name = (names.iter().find_map(|name| request.text(name)))
         .or_else(|| arrays.iter().find_map(|name| request.texts(name).next()))

@@ -18,11 +18,8 @@ use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Errors that producers can recover from although Kafka does not class them all as retriable.
-const RECOVERABLE: [i16; 3] = [
-    OUT_OF_ORDER_SEQUENCE_NUMBER,
-    UNKNOWN_PRODUCER_ID,
-    CONCURRENT_TRANSACTIONS,
-];
+const RECOVERABLE: [i16; 3] =
+    [OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID, CONCURRENT_TRANSACTIONS];
 
 /// The sequence errors of a streak that are examined: two rounds of the five batches that can be in
 /// flight. Longer streaks are judged by their duration.
@@ -39,17 +36,12 @@ enum Verdict {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // A duplicate has been written before.
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
-    let mut producers = Producers {
-        traffic,
-        requests: RecentRequests::default(),
-    };
+    let mut producers = Producers { traffic, requests: RecentRequests::default() };
     let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
     for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
         // The retry that succeeds goes to another broker, which the capture may lack.
-        let is_restart = |it: &Failure| {
-            it.exchange(traffic)
-                .is_some_and(|it| traffic.endings.is_restart(&it))
-        };
+        let is_restart =
+            |it: &Failure| it.exchange(traffic).is_some_and(|it| traffic.endings.is_restart(&it));
         if let Some((code, verdict)) = judge(&mut producers, &streak)
             && !streak.failures.iter().all(is_restart)
         {
@@ -59,9 +51,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let causes = by_code.into_iter();
-    causes
-        .map(|(code, (verdict, streaks))| report(traffic, code, verdict, streaks))
-        .collect()
+    causes.map(|(code, (verdict, streaks))| report(traffic, code, verdict, streaks)).collect()
 }
 
 /// The error to report a streak under; `None` if the producer got over it.
@@ -100,11 +90,9 @@ impl Producers<'_, '_> {
     /// producer does; librdkafka fails them.
     fn will_split(&mut self, target: &Target, failure: &Failure) -> bool {
         failure.exchange(self.traffic).is_some_and(|exchange| {
-            matches!(
-                self.traffic.library([exchange.connection]),
-                Library::Java | Library::Unknown
-            ) && (self.batch_field(exchange.n, target, "records_count"))
-                .map_or(exchange.records != 1, |n_records| n_records > 1)
+            matches!(self.traffic.library([exchange.connection]), Library::Java | Library::Unknown)
+                && (self.batch_field(exchange.n, target, "records_count"))
+                    .map_or(exchange.records != 1, |n_records| n_records > 1)
         })
     }
 
@@ -125,10 +113,7 @@ impl Producers<'_, '_> {
         };
         let request = self.requests.get(traffic, rejected.n);
         let is_transactional = request.is_some_and(|request| {
-            request
-                .fields
-                .text("TransactionalId")
-                .is_some_and(|id| !id.is_empty())
+            request.fields.text("TransactionalId").is_some_and(|id| !id.is_empty())
         });
         let mut resumes_with_same = |name| {
             streak.recovery.is_some_and(|recovery| {
@@ -173,9 +158,7 @@ fn report(
     let mut other_errors = Vec::new();
     let lasted = longest(&streaks);
     for streak in &mut streaks {
-        let others = streak
-            .failures
-            .extract_if(.., |failure| failure.code != code);
+        let others = streak.failures.extract_if(.., |failure| failure.code != code);
         other_errors.extend(others.map(|failure| failure.n));
     }
     let topics = || streaks.iter().map(|streak| streak.target.name.as_str());
@@ -183,18 +166,13 @@ fn report(
     let mut incident = incident(traffic, IncidentKind::ProduceFailures, subject, &streaks);
     incident.scope.topics = topics().map(str::to_owned).collect();
     incident.explained_exchanges = other_errors;
-    let (n_failed, n_requests) = (
-        incident.evidence.len(),
-        traffic.of_api(ApiKey::PRODUCE).count(),
-    );
+    let (n_failed, n_requests) = (incident.evidence.len(), traffic.of_api(ApiKey::PRODUCE).count());
     let consequence = match verdict {
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
     };
     let library = traffic.library_of(&incident);
-    let diagnosis = streaks
-        .first()
-        .and_then(|streak| diagnose(traffic, streak, library));
+    let diagnosis = streaks.first().and_then(|streak| diagnose(traffic, streak, library));
     let (cause, remedy) = match diagnosis {
         Some(Diagnosis { cause, remedy }) => (format!("; {cause}"), remedy),
         None => (String::new(), None),

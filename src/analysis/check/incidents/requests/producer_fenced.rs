@@ -67,45 +67,28 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     add_starts_and_recoveries(traffic, &mut histories);
     let ids = histories.into_iter();
-    ids.filter_map(|(id, history)| report(traffic, id, history))
-        .collect()
+    ids.filter_map(|(id, history)| report(traffic, id, history)).collect()
 }
 
 fn rejections(traffic: &Traffic<'_>) -> BTreeMap<String, History> {
     let mut histories: BTreeMap<String, History> = BTreeMap::new();
-    for exchange in TRANSACTIONAL_APIS
-        .into_iter()
-        .flat_map(|api| traffic.of_api(api))
-    {
+    for exchange in TRANSACTIONAL_APIS.into_iter().flat_map(|api| traffic.of_api(api)) {
         let mut codes = traffic.index.errors(&exchange).iter().copied();
         let code = codes.find(|&code| matches!(code, INVALID_PRODUCER_EPOCH | PRODUCER_FENCED));
         let Some((code, request)) = code.and_then(|code| Some((code, traffic.request(&exchange)?)))
         else {
             continue;
         };
-        for id in request
-            .rows("Transactions")
-            .filter_map(|row| row.text("TransactionalId"))
-        {
-            histories
-                .entry(id.to_owned())
-                .or_default()
-                .verifications
-                .push(exchange.n);
+        for id in request.rows("Transactions").filter_map(|row| row.text("TransactionalId")) {
+            histories.entry(id.to_owned()).or_default().verifications.push(exchange.n);
         }
-        let id = request
-            .text("TransactionalId")
-            .or(request.text("V3AndBelowTransactionalId"));
+        let id = request.text("TransactionalId").or(request.text("V3AndBelowTransactionalId"));
         if let Some(id) = id.filter(|id| !id.is_empty()) {
-            histories
-                .entry(id.to_owned())
-                .or_default()
-                .rejections
-                .push(Rejection {
-                    exchange,
-                    code,
-                    producer: producer(&request),
-                });
+            histories.entry(id.to_owned()).or_default().rejections.push(Rejection {
+                exchange,
+                code,
+                producer: producer(&request),
+            });
         }
     }
     histories
@@ -115,11 +98,7 @@ fn rejections(traffic: &Traffic<'_>) -> BTreeMap<String, History> {
 fn producer(message: &Fields) -> Option<Producer> {
     let read = |fields: &Fields, id: &str, epoch: &str| fields.int(id).zip(fields.int(epoch));
     let of_batch = || {
-        let partition = message
-            .rows("TopicData")
-            .next()?
-            .rows("PartitionData")
-            .next()?;
+        let partition = message.rows("TopicData").next()?.rows("PartitionData").next()?;
         let batch = partition.inner("Records")?.inner("RecordBatch")?;
         read(batch, "producer_id", "producer_epoch")
     };
@@ -131,25 +110,19 @@ fn producer(message: &Fields) -> Option<Producer> {
 
 fn add_starts_and_recoveries(traffic: &Traffic<'_>, histories: &mut BTreeMap<String, History>) {
     let mut first_attempts: HashMap<u32, i64> = HashMap::new();
-    for exchange in traffic
-        .of_api(ApiKey::INIT_PRODUCER_ID)
-        .chain(traffic.of_api(ApiKey::END_TXN))
+    for exchange in traffic.of_api(ApiKey::INIT_PRODUCER_ID).chain(traffic.of_api(ApiKey::END_TXN))
     {
         let Some(request) = exchange.response.and_then(|_| traffic.request(&exchange)) else {
             continue;
         };
-        let Some(history) = request
-            .text("TransactionalId")
-            .and_then(|id| histories.get_mut(id))
+        let Some(history) = request.text("TransactionalId").and_then(|id| histories.get_mut(id))
         else {
             continue;
         };
         match (producer(&request), traffic.index.errors(&exchange)) {
             (Some(producer), []) => _ = history.recoveries.insert(producer, exchange.time()),
             (None, [CONCURRENT_TRANSACTIONS]) => {
-                first_attempts
-                    .entry(exchange.connection)
-                    .or_insert(exchange.time());
+                first_attempts.entry(exchange.connection).or_insert(exchange.time());
             }
             (None, []) => {
                 let since = first_attempts.remove(&exchange.connection);
@@ -179,32 +152,21 @@ impl History {
 
     /// Whether the rejection ends the producer. One in a Produce response only ends the transaction.
     fn is_fatal(&self, rejection: &Rejection) -> bool {
-        let recovered = rejection
-            .producer
-            .and_then(|producer| self.recoveries.get(&producer));
+        let recovered = rejection.producer.and_then(|producer| self.recoveries.get(&producer));
         (rejection.code == PRODUCER_FENCED || rejection.exchange.api_key() != ApiKey::PRODUCE)
             && recovered.is_none_or(|&time| time < rejection.exchange.time())
     }
 }
 
 fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Incident> {
-    let rivals = history
-        .rejections
-        .iter()
-        .filter_map(|rejection| history.rival(rejection));
+    let rivals = history.rejections.iter().filter_map(|rejection| history.rival(rejection));
     let rivals: BTreeMap<u32, &Start> = rivals.map(|start| (start.exchange.n, start)).collect();
-    if rivals.is_empty()
-        && !history
-            .rejections
-            .iter()
-            .any(|rejection| history.is_fatal(rejection))
+    if rivals.is_empty() && !history.rejections.iter().any(|rejection| history.is_fatal(rejection))
     {
         return None;
     }
     let rejected = history.rejections.iter().map(|rejection| {
-        let epoch = rejection
-            .producer
-            .map(|(_, epoch)| format!(" at epoch {epoch}"));
+        let epoch = rejection.producer.map(|(_, epoch)| format!(" at epoch {epoch}"));
         let detail = format!("{}{}", ErrorCode(rejection.code), epoch.unwrap_or_default());
         (&rejection.exchange, FieldRef::error(rejection.code), detail)
     });
@@ -218,15 +180,10 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
     let (exchanges, evidence): (Vec<&Exchange>, Vec<Evidence>) = (rejected.chain(started))
         .map(|(exchange, field, detail)| (exchange, Evidence::field(exchange, field, detail)))
         .unzip();
-    let victims = history
-        .rejections
-        .iter()
-        .map(|rejection| traffic.client(&rejection.exchange));
+    let victims = history.rejections.iter().map(|rejection| traffic.client(&rejection.exchange));
     let victims: BTreeSet<_> = victims.collect();
-    let takers: BTreeSet<_> = rivals
-        .values()
-        .map(|start| traffic.client(&start.exchange))
-        .collect();
+    let takers: BTreeSet<_> =
+        rivals.values().map(|start| traffic.client(&start.exchange)).collect();
     let (victims, takers) = (clients(victims), clients(takers));
     let failed = format!("{} failed", counted(history.rejections.len(), "request"));
     let (summary, advice) = match rivals.len() {

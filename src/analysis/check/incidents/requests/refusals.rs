@@ -39,12 +39,8 @@ pub(super) fn diagnose(
 ) -> Option<Diagnosis> {
     let failure = streak.failures.last()?;
     let exchange = failure.exchange(traffic)?;
-    let refusal = Refusal {
-        traffic,
-        request: traffic.request(&exchange)?,
-        exchange,
-        target: &streak.target,
-    };
+    let refusal =
+        Refusal { traffic, request: traffic.request(&exchange)?, exchange, target: &streak.target };
     match failure.code {
         MESSAGE_TOO_LARGE => refusal.size(),
         NOT_ENOUGH_REPLICAS | NOT_ENOUGH_REPLICAS_AFTER_APPEND => refusal.replicas(),
@@ -76,20 +72,14 @@ impl Refusal<'_, '_> {
 
     fn replicas(&self) -> Option<Diagnosis> {
         // In a transaction, these codes also stand for errors of the coordinator (KIP-890).
-        self.request
-            .text("TransactionalId")
-            .is_none()
-            .then_some(())?;
+        self.request.text("TransactionalId").is_none().then_some(())?;
         let (topology, time) = (&self.traffic.history.topology, self.exchange.time());
         let partition = TopicPartition {
             topic: topology.topic(topology.cluster_of(&self.exchange), &self.target.name, time),
             index: self.target.partition?.try_into().ok()?,
         };
         let row = &topology.state_at(&partition, time)?.row;
-        let (n_replicas, minimum) = (
-            row.replicas.len(),
-            self.limit(TopicLimit::MinInsyncReplicas),
-        );
+        let (n_replicas, minimum) = (row.replicas.len(), self.limit(TopicLimit::MinInsyncReplicas));
         let missing = Vec::from_iter(row.replicas.iter().filter(|id| !row.isr.contains(id)));
         let remedy = match minimum {
             Some(minimum) if minimum > n_replicas as i64 => {
@@ -98,14 +88,9 @@ impl Refusal<'_, '_> {
             // Metadata may predate the failure of a follower, but a lone replica has none.
             _ if n_replicas == 1 => "add replicas, or lower min.insync.replicas to 1".to_owned(),
             _ if missing.is_empty() => return None,
-            _ => format!(
-                "bring the replicas on broker {} back in sync",
-                list(missing)
-            ),
+            _ => format!("bring the replicas on broker {} back in sync", list(missing)),
         };
-        let needed = minimum.map_or(String::new(), |n| {
-            format!(", and min.insync.replicas is {n}")
-        });
+        let needed = minimum.map_or(String::new(), |n| format!(", and min.insync.replicas is {n}"));
         Some(Diagnosis {
             cause: format!(
                 "{partition} had {} of {} in sync{needed}",
@@ -135,11 +120,7 @@ impl Refusal<'_, '_> {
 
     fn timestamp(&self) -> Option<Diagnosis> {
         let (timestamp, now) = (self.batch_field("max_timestamp")?, self.exchange.time());
-        let units = [
-            ("nanoseconds", 1),
-            ("microseconds", 1_000),
-            ("seconds", SECOND),
-        ];
+        let units = [("nanoseconds", 1), ("microseconds", 1_000), ("seconds", SECOND)];
         let is_now = |nanos: i64| (now / 2..now.saturating_mul(2)).contains(&nanos);
         let mut units = units.into_iter();
         let (unit, _) =
@@ -157,14 +138,10 @@ impl Refusal<'_, '_> {
     fn missing_key(&self, message: &str) -> Option<Diagnosis> {
         message.contains("without key").then_some(())?;
         let (traffic, mut n_records, mut n_keyless) = (self.traffic, 0, 0);
-        visit_records(
-            (traffic.session, traffic.index),
-            self.exchange.n,
-            |record| {
-                n_records += 1;
-                n_keyless += usize::from(record.key.is_none());
-            },
-        );
+        visit_records((traffic.session, traffic.index), self.exchange.n, |record| {
+            n_records += 1;
+            n_keyless += usize::from(record.key.is_none());
+        });
         Some(Diagnosis {
             cause: format!("the last such request had {n_keyless} of {n_records} records without a key"),
             remedy: Some(
@@ -176,10 +153,7 @@ impl Refusal<'_, '_> {
 
     fn limit(&self, limit: TopicLimit) -> Option<i64> {
         let history = &self.traffic.history;
-        let topic = (
-            history.topology.cluster_of(&self.exchange),
-            &*self.target.name,
-        );
+        let topic = (history.topology.cluster_of(&self.exchange), &*self.target.name);
         (history.declarations()).topic_limit(topic, limit, self.exchange.time())
     }
 

@@ -82,11 +82,7 @@ impl Streak<'_> {
 pub(super) fn persist(failures: &[Failure], is_resolved: bool) -> bool {
     let mut attempts: Vec<i64> = failures.iter().map(|failure| failure.sent).collect();
     attempts.dedup_by(|later, earlier| later.saturating_sub(*earlier) < MIN_BACKOFF);
-    let min_duration = if is_resolved {
-        MIN_RESOLVED
-    } else {
-        MIN_UNRESOLVED
-    };
+    let min_duration = if is_resolved { MIN_RESOLVED } else { MIN_UNRESOLVED };
     attempts.len() >= MIN_ATTEMPTS && span(failures) >= min_duration
 }
 
@@ -110,23 +106,13 @@ pub(super) fn streaks<'a>(
     let mut open: HashMap<ClientKey<'a>, OpenStreaks<'a>> = HashMap::new();
     let mut streaks = Vec::new();
     for exchange in exchanges {
-        let has_failure = traffic
-            .index
-            .errors(&exchange)
-            .iter()
-            .any(|&code| is_failure(code));
-        let Some(response) = exchange
-            .response
-            .filter(|_| has_failure || !open.is_empty())
-        else {
+        let has_failure = traffic.index.errors(&exchange).iter().any(|&code| is_failure(code));
+        let Some(response) = exchange.response.filter(|_| has_failure || !open.is_empty()) else {
             continue;
         };
         let client = traffic.client(&exchange);
         let may_end = |names: &OpenStreaks<'_>| {
-            traffic
-                .index
-                .topics(&exchange)
-                .any(|topic| names.contains_key(topic))
+            traffic.index.topics(&exchange).any(|topic| names.contains_key(topic))
                 || exchange.topics_cut
                 || Layout::of_response(&exchange).is_none()
         };
@@ -134,11 +120,7 @@ pub(super) fn streaks<'a>(
             continue;
         }
         let names = open.entry(client).or_default();
-        for Outcome {
-            target,
-            code,
-            message,
-        } in outcomes(traffic, &cluster, &exchange, is_failure)
+        for Outcome { target, code, message } in outcomes(traffic, &cluster, &exchange, is_failure)
         {
             if is_failure(code) {
                 let partitions = names.entry(target.name.clone()).or_default();
@@ -157,10 +139,11 @@ pub(super) fn streaks<'a>(
                     answered: response.time,
                 });
             } else if let Some(partitions) = names.get_mut(&target.name) {
-                streaks.extend(partitions.remove(&target.partition).map(|streak| Streak {
-                    recovery: Some(exchange),
-                    ..streak
-                }));
+                streaks.extend(
+                    partitions
+                        .remove(&target.partition)
+                        .map(|streak| Streak { recovery: Some(exchange), ..streak }),
+                );
                 if partitions.is_empty() {
                     names.remove(&target.name);
                 }
@@ -188,9 +171,7 @@ pub(super) fn longest(streaks: &[Streak<'_>]) -> i64 {
 /// The success that would make the last of some streaks harmless, unless one lasted too long for
 /// that.
 pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<Absence> {
-    let ends = streaks
-        .iter()
-        .filter_map(|streak| Some((streak.failures.last()?, streak.client)));
+    let ends = streaks.iter().filter_map(|streak| Some((streak.failures.last()?, streak.client)));
     let (last, client) = ends.max_by_key(|(last, _)| last.answered)?;
     let exchange = last.exchange(traffic)?;
     // A client that keeps failing retries within `retry.backoff.max.ms`.
@@ -241,13 +222,7 @@ pub(super) fn incident(
     }
     let mut scope = traffic.scope_without_topics(&exchanges);
     // A raw SASL token has no client id.
-    let ids = streaks
-        .iter()
-        .map(|streak| streak.client.id)
-        .filter(|id| !id.is_empty());
+    let ids = streaks.iter().map(|streak| streak.client.id).filter(|id| !id.is_empty());
     scope.client_ids.extend(ids.map(str::to_owned));
-    Incident {
-        scope,
-        ..Incident::new(kind, subject, evidence)
-    }
+    Incident { scope, ..Incident::new(kind, subject, evidence) }
 }

@@ -45,16 +45,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             true => response.time,
             false => response.time.saturating_sub(nanos),
         };
-        by_client.entry(client).or_default().push(Throttle {
-            exchange,
-            start,
-            nanos,
-        });
+        by_client.entry(client).or_default().push(Throttle { exchange, start, nanos });
     }
     let clients = by_client.into_iter();
-    clients
-        .filter_map(|(client, throttles)| report(traffic, client, throttles))
-        .collect()
+    clients.filter_map(|(client, throttles)| report(traffic, client, throttles)).collect()
 }
 
 fn report(
@@ -66,18 +60,11 @@ fn report(
     // Delays on parallel connections and pipelined requests overlap, and count once.
     let (mut delay, mut until) = (0_i64, i64::MIN);
     let mut by_api: BTreeMap<(&str, ApiKey), i64> = BTreeMap::new();
-    for Throttle {
-        exchange,
-        start,
-        nanos,
-    } in &throttles
-    {
+    for Throttle { exchange, start, nanos } in &throttles {
         let end = start.saturating_add(*nanos).max(until);
         delay = delay.saturating_add(end - until.max(*start));
         until = end;
-        let total = by_api
-            .entry((api_name(exchange), exchange.api_key()))
-            .or_default();
+        let total = by_api.entry((api_name(exchange), exchange.api_key())).or_default();
         *total = total.saturating_add(*nanos);
     }
     if delay < MIN_DELAY {
@@ -86,11 +73,7 @@ fn report(
     let period = until.saturating_sub(throttles.first()?.start);
     let longest = throttles.iter().map(|throttle| throttle.nanos).max()?;
     let (&(_, main_api), _) = by_api.iter().max_by_key(|(_, total)| **total)?;
-    let library = traffic.library(
-        throttles
-            .iter()
-            .map(|throttle| throttle.exchange.connection),
-    );
+    let library = traffic.library(throttles.iter().map(|throttle| throttle.exchange.connection));
     // Any response can be throttled for request time, but only these for bytes or mutations.
     let advice = match main_api {
         ApiKey::PRODUCE => &format!(
@@ -109,11 +92,7 @@ fn report(
     };
     let evidence = throttles.iter().map(|throttle| {
         let detail = format!("throttled for {}", duration(throttle.nanos));
-        Evidence::field(
-            &throttle.exchange,
-            FieldRef::response(&["ThrottleTimeMs"]),
-            detail,
-        )
+        Evidence::field(&throttle.exchange, FieldRef::response(&["ThrottleTimeMs"]), detail)
     });
     Some(Incident {
         summary: format!(
@@ -125,9 +104,7 @@ fn report(
             duration(longest),
         ),
         advice: advice.to_owned(),
-        telling: throttles
-            .iter()
-            .position(|throttle| throttle.nanos == longest),
+        telling: throttles.iter().position(|throttle| throttle.nanos == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),
@@ -135,10 +112,6 @@ fn report(
             ("duration_ms", period / MILLISECOND),
             ("max_throttle_ms", longest / MILLISECOND),
         ],
-        ..Incident::new(
-            IncidentKind::Throttled,
-            client.to_string(),
-            evidence.collect(),
-        )
+        ..Incident::new(IncidentKind::Throttled, client.to_string(), evidence.collect())
     })
 }

@@ -18,20 +18,13 @@ use crate::protocol::schema::{
 };
 
 /// The APIs that clients retry by themselves. Rejected Produce requests are `produce-failures`.
-const APIS: [ApiKey; 4] = [
-    ApiKey::METADATA,
-    ApiKey::LIST_OFFSETS,
-    ApiKey::FETCH,
-    ApiKey::SHARE_FETCH,
-];
+const APIS: [ApiKey; 4] =
+    [ApiKey::METADATA, ApiKey::LIST_OFFSETS, ApiKey::FETCH, ApiKey::SHARE_FETCH];
 
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_unknown = |code| {
-        matches!(
-            code,
-            UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID | INVALID_TOPIC_EXCEPTION
-        )
+        matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID | INVALID_TOPIC_EXCEPTION)
     };
     let of_api = |api| streaks(traffic, traffic.of_api(api), is_unknown);
     let mut candidates: Vec<Streak<'_>> = APIS.into_iter().flat_map(of_api).collect();
@@ -45,12 +38,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let existing = last_accepted(
         traffic,
-        &[
-            ApiKey::METADATA,
-            ApiKey::CREATE_TOPICS,
-            ApiKey::PRODUCE,
-            ApiKey::FETCH,
-        ],
+        &[ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::PRODUCE, ApiKey::FETCH],
     );
     let deleted = last_accepted(traffic, &[ApiKey::DELETE_TOPICS]);
     let mut by_topic: BTreeMap<String, Vec<Streak<'_>>> = BTreeMap::new();
@@ -64,9 +52,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let topics = by_topic.into_iter();
-    topics
-        .map(|(topic, streaks)| report(traffic, &topic, &streaks, &existing, &deleted))
-        .collect()
+    topics.map(|(topic, streaks)| report(traffic, &topic, &streaks, &existing, &deleted)).collect()
 }
 
 /// When each topic was last part of an exchange of these APIs without any error.
@@ -97,19 +83,15 @@ fn report(
     incident.scope.topics.insert(topic.to_owned());
     let first = streaks.first().and_then(|streak| streak.failures.first());
     let code = first.map_or(UNKNOWN_TOPIC_OR_PARTITION, |failure| failure.code);
-    let partitions = streaks
-        .iter()
-        .map(|streak| streak.target.partition.map(|n| n.to_string()));
+    let partitions = streaks.iter().map(|streak| streak.target.partition.map(|n| n.to_string()));
     let partitions: Option<BTreeSet<String>> = partitions.collect();
     let (n_failed, lasted) = (incident.evidence.len(), longest(streaks));
     incident.summary = format!(
         "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),
-        partitions
-            .as_ref()
-            .map_or("the topic".to_owned(), |partitions| {
-                named("partition", partitions.iter().map(String::as_str))
-            }),
+        partitions.as_ref().map_or("the topic".to_owned(), |partitions| {
+            named("partition", partitions.iter().map(String::as_str))
+        }),
         counted(n_failed, "request"),
         ErrorCode(code),
         duration(lasted),
@@ -118,9 +100,7 @@ fn report(
     let create = format!(
         "correct the topic name, or create the topic; brokers create it on demand only with \
          auto.create.topics.enable, and if the client allows it{}",
-        traffic
-            .library_of(&incident)
-            .mention(" with ", Setting::AutoCreateTopics),
+        traffic.library_of(&incident).mention(" with ", Setting::AutoCreateTopics),
     );
     let (remark, advice) = if deleted.contains_key(topic) {
         (
@@ -133,10 +113,7 @@ fn report(
             "check the assigned partitions against the topic's, and restart the client if the topic was recreated",
         )
     } else if existing.get(topic).copied() > end {
-        (
-            "; it exists afterwards",
-            "create the topic before its clients start",
-        )
+        ("; it exists afterwards", "create the topic before its clients start")
     } else {
         ("", create.as_str())
     };

@@ -21,12 +21,7 @@ pub(crate) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> S
     let clients: BTreeSet<ClientKey<'_>> = clients.into_iter().collect();
     match clients.iter().all(|client| !client.id.is_empty()) {
         true => named("client", clients.iter().map(|client| client.id)),
-        false => list(
-            clients
-                .iter()
-                .map(ToString::to_string)
-                .collect::<BTreeSet<_>>(),
-        ),
+        false => list(clients.iter().map(ToString::to_string).collect::<BTreeSet<_>>()),
     }
 }
 

@@ -30,15 +30,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     });
     let mut by_guarantee: BTreeMap<Guarantee, Vec<Breach>> = BTreeMap::new();
     for breach in offsets.audit.breaches.iter().copied().chain(reuses) {
-        by_guarantee
-            .entry(breach.guarantee)
-            .or_default()
-            .push(breach);
+        by_guarantee.entry(breach.guarantee).or_default().push(breach);
     }
     let guarantees = by_guarantee.values();
-    guarantees
-        .filter_map(|breaches| incident(traffic, breaches))
-        .collect()
+    guarantees.filter_map(|breaches| incident(traffic, breaches)).collect()
 }
 
 /// What a response did, what that means for clients, and its harm to records.
@@ -106,9 +101,7 @@ fn shown(guarantee: Guarantee, offset: i64) -> Shown {
 
 fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
-    let first = breaches
-        .iter()
-        .min_by_key(|it| (it.at.time, it.partition))?;
+    let first = breaches.iter().min_by_key(|it| (it.at.time, it.partition))?;
     let mut evidence = Citations::default();
     for breach in breaches {
         evidence.add(
@@ -135,10 +128,8 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let kind = IncidentKind::BrokenGuarantee;
     let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
     let (deed, consequence, records) = describe(first);
-    incident.summary = format!(
-        "the broker {deed}, so {consequence} ({})",
-        counted(breaches.len(), "such case"),
-    );
+    incident.summary =
+        format!("the broker {deed}, so {consequence} ({})", counted(breaches.len(), "such case"),);
     incident.advice = "Kafka's protocol rules this out and no client setting causes it; report \
                        these exchanges to the maker of the broker, or of a proxy before it"
         .to_owned();

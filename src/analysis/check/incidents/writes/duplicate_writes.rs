@@ -50,10 +50,8 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
     }
     let example = all.first()?;
     let (offset, retry) = example.offset.zip(example.retry)?;
-    let detail = format!(
-        "the retry stores the records of offset {offset} again at {}",
-        retry.offset
-    );
+    let detail =
+        format!("the retry stores the records of offset {offset} again at {}", retry.offset);
     evidence.name(
         retry.n,
         example.partition,
@@ -61,12 +59,8 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         detail,
     );
     let subject = format!("topic {}", offsets.reader.topic(example.partition));
-    let mut incident = evidence.incident(
-        (traffic, offsets),
-        IncidentKind::DuplicateWrites,
-        subject,
-        None,
-    );
+    let mut incident =
+        evidence.incident((traffic, offsets), IncidentKind::DuplicateWrites, subject, None);
     let records: i64 = all.iter().map(|it| it.repeated).sum();
     let outcome = match (example.error, example.first.response) {
         (Some(code), _) => format!("got {}", ErrorCode(code)),

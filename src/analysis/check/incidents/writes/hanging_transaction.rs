@@ -98,20 +98,14 @@ fn stalls<'r>(
     let stalls = log.watermarks.chunk_by(is_same).filter_map(|watermarks| {
         let (first, last) = (*watermarks.first()?, *watermarks.last()?);
         let is_resolved = newest > Some(last.stable);
-        let limit = if is_resolved {
-            DEFAULT_TIMEOUT
-        } else {
-            ABANDONED_TIMEOUT
-        };
+        let limit = if is_resolved { DEFAULT_TIMEOUT } else { ABANDONED_TIMEOUT };
         (last.high > first.high && last.time.saturating_sub(first.time) >= limit).then(|| Stall {
             replica,
             watermarks,
             first,
             last,
             is_resolved,
-            owner: owners
-                .find(traffic, replica, log, first)
-                .unwrap_or_default(),
+            owner: owners.find(traffic, replica, log, first).unwrap_or_default(),
         })
     });
     stalls.collect()
@@ -142,10 +136,7 @@ impl Owners {
         let ids = self.fetched.entry(first.n);
         let ids = ids.or_insert_with(|| unstable_producers(traffic, first.n));
         let id = ids.get(&(replica.1.index.into(), first.stable));
-        Some(Owner {
-            producer_id: id.copied().filter(|&id| id >= 0),
-            ..Owner::default()
-        })
+        Some(Owner { producer_id: id.copied().filter(|&id| id >= 0), ..Owner::default() })
     }
 }
 
@@ -154,9 +145,7 @@ impl Owners {
 fn unstable_producers(traffic: &Traffic<'_>, n: u32) -> HashMap<(i64, i64), i64> {
     let exchange = traffic.index.exchange(n as usize);
     let response = exchange.and_then(|exchange| traffic.response(&exchange));
-    let topics = response
-        .iter()
-        .flat_map(|response| response.rows("Responses"));
+    let topics = response.iter().flat_map(|response| response.rows("Responses"));
     let partitions = topics.flat_map(|topic| topic.rows("Partitions"));
     let ids = partitions.filter_map(|row| {
         let (index, stable) = row.int("PartitionIndex").zip(row.int("LastStableOffset"))?;
@@ -170,12 +159,8 @@ fn unstable_producers(traffic: &Traffic<'_>, n: u32) -> HashMap<(i64, i64), i64>
 fn producer(traffic: &Traffic<'_>, n: u32) -> Option<Owner> {
     let produce = traffic.index.exchange(n as usize)?;
     let request = traffic.request(&produce)?;
-    let partitions = request
-        .rows("TopicData")
-        .flat_map(|topic| topic.rows("PartitionData"));
-    let producer_id = partitions
-        .flat_map(batches)
-        .find_map(|batch| batch.int("producer_id"));
+    let partitions = request.rows("TopicData").flat_map(|topic| topic.rows("PartitionData"));
+    let producer_id = partitions.flat_map(batches).find_map(|batch| batch.int("producer_id"));
     Some(Owner {
         producer_id: producer_id.filter(|&id| id >= 0),
         transactional_id: request.text("TransactionalId").map(str::to_owned),
@@ -200,10 +185,7 @@ fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transact
         return stuck >= DEFAULT_TIMEOUT;
     };
     stall.owner.timeout_ms = timeline.timeout_ms;
-    let latest = traffic
-        .index
-        .exchange(transaction.last as usize)
-        .unwrap_or(produce);
+    let latest = traffic.index.exchange(transaction.last as usize).unwrap_or(produce);
     let silent = stall.last.time.saturating_sub(latest.time());
     let is_closed = |exchange: &Exchange| {
         let connection = traffic.index.connection(exchange.connection);
@@ -212,13 +194,8 @@ fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transact
     stall.owner.has_disconnected =
         transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
     let is_overdue = (timeline.timeout_ms).is_some_and(|ms| stuck / MILLISECOND > ms);
-    let committed = timeline
-        .transactions
-        .iter()
-        .filter(|seen| seen.outcome == Outcome::Committed);
-    let usual = committed
-        .filter_map(|seen| seen.ended?.checked_sub(seen.begun?))
-        .max();
+    let committed = timeline.transactions.iter().filter(|seen| seen.outcome == Outcome::Committed);
+    let usual = committed.filter_map(|seen| seen.ended?.checked_sub(seen.begun?)).max();
     let has_given_up =
         stall.owner.has_disconnected || usual.is_some_and(|usual| silent / UNUSUAL_FACTOR >= usual);
     match transaction.outcome {
@@ -340,9 +317,7 @@ fn incident(
     scope.topics = topics.map(str::to_owned).collect();
     let brokers = stalls.iter().map(|stall| stall.replica.0);
     scope.brokers = (brokers.map(|at| std::net::SocketAddr::from(at).to_string())).collect();
-    scope
-        .transactional_ids
-        .extend(owner.transactional_id.clone());
+    scope.transactional_ids.extend(owner.transactional_id.clone());
     Some(Incident {
         summary,
         advice,

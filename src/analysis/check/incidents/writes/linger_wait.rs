@@ -44,20 +44,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut producers: HashMap<ClientKey<'_>, Producer> = HashMap::default();
     for exchange in traffic.of_api(ApiKey::PRODUCE) {
         let producer = producers.entry(traffic.client(&exchange)).or_default();
-        let pause = producer
-            .acknowledged
-            .map(|time| exchange.time().saturating_sub(time));
+        let pause = producer.acknowledged.map(|time| exchange.time().saturating_sub(time));
         let pause = pause.filter(|&pause| pause >= MIN_WAIT && exchange.records == 1);
-        producer
-            .pauses
-            .extend(pause.map(|pause| (pause, exchange.n)));
+        producer.pauses.extend(pause.map(|pause| (pause, exchange.n)));
         producer.acknowledged = exchange.response.map(|response| response.last_time);
         producer.n_requests += 1;
     }
     let producers = producers.into_iter();
-    producers
-        .filter_map(|(client, producer)| incident(traffic, client, producer))
-        .collect()
+    producers.filter_map(|(client, producer)| incident(traffic, client, producer)).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) -> Option<Incident> {
@@ -69,32 +63,20 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     let is_habit = |n_alike: usize, n: usize| (n - n_alike) * MAX_EXCEPTIONS <= n;
     (pauses.len() >= MIN_REQUESTS && is_habit(pauses.len(), producer.n_requests)).then_some(())?;
     let exchange = |&(_, n): &(i64, u32)| traffic.index.exchange(n as usize);
-    let sample = pauses
-        .iter()
-        .step_by(pauses.len() / MIN_REQUESTS)
-        .take(MIN_REQUESTS);
+    let sample = pauses.iter().step_by(pauses.len() / MIN_REQUESTS).take(MIN_REQUESTS);
     let lingered = sample.filter(|sent| {
         let age = exchange(sent).and_then(|exchange| age(traffic, &exchange));
         age.is_some_and(|age| is_alike(age, sent.0))
     });
     is_habit(lingered.count(), MIN_REQUESTS).then_some(())?;
     let exchanges = Vec::from_iter(pauses.iter().filter_map(exchange));
-    let evidence = exchanges
-        .iter()
-        .zip(&pauses)
-        .map(|(exchange, &(pause, _))| {
-            let detail = format!(
-                "1 record, {} after the last acknowledgement",
-                duration(pause)
-            );
-            let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
-            Evidence::field(exchange, created, detail)
-        });
-    let mut incident = Incident::new(
-        IncidentKind::LingerWait,
-        client.to_string(),
-        evidence.collect(),
-    );
+    let evidence = exchanges.iter().zip(&pauses).map(|(exchange, &(pause, _))| {
+        let detail = format!("1 record, {} after the last acknowledgement", duration(pause));
+        let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
+        Evidence::field(exchange, created, detail)
+    });
+    let mut incident =
+        Incident::new(IncidentKind::LingerWait, client.to_string(), evidence.collect());
     incident.summary = format!(
         "each record waited about {} alone in the producer, in {}: the application sends the next \
          one only after the acknowledgement, so the linger time never fills a batch",
@@ -107,10 +89,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     );
     incident.scope = traffic.scope(&exchanges);
     incident.share = exchanges.len() as f64 / producer.n_requests as f64;
-    incident.figures = vec![
-        ("requests", exchanges.len() as i64),
-        ("wait_ms", wait / MILLISECOND),
-    ];
+    incident.figures = vec![("requests", exchanges.len() as i64), ("wait_ms", wait / MILLISECOND)];
     Some(incident)
 }
 
@@ -120,7 +99,5 @@ fn age(traffic: &Traffic<'_>, exchange: &Exchange) -> Option<i64> {
     visit_records((traffic.session, traffic.index), exchange.n, |record| {
         created = record.timestamp;
     });
-    exchange
-        .time()
-        .checked_sub(created?.checked_mul(MILLISECOND)?)
+    exchange.time().checked_sub(created?.checked_mul(MILLISECOND)?)
 }

@@ -30,18 +30,8 @@ fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
     for cut in cuts {
         let (reached, resumed) = (cut.reached, cut.resumed);
         let detail = format!("the log reaches offset {}", reached.offset);
-        evidence.add(
-            reached.n,
-            cut.partition,
-            Shown::LogEnd(reached.offset),
-            detail,
-        );
-        evidence.add(
-            resumed.n,
-            cut.partition,
-            Shown::LogEnd(resumed.offset),
-            setback(cut),
-        );
+        evidence.add(reached.n, cut.partition, Shown::LogEnd(reached.offset), detail);
+        evidence.add(resumed.n, cut.partition, Shown::LogEnd(resumed.offset), setback(cut));
     }
     let n_lost = |cut: &Truncation| cut.reached.offset.saturating_sub(cut.resumed.offset);
     let worst = *cuts.iter().max_by_key(|cut| n_lost(cut))?;
@@ -51,10 +41,7 @@ fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
         Shown::LogEnd(worst.resumed.offset),
         setback(worst),
     );
-    let total = cuts
-        .iter()
-        .map(|cut| n_lost(cut))
-        .fold(0, i64::saturating_add);
+    let total = cuts.iter().map(|cut| n_lost(cut)).fold(0, i64::saturating_add);
     let n_partitions = cuts.chunk_by(|a, b| a.partition == b.partition).count();
     let subject = format!("topic {}", offsets.reader.topic(worst.partition));
     let kind = IncidentKind::LostRecords;

@@ -64,15 +64,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 && let Some(key) = record.key.filter(|_| quoted_key(record.key).is_some())
             {
                 let keys = topics.entry(topology.topic(cluster, name, exchange.time()));
-                keys.or_default()
-                    .add(key, client, (n, record.ordinal), partition);
+                keys.or_default().add(key, client, (n, record.ordinal), partition);
             }
         });
     }
     let topics = topics.iter();
-    topics
-        .filter_map(|(topic, keys)| incident(traffic, topic, keys))
-        .collect()
+    topics.filter_map(|(topic, keys)| incident(traffic, topic, keys)).collect()
 }
 
 /// The first requests to the topics that have several producers, taken from each in turn.
@@ -111,21 +108,14 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
         records += u64::from(exchange.records);
         bytes <= MAX_SAMPLE_BYTES && records <= MAX_SAMPLE_RECORDS
     };
-    numbers
-        .filter_map(|(_, n)| exchange(n))
-        .take_while(within_limits)
-        .collect()
+    numbers.filter_map(|(_, n)| exchange(n)).take_while(within_limits).collect()
 }
 
 impl<'a> Keys<'a> {
     fn add(&mut self, key: &[u8], client: ClientKey<'a>, (n, ordinal): (u32, u32), partition: i32) {
         let producers = self.placements.entry(key.to_vec()).or_default();
-        let first = producers.entry(client).or_insert(Placement {
-            n,
-            ordinal,
-            partition,
-            n_records: 0,
-        });
+        let first =
+            producers.entry(client).or_insert(Placement { n, ordinal, partition, n_records: 0 });
         first.n_records += 1;
         if first.partition != partition {
             self.spreaders.insert(client);
@@ -137,11 +127,7 @@ impl<'a> Keys<'a> {
         &self,
         producers: &BTreeMap<ClientKey<'a>, Placement>,
     ) -> Option<[(ClientKey<'a>, Placement); 2]> {
-        let all = || {
-            producers
-                .iter()
-                .map(|(&client, &placement)| (client, placement))
-        };
+        let all = || producers.iter().map(|(&client, &placement)| (client, placement));
         let keyed = all().find(|(client, _)| !self.spreaders.contains(client))?;
         let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
         Some([keyed, other])
@@ -157,16 +143,8 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         return None;
     }
     let cite = |key: &[u8], placement: &Placement| {
-        let detail = format!(
-            "key {} in partition {}",
-            quoted_key(Some(key))?,
-            placement.partition
-        );
-        traffic.cite(
-            placement.n,
-            FieldRef::request(&["key"]).in_record(placement.ordinal),
-            detail,
-        )
+        let detail = format!("key {} in partition {}", quoted_key(Some(key))?, placement.partition);
+        traffic.cite(placement.n, FieldRef::request(&["key"]).in_record(placement.ordinal), detail)
     };
     let mut cited: BTreeMap<u32, (Exchange, Evidence)> = BTreeMap::new();
     for (key, pair) in &split {
@@ -177,11 +155,8 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     }
     let evidence = cited.values().map(|(_, piece)| piece.clone());
     let subject = format!("topic {}", topic.name);
-    let mut incident = Incident::new(
-        IncidentKind::PartitionerMismatch,
-        subject,
-        evidence.collect(),
-    );
+    let mut incident =
+        Incident::new(IncidentKind::PartitionerMismatch, subject, evidence.collect());
     let exchanges = || cited.values().map(|(exchange, _)| exchange);
     let (key, [(first, here), (second, there)]) = split.first_key_value()?;
     incident.summary = format!(
@@ -198,10 +173,7 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         let library =
             Some(traffic.library([exchange.connection])).filter(|&it| it != Library::Java)?;
         let client = traffic.client(exchange);
-        Some(format!(
-            "{} in {client}",
-            library.name(Setting::JavaPartitioner)?
-        ))
+        Some(format!("{} in {client}", library.name(Setting::JavaPartitioner)?))
     });
     let settings = match list(BTreeSet::from_iter(settings)) {
         names if names.is_empty() => names,
@@ -220,9 +192,6 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         n_affected += if split.contains_key(key) { of_key } else { 0 };
     }
     incident.share = n_affected as f64 / n_records as f64;
-    incident.figures = vec![
-        ("keys", split.len() as i64),
-        ("shared_keys", n_shared as i64),
-    ];
+    incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_shared as i64)];
     Some(incident.naming(cite(key, there)?))
 }

@@ -24,9 +24,7 @@ const MAX_REQUEST_BYTES: u64 = 16_384 / 2;
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let produces = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
         exchange.records > 0
-            && exchange
-                .request
-                .is_some_and(|sent| sent.is_fully_captured())
+            && exchange.request.is_some_and(|sent| sent.is_fully_captured())
             && traffic.index.errors(exchange).is_empty()
     });
     let mut incidents = Vec::new();
@@ -60,10 +58,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         incident.advice = format!(
             "send several records before waiting for their results{}; still check every result and \
              flush before exiting, or records are lost unnoticed",
-            (traffic.library_of(&incident)).mention(
-                ", and let batches fill for 20-100 ms with ",
-                Setting::Linger
-            ),
+            (traffic.library_of(&incident))
+                .mention(", and let batches fill for 20-100 ms with ", Setting::Linger),
         );
         incident.figures.push(("records", records as i64));
         incident.figures.push(("request_bytes", mean_bytes as i64));

@@ -27,12 +27,8 @@ use crate::source::session::Exchange;
 pub(super) const DEFAULT_TIMEOUT_MS: i64 = 60_000;
 
 /// What a producer gets once the coordinator has aborted its transaction.
-const AFTER_ABORT: [i16; 4] = [
-    INVALID_PRODUCER_EPOCH,
-    INVALID_TXN_STATE,
-    PRODUCER_FENCED,
-    TRANSACTION_ABORTABLE,
-];
+const AFTER_ABORT: [i16; 4] =
+    [INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, PRODUCER_FENCED, TRANSACTION_ABORTABLE];
 
 /// A transaction that was rejected when it was older than its timeout.
 struct Expiry<'t> {
@@ -48,23 +44,14 @@ struct Expiry<'t> {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let has_error = |api: ApiKey, codes: &[i16]| {
         let mut exchanges = traffic.of_api(api);
-        exchanges.any(|it| {
-            traffic
-                .index
-                .errors(&it)
-                .iter()
-                .any(|code| codes.contains(code))
-        })
+        exchanges.any(|it| traffic.index.errors(&it).iter().any(|code| codes.contains(code)))
     };
     let mut incidents = Vec::new();
     if has_error(ApiKey::INIT_PRODUCER_ID, &[INVALID_TRANSACTION_TIMEOUT]) {
         incidents.extend(refused_timeouts(traffic));
     }
     // The timelines are expensive, and ordinary traffic has none of these errors.
-    if TRANSACTIONAL_APIS
-        .into_iter()
-        .any(|api| has_error(api, &AFTER_ABORT))
-    {
+    if TRANSACTIONAL_APIS.into_iter().any(|api| has_error(api, &AFTER_ABORT)) {
         let ids = traffic.history.transactions().ids.iter();
         incidents.extend(ids.filter_map(|timeline| expired(traffic, timeline)));
     }
@@ -90,11 +77,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
         let evidence = Vec::from_iter(exchanges.iter().map(|exchange| {
             let field = FieldRef::request(&["TransactionTimeoutMs"]);
-            Evidence::field(
-                exchange,
-                field,
-                "refused with INVALID_TRANSACTION_TIMEOUT".to_owned(),
-            )
+            Evidence::field(exchange, field, "refused with INVALID_TRANSACTION_TIMEOUT".to_owned())
         }));
         let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence);
         incident.summary = format!(
@@ -110,10 +93,8 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         );
         incident.scope = traffic.scope(&exchanges);
         incident.scope.transactional_ids.extend(ids);
-        incident.figures = vec![
-            ("failed_requests", exchanges.len() as i64),
-            ("transaction_timeout_ms", ms),
-        ];
+        incident.figures =
+            vec![("failed_requests", exchanges.len() as i64), ("transaction_timeout_ms", ms)];
         incident
     });
     incidents.collect()
@@ -128,9 +109,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
                 explained.extend([event.n, failure.last]);
             }
             TransactionEventKind::Failed(failure) => {
-                let transaction = event
-                    .transaction
-                    .and_then(|idx| timeline.transactions.get(idx));
+                let transaction = event.transaction.and_then(|idx| timeline.transactions.get(idx));
                 let expiry = transaction
                     .and_then(|open| expiry(traffic, timeline, open, (event.n, failure)));
                 is_aborted = expiry.is_some();
@@ -151,11 +130,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         Evidence::field(&expiry.rejected, FieldRef::error(code), detail)
     });
     let subject = format!("transactional id {}", timeline.id);
-    let mut incident = Incident::new(
-        IncidentKind::TransactionTimeout,
-        subject,
-        evidence.collect(),
-    );
+    let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence.collect());
     let n_records: u64 = expiries.iter().map(|it| it.transaction.records).sum();
     incident.summary = format!(
         "the coordinator aborted {} with {} for taking too long: {} stayed open for up to {}, \

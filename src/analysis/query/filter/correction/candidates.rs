@@ -157,10 +157,7 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
         return vec![format!("n == {word}"), format!("offset == {word}")];
     }
     if let Some(error) = error_name(word) {
-        return vec![
-            format!("\"{error}\" in errors"),
-            format!("error == \"{error}\""),
-        ];
+        return vec![format!("\"{error}\" in errors"), format!("error == \"{error}\"")];
     }
     let is_value_of = |name: &&str| names.has(name) && impossible_value(name, word).is_none();
     if let Some(name) = ENUMERATIONS.into_iter().find(is_value_of) {
@@ -182,9 +179,7 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
         }
     }
     if word.contains(['.', ':']) && word.chars().all(|c| matches!(c, '0'..='9' | '.' | ':')) {
-        return vec![format!(
-            "client.contains({literal}) || server.contains({literal})"
-        )];
+        return vec![format!("client.contains({literal}) || server.contains({literal})")];
     }
     vec![match names.has("topics") {
         true => format!("{literal} in topics || {literal} in [client_id, group]"),

@@ -8,10 +8,7 @@ use regex::{Captures, Regex};
 /// A string literal, a two-word operator, a word, or a run of operator characters.
 static TOKEN: LazyLock<Option<Regex>> = LazyLock::new(|| {
     let strings = r#""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"#;
-    Regex::new(&format!(
-        r"{strings}|(?i-u:is not |not in )|[A-Za-z0-9_.:-]+|[=<>!~]+|&+|\|+"
-    ))
-    .ok()
+    Regex::new(&format!(r"{strings}|(?i-u:is not |not in )|[A-Za-z0-9_.:-]+|[=<>!~]+|&+|\|+")).ok()
 });
 
 /// `text` with CEL's operators and quotes, and with its last string and brackets closed.

@@ -41,11 +41,7 @@ pub(super) fn with_correction(
     if text.len() > MAX_BYTES {
         return error;
     }
-    let corrector = Corrector {
-        names,
-        compile,
-        n_attempts: Cell::new(0),
-    };
+    let corrector = Corrector { names, compile, n_attempts: Cell::new(0) };
     match corrector.expression(&normalised(text)) {
         Some(filter) if compile(&filter).is_ok() => error.with_correction(filter),
         _ => error,

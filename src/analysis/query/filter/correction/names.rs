@@ -45,17 +45,11 @@ impl Subject {
 
 impl Names {
     pub(in crate::analysis::query::filter) fn of_exchanges() -> Names {
-        Names {
-            variables: variables(),
-            alias: exchange_alias,
-        }
+        Names { variables: variables(), alias: exchange_alias }
     }
 
     pub(in crate::analysis::query::filter) fn of_records() -> Names {
-        Names {
-            variables: record_variables(),
-            alias: record_alias,
-        }
+        Names { variables: record_variables(), alias: record_alias }
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
@@ -92,11 +86,8 @@ impl Names {
         let mut steps = text.split('.');
         let first = steps.next()?;
         let (name, ty) = self.variables.iter().find(|(known, _)| *known == first)?;
-        let mut subject = Subject {
-            quantifiers: Vec::new(),
-            expr: (*name).to_owned(),
-            ty: ty.clone(),
-        };
+        let mut subject =
+            Subject { quantifiers: Vec::new(), expr: (*name).to_owned(), ty: ty.clone() };
         for step in steps {
             if let Ty::List(element) = subject.ty.clone() {
                 let variable = ('a'..='m').nth(subject.quantifiers.len())?;

@@ -55,7 +55,5 @@ pub(super) fn error_name(value: &str) -> Option<&'static str> {
     let text = bare(value)?;
     let mut errors = ErrorCode::all().filter(|code| *code != ErrorCode::NONE);
     let is_named = |code: &ErrorCode| code.name().is_some_and(|it| it.eq_ignore_ascii_case(text));
-    errors
-        .find(|code| is_named(code) || text.parse() == Ok(code.0))?
-        .name()
+    errors.find(|code| is_named(code) || text.parse() == Ok(code.0))?.name()
 }

@@ -58,18 +58,12 @@ impl<'g> Finder<'g> {
             .collect();
         let members = group.members.iter().enumerate();
         let ends = members.filter_map(|(at, member)| {
-            let last = member
-                .last_accepted()?
-                .max(renewed.get(&at).copied().unwrap_or(i64::MIN));
+            let last = member.last_accepted()?.max(renewed.get(&at).copied().unwrap_or(i64::MIN));
             Some((member.left.unwrap_or(last), at, member))
         });
         let mut by_end = Vec::from_iter(ends);
         by_end.sort_by_key(|&(end, ..)| end);
-        Finder {
-            group,
-            index,
-            by_end,
-        }
+        Finder { group, index, by_end }
     }
 
     /// The wait that ended with the start of a generation.
@@ -99,13 +93,7 @@ impl<'g> Finder<'g> {
             } else {
                 return self.takeover(&round, epoch);
             };
-        Some(MemberWait {
-            period: round.period,
-            is_over: true,
-            n: first.n,
-            member,
-            holdup,
-        })
+        Some(MemberWait { period: round.period, is_over: true, n: first.n, member, holdup })
     }
 
     /// The wait of the JoinGroup requests that are still open when the capture ends.
@@ -130,13 +118,7 @@ impl<'g> Finder<'g> {
         };
         let (holdup, member) = (round.duration() >= MIN_WAIT)
             .then(|| self.absent_holder(&round).unwrap_or((Holdup::Unseen, None)))?;
-        Some(MemberWait {
-            period: round.period,
-            is_over: false,
-            n: first.n,
-            member,
-            holdup,
-        })
+        Some(MemberWait { period: round.period, is_over: false, n: first.n, member, holdup })
     }
 
     /// The member that did not join, and whose membership lasted as long as the round.
@@ -194,9 +176,8 @@ impl<'g> Finder<'g> {
         let until = |time: i64| self.by_end.partition_point(|&(end, ..)| end <= time);
         let ended = self.by_end.get(until(round.since)..until(round.period.end));
         let joined = round.joined.iter();
-        let instances: HashSet<&str> = joined
-            .filter_map(|&at| self.group.members.get(at)?.instance_id.as_deref())
-            .collect();
+        let instances: HashSet<&str> =
+            joined.filter_map(|&at| self.group.members.get(at)?.instance_id.as_deref()).collect();
         let ended = ended.unwrap_or_default().iter().rev().copied();
         ended.filter(move |(_, at, member)| {
             let is_replaced =

@@ -106,17 +106,12 @@ impl<'g> Moves<'g> {
             let gains = self.gains.get(partition)?;
             let (earlier, later) = gains.split_at_checked(count_until(gains, last))?;
             let other = earlier.iter().rfind(|event| event.member != Some(at));
-            let is_shared = is_share
-                && other
-                    .and_then(|it| gainer(it))
-                    .is_some_and(|it| it.last > last);
+            let is_shared =
+                is_share && other.and_then(|it| gainer(it)).is_some_and(|it| it.last > last);
             later.first().filter(|_| !is_shared)
         };
         let gain = match self.owned.get(&at) {
-            Some(owned) => owned
-                .iter()
-                .filter_map(next_gain)
-                .min_by_key(|it| (it.time, it.n)),
+            Some(owned) => owned.iter().filter_map(next_gain).min_by_key(|it| (it.time, it.n)),
             None if is_share => None,
             None => (self.all_gains).get(count_until(&self.all_gains, last + MIN_WAIT)),
         }?;

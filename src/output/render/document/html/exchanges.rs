@@ -18,12 +18,8 @@ pub fn exchange_list(
     headings: &[String],
     rows: &mut dyn Iterator<Item = (usize, bool, Vec<String>)>,
 ) -> fmt::Result {
-    let mut rows = rows.map(|(n, has_messages, cells)| ListRow {
-        n,
-        has_messages,
-        has_error: false,
-        cells,
-    });
+    let mut rows =
+        rows.map(|(n, has_messages, cells)| ListRow { n, has_messages, has_error: false, cells });
     exchange_table(out, headings, &mut rows)
 }
 
@@ -60,11 +56,7 @@ pub(crate) fn exchange_table(
     writeln!(out, "</tr></thead><tbody>")?;
     for row in rows {
         let n = row.n;
-        let class = if row.has_error {
-            " class=\"failed\""
-        } else {
-            ""
-        };
+        let class = if row.has_error { " class=\"failed\"" } else { "" };
         write!(out, "<tr id=\"{}\"{class}>", row_anchor(n))?;
         for (idx, cell) in row.cells.iter().enumerate() {
             match idx {

@@ -11,12 +11,7 @@ pub fn facts(out: &mut dyn fmt::Write, facts: &[Fact]) -> fmt::Result {
     }
     write!(out, "<dl class=\"facts\">")?;
     for fact in facts {
-        write!(
-            out,
-            "<div><dt>{}</dt><dd>{}</dd></div>",
-            Markup(fact.name),
-            Markup(&fact.value)
-        )?;
+        write!(out, "<div><dt>{}</dt><dd>{}</dd></div>", Markup(fact.name), Markup(&fact.value))?;
     }
     writeln!(out, "</dl>")
 }

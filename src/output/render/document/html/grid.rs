@@ -23,16 +23,10 @@ pub(super) fn grid(
     n_rows: usize,
     ids: &Ids<'_>,
 ) -> fmt::Result {
-    let len = tree
-        .buffers()
-        .get(usize::from(buffer.0))
-        .map_or(0, |b| b.bytes.len());
+    let len = tree.buffers().get(usize::from(buffer.0)).map_or(0, |b| b.bytes.len());
     let width = label_width(len);
     legend(out, tree, buffer)?;
-    write!(
-        out,
-        "<pre class=\"grid\" tabindex=\"0\" role=\"region\" aria-label=\"Bytes\">"
-    )?;
+    write!(out, "<pre class=\"grid\" tabindex=\"0\" role=\"region\" aria-label=\"Bytes\">")?;
     write!(out, "<span class=\"ruler\">{:width$} ", "")?;
     for column in 0..BYTES_PER_ROW {
         write!(out, " {column:2X}")?;
@@ -54,12 +48,7 @@ pub(super) fn grid(
                     hex(out, run, is_first, n_rows, ids)?;
                 }
                 let n_bytes: usize = runs.iter().map(|run| run.len).sum();
-                write!(
-                    out,
-                    "{:1$}  ",
-                    "",
-                    3 * BYTES_PER_ROW.saturating_sub(n_bytes)
-                )?;
+                write!(out, "{:1$}  ", "", 3 * BYTES_PER_ROW.saturating_sub(n_bytes))?;
                 for run in &runs {
                     write!(
                         out,
@@ -124,9 +113,8 @@ pub(super) fn first_run(tree: &Tree, id: NodeId) -> Option<NodeId> {
     let mut at = id;
     // Descend to the leaf; definitions nest only a few levels deep.
     loop {
-        let inner = tree
-            .children(at)
-            .find(|&child| tree.span(child).contains(span.buffer, span.at));
+        let inner =
+            tree.children(at).find(|&child| tree.span(child).contains(span.buffer, span.at));
         match inner {
             Some(child) => at = child,
             None => return Some(at),

@@ -24,15 +24,11 @@ pub fn message(
     message_section: &MessageSection<'_>,
     level: u8,
 ) -> fmt::Result {
-    let ids = Ids {
-        prefix: &message_section.anchor,
-    };
+    let ids = Ids { prefix: &message_section.anchor };
     let (rows, max_bytes, buffers) = match message_section.cut {
-        Truncation::Short | Truncation::Fit(_) => (
-            n_rows(message_section.tree, message_section.cut),
-            MAX_GRID_BYTES,
-            MAX_BUFFERS,
-        ),
+        Truncation::Short | Truncation::Fit(_) => {
+            (n_rows(message_section.tree, message_section.cut), MAX_GRID_BYTES, MAX_BUFFERS)
+        }
         Truncation::Wide => (message_section.tree.len(), usize::MAX, usize::MAX),
     };
     // A lone message has no title of its own; the page title names it.
@@ -42,20 +38,12 @@ pub fn message(
     };
     write!(out, "<{tag} class=\"message\"")?;
     if !message_section.anchor.is_empty() {
-        write!(
-            out,
-            " id=\"{0}\" data-prefix=\"{0}-\"",
-            Markup(&message_section.anchor)
-        )?;
+        write!(out, " id=\"{0}\" data-prefix=\"{0}-\"", Markup(&message_section.anchor))?;
     }
     writeln!(out, ">")?;
     if !message_section.title.is_empty() {
         let level = level.clamp(1, 6);
-        writeln!(
-            out,
-            "<h{level}>{}</h{level}>",
-            Markup(&message_section.title)
-        )?;
+        writeln!(out, "<h{level}>{}</h{level}>", Markup(&message_section.title))?;
     }
     facts(out, &message_section.facts)?;
     problems(out, message_section, rows, &ids)?;
@@ -69,41 +57,18 @@ pub fn message(
                 Markup(range(source))
             )?;
         }
-        grid(
-            out,
-            message_section.tree,
-            BufferId(number),
-            max_bytes,
-            rows,
-            &ids,
-        )?;
-        if let Some(more) = buffer
-            .bytes
-            .len()
-            .checked_sub(max_bytes)
-            .filter(|&more| more > 0)
-        {
+        grid(out, message_section.tree, BufferId(number), max_bytes, rows, &ids)?;
+        if let Some(more) = buffer.bytes.len().checked_sub(max_bytes).filter(|&more| more > 0) {
             omitted(out, more, "bytes")?;
         }
     }
-    if let Some(more) = message_section
-        .tree
-        .buffers()
-        .len()
-        .checked_sub(buffers)
-        .filter(|&more| more > 0)
+    if let Some(more) =
+        message_section.tree.buffers().len().checked_sub(buffers).filter(|&more| more > 0)
     {
         omitted(out, more, "buffers")?;
     }
     writeln!(out, "</div><div class=\"fields\">")?;
-    tree(
-        out,
-        message_section.tree,
-        message_section.wording,
-        message_section.cut,
-        max_bytes,
-        &ids,
-    )?;
+    tree(out, message_section.tree, message_section.wording, message_section.cut, max_bytes, &ids)?;
     writeln!(out, "</div></div></{tag}>")
 }
 

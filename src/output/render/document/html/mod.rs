@@ -62,11 +62,7 @@ impl Ids<'_> {
     }
 
     fn id(&self, kind: char, n: usize) -> Id<'_> {
-        Id {
-            prefix: self.prefix,
-            kind,
-            n,
-        }
+        Id { prefix: self.prefix, kind, n }
     }
 }
 

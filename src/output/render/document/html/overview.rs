@@ -61,11 +61,7 @@ impl Overview {
         };
         let charts = timeline.map(|timeline| {
             let axis = Axis::covering(&timeline.period, N_CELLS);
-            Charts {
-                timeline,
-                axis,
-                intervals: activity(index, exchanges, &axis),
-            }
+            Charts { timeline, axis, intervals: activity(index, exchanges, &axis) }
         });
         Overview { entries, charts }
     }
@@ -75,9 +71,7 @@ impl Overview {
         self.charts.iter().flat_map(|charts| {
             let intervals = charts.intervals.iter();
             let counted = intervals.flat_map(|interval| [interval.exchanges.n, interval.errors.n]);
-            counted
-                .flatten()
-                .chain(linked(&charts.timeline, &charts.axis))
+            counted.flatten().chain(linked(&charts.timeline, &charts.axis))
         })
     }
 
@@ -93,10 +87,7 @@ fn findings(out: &mut dyn Write, entries: &[Entry], links: &EvidenceLinks<'_>) -
         true => "none".to_owned(),
         false => entries_summary(entries),
     };
-    writeln!(
-        out,
-        "<section class=\"findings\"><h2>Findings: {summary}</h2>"
-    )?;
+    writeln!(out, "<section class=\"findings\"><h2>Findings: {summary}</h2>")?;
     // Notes about single messages are routine and would push the chart off the screen.
     let (minor, major): (Vec<&Entry>, _) = entries.iter().partition(|entry| {
         entry.severity() == Severity::Note && matches!(entry.root, Root::Finding(_))
@@ -104,10 +95,7 @@ fn findings(out: &mut dyn Write, entries: &[Entry], links: &EvidenceLinks<'_>) -
     finding_list(out, &major, links)?;
     if !minor.is_empty() {
         let n = minor.len();
-        write!(
-            out,
-            "<details><summary>Notes on single messages ({n})</summary>"
-        )?;
+        write!(out, "<details><summary>Notes on single messages ({n})</summary>")?;
         finding_list(out, &minor, links)?;
         writeln!(out, "</details>")?;
     }
@@ -193,10 +181,7 @@ impl Charts {
         let peak = counts.clone().map(|count| count.value).max().unwrap_or(0);
         figures.open(series.class, series.title)?;
         for (cell, Count { value, n }) in counts.enumerate().filter(|(_, count)| count.value > 0) {
-            let (share, title) = (
-                value as f64 / peak as f64,
-                (series.text)(value, self.axis.step),
-            );
+            let (share, title) = (value as f64 / peak as f64, (series.text)(value, self.axis.step));
             figures.bar(cell..cell + 1, share, "value", &title, n)?;
         }
         figures.close(&(series.text)(peak, self.axis.step))

@@ -82,12 +82,9 @@ fn range_link(
     ids: &Ids<'_>,
 ) -> fmt::Result {
     match node.idx() < n_rows {
-        true => write!(
-            out,
-            "<a class=\"range\" href=\"#{}\">{}</a> ",
-            ids.node(node),
-            Markup(range)
-        ),
+        true => {
+            write!(out, "<a class=\"range\" href=\"#{}\">{}</a> ", ids.node(node), Markup(range))
+        }
         false => write!(out, "<span class=\"range\">{}</span> ", Markup(range)),
     }
 }

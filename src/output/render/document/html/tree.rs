@@ -164,9 +164,7 @@ impl TreeRow<'_> {
 fn severities(tree: &Tree) -> HashMap<NodeId, Severity> {
     let mut severities: HashMap<NodeId, Severity> = HashMap::new();
     for found in tree.problems() {
-        let worst = severities
-            .entry(node_of(tree, found))
-            .or_insert(found.problem.severity);
+        let worst = severities.entry(node_of(tree, found)).or_insert(found.problem.severity);
         *worst = found.problem.severity.max(*worst);
     }
     severities
@@ -184,9 +182,6 @@ pub(super) fn node_of(tree: &Tree, found: &NodeProblem) -> NodeId {
     };
     match found.problem.place {
         FieldRef::Here => found.node,
-        _ => tree
-            .children(found.node)
-            .find(is_target)
-            .unwrap_or(found.node),
+        _ => tree.children(found.node).find(is_target).unwrap_or(found.node),
     }
 }

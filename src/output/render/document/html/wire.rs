@@ -16,11 +16,7 @@ pub fn wire(out: &mut dyn fmt::Write, diagram: &WireDiagram) -> fmt::Result {
         let label = label.map(|label| format!("{label} ({})", group.name));
         let title = group.title.as_ref().or(label.as_ref());
         let title = title.map_or(group.name, String::as_str);
-        write!(
-            out,
-            "<div class=\"group d{depth}\"><p class=\"of\">{}</p><ul>",
-            Markup(title)
-        )?;
+        write!(out, "<div class=\"group d{depth}\"><p class=\"of\">{}</p><ul>", Markup(title))?;
         for field in &group.fields {
             write!(
                 out,

@@ -21,20 +21,13 @@ pub const MAX_ISSUE_CHARS: usize = 65_536;
 /// Writes a heading with the facts below it; `level` counts from 1.
 pub fn heading(out: &mut dyn Write, level: usize, title: &str, facts: &[Fact]) -> fmt::Result {
     if !title.is_empty() {
-        writeln!(
-            out,
-            "{} {}\n",
-            "#".repeat(level.clamp(1, 6)),
-            title_text(title)
-        )?;
+        writeln!(out, "{} {}\n", "#".repeat(level.clamp(1, 6)), title_text(title))?;
     }
     if facts.is_empty() {
         return Ok(());
     }
-    let facts: Vec<String> = facts
-        .iter()
-        .map(|fact| format!("{}: {}", fact.name, markdown_code(&fact.value)))
-        .collect();
+    let facts: Vec<String> =
+        facts.iter().map(|fact| format!("{}: {}", fact.name, markdown_code(&fact.value))).collect();
     writeln!(out, "{}\n", facts.join(" · "))
 }
 
@@ -75,9 +68,7 @@ pub fn message(
 
 /// A title as plain text if it cannot be mistaken for markup, otherwise as code.
 fn title_text(title: &str) -> String {
-    match title
-        .chars()
-        .all(|c| c.is_alphanumeric() || " .:-/()".contains(c))
+    match title.chars().all(|c| c.is_alphanumeric() || " .:-/()".contains(c))
         && !may_be_linked(title)
     {
         true => title.to_owned(),
@@ -87,9 +78,7 @@ fn title_text(title: &str) -> String {
 
 /// Numbers, times and simple names as plain text; everything else as code.
 fn cell_text(cell: &str) -> String {
-    match cell
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c))
+    match cell.chars().all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c))
         && !may_be_linked(cell)
     {
         true => cell.to_owned(),
@@ -111,9 +100,7 @@ mod tests {
         let mut text = String::new();
         let headings = ["n".to_owned(), "topics".to_owned()];
         let rows = ["a|b", "<i>", "@me", "![x](y)", "orders", "10:00:00.1"];
-        let mut rows = rows
-            .into_iter()
-            .map(|cell| vec!["1".to_owned(), cell.to_owned()]);
+        let mut rows = rows.into_iter().map(|cell| vec!["1".to_owned(), cell.to_owned()]);
         exchange_list(&mut text, &headings, &mut rows).unwrap();
         assert_eq!(
             text,

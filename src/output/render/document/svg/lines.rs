@@ -40,10 +40,8 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
     for ErrorNote { code, node, .. } in error_notes(tree).into_iter().take(MAX_PROBLEMS) {
         let path = tree.path(node);
         let meaning = code.meaning().unwrap_or_default();
-        image.wrapped(
-            Severity::Note.name(),
-            &format!("error {} {path}: {code}. {meaning}", code.0),
-        );
+        image
+            .wrapped(Severity::Note.name(), &format!("error {} {path}: {code}. {meaning}", code.0));
     }
 }
 
@@ -67,9 +65,7 @@ pub(super) fn grids(image: &mut SvgImage, tree: &Tree, max_rows: usize) {
         }
         legend(image, tree, id);
         let width = label_width(buffer.bytes.len());
-        let ruler: String = (0..BYTES_PER_ROW)
-            .map(|column| format!("  {column:X}"))
-            .collect();
+        let ruler: String = (0..BYTES_PER_ROW).map(|column| format!("  {column:X}")).collect();
         let ruler = format!("{:width$} {ruler}", "");
         image.lines.push(vec![TextSpan::new("soft", ruler)]);
         let shown = grid_rows(tree, id, left.saturating_mul(BYTES_PER_ROW));
@@ -106,10 +102,7 @@ fn grid_row(row: &GridRow, width: usize) -> Vec<TextSpan> {
             }
             let gap = 3 * BYTES_PER_ROW.saturating_sub(row_len(row)) + 2;
             line.push(TextSpan::new("soft", " ".repeat(gap)));
-            line.extend(
-                runs.iter()
-                    .map(|run| TextSpan::new(run_class(run), run.text.as_str())),
-            );
+            line.extend(runs.iter().map(|run| TextSpan::new(run_class(run), run.text.as_str())));
             line
         }
     }

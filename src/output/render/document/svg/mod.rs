@@ -42,10 +42,7 @@ struct TextSpan {
 
 impl TextSpan {
     fn new(class: &'static str, text: impl Into<String>) -> TextSpan {
-        TextSpan {
-            class,
-            text: text.into(),
-        }
+        TextSpan { class, text: text.into() }
     }
 }
 
@@ -85,10 +82,7 @@ impl SvgImage {
         rows: &mut dyn Iterator<Item = Vec<String>>,
     ) {
         let truncate = |cells: Vec<String>| -> Vec<String> {
-            cells
-                .iter()
-                .map(|cell| cut_to_width(cell, MAX_CELL_WIDTH))
-                .collect()
+            cells.iter().map(|cell| cut_to_width(cell, MAX_CELL_WIDTH)).collect()
         };
         let rows: Vec<Vec<String>> = rows.map(truncate).collect();
         let widths: Vec<usize> = headings
@@ -96,11 +90,7 @@ impl SvgImage {
             .enumerate()
             .map(|(idx, heading)| {
                 let cells = rows.iter().filter_map(|row| row.get(idx));
-                cells
-                    .map(|cell| cell.width())
-                    .max()
-                    .unwrap_or(0)
-                    .max(heading.width())
+                cells.map(|cell| cell.width()).max().unwrap_or(0).max(heading.width())
             })
             .collect();
         self.lines.push(Vec::new());
@@ -151,24 +141,11 @@ impl SvgImage {
             image_width - 1,
             image_height - 1
         )?;
-        for (idx, line) in self
-            .lines
-            .iter()
-            .enumerate()
-            .filter(|(_, line)| !line.is_empty())
-        {
+        for (idx, line) in self.lines.iter().enumerate().filter(|(_, line)| !line.is_empty()) {
             let y = MARGIN + idx * LINE_HEIGHT + 14;
-            write!(
-                out,
-                "<text x=\"{MARGIN}\" y=\"{y}\" xml:space=\"preserve\">"
-            )?;
+            write!(out, "<text x=\"{MARGIN}\" y=\"{y}\" xml:space=\"preserve\">")?;
             for span in line.iter().filter(|span| !span.text.is_empty()) {
-                write!(
-                    out,
-                    "<tspan class=\"{}\">{}</tspan>",
-                    span.class,
-                    Markup(&span.text)
-                )?;
+                write!(out, "<tspan class=\"{}\">{}</tspan>", span.class, Markup(&span.text))?;
             }
             writeln!(out, "</text>")?;
         }

@@ -54,9 +54,7 @@ impl ParquetColumns {
             name: column.member,
             source: column.source,
         });
-        Ok(ParquetColumns {
-            columns: columns.collect(),
-        })
+        Ok(ParquetColumns { columns: columns.collect() })
     }
 
     /// Whether any column requires decoding messages, in which case rows can be arbitrarily large.
@@ -102,12 +100,6 @@ impl ParquetColumns {
 
 /// Whether a field's values increase in small steps from row to row.
 fn is_increasing(field: F) -> bool {
-    let counts = [
-        F::N,
-        F::CorrelationId,
-        F::Packet,
-        F::RequestPacket,
-        F::ResponsePacket,
-    ];
+    let counts = [F::N, F::CorrelationId, F::Packet, F::RequestPacket, F::ResponsePacket];
     field.ty() == FieldType::Time || counts.contains(&field)
 }

@@ -134,12 +134,7 @@ impl<W: Write + Send> ParquetFile<W> {
         };
         let groups = self.groups.iter_mut().filter(|rows| rows.n_rows > 0);
         let write = |_: &_, chunks| write(chunks).map_err(to_io_error);
-        map_in_order(
-            groups.map(Mutex::new),
-            |_| MAX_ROW_GROUP_BYTES,
-            encode,
-            write,
-        )
+        map_in_order(groups.map(Mutex::new), |_| MAX_ROW_GROUP_BYTES, encode, write)
     }
 }
 

@@ -42,18 +42,11 @@ pub(super) struct Levels {
 
 impl Levels {
     /// The levels of a top-level cell.
-    pub(super) const CELL: Levels = Levels {
-        repetition: 0,
-        definition: 0,
-        n_lists: 0,
-    };
+    pub(super) const CELL: Levels = Levels { repetition: 0, definition: 0, n_lists: 0 };
 
     /// The levels inside a non-null struct or list.
     pub(super) fn inside(self) -> Levels {
-        Levels {
-            definition: self.definition + 1,
-            ..self
-        }
+        Levels { definition: self.definition + 1, ..self }
     }
 
     /// The levels of element `idx` of a list.

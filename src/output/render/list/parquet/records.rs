@@ -17,15 +17,8 @@ use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::source::record_scan::Provenance;
 
 /// Columns whose values increase in small steps.
-const DELTA_ENCODED: [F; 7] = [
-    F::Exchange,
-    F::Time,
-    F::Batch,
-    F::Offset,
-    F::Timestamp,
-    F::RecordTime,
-    F::Sequence,
-];
+const DELTA_ENCODED: [F; 7] =
+    [F::Exchange, F::Time, F::Batch, F::Offset, F::Timestamp, F::RecordTime, F::Sequence];
 
 /// A columnar buffer of records. Each thread has its own.
 #[derive(Clone, Debug)]

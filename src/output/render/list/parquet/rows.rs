@@ -34,11 +34,7 @@ impl ParquetRows {
 
     /// Appends the row of `exchange`.
     pub fn push(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
-        let fields = ExchangeFields {
-            session,
-            index,
-            exchange,
-        };
+        let fields = ExchangeFields { session, index, exchange };
         let mut bodies = Bodies::new(fields);
         let mut rest = self.leaves.columns.as_mut_slice();
         for column in self.columns.columns.iter() {
@@ -150,9 +146,7 @@ fn shred(leaves: &mut [LeafColumn], shape: &Shape, json: &Json, levels: Levels) 
             }
         }
         (Shape::List(_), Json::Array(_)) => {
-            leaves
-                .iter_mut()
-                .for_each(|leaf| leaf.null(levels.inside()));
+            leaves.iter_mut().for_each(|leaf| leaf.null(levels.inside()));
         }
         (Shape::Struct(members), Json::Object(object)) => {
             let mut rest = leaves;

@@ -82,9 +82,7 @@ impl Shape {
         match self {
             Shape::List(element) => element.leaves(InList::Yes, visit),
             Shape::Struct(members) => {
-                members
-                    .iter()
-                    .for_each(|(_, shape)| shape.leaves(in_list, visit));
+                members.iter().for_each(|(_, shape)| shape.leaves(in_list, visit));
             }
             leaf => visit(leaf, in_list),
         }
@@ -110,10 +108,9 @@ impl Shape {
             Shape::Int => leaf(Physical::INT64, None),
             Shape::Double => leaf(Physical::DOUBLE, None),
             // Few readers support nanoseconds, and JSON output has only microseconds too.
-            Shape::Time => leaf(
-                Physical::INT64,
-                Some(LogicalType::timestamp(true, TimeUnit::MICROS)),
-            ),
+            Shape::Time => {
+                leaf(Physical::INT64, Some(LogicalType::timestamp(true, TimeUnit::MICROS)))
+            }
             // Support for the JSON logical type varies between readers, so use plain strings.
             Shape::Text | Shape::Json => leaf(Physical::BYTE_ARRAY, Some(LogicalType::String)),
             Shape::Bytes => leaf(Physical::BYTE_ARRAY, None),
@@ -122,11 +119,7 @@ impl Shape {
                     .with_repetition(Repetition::REPEATED)
                     .with_fields(vec![element.schema("element")?])
                     .build()?;
-                group(
-                    Repetition::OPTIONAL,
-                    Some(LogicalType::List),
-                    vec![repeated.into()],
-                )
+                group(Repetition::OPTIONAL, Some(LogicalType::List), vec![repeated.into()])
             }
             Shape::Struct(members) => {
                 let members = members.iter().map(|(name, shape)| shape.schema(name));

@@ -59,11 +59,7 @@ impl RecordText {
                 }
                 out.extend_from_slice(b"\r\n");
             }
-            RecordText::Raw {
-                columns,
-                delimiter,
-                is_escaped,
-            } => {
+            RecordText::Raw { columns, delimiter, is_escaped } => {
                 for (idx, column) in columns.iter().enumerate() {
                     out.extend((idx > 0).then_some(b'\t'));
                     match column.value(row) {

@@ -48,10 +48,7 @@ impl RecordTable {
             columns,
             widths: measured.clone(),
             measured,
-            spacing: Spacing {
-                max_width,
-                gap: GAP,
-            },
+            spacing: Spacing { max_width, gap: GAP },
             may_drop: !is_chosen,
             omitted: Vec::new(),
             has_unmeasured_rows: false,

@@ -37,9 +37,7 @@ const FLAG_NAMES: [&str; 8] = ["FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", 
 pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] {
     let (packet, analysis) = (segment.packet, &segment.analysis);
     let number = |value: Option<i64>, text: fn(i64) -> String| {
-        value.map_or_else(TableCell::missing, |value| {
-            TableCell::number(text(value), value)
-        })
+        value.map_or_else(TableCell::missing, |value| TableCell::number(text(value), value))
     };
     let plain = |value: Option<i64>| number(value, |value| value.to_string());
     let file = packet.filter(|_| session.capture().is_merged());
@@ -69,20 +67,12 @@ pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] 
 }
 
 pub(crate) fn is_unscaled(segment: &TcpSegment) -> bool {
-    matches!(
-        segment.analysis.window,
-        Some(Window {
-            is_scaled: false,
-            ..
-        })
-    )
+    matches!(segment.analysis.window, Some(Window { is_scaled: false, .. }))
 }
 
 fn flag_names(segment: &TcpSegment) -> Vec<&'static str> {
     let flags = segment.packet.map(|it| it.flags).unwrap_or_default();
-    let set = (0..)
-        .zip(FLAG_NAMES)
-        .filter(|(bit, _)| flags.has(TcpFlags(1 << bit)));
+    let set = (0..).zip(FLAG_NAMES).filter(|(bit, _)| flags.has(TcpFlags(1 << bit)));
     set.map(|(_, name)| name).collect()
 }
 
@@ -166,11 +156,9 @@ fn wording(flag: AnalysisFlag) -> [&'static str; 3] {
             "keep-alive",
             "probes an idle connection or a zero window, without new data",
         ],
-        AnalysisFlag::Truncated(_) => [
-            "truncated",
-            "truncated",
-            "the snap length cut off the end of the payload",
-        ],
+        AnalysisFlag::Truncated(_) => {
+            ["truncated", "truncated", "the snap length cut off the end of the payload"]
+        }
         AnalysisFlag::Lost => ["lost", "lost", "no captured packet has these bytes"],
     }
 }
@@ -209,11 +197,7 @@ pub(crate) fn text(
     truncation: Truncation,
 ) -> fmt::Result {
     let mut rows = vec![COLUMNS.map(|column| column.title.to_owned())];
-    rows.extend(
-        segments
-            .iter()
-            .map(|it| cells(session, it).map(|cell| cell.text)),
-    );
+    rows.extend(segments.iter().map(|it| cells(session, it).map(|cell| cell.text)));
     let mut shown = Vec::new();
     for (idx, column) in COLUMNS.iter().enumerate() {
         let widths = rows.iter().skip(1).filter_map(|row| row.get(idx));
@@ -260,11 +244,7 @@ pub(crate) fn json(session: &Session, segment: &TcpSegment) -> Json {
         AnalysisFlag::Lost => Some(analysis.len),
         _ => None,
     });
-    let codes = analysis
-        .flags
-        .iter()
-        .map(|&flag| wording(flag))
-        .map(|[code, ..]| code);
+    let codes = analysis.flags.iter().map(|&flag| wording(flag)).map(|[code, ..]| code);
     json!({
         "type": "tcp-segment",
         "connection": segment.connection,

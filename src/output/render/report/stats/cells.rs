@@ -69,10 +69,7 @@ pub(crate) enum SortKey {
 impl TableCell {
     /// A cell that sorts by its text.
     pub(crate) fn text(text: impl Into<String>) -> TableCell {
-        TableCell {
-            text: text.into(),
-            ..TableCell::default()
-        }
+        TableCell { text: text.into(), ..TableCell::default() }
     }
 
     /// A cell that sorts by `value`.
@@ -85,10 +82,7 @@ impl TableCell {
 
     /// An empty cell.
     pub(crate) fn missing() -> TableCell {
-        TableCell {
-            key: SortKey::Missing,
-            ..TableCell::default()
-        }
+        TableCell { key: SortKey::Missing, ..TableCell::default() }
     }
 
     pub(crate) fn toned(self, tone: Tone) -> TableCell {
@@ -98,12 +92,7 @@ impl TableCell {
 
 /// A text column that is truncated to no fewer than `min` cells.
 pub(crate) const fn text_column(title: &'static str, min: usize, hide_rank: u8) -> TableColumn {
-    TableColumn {
-        title,
-        short_title: title,
-        sizing: Sizing::Text { min },
-        hide_rank,
-    }
+    TableColumn { title, short_title: title, sizing: Sizing::Text { min }, hide_rank }
 }
 
 pub(crate) const fn number_column(
@@ -111,12 +100,7 @@ pub(crate) const fn number_column(
     short_title: &'static str,
     hide_rank: u8,
 ) -> TableColumn {
-    TableColumn {
-        title,
-        short_title,
-        sizing: Sizing::Number,
-        hide_rank,
-    }
+    TableColumn { title, short_title, sizing: Sizing::Number, hide_rank }
 }
 
 /// A text cell that sorts last if it is empty.

@@ -17,11 +17,7 @@ use crate::output::render::text::time_of_day;
 /// The filter selects changes by the exchange that shows them; it hides no earlier state.
 pub(crate) fn changes_table(history: &History<'_>, keep: ExchangeFilter<'_>) -> AccountTable {
     let index = history.index;
-    let is_kept = |change: &&Change| {
-        index
-            .exchange(change.n as usize)
-            .is_some_and(|it| keep(&it))
-    };
+    let is_kept = |change: &&Change| index.exchange(change.n as usize).is_some_and(|it| keep(&it));
     let changes = history.changes().all.iter().filter(is_kept);
     AccountTable {
         noun: "change",
@@ -39,11 +35,7 @@ fn row(change: &Change) -> AccountRow {
     let description = escape_unquoted(&change.to_string());
     AccountRow {
         id: format!("{} {description}", change.n),
-        cells: vec![
-            text(time_of_day(change.time)),
-            number(change.n),
-            text(description),
-        ],
+        cells: vec![text(time_of_day(change.time)), number(change.n), text(description)],
         details: Vec::new(),
         exchanges: vec![change.n],
         json: json!({

@@ -148,10 +148,7 @@ fn bar(n: u64, n_errors: u64, highest: u64, width: usize, glyphs: Glyphs) -> (St
         0 => 0,
         n_errors => (length(n_errors).round().max(1.0) as usize).min(all),
     };
-    (
-        std::iter::repeat_n(full, all - bad).collect(),
-        std::iter::repeat_n(shade, bad).collect(),
-    )
+    (std::iter::repeat_n(full, all - bad).collect(), std::iter::repeat_n(shade, bad).collect())
 }
 
 #[cfg(test)]

@@ -28,10 +28,7 @@ pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
             text_column("client", 21, 6),
             text_column("server", 21, 8),
         ],
-        By::Server => vec![
-            text_column("server", 21, 0),
-            number_column("node", "node", 6),
-        ],
+        By::Server => vec![text_column("server", 21, 0), number_column("node", "node", 6)],
         By::Error => vec![text_column("error", 34, 0), text_column("API", 16, 1)],
         By::Time => vec![text_column("time", 12, 0)],
     }
@@ -51,10 +48,7 @@ pub(crate) fn key_cells(row: &Row) -> Vec<String> {
         Key::Api { key, version } => vec![ApiKey(*key).to_string(), version.to_string()],
         Key::SaslToken => vec!["SASL token".to_owned(), String::new()],
         Key::Orphan => vec!["response".to_owned(), String::new()],
-        Key::Client {
-            client_id,
-            software,
-        } => {
+        Key::Client { client_id, software } => {
             let from = match (row.hosts.first(), row.hosts.len()) {
                 (Some(host), 1) => host.to_string(),
                 (_, n) => format!("{n} addresses"),
@@ -74,10 +68,9 @@ pub(crate) fn key_cells(row: &Row) -> Vec<String> {
             };
             vec![n.to_string(), client, server]
         }
-        Key::Server(server) => vec![
-            server.to_string(),
-            row.node.map_or(String::new(), |node| node.to_string()),
-        ],
+        Key::Server(server) => {
+            vec![server.to_string(), row.node.map_or(String::new(), |node| node.to_string())]
+        }
         Key::Error { code, api } => vec![
             ErrorCode(*code).to_string(),
             api.map_or(String::new(), |api| ApiKey(api).to_string()),
@@ -89,11 +82,7 @@ pub(crate) fn key_cells(row: &Row) -> Vec<String> {
 /// The escaped name and version of client software.
 fn software_text(software: Option<&Software>) -> String {
     software.map_or(String::new(), |software| {
-        let text = format!(
-            "{} {}",
-            escape_str(&software.name),
-            escape_str(&software.version)
-        );
+        let text = format!("{} {}", escape_str(&software.name), escape_str(&software.version));
         text.trim().to_owned()
     })
 }
@@ -192,9 +181,8 @@ impl<'a> Figures<'a> {
 
 /// The latency that `pick` returns in nanoseconds, marked with `~` unless it is exact.
 pub(crate) fn quantile(of: Option<Quantiles>, pick: fn(Quantiles) -> (u64, bool)) -> TableCell {
-    of.map(pick)
-        .map_or_else(TableCell::missing, |(nanos, is_exact)| {
-            let mark = if is_exact { "" } else { "~" };
-            TableCell::number(format!("{mark}{}", latency(nanos)), nanos)
-        })
+    of.map(pick).map_or_else(TableCell::missing, |(nanos, is_exact)| {
+        let mark = if is_exact { "" } else { "~" };
+        TableCell::number(format!("{mark}{}", latency(nanos)), nanos)
+    })
 }

@@ -19,13 +19,7 @@ pub fn group_text(
     row_limit: RowLimit,
     truncation: Truncation,
 ) -> fmt::Result {
-    let style = TimelineStyle {
-        palette,
-        glyphs,
-        row_limit,
-        truncation,
-        folds_loops: false,
-    };
+    let style = TimelineStyle { palette, glyphs, row_limit, truncation, folds_loops: false };
     timeline_text(out, &GroupAnalysis::of(group), style)
 }
 
@@ -49,15 +43,7 @@ pub fn stats_text(
     total_text(out, stats, line_width)?;
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         writeln!(out)?;
-        table_text(
-            out,
-            table,
-            attributions,
-            palette,
-            glyphs,
-            row_limit,
-            line_width,
-        )?;
+        table_text(out, table, attributions, palette, glyphs, row_limit, line_width)?;
     }
     Ok(())
 }
@@ -77,15 +63,7 @@ pub fn stats_lines(
     let mut lines: Vec<StatsLine<'_>> = plain_lines(&text).collect();
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         let mut text = String::from("\n");
-        let _ = table_text(
-            &mut text,
-            table,
-            attributions,
-            palette,
-            glyphs,
-            row_limit,
-            line_width,
-        );
+        let _ = table_text(&mut text, table, attributions, palette, glyphs, row_limit, line_width);
         let rows = table.rows.iter().take(shown(table, row_limit));
         let subjects = std::iter::repeat_n(None, 1 + header_lines(table.by))
             .chain(rows.map(|row| Some((table, row))))
@@ -97,10 +75,7 @@ pub fn stats_lines(
 }
 
 fn plain_lines<'s>(text: &str) -> impl Iterator<Item = StatsLine<'s>> {
-    text.lines().map(|line| StatsLine {
-        text: line.to_owned(),
-        subject: None,
-    })
+    text.lines().map(|line| StatsLine { text: line.to_owned(), subject: None })
 }
 
 /// The number of lines above a table's first row: the title and, except for the chart, the

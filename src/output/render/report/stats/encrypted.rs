@@ -59,11 +59,7 @@ pub fn encrypted_text(
     }
     // A key log cannot help with these.
     let refusal = DecryptionFailure::NoClientHello;
-    match encrypted
-        .iter()
-        .filter(|connection| connection.refusal == Some(refusal))
-        .count()
-    {
+    match encrypted.iter().filter(|connection| connection.refusal == Some(refusal)).count() {
         0 => Ok(()),
         n => writeln!(out, "  {}: {refusal}", counted(n, "connection")),
     }

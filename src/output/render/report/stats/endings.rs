@@ -68,21 +68,11 @@ pub(crate) fn ending_cells(link: &Link<'_>) -> [TableCell; 2] {
 
 /// The ending with all that preceded it; empty while the connection is open.
 pub(crate) fn ending_text(link: &Link<'_>) -> String {
-    let request = link
-        .last_exchange()
-        .filter(|it| it.api.is_some())
-        .map(|it| {
-            let label = if link.is_pending(&it) {
-                "no response to"
-            } else {
-                "last request"
-            };
-            format!("{label} {} (exchange {})", it.api_key(), it.n)
-        });
-    let idle = link
-        .ending
-        .idle
-        .map(|_| format!("idle for {}", idle_cell(link).text));
+    let request = link.last_exchange().filter(|it| it.api.is_some()).map(|it| {
+        let label = if link.is_pending(&it) { "no response to" } else { "last request" };
+        format!("{label} {} (exchange {})", it.api_key(), it.n)
+    });
+    let idle = link.ending.idle.map(|_| format!("idle for {}", idle_cell(link).text));
     let reason = link.ending.reason.map(|reason| reason.to_string());
     let parts = [reason, idle, request].into_iter().flatten();
     Vec::from_iter(parts.filter(|_| link.ending.outcome != Outcome::Open)).join("; ")
@@ -96,13 +86,8 @@ fn idle_cell(link: &Link<'_>) -> TableCell {
 
 fn row(link: &Link<'_>) -> AccountRow {
     let (connection, ending, last) = (link.connection, link.ending, link.last_exchange());
-    let client_id = link
-        .exchanges()
-        .find_map(|it| it.client_id)
-        .map(|id| link.index.name(id));
-    let api = last
-        .filter(|it| it.api.is_some())
-        .map(|it| it.api_key().to_string());
+    let client_id = link.exchanges().find_map(|it| it.client_id).map(|id| link.index.name(id));
+    let api = last.filter(|it| it.api.is_some()).map(|it| it.api_key().to_string());
     let [outcome, reason] = ending_cells(link);
     AccountRow {
         id: link.n.to_string(),

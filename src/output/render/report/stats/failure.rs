@@ -9,9 +9,7 @@ use crate::protocol::schema::ApiKey;
 
 /// Describes an error, its API and how often it repeated.
 pub(super) fn failure(failure: &Failure) -> String {
-    let Failure {
-        api, code, count, ..
-    } = *failure;
+    let Failure { api, code, count, .. } = *failure;
     let text = format!("{} from {}", ErrorCode(code), ApiKey(api));
     if count <= 1 {
         return text;

@@ -53,12 +53,7 @@ pub(super) fn write_fold(
     for (cause, n) in causes.iter().take(MAX_CAUSES) {
         writeln!(out, "    {n:>4}  {}", escape_str(cause))?;
     }
-    match causes
-        .iter()
-        .skip(MAX_CAUSES)
-        .map(|(_, n)| n)
-        .sum::<usize>()
-    {
+    match causes.iter().skip(MAX_CAUSES).map(|(_, n)| n).sum::<usize>() {
         0 => Ok(()),
         n => writeln!(out, "    {n:>4}  other causes"),
     }

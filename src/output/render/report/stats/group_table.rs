@@ -86,9 +86,7 @@ impl Trouble {
             has_loop: !analysis.loops.is_empty(),
             n_poll_timeouts: analysis.poll_timeouts.len(),
             n_unowned: analysis.n_unowned(),
-            n_expired: rebalances
-                .filter(|of| of.trigger == Trigger::SessionExpired)
-                .count(),
+            n_expired: rebalances.filter(|of| of.trigger == Trigger::SessionExpired).count(),
             n_errors: errors.sum(),
             n_rebalances: analysis.n_rebalances(),
         }

@@ -47,21 +47,13 @@ pub(super) fn timeline_text(
         true => folds(analysis),
         false => Vec::new(),
     };
-    let n_listed = if folds.is_empty() {
-        usize::MAX
-    } else {
-        MAX_FOLDED_MEMBERS
-    };
+    let n_listed = if folds.is_empty() { usize::MAX } else { MAX_FOLDED_MEMBERS };
     for (at, member) in group.members.iter().enumerate().take(n_listed) {
         let text = member_text(member, style.truncation);
         writeln!(out, "  member {}: {text}", name(analysis, at))?;
     }
     if group.members.len() > n_listed {
-        writeln!(
-            out,
-            "  {}",
-            style.glyphs.and_more(group.members.len() - n_listed)
-        )?;
+        writeln!(out, "  {}", style.glyphs.and_more(group.members.len() - n_listed))?;
     }
     let n_width = group.events.iter().map(|event| event.n).max();
     let n_width = n_width.unwrap_or(0).to_string().len();
@@ -100,9 +92,7 @@ fn write_event(
         GroupEventKind::Began { .. } => palette.title(),
         _ => Palette::Plain.dim(),
     };
-    let member = event
-        .member
-        .map_or(String::new(), |at| name(analysis, at) + " ");
+    let member = event.member.map_or(String::new(), |at| name(analysis, at) + " ");
     let place = format!("{}  {:>n_width$}", time_of_day(event.time), event.n);
     let text = event_text(analysis, event);
     writeln!(out, "  {dim}{place}{dim:#}  {style}{member}{text}{style:#}")?;
@@ -110,21 +100,11 @@ fn write_event(
         && let Some(rebalance) = analysis.rebalances.get(epoch)
     {
         let indent = " ".repeat(place.len() + 6);
-        let exchange = rebalance
-            .member
-            .map(|_| format!(" (exchange {})", rebalance.n));
+        let exchange = rebalance.member.map(|_| format!(" (exchange {})", rebalance.n));
         let cause = escape_str(&analysis.cause(rebalance));
-        writeln!(
-            out,
-            "{indent}cause: {cause}{}",
-            exchange.unwrap_or_default()
-        )?;
+        writeln!(out, "{indent}cause: {cause}{}", exchange.unwrap_or_default())?;
         if let Some(unowned) = rebalance.unowned.as_ref().filter(|all| !all.is_empty()) {
-            writeln!(
-                out,
-                "{indent}{warning}no member owns {}{warning:#}",
-                assigned(unowned)
-            )?;
+            writeln!(out, "{indent}{warning}no member owns {}{warning:#}", assigned(unowned))?;
         }
     }
     Ok(())
@@ -192,10 +172,7 @@ fn member_text(member: &Member, truncation: Truncation) -> String {
         parts.push(format!("session timeout {timeout}"));
     }
     if !member.topics.is_empty() {
-        parts.push(format!(
-            "subscribes to {}",
-            names(&member.topics, truncation)
-        ));
+        parts.push(format!("subscribes to {}", names(&member.topics, truncation)));
     }
     if !member.topic_patterns.is_empty() {
         let patterns = names(&member.topic_patterns, truncation);
@@ -211,11 +188,7 @@ fn names(topics: &[Box<str>], truncation: Truncation) -> String {
         Truncation::Wide => usize::MAX,
         _ => MAX_NAMED_TOPICS,
     };
-    let names: Vec<String> = topics
-        .iter()
-        .take(limit)
-        .map(|name| escape_str(name))
-        .collect();
+    let names: Vec<String> = topics.iter().take(limit).map(|name| escape_str(name)).collect();
     match topics.len() - names.len() {
         0 => names.join(", "),
         more => format!("{} and {more} more", names.join(", ")),
@@ -241,19 +214,10 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
     match &event.what {
         GroupEventKind::Named => "is assigned a member id to join with".to_owned(),
         GroupEventKind::Asked { reason } => {
-            format!(
-                "requests to join{}; no response captured",
-                reason_suffix(reason)
-            )
+            format!("requests to join{}; no response captured", reason_suffix(reason))
         }
         GroupEventKind::Waits => format!("has joined and is waiting for its first {epoch}"),
-        GroupEventKind::Joined {
-            epoch: number,
-            is_leader,
-            waited,
-            reason,
-            assignment,
-        } => {
+        GroupEventKind::Joined { epoch: number, is_leader, waited, reason, assignment } => {
             let leader = if *is_leader { " as leader" } else { "" };
             let assigned = match assignment {
                 Some(assignment) => format!(" and is assigned {}", assigned(assignment)),
@@ -266,21 +230,14 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
             )
         }
         GroupEventKind::Began { epoch: at } => epoch_start_text(analysis, *at),
-        GroupEventKind::Assigned {
-            epoch: number,
-            assignment,
-        } => match assignment {
+        GroupEventKind::Assigned { epoch: number, assignment } => match assignment {
             Some(assignment) => format!("is assigned {} in {epoch} {number}", assigned(assignment)),
             None => format!("receives its assignment in {epoch} {number}"),
         },
         GroupEventKind::AssignedNothing { epoch: number } => {
             format!("receives an empty assignment in {epoch} {number}")
         }
-        GroupEventKind::Moved {
-            from,
-            to,
-            assignment,
-        } => {
+        GroupEventKind::Moved { from, to, assignment } => {
             let moved = match from {
                 Some(from) if from == to => format!("stays in {epoch} {to}"),
                 Some(from) => format!("moves from {epoch} {from} to {to}"),
@@ -315,11 +272,7 @@ pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> Strin
         let mut members = epoch.members.clone();
         members.sort_unstable();
         let texts: Vec<String> = members.iter().map(|&at| name(analysis, at)).collect();
-        let known = if epoch.is_complete {
-            ""
-        } else {
-            " (possibly more)"
-        };
+        let known = if epoch.is_complete { "" } else { " (possibly more)" };
         let _ = write!(text, " with {}{known}", texts.join(", "));
     }
     if let Some(leader) = epoch.leader {
@@ -329,11 +282,7 @@ pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> Strin
         let _ = write!(text, ", protocol {}", escape_str(protocol));
     }
     if let Some(took) = epoch.took() {
-        let _ = write!(
-            text,
-            ", all assigned {} after the first join request",
-            duration(took)
-        );
+        let _ = write!(text, ", all assigned {} after the first join request", duration(took));
     }
     text
 }
@@ -341,11 +290,7 @@ pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> Strin
 fn dropout_text(group: &Group, event: &Event, since: i64, timeout_ms: Option<i64>) -> String {
     let silent = event.time.saturating_sub(since);
     let timeout = timeout_ms.map(|ms| ms.saturating_mul(1_000_000));
-    let last_seen = format!(
-        "last seen {} earlier, at {}",
-        duration(silent),
-        time_of_day(since)
-    );
+    let last_seen = format!("last seen {} earlier, at {}", duration(silent), time_of_day(since));
     match (timeout, group.kind) {
         (Some(timeout), Some(GroupKind::Classic)) if silent >= timeout => format!(
             "dropped out without leaving: its {} session probably timed out; {last_seen}",
@@ -414,15 +359,9 @@ mod tests {
     fn truncates_ids_and_topics_unless_wide() {
         let long = "x".repeat(MAX_ID_CHARS + 1);
         assert_eq!(id(&long, Truncation::Wide), long);
-        assert_eq!(
-            id(&long, Truncation::Short),
-            format!("{}...", "x".repeat(MAX_ID_CHARS))
-        );
+        assert_eq!(id(&long, Truncation::Short), format!("{}...", "x".repeat(MAX_ID_CHARS)));
         let topics: Vec<Box<str>> = ["a", "b", "c", "d", "e", "f"].map(Into::into).into();
-        assert_eq!(
-            names(&topics, Truncation::Short),
-            "a, b, c, d, e and 1 more"
-        );
+        assert_eq!(names(&topics, Truncation::Short), "a, b, c, d, e and 1 more");
         assert_eq!(names(&topics, Truncation::Wide), "a, b, c, d, e, f");
     }
 

@@ -18,13 +18,11 @@ pub fn group_json(group: &Group) -> Vec<Json> {
         .collect();
     let analysis = GroupAnalysis::of(group);
     let members = group.members.iter().enumerate();
-    let members: Vec<Json> = members
-        .map(|(at, member)| member_json(member, analysis.member_name(at)))
-        .collect();
+    let members: Vec<Json> =
+        members.map(|(at, member)| member_json(member, analysis.member_name(at))).collect();
     let epochs = group.epochs.iter().zip(&analysis.rebalances);
-    let epochs: Vec<Json> = epochs
-        .map(|(epoch, rebalance)| epoch_json(&analysis, epoch, rebalance))
-        .collect();
+    let epochs: Vec<Json> =
+        epochs.map(|(epoch, rebalance)| epoch_json(&analysis, epoch, rebalance)).collect();
     let mut lines = vec![json!({
         "type": "group",
         "group": group.id,
@@ -100,13 +98,7 @@ fn event_json(group: &Group, event: &Event) -> Json {
         GroupEventKind::Named => json!({"event": "named"}),
         GroupEventKind::Asked { reason } => json!({"event": "asked", "reason": reason}),
         GroupEventKind::Waits => json!({"event": "waits"}),
-        GroupEventKind::Joined {
-            epoch,
-            is_leader,
-            waited,
-            reason,
-            assignment,
-        } => json!({
+        GroupEventKind::Joined { epoch, is_leader, waited, reason, assignment } => json!({
             "event": "joined",
             "epoch": epoch,
             "leader": is_leader,
@@ -128,11 +120,7 @@ fn event_json(group: &Group, event: &Event) -> Json {
             "epoch": epoch,
             "assignment": [],
         }),
-        GroupEventKind::Moved {
-            from,
-            to,
-            assignment,
-        } => json!({
+        GroupEventKind::Moved { from, to, assignment } => json!({
             "event": "moved",
             "from_epoch": from,
             "epoch": to,

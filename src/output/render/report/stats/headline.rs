@@ -14,15 +14,13 @@ pub(crate) fn total_text(
     stats: &Stats,
     line_width: LineWidth,
 ) -> fmt::Result {
-    total_lines(stats)
-        .iter()
-        .try_for_each(|line| match line_width {
-            LineWidth::Bound(columns) => {
-                let wrapped = wrap(line, columns.saturating_sub(2));
-                writeln!(out, "{}", wrapped.join("\n  "))
-            }
-            LineWidth::Free(_) => writeln!(out, "{line}"),
-        })
+    total_lines(stats).iter().try_for_each(|line| match line_width {
+        LineWidth::Bound(columns) => {
+            let wrapped = wrap(line, columns.saturating_sub(2));
+            writeln!(out, "{}", wrapped.join("\n  "))
+        }
+        LineWidth::Free(_) => writeln!(out, "{line}"),
+    })
 }
 
 /// The totals: traffic, latency, then any qualifications of the latency.
@@ -68,15 +66,10 @@ pub(crate) fn stalls_text(stalls: Stalls) -> Option<String> {
 
 /// Counts the intended waits by API, if there are any.
 pub(crate) fn excluded_waits(latencies: &Latencies) -> Option<String> {
-    let by_api: Vec<String> = latencies
-        .waits()
-        .map(|(key, n)| format!("{n} {}", ApiKey(key)))
-        .collect();
+    let by_api: Vec<String> =
+        latencies.waits().map(|(key, n)| format!("{n} {}", ApiKey(key))).collect();
     (!by_api.is_empty()).then(|| {
-        format!(
-            "latency excludes intended waits, except in per-API rows: {}",
-            by_api.join(", ")
-        )
+        format!("latency excludes intended waits, except in per-API rows: {}", by_api.join(", "))
     })
 }
 
@@ -88,12 +81,8 @@ fn summary(stats: &Stats) -> String {
         counted(stats.n_connections, "connection")
     );
     if let Some((first, last)) = stats.span {
-        let _ = write!(
-            text,
-            " in {} from {}",
-            duration(last.saturating_sub(first)),
-            date_time(first)
-        );
+        let _ =
+            write!(text, " in {} from {}", duration(last.saturating_sub(first)), date_time(first));
     }
     let _ = write!(
         text,

@@ -70,10 +70,7 @@ pub fn row_json(table: &Table, row: &Row) -> Json {
                 put(name, Json::Null);
             }
         }
-        Key::Client {
-            client_id,
-            software,
-        } => {
+        Key::Client { client_id, software } => {
             put("client_id", client_id.as_deref().into());
             put("software", software_json(software.as_ref()));
             let hosts: Vec<String> = row.hosts.iter().map(ToString::to_string).collect();
@@ -89,14 +86,8 @@ pub fn row_json(table: &Table, row: &Row) -> Json {
         }
         Key::Connection(n) => {
             put("connection", (*n).into());
-            put(
-                "client",
-                row.ends.map(|(client, _)| client.to_string()).into(),
-            );
-            put(
-                "server",
-                row.ends.map(|(_, server)| server.to_string()).into(),
-            );
+            put("client", row.ends.map(|(client, _)| client.to_string()).into());
+            put("server", row.ends.map(|(_, server)| server.to_string()).into());
         }
         Key::Server(server) => {
             put("server", server.to_string().into());
@@ -126,10 +117,8 @@ fn start(by: &str) -> Map<String, Json> {
 
 /// Name and version, or null.
 fn software_json(software: Option<&Software>) -> Json {
-    software.map_or(
-        Json::Null,
-        |software| json!({"name": software.name, "version": software.version}),
-    )
+    software
+        .map_or(Json::Null, |software| json!({"name": software.name, "version": software.version}))
 }
 
 fn totals(line: &mut Map<String, Json>, tally: &Tally) {

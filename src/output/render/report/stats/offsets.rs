@@ -136,30 +136,17 @@ fn row(
         let (time, cause) = (time_of_day(to.time), cause.name());
         (
             "jump",
-            format!(
-                "{time}: from {} to {} in exchange {} ({cause})",
-                from.offset, to.offset, to.n
-            ),
+            format!("{time}: from {} to {} in exchange {} ({cause})", from.offset, to.offset, to.n),
         )
     });
-    let copies = duplicates
-        .iter()
-        .filter_map(|it| Some((it, it.offset?, it.retry?)));
+    let copies = duplicates.iter().filter_map(|it| Some((it, it.offset?, it.retry?)));
     let repeats = copies.clone().map(|(it, offset, retry)| {
         let (n, again) = (it.first.n, retry.offset);
-        (
-            "duplicate",
-            format!(
-                "exchange {n} at offset {offset}, exchange {} at {again}",
-                retry.n
-            ),
-        )
+        ("duplicate", format!("exchange {n} at offset {offset}, exchange {} at {again}", retry.n))
     });
     let passes = flow.passes.iter();
     let fetches = BTreeSet::from_iter(passes.map(|pass| pass.connection)).into_iter();
-    let fetches = fetches
-        .filter_map(|at| offsets.fetched.get(&(at, partition)))
-        .flatten();
+    let fetches = fetches.filter_map(|at| offsets.fetched.get(&(at, partition))).flatten();
     let stated = fetches.chain(commits).chain(acks.iter().map(|(at, _)| at));
     let client = consumer.and_then(|consumer| match consumer {
         Consumer::Client(client) => Some(client),
@@ -183,10 +170,7 @@ fn row(
             optional(stuck).toned(Tone::Warning),
         ],
         details: jumps.chain(repeats).collect(),
-        exchanges: (stated
-            .map(|at| at.n)
-            .chain(duplicates.iter().map(|it| it.first.n)))
-        .collect(),
+        exchanges: (stated.map(|at| at.n).chain(duplicates.iter().map(|it| it.first.n))).collect(),
         json: json!({
             "type": "offsets",
             "topic": offsets.reader.topic(partition),

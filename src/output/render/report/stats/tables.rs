@@ -67,9 +67,7 @@ pub(crate) fn table_text(
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
-    let is_shared = visible
-        .filter_map(|(_, of)| of)
-        .any(|of| of.shared_exchanges > 0);
+    let is_shared = visible.filter_map(|(_, of)| of).any(|of| of.shared_exchanges > 0);
     match is_shared {
         true => shared_note(out, title(table.by), palette, line_width),
         false => Ok(()),
@@ -119,9 +117,7 @@ fn shared_note(
         LineWidth::Bound(columns) => wrap(&note, columns.saturating_sub(2)),
         LineWidth::Free(_) => vec![note],
     };
-    lines
-        .iter()
-        .try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
+    lines.iter().try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
 }
 
 fn title(by: By) -> &'static str {

@@ -55,8 +55,7 @@ pub(super) fn write_table(
     let line = |cells: &[TableCell]| line(columns, &shown, cells, line_width);
     let titles = Vec::from_iter(columns.iter().map(|it| TableCell::text(it.title)));
     writeln!(out, "  {dim}{}{dim:#}", line(&titles))?;
-    rows.iter()
-        .try_for_each(|row| writeln!(out, "  {}", line(row)))
+    rows.iter().try_for_each(|row| writeln!(out, "  {}", line(row)))
 }
 
 /// The index and width of each column that is shown. Optional columns are hidden before any

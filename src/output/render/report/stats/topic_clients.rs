@@ -42,10 +42,7 @@ pub(crate) fn clients_table(
 ) -> AccountTable {
     let kept = index.exchanges().filter(|exchange| keep(exchange));
     let (start, end) = kept.fold((i64::MAX, i64::MIN), |(start, end), it| {
-        (
-            start.min(it.time()),
-            end.max(it.response.map_or(it.time(), |last| last.last_time)),
-        )
+        (start.min(it.time()), end.max(it.response.map_or(it.time(), |last| last.last_time)))
     });
     let seconds = Some(end.saturating_sub(start) as f64 / SECOND as f64).filter(|it| *it > 0.0);
     let mut clients = Vec::from_iter(topic_clients(session, index, keep));
@@ -54,64 +51,62 @@ pub(crate) fn clients_table(
     clients.sort_by_key(|((topic, role, ..), _)| {
         (topic.starts_with("__"), *role == ClientRole::Follower)
     });
-    let rows = clients
-        .into_iter()
-        .map(|((topic, role, client, group), usage)| {
-            let role = match role {
-                ClientRole::Producer => "producer",
-                ClientRole::Consumer => "consumer",
-                ClientRole::Follower => "follower",
-            };
-            let host = client.address.map(|host| host.to_string());
-            let software = usage.software.iter();
-            let software = Vec::from_iter(software.map(|it| format!("{} {}", it.name, it.version)));
-            let acks = usage.acks.iter().map(|&acks| match acks {
-                -1 => "all".to_owned(),
-                acks => acks.to_string(),
-            });
-            let codecs = Vec::from_iter(usage.codecs);
-            let rate = |n: f64| seconds.map(|seconds| (n / seconds * 10.0).round() / 10.0);
-            let (records_rate, bytes_rate) = (rate(usage.records as f64), rate(usage.bytes as f64));
-            let names = [
-                &topic,
-                role,
-                host.as_deref().unwrap_or_default(),
-                client.id,
-                &software.join(", "),
-                group.as_deref().unwrap_or_default(),
-                &Vec::from_iter(acks).join(", "),
-                &codecs.join(", "),
-            ]
-            .map(|name| text(escape_unquoted(name)));
-            let figures = [
-                number(usage.records),
-                records_rate.map_or_else(TableCell::missing, |rate| {
-                    TableCell::number(format!("{rate:.1}"), usage.records)
-                }),
-                bytes_rate.map_or_else(TableCell::missing, |rate| bytes(rate as u64)),
-            ];
-            AccountRow {
-                id: format!("{topic:?} {role} {client:?} {group:?}"),
-                cells: names.into_iter().chain(figures).collect(),
-                details: Vec::new(),
-                json: json!({
-                    "type": "topic-client",
-                    "topic": topic,
-                    "role": role,
-                    "host": host,
-                    "client_id": client.id,
-                    "software": software,
-                    "group": group,
-                    "acks": Vec::from_iter(usage.acks),
-                    "compression": codecs,
-                    "records": usage.records,
-                    "bytes": usage.bytes,
-                    "records_per_second": records_rate,
-                    "bytes_per_second": bytes_rate,
-                }),
-                exchanges: usage.exchanges,
-            }
+    let rows = clients.into_iter().map(|((topic, role, client, group), usage)| {
+        let role = match role {
+            ClientRole::Producer => "producer",
+            ClientRole::Consumer => "consumer",
+            ClientRole::Follower => "follower",
+        };
+        let host = client.address.map(|host| host.to_string());
+        let software = usage.software.iter();
+        let software = Vec::from_iter(software.map(|it| format!("{} {}", it.name, it.version)));
+        let acks = usage.acks.iter().map(|&acks| match acks {
+            -1 => "all".to_owned(),
+            acks => acks.to_string(),
         });
+        let codecs = Vec::from_iter(usage.codecs);
+        let rate = |n: f64| seconds.map(|seconds| (n / seconds * 10.0).round() / 10.0);
+        let (records_rate, bytes_rate) = (rate(usage.records as f64), rate(usage.bytes as f64));
+        let names = [
+            &topic,
+            role,
+            host.as_deref().unwrap_or_default(),
+            client.id,
+            &software.join(", "),
+            group.as_deref().unwrap_or_default(),
+            &Vec::from_iter(acks).join(", "),
+            &codecs.join(", "),
+        ]
+        .map(|name| text(escape_unquoted(name)));
+        let figures = [
+            number(usage.records),
+            records_rate.map_or_else(TableCell::missing, |rate| {
+                TableCell::number(format!("{rate:.1}"), usage.records)
+            }),
+            bytes_rate.map_or_else(TableCell::missing, |rate| bytes(rate as u64)),
+        ];
+        AccountRow {
+            id: format!("{topic:?} {role} {client:?} {group:?}"),
+            cells: names.into_iter().chain(figures).collect(),
+            details: Vec::new(),
+            json: json!({
+                "type": "topic-client",
+                "topic": topic,
+                "role": role,
+                "host": host,
+                "client_id": client.id,
+                "software": software,
+                "group": group,
+                "acks": Vec::from_iter(usage.acks),
+                "compression": codecs,
+                "records": usage.records,
+                "bytes": usage.bytes,
+                "records_per_second": records_rate,
+                "bytes_per_second": bytes_rate,
+            }),
+            exchanges: usage.exchanges,
+        }
+    });
     AccountTable {
         noun: "client",
         columns: COLUMNS.to_vec(),

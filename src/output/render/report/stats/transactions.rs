@@ -57,18 +57,10 @@ fn timeline(
     let mut parts = Vec::new();
     parts.extend(clients(&id.clients));
     if let Some(timeout) = id.timeout_ms {
-        parts.push(format!(
-            "timeout {}",
-            duration(timeout.saturating_mul(1_000_000))
-        ));
+        parts.push(format!("timeout {}", duration(timeout.saturating_mul(1_000_000))));
     }
     parts.push(counted(id.transactions.len(), "transaction"));
-    writeln!(
-        out,
-        "{bold}transactional id {}{bold:#}: {}",
-        escape_str(&id.id),
-        parts.join(", ")
-    )?;
+    writeln!(out, "{bold}transactional id {}{bold:#}: {}", escape_str(&id.id), parts.join(", "))?;
     for (at, transaction) in id.transactions.iter().enumerate() {
         let style = match transaction.outcome {
             Outcome::Fenced => palette.severity(Severity::Error),
@@ -136,11 +128,7 @@ pub(crate) fn transaction_details(transaction: &Transaction) -> String {
         }
         (None, None) => text.push_str(", empty or with an unknown start"),
     }
-    let _ = write!(
-        text,
-        ", producer {} epoch {}",
-        transaction.producer_id, transaction.epoch
-    );
+    let _ = write!(text, ", producer {} epoch {}", transaction.producer_id, transaction.epoch);
     if transaction.batches > 0 {
         let _ = write!(
             text,
@@ -155,11 +143,7 @@ pub(crate) fn transaction_details(transaction: &Transaction) -> String {
     for group in &transaction.groups {
         let _ = write!(text, ", offsets of group {}", escape_str(group));
     }
-    let _ = write!(
-        text,
-        ", exchanges {}-{}",
-        transaction.first, transaction.last
-    );
+    let _ = write!(text, ", exchanges {}-{}", transaction.first, transaction.last);
     text
 }
 
@@ -170,52 +154,29 @@ pub(crate) fn event_text(event: &Event) -> String {
         }
         What::Partitions(found) => format!("adds {}", partitions(found)),
         What::Group(group) => format!("adds the offsets of group {}", escape_str(group)),
-        What::Offsets {
-            group,
-            partitions: found,
-        } => format!(
-            "commits offsets of group {} for {}",
-            escape_str(group),
-            partitions(found)
-        ),
-        What::Produced {
-            partitions: found,
-            records,
-            requests,
-            last_time,
-            ..
-        } => {
-            let mut text = format!(
-                "writes {} to {}",
-                counted(*records, "record"),
-                partitions(found)
-            );
+        What::Offsets { group, partitions: found } => {
+            format!("commits offsets of group {} for {}", escape_str(group), partitions(found))
+        }
+        What::Produced { partitions: found, records, requests, last_time, .. } => {
+            let mut text =
+                format!("writes {} to {}", counted(*records, "record"), partitions(found));
             if *requests > 1 {
                 let until = time_of_day(*last_time);
                 let _ = write!(text, ", in {requests} requests until {until}");
             }
             text
         }
-        What::Ended {
-            commits,
-            is_answered,
-        } => {
+        What::Ended { commits, is_answered } => {
             let what = if *commits { "COMMIT" } else { "ABORT" };
             match is_answered {
                 true => format!("ends with {what}"),
                 false => format!("requests {what}; no response captured"),
             }
         }
-        What::MarkersWritten {
-            commits,
-            partitions: found,
-        } => format!("{} markers for {}", marker(*commits), partitions(found)),
-        What::MarkerFetched {
-            commits,
-            topic,
-            partition,
-            offset,
-        } => format!(
+        What::MarkersWritten { commits, partitions: found } => {
+            format!("{} markers for {}", marker(*commits), partitions(found))
+        }
+        What::MarkerFetched { commits, topic, partition, offset } => format!(
             "{} marker fetched from {} {partition} at offset {offset}",
             marker(*commits),
             escape_str(topic)
@@ -277,12 +238,7 @@ fn sequences(
     row_limit: RowLimit,
 ) -> fmt::Result {
     let (bold, dim) = (palette.title(), palette.dim());
-    writeln!(
-        out,
-        "{bold}producer {}{bold:#}: {}",
-        producer.producer_id,
-        heading(producer)
-    )?;
+    writeln!(out, "{bold}producer {}{bold:#}: {}", producer.producer_id, heading(producer))?;
     let shown = row_limit.of(producer.sequences.len());
     for sequence in producer.sequences.iter().take(shown) {
         writeln!(

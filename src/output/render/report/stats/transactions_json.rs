@@ -58,8 +58,7 @@ fn transaction_json(transaction: &Transaction) -> Json {
 
 fn partitions_json(found: &Partitions) -> Json {
     let rows = found.iter();
-    rows.map(|(topic, partition)| json!({"topic": topic, "partition": partition}))
-        .collect()
+    rows.map(|(topic, partition)| json!({"topic": topic, "partition": partition})).collect()
 }
 
 fn event_json(event: &Event) -> Json {
@@ -79,13 +78,7 @@ fn event_json(event: &Event) -> Json {
             "group": group,
             "partitions": partitions_json(partitions),
         }),
-        What::Produced {
-            partitions,
-            batches,
-            records,
-            requests,
-            last_time,
-        } => json!({
+        What::Produced { partitions, batches, records, requests, last_time } => json!({
             "event": "produced",
             "partitions": partitions_json(partitions),
             "batches": batches,
@@ -93,24 +86,15 @@ fn event_json(event: &Event) -> Json {
             "requests": requests,
             "last_time": rfc3339(*last_time),
         }),
-        What::Ended {
-            commits,
-            is_answered,
-        } => json!({"event": "ended", "commit": commits, "answered": is_answered}),
-        What::MarkersWritten {
-            commits,
-            partitions,
-        } => json!({
+        What::Ended { commits, is_answered } => {
+            json!({"event": "ended", "commit": commits, "answered": is_answered})
+        }
+        What::MarkersWritten { commits, partitions } => json!({
             "event": "markers-written",
             "commit": commits,
             "partitions": partitions_json(partitions),
         }),
-        What::MarkerFetched {
-            commits,
-            topic,
-            partition,
-            offset,
-        } => json!({
+        What::MarkerFetched { commits, topic, partition, offset } => json!({
             "event": "marker-fetched",
             "commit": commits,
             "topic": topic,

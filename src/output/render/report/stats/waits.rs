@@ -127,10 +127,7 @@ fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
     for (nanos, (.., member)) in parts.into_iter().zip(WaitPart::ALL) {
         // A column that has only negligible shares stays empty, and so is omitted.
         let (share, shown) = share(nanos, total);
-        cells.push(TableCell::number(
-            shown.unwrap_or_default(),
-            (share * 1e6) as i64,
-        ));
+        cells.push(TableCell::number(shown.unwrap_or_default(), (share * 1e6) as i64));
         if let Json::Object(members) = &mut json {
             members.insert(member.to_owned(), (nanos as f64 / 1e6).into());
         }
@@ -138,11 +135,5 @@ fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
     let picked = (broker.quantiles()).map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
     let cell = |nanos| TableCell::number(latency(nanos), nanos);
     cells.extend(picked.map(|nanos| nanos.map_or_else(TableCell::missing, cell)));
-    AccountRow {
-        id: format!("{server} {requests}"),
-        cells,
-        details: Vec::new(),
-        exchanges,
-        json,
-    }
+    AccountRow { id: format!("{server} {requests}"), cells, details: Vec::new(), exchanges, json }
 }

@@ -106,11 +106,7 @@ impl TrialWalker<'_> {
             n_bytes > 1 && (is_out_of_range || stored >> (7 * (n_bytes - 1)) == 0)
         });
         let (step, at) = (self.n_decisions.saturating_sub(1), self.cursor.at());
-        if let Some(trace) = self
-            .trace
-            .as_mut()
-            .filter(|_| is_out_of_range || is_overlong)
-        {
+        if let Some(trace) = self.trace.as_mut().filter(|_| is_out_of_range || is_overlong) {
             trace.note_suspect_length(SuspectLength {
                 step,
                 at,
@@ -139,9 +135,7 @@ impl TrialWalker<'_> {
             None if plan.nullable => 0,
             _ => return Err(Stop::Invalid),
         };
-        self.record_use(idx, span, || {
-            wording::length_byte(plan, n_bytes, declared, correct)
-        });
+        self.record_use(idx, span, || wording::length_byte(plan, n_bytes, declared, correct));
         self.correct(span, || Some(vec![correct]));
         Ok(length)
     }

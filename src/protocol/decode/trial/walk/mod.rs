@@ -69,12 +69,8 @@ impl Interpretation {
             walk.in_body = true;
             walk.structure(&self.body.body)
         });
-        let TraceSummary {
-            decisions,
-            checkpoints,
-            contents,
-            suspect_lengths,
-        } = walk.trace.map(Trace::end).unwrap_or_default();
+        let TraceSummary { decisions, checkpoints, contents, suspect_lengths } =
+            walk.trace.map(Trace::end).unwrap_or_default();
         Outcome {
             ending: match read {
                 Ok(()) if walk.cursor.left() == 0 => Ending::Exact,
@@ -189,12 +185,7 @@ impl<'a> TrialWalker<'a> {
         match (self.applied.get_mut(idx), self.site) {
             (Some(Some(applied)), _) => applied.n_occurrences += 1,
             (Some(none), Some(site)) => {
-                *none = Some(AppliedMistake {
-                    span,
-                    text: text(),
-                    n_occurrences: 1,
-                    site,
-                });
+                *none = Some(AppliedMistake { span, text: text(), n_occurrences: 1, site });
             }
             _ => {}
         }
@@ -215,11 +206,7 @@ impl<'a> TrialWalker<'a> {
     }
 
     fn here(&self, len: usize) -> Span {
-        Span {
-            buffer: BufferId::FRAME,
-            at: self.cursor.at(),
-            len,
-        }
+        Span { buffer: BufferId::FRAME, at: self.cursor.at(), len }
     }
 
     fn take(&mut self, len: usize) -> Result<&[u8], Stop> {

@@ -81,12 +81,7 @@ impl Outcome {
 
     /// Whether `padded` has a variable-length field after the point at which this decode ended.
     pub(in crate::protocol::decode) fn may_be_longer(&self, padded: &Outcome) -> bool {
-        let last = self
-            .decisions
-            .iter()
-            .map(|decision| decision.step)
-            .max()
-            .unwrap_or(0);
+        let last = self.decisions.iter().map(|decision| decision.step).max().unwrap_or(0);
         let is_variable_length = |site: Site| match site {
             Site::Field(field) => field.fixed_length().is_some(),
             Site::End(plan) => plan.flexible,

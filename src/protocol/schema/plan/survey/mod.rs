@@ -56,17 +56,13 @@ impl Plan {
     /// decoder; the values already reported to `surveyor` must then be discarded.
     #[inline]
     pub fn survey(&self, bytes: &[u8], surveyor: &mut impl Surveyor) -> Option<()> {
-        walk(&self.steps.all, bytes, surveyor)?
-            .is_empty()
-            .then_some(())
+        walk(&self.steps.all, bytes, surveyor)?.is_empty().then_some(())
     }
 
     /// Like [`Plan::survey`], for a non-contiguous body. Also returns `None` if the pieces must be
     /// concatenated first.
     pub fn survey_in_pieces(&self, pieces: Pieces<'_>, surveyor: &mut impl Surveyor) -> Option<()> {
-        walk(&self.steps.all, pieces, surveyor)?
-            .is_empty()
-            .then_some(())
+        walk(&self.steps.all, pieces, surveyor)?.is_empty().then_some(())
     }
 
     /// Whether the body can contain a topic ID, host or port. These are only meaningful together
@@ -163,11 +159,7 @@ fn walk_tags<'b, S: Source<'b>>(
     surveyor: &mut impl Surveyor,
 ) -> Option<S> {
     let mut rest = source;
-    if rest.array()? == [0] {
-        Some(rest)
-    } else {
-        walk_tags_slow(known, source, surveyor)
-    }
+    if rest.array()? == [0] { Some(rest) } else { walk_tags_slow(known, source, surveyor) }
 }
 
 #[inline(never)]

@@ -82,10 +82,8 @@ pub(super) enum PrefixEncoding {
 
 impl Steps {
     pub(in crate::protocol::schema::plan) fn compile(body: &StructPlan) -> Steps {
-        let outermost = StepBuilder {
-            has_boundaries: describes_cluster(body),
-            ..StepBuilder::default()
-        };
+        let outermost =
+            StepBuilder { has_boundaries: describes_cluster(body), ..StepBuilder::default() };
         Steps {
             all: outermost.nested(|inner| inner.fields(body)),
             describes_cluster: outermost.has_boundaries,
@@ -118,10 +116,8 @@ struct StepBuilder {
 impl StepBuilder {
     /// Runs `build` on a new builder and returns its steps.
     fn nested(&self, build: impl FnOnce(&mut StepBuilder)) -> Box<[Step]> {
-        let mut inner = StepBuilder {
-            has_boundaries: self.has_boundaries,
-            ..StepBuilder::default()
-        };
+        let mut inner =
+            StepBuilder { has_boundaries: self.has_boundaries, ..StepBuilder::default() };
         build(&mut inner);
         if inner.skip > 0 {
             inner.push(Action::Skip);

@@ -31,10 +31,7 @@ struct Layout {
 
 impl BodyLocator {
     pub(super) fn new(catalogue: &'static Catalogue) -> BodyLocator {
-        BodyLocator {
-            catalogue,
-            layouts: Box::new([[None; 2]; CACHE_SLOTS]),
-        }
+        BodyLocator { catalogue, layouts: Box::new([[None; 2]; CACHE_SLOTS]) }
     }
 
     /// The plan and body of a request; `None` if it does not qualify for the fast path.
@@ -98,10 +95,7 @@ impl BodyLocator {
     fn layout(&mut self, api: ApiKey, direction: Direction, version: i16) -> Option<&Layout> {
         // No API has more than 21 versions.
         let idx = usize::from(api.0.cast_unsigned()) * 21 + usize::from(version.cast_unsigned());
-        let slot = self
-            .layouts
-            .get_mut(idx % CACHE_SLOTS)?
-            .get_mut(direction as usize)?;
+        let slot = self.layouts.get_mut(idx % CACHE_SLOTS)?.get_mut(direction as usize)?;
         if slot.is_none_or(|layout| (layout.api, layout.version) != (api, version)) {
             *slot = Layout::of(self.catalogue, api, direction, version);
         }

@@ -15,11 +15,7 @@ pub(crate) fn metadata_log_facts(batches: &[u8]) -> Facts {
 
 /// Adds the names in `batches` that `cluster` does not have yet to `facts`.
 pub(super) fn read(batches: &[u8], cluster: &Cluster, facts: &mut Facts) {
-    let mut sink = MetadataLogSink {
-        facts,
-        cluster,
-        listener: FactCollector::default(),
-    };
+    let mut sink = MetadataLogSink { facts, cluster, listener: FactCollector::default() };
     metadata_log(batches, &mut DynSink(&mut sink));
 }
 
@@ -36,11 +32,7 @@ impl Sink for MetadataLogSink<'_> {
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        add_if_new(
-            self.listener.value(node.role, value),
-            self.cluster,
-            self.facts,
-        );
+        add_if_new(self.listener.value(node.role, value), self.cluster, self.facts);
     }
 
     fn leave(&mut self, _: usize) {

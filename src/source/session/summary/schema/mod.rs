@@ -69,10 +69,7 @@ impl SchemaSummariser {
         catalogue: &'static Catalogue,
         cluster: Cluster,
     ) -> SchemaSummariser {
-        SchemaSummariser {
-            cluster,
-            ..SchemaSummariser::new(catalogue)
-        }
+        SchemaSummariser { cluster, ..SchemaSummariser::new(catalogue) }
     }
 
     fn sink<'d>(&'d mut self, facts: &'d mut Facts) -> FactSink<'d> {
@@ -107,9 +104,7 @@ impl SchemaSummariser {
         facts: &mut Facts,
     ) -> bool {
         body.is_some_and(|(plan, body)| {
-            self.run_scanner(plan, direction, facts, |scanner| {
-                plan.survey_in_pieces(body, scanner)
-            })
+            self.run_scanner(plan, direction, facts, |scanner| plan.survey_in_pieces(body, scanner))
         })
     }
 
@@ -121,12 +116,7 @@ impl SchemaSummariser {
         facts: &mut Facts,
         scan: impl FnOnce(&mut FactScanner<'_>) -> Option<()>,
     ) -> bool {
-        let is_done = scan(&mut FactScanner {
-            sink: self.sink(facts),
-            plan,
-            direction,
-        })
-        .is_some();
+        let is_done = scan(&mut FactScanner { sink: self.sink(facts), plan, direction }).is_some();
         if !is_done {
             facts.clear();
         }
@@ -211,16 +201,12 @@ impl Summariser for SchemaSummariser {
         frame: Pieces<'_>,
         facts: &mut Facts,
     ) -> bool {
-        let body = { frame }
-            .array::<{ CORRELATION_ID_END + 1 }>()
-            .and_then(|front| {
-                let (plan, body_at) =
-                    self.bodies
-                        .response_plan(ApiKey(api_key), version, &front)?;
-                let mut body = frame;
-                body.take(body_at)?;
-                is_size_of(*front.first_chunk()?, frame.len()).then_some((plan, body))
-            });
+        let body = { frame }.array::<{ CORRELATION_ID_END + 1 }>().and_then(|front| {
+            let (plan, body_at) = self.bodies.response_plan(ApiKey(api_key), version, &front)?;
+            let mut body = frame;
+            body.take(body_at)?;
+            is_size_of(*front.first_chunk()?, frame.len()).then_some((plan, body))
+        });
         let is_done = self.try_fast_path_in_pieces(body, Direction::Response, facts);
         self.learn(facts);
         is_done
@@ -230,13 +216,8 @@ impl Summariser for SchemaSummariser {
         if !is_complete_frame(frame) {
             return;
         }
-        let hash = self
-            .orphans
-            .hasher()
-            .hash_one(frame.get(CORRELATION_ID_END..));
-        let left = self
-            .orphan_budget
-            .checked_sub(frame.len().max(MIN_ORPHAN_COST));
+        let hash = self.orphans.hasher().hash_one(frame.get(CORRELATION_ID_END..));
+        let left = self.orphan_budget.checked_sub(frame.len().max(MIN_ORPHAN_COST));
         let only = match (self.orphans.entry(hash), left) {
             (Entry::Occupied(known), _) => *known.get(),
             (Entry::Vacant(_), None) => None,

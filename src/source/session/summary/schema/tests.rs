@@ -29,11 +29,8 @@ fn topic_ids_are_listed_by_name_once_the_name_is_known() {
         13,
         2,
         None,
-        &body(
-            plan(ApiKey::FETCH, Direction::Request, 13),
-            &json!({"Topics": [{"TopicId": id}]}),
-        )
-        .unwrap(),
+        &body(plan(ApiKey::FETCH, Direction::Request, 13), &json!({"Topics": [{"TopicId": id}]}))
+            .unwrap(),
     );
     let topics = |summariser: &mut SchemaSummariser| {
         let mut facts = Facts::default();
@@ -45,10 +42,7 @@ fn topic_ids_are_listed_by_name_once_the_name_is_known() {
     assert_eq!(topics(&mut summariser), ["Dw4NDAsKCQgHBgUEAwIBAA"]);
     let mut facts = Facts::default();
     summariser.response(3, 12, &response, &mut facts);
-    let name = ClusterFact::Topic {
-        id: id.parse().unwrap(),
-        name: "orders",
-    };
+    let name = ClusterFact::Topic { id: id.parse().unwrap(), name: "orders" };
     assert_eq!(facts.names().collect::<Vec<_>>(), [name]);
     assert_eq!(topics(&mut summariser), ["orders"]);
 }
@@ -85,14 +79,9 @@ fn facts_by_both_paths(
     let mut sink = summariser.sink(&mut general);
     match direction {
         Direction::Request => drop(request(catalogue, Framing::Sized, frame, &mut sink)),
-        Direction::Response => drop(response(
-            catalogue,
-            Framing::Sized,
-            frame,
-            api,
-            version,
-            &mut sink,
-        )),
+        Direction::Response => {
+            drop(response(catalogue, Framing::Sized, frame, api, version, &mut sink))
+        }
     }
     (is_fast.then_some(fast), general)
 }
@@ -141,9 +130,7 @@ fn fast_path_finds_the_same_names() {
     for api in ApiKey::all() {
         let definition = catalogue.api(api, Direction::Response).unwrap();
         for version in definition.ever.iter() {
-            let plan = catalogue
-                .api_plan(api, Direction::Response, version)
-                .unwrap();
+            let plan = catalogue.api_plan(api, Direction::Response, version).unwrap();
             let frame = crate::protocol::encode::example_frame(catalogue, plan).unwrap();
             let (fast, general) =
                 facts_by_both_paths(&mut summariser, &frame, api, Direction::Response, version);
@@ -287,14 +274,9 @@ fn records_in_split_frames_are_counted() {
         for flipped in body_at..original.len() {
             let mut frame = original.clone();
             frame[flipped] ^= 0x10;
-            let Some(facts) = in_pieces(
-                &mut summariser,
-                (&frame, at),
-                api,
-                direction,
-                version,
-                body_at,
-            ) else {
+            let Some(facts) =
+                in_pieces(&mut summariser, (&frame, at), api, direction, version, body_at)
+            else {
                 continue;
             };
             n_done += 1;

@@ -62,10 +62,7 @@ pub(super) fn call(code: &[u8], at: usize, is_indexed: bool) -> Option<usize> {
 /// Returns the end of the assembler byte directive at `at`.
 pub(super) fn directive(code: &[u8], at: usize) -> Option<usize> {
     let text = slice(code, at..code.len().min(at + 8));
-    let len = text
-        .iter()
-        .take_while(|b| b.is_ascii_alphabetic() || **b == b'.')
-        .count();
+    let len = text.iter().take_while(|b| b.is_ascii_alphabetic() || **b == b'.').count();
     let word = text.get(..len)?.to_ascii_lowercase();
     let before = slice(code, line_start(code, at, 80)..at).trim_ascii_end();
     let is_first = before.is_empty() || before.ends_with(b":");
@@ -98,10 +95,7 @@ pub(super) fn character(code: &[u8], at: usize) -> Option<(u8, usize)> {
             let end = start + digits.take_while(|b| b.is_ascii_hexdigit()).count();
             let digits = std::str::from_utf8(slice(code, start..end)).ok()?;
             let is_closed = is_braced && letter == b'u' && byte(code, end) == b'}';
-            (
-                u8::from_str_radix(digits, 16).ok()?,
-                end + usize::from(is_closed),
-            )
+            (u8::from_str_radix(digits, 16).ok()?, end + usize::from(is_closed))
         }
         (lead @ 0x80.., next) => (latin1(&[lead, next])?, at + 3),
         (b'\\', letter) => (unescape::simple(letter)?, at + 3),

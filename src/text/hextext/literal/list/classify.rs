@@ -42,15 +42,10 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
         return;
     };
     let notation = name(first, &scan.code);
-    let wide = kept
-        .iter()
-        .find(|(_, list)| list.wide > 0 && list.elements > 1);
+    let wide = kept.iter().find(|(_, list)| list.wide > 0 && list.elements > 1);
     let wide = wide.map(|(_, list)| {
         let at = list.part.offsets.first().copied().unwrap_or(0);
-        (
-            at,
-            "numbers with more than two hex digits are read in printed order".into(),
-        )
+        (at, "numbers with more than two hex digits are read in printed order".into())
     });
     let mut warnings: Vec<(usize, String)> = wide.into_iter().collect();
     for (_, list) in &mut kept {
@@ -90,11 +85,7 @@ fn range_error(list: &List) -> Option<RawError> {
 pub(super) fn score(list: &List, code: &[u8]) -> u8 {
     let n = list.elements;
     if n == 1 && !is_byte_literal(list, code) {
-        return if list.hex == 1 && list.part.bytes.len() >= 4 {
-            70
-        } else {
-            0
-        };
+        return if list.hex == 1 && list.part.bytes.len() >= 4 { 70 } else { 0 };
     }
     // F# lists are bracketed; durations such as `10y` rarely are.
     if list.years > 0 && (list.open.is_none() || n < 4) {
@@ -143,14 +134,8 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
 
 /// Whether the list directly follows the constructor of a byte array, and so is data however short.
 fn is_byte_literal(list: &List, code: &[u8]) -> bool {
-    let constructors: [&[u8]; 6] = [
-        b"[]byte",
-        b"[]uint8",
-        b"byte[]",
-        b"byteArrayOf",
-        b"bytes(",
-        b"bytearray(",
-    ];
+    let constructors: [&[u8]; 6] =
+        [b"[]byte", b"[]uint8", b"byte[]", b"byteArrayOf", b"bytes(", b"bytearray("];
     let context = context(list, code).trim_ascii_end();
     list.open.is_some() && constructors.iter().any(|name| context.ends_with(name))
 }
@@ -216,11 +201,7 @@ fn name(list: &List, code: &[u8]) -> &'static str {
 
 fn why(kept: &[(u8, List)]) -> String {
     let elements: usize = kept.iter().map(|(_, list)| list.elements).sum();
-    let lists = if kept.len() == 1 {
-        String::new()
-    } else {
-        format!(" in {} lists", kept.len())
-    };
+    let lists = if kept.len() == 1 { String::new() } else { format!(" in {} lists", kept.len()) };
     let signed = kept.iter().any(|(_, list)| list.signed > 0);
     let range = if signed { "-128..=255" } else { "0..=255" };
     format!("{elements} elements{lists}, all of them in {range}")
@@ -238,8 +219,5 @@ fn label(list: &List, code: &[u8]) -> Option<Range<usize>> {
         .rposition(|byte| matches!(byte, b'=' | b':'))
         .filter(|&at| !is_path(at))
         .unwrap_or(0);
-    text.iter()
-        .take(len)
-        .any(|byte| byte.is_ascii_alphabetic())
-        .then_some(start..start + len)
+    text.iter().take(len).any(|byte| byte.is_ascii_alphabetic()).then_some(start..start + len)
 }

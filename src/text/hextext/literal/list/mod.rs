@@ -115,12 +115,7 @@ struct ListParser<'a> {
 impl ListParser<'_> {
     fn step(&mut self) {
         let at = self.at;
-        while self
-            .scan
-            .strings
-            .get(self.string_idx)
-            .is_some_and(|s| s.end() <= at)
-        {
+        while self.scan.strings.get(self.string_idx).is_some_and(|s| s.end() <= at) {
             self.string_idx += 1;
         }
         if self.list.elements > 0
@@ -364,20 +359,14 @@ impl ListParser<'_> {
         if byte(self.code, word) == b'.' && byte(self.code, word + 1).is_ascii_digit() {
             return self.stop(word + 1);
         }
-        let before = if at == 0 {
-            b' '
-        } else {
-            byte(self.code, at - 1)
-        };
+        let before = if at == 0 { b' ' } else { byte(self.code, at - 1) };
         let glued = before.is_ascii_alphanumeric() || matches!(before, b'_' | b'.' | b':' | b'-');
         let glued = glued && self.value != at;
         let literal = number::read(self.code, start).filter(|_| !glued);
         let Some(literal) = literal else {
             return self.stop(word.max(at + 1));
         };
-        let Literal {
-            number, end, typed, ..
-        } = literal;
+        let Literal { number, end, typed, .. } = literal;
         // A `y` suffix must be on all elements or none.
         let are_years = self.list.years > 0;
         if self.list.elements > 0 && are_years != literal.years {
@@ -454,9 +443,7 @@ impl ListParser<'_> {
                 .iter()
                 .fold(0, |value, &digit| value << 4 | hex_value(digit));
             // A single byte such as `0x12` is located at its prefix.
-            self.list
-                .part
-                .push(value, if len <= 2 { start } else { at });
+            self.list.part.push(value, if len <= 2 { start } else { at });
             at += take;
             take = 2;
         }
@@ -473,8 +460,6 @@ impl ListParser<'_> {
 
 /// Whether a key is the index of the next element.
 fn is_index(key: &[u8], elements: usize) -> bool {
-    let key = std::str::from_utf8(key)
-        .ok()
-        .and_then(|key| key.parse().ok());
+    let key = std::str::from_utf8(key).ok().and_then(|key| key.parse().ok());
     key == Some(elements)
 }

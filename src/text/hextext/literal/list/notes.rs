@@ -37,10 +37,7 @@ pub(super) fn end(code: &[u8], list: &List, separator: Range<usize>) -> Option<u
 }
 
 fn starts_with_number(text: &[u8]) -> bool {
-    matches!(
-        text.trim_ascii_start(),
-        [b'0'..=b'9', ..] | [b'-', b'0'..=b'9', ..]
-    )
+    matches!(text.trim_ascii_start(), [b'0'..=b'9', ..] | [b'-', b'0'..=b'9', ..])
 }
 
 /// Whether the text is more elements or the end of the list rather than a note.

@@ -50,12 +50,10 @@ impl Member {
     /// Whether the member has to be opened. An unreadable one does, so that it is reported.
     pub(super) fn may_be_capture(&self) -> bool {
         let prefix =
-            self.reader()
-                .and_then(sniff)
-                .and_then(|prefix| match Codec::detect(&prefix) {
-                    Some(codec) => sniff(codec.decoder(self.reader()?)?),
-                    None => Ok(prefix),
-                });
+            self.reader().and_then(sniff).and_then(|prefix| match Codec::detect(&prefix) {
+                Some(codec) => sniff(codec.decoder(self.reader()?)?),
+                None => Ok(prefix),
+            });
         prefix.ok().is_none_or(|prefix| {
             may_be_capture(&prefix) || Format::describe_unsupported(&prefix).is_some()
         })
@@ -110,13 +108,10 @@ struct MemberReader {
 
 impl Read for MemberReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let n = self
-            .content
-            .read(buffer)
-            .map_err(|error| match error.kind() {
-                io::ErrorKind::UnexpectedEof => truncated("deflate"),
-                _ => error,
-            })?;
+        let n = self.content.read(buffer).map_err(|error| match error.kind() {
+            io::ErrorKind::UnexpectedEof => truncated("deflate"),
+            _ => error,
+        })?;
         let computed = self.content.crc().sum();
         match self.crc {
             Some(stored) if n == 0 && !buffer.is_empty() && stored != computed => {

@@ -20,10 +20,7 @@ pub(super) fn list(name: &str, archive: &Window) -> Listing {
         Err(_) => Some((end, "invalid tar header")),
         Ok(()) => None,
     };
-    (
-        members,
-        damage.map(|(at, cause)| (at, io::Error::other(cause))),
-    )
+    (members, damage.map(|(at, cause)| (at, io::Error::other(cause))))
 }
 
 /// Collects the regular files, and advances `end` past each entry.

@@ -41,10 +41,8 @@ fn from_central_directory(name: &str, archive: &Window) -> Option<Vec<Member>> {
         }
         let at = usize::try_from(entry.header_start()).ok()?;
         let len = usize::try_from(entry.compressed_size()).ok()?;
-        let header = LocalHeader {
-            crc: Some(entry.crc32()),
-            ..LocalHeader::read(archive.as_ref(), at)?
-        };
+        let header =
+            LocalHeader { crc: Some(entry.crc32()), ..LocalHeader::read(archive.as_ref(), at)? };
         members.push(header.member(name, archive, len));
     }
     Some(members)

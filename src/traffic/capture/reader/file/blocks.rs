@@ -63,9 +63,8 @@ impl FileReader {
         if let Err(item) = self.check_trailer(section, source, header, rest, complete) {
             return item;
         }
-        let content = section
-            .parse(block)
-            .unwrap_or_else(|| recovery::salvage_block(section, block));
+        let content =
+            section.parse(block).unwrap_or_else(|| recovery::salvage_block(section, block));
         match content {
             Block::Packet(packet) => {
                 return self.packet_block(section, header, packet, block.len());
@@ -85,10 +84,7 @@ impl FileReader {
                 let place = self.position().plus(SECRETS_DATA_AT as u64);
                 source.add_secret(Secret { kind, place, len });
             }
-            Block::Statistics {
-                interface,
-                n_dropped,
-            } => {
+            Block::Statistics { interface, n_dropped } => {
                 if let Some(at) = section.interface_offset(interface) {
                     source.add_drops(at, n_dropped);
                 }
@@ -112,10 +108,8 @@ impl FileReader {
         if recovery::lengths_match(section, rest) != Some(false) {
             return Ok(());
         }
-        let warning = CaptureWarning::TwoLengths {
-            block_type: header.block_type,
-            length: header.len,
-        };
+        let warning =
+            CaptureWarning::TwoLengths { block_type: header.block_type, length: header.len };
         let after = rest.get(header.len as usize..).unwrap_or_default();
         if after.len() < BLOCK_HEADER_LEN && !complete {
             return Err(Item::Needs(u64::from(header.len) + BLOCK_HEADER_LEN as u64));
@@ -153,9 +147,7 @@ impl FileReader {
         rest: &[u8],
         complete: bool,
     ) -> Option<Item<'static>> {
-        self.resync(source, rest, complete, |bytes| {
-            recovery::starts_block(section, bytes)
-        })
+        self.resync(source, rest, complete, |bytes| recovery::starts_block(section, bytes))
     }
 
     /// Yields the packet of a block, of which the file contains `len` bytes.
@@ -177,9 +169,7 @@ impl FileReader {
             let is_first = self.last_time == 0;
             self.note(CaptureWarning::NoTime { is_first });
         }
-        let time = block
-            .ticks
-            .map_or(self.last_time, |ticks| interface.time(ticks));
+        let time = block.ticks.map_or(self.last_time, |ticks| interface.time(ticks));
         Item::Packet(self.advance(RawPacket::from_block(&block, len, time, interface.link)))
     }
 
@@ -215,11 +205,7 @@ impl FileReader {
     }
 
     fn report_comments(&mut self, block: &PacketBlock<'_>) {
-        for text in block
-            .options
-            .comments()
-            .take(MAX_COMMENTS - self.n_comments)
-        {
+        for text in block.options.comments().take(MAX_COMMENTS - self.n_comments) {
             self.n_comments += 1;
             let is_last = self.n_comments == MAX_COMMENTS;
             self.note(CaptureWarning::Comment { text, is_last });
@@ -239,8 +225,5 @@ fn length_warning(header: BlockHeader) -> Option<CaptureWarning> {
 }
 
 fn malformed(header: BlockHeader) -> CaptureWarning {
-    CaptureWarning::BadBlock {
-        block_type: header.block_type,
-        length: header.len,
-    }
+    CaptureWarning::BadBlock { block_type: header.block_type, length: header.len }
 }

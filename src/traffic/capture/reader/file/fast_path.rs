@@ -123,11 +123,6 @@ impl FileReader {
             _ => last_interface.insert((block.interface, section.interface(block.interface)?)),
         };
         let time = interface.time(block.ticks?);
-        Some(RawPacket::from_block(
-            &block,
-            bytes.len(),
-            time,
-            interface.link,
-        ))
+        Some(RawPacket::from_block(&block, bytes.len(), time, interface.link))
     }
 }

@@ -127,9 +127,7 @@ impl RequestCandidate {
         let client_id = header.client_id(bytes).unwrap_or_default();
         let has_client_id = !client_id.is_empty() && !is_unprintable;
         let same_client_id = has_client_id && state.classification.is_same_client_id(client_id);
-        let is_short = header
-            .client_id
-            .is_none_or(|(_, len)| (len as usize) < MIN_NAME_LEN);
+        let is_short = header.client_id.is_none_or(|(_, len)| (len as usize) < MIN_NAME_LEN);
         Some(RequestCandidate {
             at,
             end,
@@ -193,10 +191,7 @@ impl RequestCandidate {
     /// stored inside a record, so there it must also continue this client's sequence.
     fn is_proven_by_prefix(&self, state: &ConnectionState) -> bool {
         let is_next = self.same_client_id
-            && is_successor(
-                state.correlator.last_request_id(),
-                self.header.correlation_id,
-            );
+            && is_successor(state.correlator.last_request_id(), self.header.correlation_id);
         self.body.leads_to_batch() && (self.starts_segment || is_next)
     }
 
@@ -207,12 +202,7 @@ impl RequestCandidate {
 
     /// Assesses a request that will never be complete.
     fn assess_partial(&self, state: &ConnectionState, window: &mut impl Window) -> Assessment {
-        let &RequestCandidate {
-            end,
-            header,
-            is_kafka,
-            ..
-        } = self;
+        let &RequestCandidate { end, header, is_kafka, .. } = self;
         let ends_at_boundary = ends_segment(end, window)
             && (is_kafka || !may_be_response(header) || {
                 is_request_header_at(state, header.correlation_id, end, window) == Some(true)
@@ -243,13 +233,7 @@ impl RequestCandidate {
 
     fn assess_complete(&self, state: &ConnectionState, window: &mut impl Window) -> Assessment {
         let &RequestCandidate {
-            end,
-            header,
-            has_client_id,
-            is_kafka,
-            starts_segment,
-            closed,
-            ..
+            end, header, has_client_id, is_kafka, starts_segment, closed, ..
         } = self;
         let fits = self.fits(state, window);
         let is_anonymous = self.has_weak_client_id

@@ -78,9 +78,7 @@ impl ResponseCandidate {
         pending: PendingRequest,
         window: &mut impl Window,
     ) -> Assessment {
-        let &ResponseCandidate {
-            at, end, closed, ..
-        } = self;
+        let &ResponseCandidate { at, end, closed, .. } = self;
         let is_oldest = state.correlator.pending().oldest() == Some(pending);
         let prefix_fits = prefix_fits(state, pending, at, self.size, window);
         if !self.has_gap && !closed {
@@ -117,15 +115,7 @@ impl ResponseCandidate {
         pending: PendingRequest,
         window: &mut impl Window,
     ) -> Assessment {
-        let &ResponseCandidate {
-            at,
-            end,
-            size,
-            correlation_id,
-            starts_segment,
-            closed,
-            ..
-        } = self;
+        let &ResponseCandidate { at, end, size, correlation_id, starts_segment, closed, .. } = self;
         let frame = window.bytes(at, size as usize + 4);
         let fits_one = |pending: &PendingRequest| {
             pending.api.is_some_and(|(api_key, version)| {
@@ -162,13 +152,7 @@ impl ResponseCandidate {
     /// Assesses a response whose request was not captured. It must start a segment, and either end
     /// one or be followed by another response.
     fn assess_orphan(&self, state: &ConnectionState, window: &mut impl Window) -> Assessment {
-        let &ResponseCandidate {
-            at,
-            end,
-            correlation_id,
-            closed,
-            ..
-        } = self;
+        let &ResponseCandidate { at, end, correlation_id, closed, .. } = self;
         if !self.starts_segment {
             return Assessment::Reject;
         }
@@ -185,19 +169,11 @@ impl ResponseCandidate {
                         && validate::response_evidence(state.catalogue, bytes)
                             == ResponseEvidence::Strong
             };
-            return if is_conclusive {
-                Assessment::Accept
-            } else {
-                Assessment::Reject
-            };
+            return if is_conclusive { Assessment::Accept } else { Assessment::Reject };
         }
         if !self.is_complete {
             let may_complete = window.end() < end && !self.has_gap && !closed;
-            return if may_complete {
-                Assessment::Defer
-            } else {
-                Assessment::Reject
-            };
+            return if may_complete { Assessment::Defer } else { Assessment::Reject };
         }
         if ends_segment(end, window) {
             // A few bytes from the middle of a message can end a segment too, so validate them.
@@ -275,15 +251,8 @@ fn is_within_segment(at: u64, end: u64, window: &impl Window) -> bool {
 /// none, close to those of the requests.
 fn is_plausible_orphan_id(state: &ConnectionState, correlation_id: i32) -> bool {
     let near = |step: i32| step.unsigned_abs() <= limits::MAX_ORPHAN_STEP;
-    let first = state
-        .correlator
-        .pending()
-        .oldest()
-        .map(|first| first.correlation_id);
-    match (
-        state.correlator.last_response_id(),
-        first.or(state.correlator.last_request_id()),
-    ) {
+    let first = state.correlator.pending().oldest().map(|first| first.correlation_id);
+    match (state.correlator.last_response_id(), first.or(state.correlator.last_request_id())) {
         (Some(last), _) => {
             let step = correlation_id.wrapping_sub(last);
             step > 0 && near(step) || step == 0 && state.correlator.responses_repeat_id()

@@ -108,9 +108,7 @@ impl ForeignRun {
             }
             (self.end, self.last) = (end, next);
         }
-        self.has_ended |= window
-            .lost(self.end..self.end + RESPONSE_PREFIX_LEN)
-            .is_some();
+        self.has_ended |= window.lost(self.end..self.end + RESPONSE_PREFIX_LEN).is_some();
         self
     }
 
@@ -200,12 +198,7 @@ enum WalkStep {
 
 impl ChainWalk {
     pub(super) fn new(at: u64) -> ChainWalk {
-        ChainWalk {
-            at,
-            end: at,
-            tally: Tally::default(),
-            resume_at: 0,
-        }
+        ChainWalk { at, end: at, tally: Tally::default(), resume_at: 0 }
     }
 
     /// Offset of the first frame.
@@ -244,12 +237,7 @@ impl ChainWalk {
             }
         }
         let is_at_end = window.end() == self.end;
-        if are_responses(
-            &self.tally,
-            context,
-            is_known_broker && is_at_end,
-            closed && is_at_end,
-        ) {
+        if are_responses(&self.tally, context, is_known_broker && is_at_end, closed && is_at_end) {
             return responses(70);
         }
         if let Some(chain) = as_run(&self.tally, context, self.end) {
@@ -378,13 +366,11 @@ fn as_run(tally: &Tally, context: ChainContext, end: u64) -> Option<ChainOutcome
         let run = StatusOnlyRun::new(end, last, tally.n_frames, tally.n_errors, has_flexible);
         return Some(ChainOutcome::StatusOnly(run));
     }
-    tally
-        .is_foreign()
-        .then_some(ChainOutcome::OtherProtocol(ForeignRun {
-            end,
-            last,
-            has_ended: false,
-        }))
+    tally.is_foreign().then_some(ChainOutcome::OtherProtocol(ForeignRun {
+        end,
+        last,
+        has_ended: false,
+    }))
 }
 
 /// Whether the tallied frames are responses. `is_broker_tail` means that they are the latest bytes

@@ -64,10 +64,7 @@ pub(super) struct OrphanSearch {
 
 impl OrphanSearch {
     pub(super) fn new(from: u64) -> OrphanSearch {
-        OrphanSearch {
-            from,
-            ..OrphanSearch::default()
-        }
+        OrphanSearch { from, ..OrphanSearch::default() }
     }
 
     /// Searches the bytes that have arrived.
@@ -82,10 +79,8 @@ impl OrphanSearch {
             return ControlFlow::Continue(());
         }
         self.foreign = self.foreign.map(|foreign| foreign.advance(window));
-        if let Some(status_only) = self
-            .status_only
-            .take()
-            .filter(|_| context == ChainContext::PeerSilent)
+        if let Some(status_only) =
+            self.status_only.take().filter(|_| context == ChainContext::PeerSilent)
         {
             self.extend_status_only(state, side, status_only, window)?;
         }

@@ -105,9 +105,7 @@ fn scan_chunk(mut at: u64, window: &mut impl Window) -> Option<(Vec<u64>, u64)> 
     let end = window.end();
     let until = window.lost(at..end).map_or(end, |gap| gap.start);
     let len = until.saturating_sub(at).min(limits::SCAN_CHUNK_LEN as u64);
-    let n_starts = len
-        .checked_sub(RESPONSE_PREFIX_LEN - 1)
-        .filter(|&n| n > 0)?;
+    let n_starts = len.checked_sub(RESPONSE_PREFIX_LEN - 1).filter(|&n| n > 0)?;
     let bytes = window.bytes(at, len as usize);
     let may_start = |&idx: &usize| bytes.get(idx..).is_some_and(id_sequence::may_start_in);
     let starts = (0..n_starts as usize).filter(may_start);

@@ -68,20 +68,10 @@ fn incident(
     let mut evidence = Citations::default();
     let detail = |offset| format!("has unread records before offset {offset}");
     let [_, last] = longest.signs;
-    evidence.name(
-        last.n,
-        longest.partition,
-        Shown::LogEnd(last.offset),
-        detail(last.offset),
-    );
+    evidence.name(last.n, longest.partition, Shown::LogEnd(last.offset), detail(last.offset));
     for wait in waits {
         for sign in wait.signs {
-            evidence.add(
-                sign.n,
-                wait.partition,
-                Shown::LogEnd(sign.offset),
-                detail(sign.offset),
-            );
+            evidence.add(sign.n, wait.partition, Shown::LogEnd(sign.offset), detail(sign.offset));
         }
     }
     let (kind, subject) = (IncidentKind::UnreadRecords, format!("group {}", group.id));
@@ -110,11 +100,8 @@ fn incident(
         ("records", records),
         ("duration_ms", period / MILLISECOND),
     ];
-    incident.periods = Vec::from_iter(
-        waits
-            .iter()
-            .map(|wait| (wait.period.start, wait.period.end)),
-    );
+    incident.periods =
+        Vec::from_iter(waits.iter().map(|wait| (wait.period.start, wait.period.end)));
     incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
     let subjects = partitions.iter().map(|&at| offsets.identity(at));
     let subjects = subjects.map(Subject::Partition);

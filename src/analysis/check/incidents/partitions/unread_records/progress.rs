@@ -41,12 +41,8 @@ pub(super) fn pauses(
     }
     steps.sort_by_key(|(at, _)| (at.time, at.n));
     let mut pauses = Vec::new();
-    let mut current = Pause {
-        period: i64::MIN..i64::MAX,
-        position: None,
-        n_held: 0,
-        resumed_at: None,
-    };
+    let mut current =
+        Pause { period: i64::MIN..i64::MAX, position: None, n_held: 0, resumed_at: None };
     let mut committed = None;
     for (at, step) in steps {
         let (resumed_at, position, n_received) = match step {

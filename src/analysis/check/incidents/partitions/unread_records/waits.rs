@@ -115,10 +115,7 @@ impl<'s> Search<'s> {
         }
         // A member may be working through what it holds, at half the speed of the producers.
         let mut balances: BTreeMap<usize, i64> = BTreeMap::new();
-        for wait in waits
-            .iter()
-            .filter(|it| it.obstacle == Obstacle::NotFetched)
-        {
+        for wait in waits.iter().filter(|it| it.obstacle == Obstacle::NotFetched) {
             let (arrived, held) = wait.arrived_and_held;
             let balance = balances.entry(wait.duty.member).or_default();
             *balance = balance.saturating_add((arrived / 2).saturating_sub(held));
@@ -181,11 +178,7 @@ impl<'s> Search<'s> {
         period.start = first.time;
         let is_final = pause.resumed_at.is_none()
             && (duty.state != DutyState::Assigned || duty.period.end == i64::MAX);
-        let min_wait = if is_final {
-            MIN_WAIT
-        } else {
-            MIN_RESOLVED_WAIT
-        };
+        let min_wait = if is_final { MIN_WAIT } else { MIN_RESOLVED_WAIT };
         // The partition may have moved to a broker that was not captured, and back.
         let middle = period.start.saturating_add(COMMIT_INTERVAL)
             ..period.end.saturating_sub(COMMIT_INTERVAL);
@@ -233,11 +226,7 @@ impl<'s> Search<'s> {
         let group = group.filter(|group| !group.has_truncated_commits)?;
         let stored = group.stored.get(&partition)?;
         let &(_, connection) = self.ownership.fetches_of(self.group, partition).last()?;
-        let deliveries = &self
-            .offsets
-            .readings
-            .get(&(connection, partition))?
-            .deliveries;
+        let deliveries = &self.offsets.readings.get(&(connection, partition))?.deliveries;
         let n_earlier = deliveries.partition_point(|it| it.end.time <= committed.time);
         let (first, last) = (deliveries.get(n_earlier)?.end, deliveries.last()?.end);
         let interval = (steps.iter().map(|(from, to)| length(&(from.time..to.time)))).max()?;
@@ -280,13 +269,10 @@ impl<'s> Search<'s> {
     /// may do one partition at a time. That is `consumer-lag`.
     fn busy_until(&self, duty: &Duty, limit: i64) -> i64 {
         let by_host = self.backlog_commits.get_or_init(|| self.backlog_commits());
-        let times = self
-            .member(duty)
-            .and_then(|member| by_host.get(&member.host));
+        let times = self.member(duty).and_then(|member| by_host.get(&member.host));
         let times = times.map_or(&[][..], Vec::as_slice);
         let last = times.partition_point(|&time| time < limit).checked_sub(1);
-        last.and_then(|idx| times.get(idx).copied())
-            .unwrap_or(i64::MIN)
+        last.and_then(|idx| times.get(idx).copied()).unwrap_or(i64::MIN)
     }
 
     fn backlog_commits(&self) -> HashMap<Option<IpAddr>, Vec<i64>> {
@@ -310,11 +296,7 @@ impl<'s> Search<'s> {
     fn last_failure(&self, partition: Partition, period: Range<i64>) -> Option<u32> {
         let connections = self.ownership.fetches_of(self.group, partition).iter();
         let failures = connections.filter_map(|&(_, connection)| {
-            let failures = &self
-                .offsets
-                .readings
-                .get(&(connection, partition))?
-                .failures;
+            let failures = &self.offsets.readings.get(&(connection, partition))?.failures;
             let n_earlier = failures.partition_point(|&(time, _)| time < period.end);
             failures.get(n_earlier.checked_sub(1)?)
         });
@@ -357,10 +339,7 @@ impl<'s> Search<'s> {
         let Some(resume) = resume.filter(|it| it.offset >= 0 && it.time >= member.first) else {
             return true;
         };
-        let commit = latest(
-            self.offsets.commits(self.group, partition),
-            duty.period.start,
-        );
+        let commit = latest(self.offsets.commits(self.group, partition), duty.period.start);
         let reached = commit.map_or(0, |commit| commit.offset).max(resume.offset);
         let waiting = latest(&ends.0, member.first.saturating_sub(COMMIT_INTERVAL));
         // A job does not commit the transaction marker after its last record.

@@ -36,22 +36,15 @@ pub struct PageAssets {
 
 impl PageAssets {
     /// For exported messages: links trees and grids.
-    pub const DOCUMENT: PageAssets = PageAssets {
-        styles: &[STYLE],
-        scripts: &[SCRIPT],
-    };
+    pub const DOCUMENT: PageAssets = PageAssets { styles: &[STYLE], scripts: &[SCRIPT] };
 
     /// For reference pages: navigation and search.
-    pub const REFERENCE: PageAssets = PageAssets {
-        styles: &[STYLE, REFERENCE_STYLE],
-        scripts: &[REFERENCE_SCRIPT],
-    };
+    pub const REFERENCE: PageAssets =
+        PageAssets { styles: &[STYLE, REFERENCE_STYLE], scripts: &[REFERENCE_SCRIPT] };
 
     /// For reference pages that also show messages.
-    pub const LAYOUT: PageAssets = PageAssets {
-        styles: &[STYLE, REFERENCE_STYLE],
-        scripts: &[SCRIPT, REFERENCE_SCRIPT],
-    };
+    pub const LAYOUT: PageAssets =
+        PageAssets { styles: &[STYLE, REFERENCE_STYLE], scripts: &[SCRIPT, REFERENCE_SCRIPT] };
 }
 
 /// Opens an exported page, up to and including its heading.
@@ -136,9 +129,7 @@ mod tests {
     #[test]
     fn assets_load_no_external_resources() {
         for text in [STYLE, SCRIPT, REFERENCE_STYLE, REFERENCE_SCRIPT] {
-            for forbidden in [
-                "http:", "https:", "url(", "@import", "//cdn", "fetch(", "import ",
-            ] {
+            for forbidden in ["http:", "https:", "url(", "@import", "//cdn", "fetch(", "import "] {
                 assert!(!text.contains(forbidden), "{forbidden}");
             }
         }

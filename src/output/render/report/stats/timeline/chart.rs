@@ -40,11 +40,7 @@ impl Columns {
     pub(crate) fn fitting(width: usize, full_label: usize) -> Columns {
         let label = full_label.min(width * 3 / 10);
         let figure = usize::from(width >= MIN_WIDTH_FOR_FIGURE) * (FIGURE_WIDTH + 1);
-        Columns {
-            label,
-            cells: (width - label - figure).max(1),
-            figure,
-        }
+        Columns { label, cells: (width - label - figure).max(1), figure }
     }
 }
 
@@ -160,9 +156,7 @@ impl Chart<'_> {
                 }
             }
         }
-        let label_tone = spans
-            .next()
-            .map_or(Tone::Normal, |span| tone(span.severity));
+        let label_tone = spans.next().map_or(Tone::Normal, |span| tone(span.severity));
         self.row((&lane_name(lane), label_tone), cells, &peak_text(&readings))
     }
 

@@ -27,12 +27,8 @@ pub(crate) fn timeline_text(
     let width = line_width.columns();
     let mut columns = Columns::fitting(width, Columns::full_label(timeline));
     columns.cells = columns.cells.min(max_cells.unwrap_or(usize::MAX));
-    let chart = Chart {
-        timeline,
-        axis: Axis::covering(&timeline.period, columns.cells),
-        columns,
-        glyphs,
-    };
+    let chart =
+        Chart { timeline, axis: Axis::covering(&timeline.period, columns.cells), columns, glyphs };
     write_row(out, &chart.axis_row(), palette)?;
     write_row(out, &chart.findings_row(None), palette)?;
     let n_lanes = timeline.lanes.len();
