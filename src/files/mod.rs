@@ -6,6 +6,7 @@ mod output;
 mod pattern;
 mod temporary;
 mod text;
+mod url;
 
 pub(crate) use destination::{directory_of, is_replaced, open_stream};
 pub(crate) use output::{OutputFile, write};
@@ -14,3 +15,4 @@ pub(crate) use temporary::{ensure_temporary_directory, in_temporary_directory, t
 pub(crate) use text::{
     MAX_TEXT_BYTES, TextFile, decode_text, read_limited, read_text, read_text_up_to,
 };
+pub(crate) use url::percent_decode;

@@ -1,6 +1,27 @@
-//! The part of the TUI's initial state that the released [`Setup`](super::Setup) cannot hold.
+//! What the command line hands to the TUI beside the released [`Setup`](super::Setup): an opened
+//! input, the first screen, and the function that opens further inputs.
 
+use std::{
+    fmt,
+    panic::{self, AssertUnwindSafe},
+    path::PathBuf,
+    sync::{
+        Arc,
+        mpsc::{self, RecvTimeoutError},
+    },
+    thread,
+    time::Duration,
+};
+
+use super::source::{DecodedMessage, Exchanges, SegmentSource, SessionSource};
+use crate::platform;
+use crate::protocol::schema::Catalogue;
+use crate::source::log_segment::Logs;
+use crate::source::session::Session;
 use crate::traffic::capture::{InputFiles, LiveMonitor};
+
+/// A pipe that ends within this time is treated like a file.
+const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
 
 /// What the command line says about the input and the first screen.
 #[derive(Clone, Debug, Default)]
@@ -21,4 +42,125 @@ pub(crate) struct Launch {
     pub(crate) is_volatile: bool,
     /// The capture program, if one is running.
     pub(crate) live: Option<LiveMonitor>,
+    /// The capture program of an input that this one is stacked on.
+    pub(crate) live_below: Option<LiveMonitor>,
+    /// Serves `:open`; `None` if the caller offers no other input.
+    pub(crate) opener: Option<Opener>,
+}
+
+impl Launch {
+    /// The capture program, whichever input of the stack it feeds.
+    pub(super) fn any_live(&self) -> Option<&LiveMonitor> {
+        self.live.as_ref().or(self.live_below.as_ref())
+    }
+}
+
+/// Opens paths as the command line does, or says why it cannot. It may block, and must not print.
+#[derive(Clone)]
+pub(crate) struct Opener(pub(crate) Arc<OpenFn>);
+
+type OpenFn = dyn Fn(&[PathBuf]) -> Result<Opened, String> + Send + Sync;
+
+impl fmt::Debug for Opener {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Opener")
+    }
+}
+
+/// What some paths have turned out to be.
+pub(crate) enum Opened {
+    Input(Box<ListedInput>),
+    /// Hex text, raw bytes or an index file, which are shown like a paste.
+    Messages {
+        name: String,
+        messages: Vec<DecodedMessage>,
+    },
+    /// A file that holds no message, such as a log.
+    Text {
+        name: String,
+        content: Vec<u8>,
+    },
+}
+
+/// An input with its own list of exchanges or batches.
+pub(crate) struct ListedInput {
+    pub(crate) content: ListedContent,
+    pub(crate) launch: Launch,
+    /// The bookmark file, if the input has one.
+    pub(crate) bookmarks: Option<PathBuf>,
+}
+
+pub(crate) enum ListedContent {
+    /// Not yet indexed.
+    Capture(Box<Session>),
+    /// A capture that was made from text, and is completely indexed.
+    Dump(Box<Session>),
+    Logs(Logs),
+}
+
+impl ListedInput {
+    /// Calls `browse`, and indexes the input in the background until that returns.
+    pub(crate) fn while_indexing<T>(self, browse: impl FnOnce(&dyn Exchanges, &Launch) -> T) -> T {
+        match &self.content {
+            ListedContent::Capture(session) => index_capture(session, self.launch, browse),
+            ListedContent::Dump(session) => {
+                browse(&SessionSource::new(session, Catalogue::current()), &self.launch)
+            }
+            ListedContent::Logs(logs) => index_logs(logs, &self.launch, browse),
+        }
+    }
+}
+
+fn index_capture<T>(
+    session: &Session,
+    mut launch: Launch,
+    browse: impl FnOnce(&dyn Exchanges, &Launch) -> T,
+) -> T {
+    session.release_always();
+    let mut digest = session.summariser();
+    let source = SessionSource::new(session, Catalogue::current());
+    let (sender, finished) = mpsc::channel::<()>();
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            platform::lower_priority();
+            if panic::catch_unwind(AssertUnwindSafe(|| session.run(&mut digest))).is_err() {
+                source.fail();
+            }
+            drop(sender);
+        });
+        let stays_open = || finished.recv_timeout(LIVE_THRESHOLD) == Err(RecvTimeoutError::Timeout);
+        launch.follows = launch.exchange.is_none()
+            && session.capture().is_live()
+            && (launch.live.is_some() || stays_open());
+        // After a panic too, or the scope would wait for live input to end.
+        let _stop = StopOnDrop(session);
+        browse(&source, &launch)
+    })
+}
+
+struct StopOnDrop<'s>(&'s Session);
+
+impl Drop for StopOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.stop();
+    }
+}
+
+fn index_logs<T>(
+    logs: &Logs,
+    launch: &Launch,
+    browse: impl FnOnce(&dyn Exchanges, &Launch) -> T,
+) -> T {
+    let source = SegmentSource::new(logs);
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            platform::lower_priority();
+            if panic::catch_unwind(AssertUnwindSafe(|| source.run())).is_err() {
+                source.fail();
+            }
+        });
+        let result = browse(&source, launch);
+        source.stop();
+        result
+    })
 }

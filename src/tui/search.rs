@@ -16,8 +16,12 @@ const MAX_LIST_MARKS: usize = 4096;
 pub(super) struct Search {
     pub unit: Unit,
     pattern: Option<Pattern>,
+    /// The text that was not found, while `pattern` tries it as the name of a field.
+    missing_text: Option<Pattern>,
     /// The most recent match in the capture.
     hit: Option<Hit>,
+    /// Whether `hit` is a field that is yet to be selected, because its message is loading.
+    is_field_pending: bool,
     is_backward: bool,
     /// Number of exchanges or pasted messages searched, while a search is running.
     progress: Option<usize>,
@@ -50,7 +54,55 @@ impl Search {
     }
 
     pub(super) fn set_pattern(&mut self, pattern: Pattern) {
-        (self.pattern, self.hit) = (Some(pattern), None);
+        self.pattern = Some(pattern);
+        self.missing_text = None;
+        self.hit = None;
+    }
+
+    /// After a search without a match: switches from text to the field of that name and returns
+    /// true, or switches back if there is no such field either.
+    pub(super) fn retry_as_field(&mut self) -> bool {
+        if self.restore_text() || self.hit.is_some() {
+            return false;
+        }
+        let Some(field) = self.pattern.as_ref().and_then(Pattern::as_field) else {
+            return false;
+        };
+        self.missing_text = self.pattern.replace(field);
+        true
+    }
+
+    /// Keeps the pattern, which has matched.
+    pub(super) fn confirm_pattern(&mut self) {
+        self.missing_text = None;
+    }
+
+    fn restore_text(&mut self) -> bool {
+        let Some(text) = self.missing_text.take() else {
+            return false;
+        };
+        self.pattern = Some(text);
+        true
+    }
+
+    /// Whether the pattern has not matched in the capture yet.
+    pub(super) fn is_new(&self) -> bool {
+        self.hit.is_none()
+    }
+
+    pub(super) fn set_hit(&mut self, hit: Hit) {
+        self.hit = Some(hit);
+    }
+
+    /// Selects the field that was found last, once its message has loaded.
+    pub(super) fn select_pending_field(&mut self, panes: &mut MessagePanes) {
+        if let (true, Some(pattern), Some(hit)) = (self.is_field_pending, &self.pattern, &self.hit)
+            && panes.loaded() == Some((hit.idx, hit.side))
+            && let Some(message) = panes.message_mut()
+        {
+            self.is_field_pending = false;
+            message.select_field_match(pattern, hit.nth.0.saturating_sub(1));
+        }
     }
 
     pub(super) fn progress(&self) -> Option<usize> {
@@ -69,6 +121,12 @@ impl Search {
         if self.hit.is_none() && step == Step::Forward {
             // A new search covers the entire current message, including the part up to the cursor.
             (from.buffer, from.byte) = (0, usize::MAX);
+        } else if pattern.is_field() {
+            // The open message has no further field that matches, or it would have been selected.
+            (from.buffer, from.byte) = match step {
+                Step::Forward => (u16::MAX, usize::MAX),
+                Step::Back => (0, 0),
+            };
         }
         Effect::Search { from, pattern, step }
     }
@@ -93,6 +151,7 @@ impl Search {
             });
         };
         self.hit = Some(hit.clone());
+        self.is_field_pending = self.pattern.as_ref().is_some_and(Pattern::is_field);
         let (from, to) = (list.selected_position(), list.position_of(hit.idx));
         match self.is_backward {
             false if to < from => Some("search wrapped to the start".to_owned()),
@@ -103,6 +162,7 @@ impl Search {
 
     /// Cancels the running search, if there is one.
     pub(super) fn cancel(&mut self) -> Option<Effect> {
+        self.restore_text();
         self.progress.take().map(|_| Effect::Stop(Work::Looking))
     }
 

@@ -4,12 +4,8 @@ use std::{
     ffi::OsString,
     io::{self, IsTerminal},
     ops::RangeInclusive,
-    panic,
     path::{Path, PathBuf},
     slice,
-    sync::mpsc::{self, RecvTimeoutError},
-    thread,
-    time::Duration,
 };
 
 use anyhow::{Context, anyhow};
@@ -26,30 +22,20 @@ use crate::cli::{
     },
     support::{
         filter::parse_filter,
-        indexing::{self, Reading},
-        input_kind::{Input, Sniffed, Traffic},
+        input_kind::{Input, Sniffed},
         live_input,
         output::Output,
-        paste_input, segment_input,
+        segment_input,
+        tui_input::{self, TuiInputs},
     },
 };
-use crate::message::annotate::Annotated;
 use crate::output::render::Palette;
 use crate::platform;
-use crate::protocol::schema::Catalogue;
-use crate::source::log_segment::{
-    Logs,
-    index::{IndexFile, to_tree},
-};
-use crate::source::session::Session;
-use crate::text::paste::DumpCapture;
+use crate::source::log_segment::{Logs, index::IndexFile};
 use crate::tui::{
-    self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
-    Launch, SegmentSource, SessionSource, Setup, View, messages_in,
+    self, Colours, Config, EmptySource, Ended, Exchanges, History, Launch, ListedContent,
+    ListedInput, Opened, Setup, View,
 };
-
-/// A pipe that ends within this time is treated like a file.
-const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
 
 /// Exchange numbers and ranges.
 type Numbers = [RangeInclusive<usize>];
@@ -67,7 +53,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     match (input, inputs.as_slice()) {
         (Input::Index(..), _) if !numbers.is_empty() => print_exchanges(args, output),
         (Input::Index(path, file), _) => run_on_index(args, path, &file, output),
-        (Input::Logs(logs), _) => run_on_logs(args, &inputs, &logs, &numbers, output),
+        (Input::Logs(logs), _) => run_on_logs(args, &inputs, logs, &numbers, output),
         (Input::Traffic, _) if is_redirected && args.filter.filter.is_some() => {
             list::run(&list_args(args, &inputs), output)
         }
@@ -84,7 +70,7 @@ fn browse_reference(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
         return Err(anyhow!("expected a capture or a command; see kafscope --help"));
     }
     let setup = Setup { view: Some(View::Apis), ..setup(output) };
-    browse(&EmptySource, &setup, &launch(args, &[], &[]))
+    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[]))
 }
 
 fn run_on_index(
@@ -99,32 +85,30 @@ fn run_on_index(
             path.display()
         ));
     }
-    if !output.is_terminal() {
-        return decode::run(&DecodeArgs::for_input(path), output);
+    match output.is_terminal() {
+        true => browse_file(args, path, tui_input::index_file(path, file), output),
+        false => decode::run(&DecodeArgs::for_input(path), output),
     }
-    let message =
-        DecodedMessage::from_annotated(Annotated { tree: to_tree(file, None), decoded: None });
-    browse_messages(args, path, vec![message], output)
 }
 
 fn run_on_logs(
     args: &Args,
     inputs: &[PathBuf],
-    logs: &Logs,
+    logs: Logs,
     numbers: &Numbers,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if args.filter.filter.is_some() {
-        segment_input::reject_options(logs, &ExchangeOptions::new(["filter"]))?;
+        segment_input::reject_options(&logs, &ExchangeOptions::new(["filter"]))?;
     }
     if args.follow {
         output.note("--follow applies only to captures; segments are read to their current end");
     }
     if output.is_terminal() {
-        return browse_logs(args, logs, numbers, output);
+        return browse_input(args, TuiInputs::new(args).logs(logs), numbers, output);
     }
     logs.notes.iter().for_each(|note| output.note(note));
-    segment::list(&list_args(args, inputs), logs, output)
+    segment::list(&list_args(args, inputs), &logs, output)
 }
 
 /// Opens a dump on its exchanges and any other paste on its messages. The commands print or reject
@@ -137,11 +121,10 @@ fn run_on_paste(
 ) -> anyhow::Result<Outcome> {
     let inputs = slice::from_ref(path);
     let can_browse = output.is_terminal() && path.as_os_str() != "-";
-    if can_browse
-        && let Traffic::Dump(_, dump) = Traffic::read(inputs, false)?
-        && let Some(outcome) = browse_dump(args, path, dump, numbers, output)?
-    {
-        return Ok(outcome);
+    if can_browse && let Some(input) = TuiInputs::new(args).dump(path, output)? {
+        segment_input::reject_topic(&args.input.topic)?;
+        parse_filter(&args.filter, output)?;
+        return browse_input(args, input, numbers, output);
     }
     if !numbers.is_empty() {
         return print_exchanges(args, output);
@@ -149,54 +132,29 @@ fn run_on_paste(
     if args.filter.filter.is_some() {
         return list::run(&list_args(args, inputs), output);
     }
-    if can_browse
-        && args.input.topic.name.is_none()
-        && let Some(messages) = messages_in(Catalogue::current(), &paste_input::content(path)?)
-    {
-        return browse_messages(args, path, messages, output);
+    match can_browse && args.input.topic.name.is_none() {
+        true => browse_file(args, path, tui_input::paste(path)?, output),
+        false => decode_file(args, path, output),
     }
+}
+
+fn decode_file(args: &Args, path: &Path, output: &mut Output) -> anyhow::Result<Outcome> {
     let decode = DecodeArgs { topic: args.input.topic.clone(), ..DecodeArgs::for_input(path) };
     decode::run(&decode, output)
 }
 
-/// Returns `None` if the dump has no exchanges.
-fn browse_dump(
+/// Opens the TUI on the messages of a file. If it has none, `decode` says what it holds instead.
+fn browse_file(
     args: &Args,
     path: &Path,
-    dump: DumpCapture,
-    numbers: &Numbers,
+    opened: Opened,
     output: &mut Output,
-) -> anyhow::Result<Option<Outcome>> {
-    let session = indexing::open_bytes(path, dump.bytes, &args.input, output)?;
-    indexing::run_to_end(&session);
-    if session.index().is_empty() {
-        return Ok(None);
-    }
-    segment_input::reject_topic(&args.input.topic)?;
-    parse_filter(&args.filter, output)?;
-    let inputs = [path.to_owned()];
-    let launch = Launch {
-        title: Some(escape_user_input(&paste_input::name(path))),
-        notes: dump.notes,
-        ..launch(args, &inputs, numbers)
-    };
-    let setup = Setup { bookmarks: bookmarks(&inputs), ..setup(output) };
-    let source = SessionSource::new(&session, Catalogue::current());
-    browse(&source, &setup, &launch).map(Some)
-}
-
-fn browse_messages(
-    args: &Args,
-    path: &Path,
-    messages: Vec<DecodedMessage>,
-    output: &Output,
 ) -> anyhow::Result<Outcome> {
-    let setup = Setup {
-        pasted: messages,
-        file: Some(escape_user_input(&paste_input::name(path))),
-        ..setup(output)
+    let Opened::Messages { name, messages } = opened else {
+        return decode_file(args, path, output);
     };
-    browse(&EmptySource, &setup, &launch(args, &[path.to_owned()], &[]))
+    let setup = Setup { pasted: messages, file: Some(escape_user_input(&name)), ..setup(output) };
+    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[path.to_owned()]))
 }
 
 fn run_on_captures(
@@ -211,19 +169,13 @@ fn run_on_captures(
     }
     parse_filter(&args.filter, output)?;
     live_input::scope(&args.live, output, |live, output| {
-        let reading = Reading { follows: args.follow, window: args.window.for_screen() };
-        let session = match live.open(&args.input, reading.window, output)? {
-            Some(session) => session,
-            None => indexing::open_capture_or_dump(inputs, &args.input, reading, output)?,
+        let options = TuiInputs::new(args);
+        let mut input = match live.open(&args.input, options.reading.window, output)? {
+            Some(session) => options.session(session, &[]),
+            None => options.captures(inputs, output)?,
         };
-        session.release_always();
-        let launch = Launch {
-            is_volatile: session.capture().is_live() && is_volatile(args, inputs),
-            live: live.monitor(),
-            ..launch(args, inputs, numbers)
-        };
-        let setup = Setup { bookmarks: bookmarks(inputs), ..setup(output) };
-        browse_session(&session, &setup, launch)
+        input.launch.live = live.monitor();
+        browse_input(args, input, numbers, output)
     })
 }
 
@@ -266,12 +218,26 @@ fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> 
     show::run(&show, output)
 }
 
-/// The first screen: one number opens that exchange, and several become part of the filter.
-fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
-    let mut input_files = args.input.auxiliary.input_files(inputs, args.schemas.as_deref());
-    input_files.auxiliary.extend(args.live.write.clone());
+/// Runs the TUI while `input` is indexed in the background.
+fn browse_input(
+    args: &Args,
+    mut input: ListedInput,
+    numbers: &Numbers,
+    output: &Output,
+) -> anyhow::Result<Outcome> {
+    (input.launch.filter, input.launch.exchange) = first_screen(args, numbers);
+    if matches!(input.content, ListedContent::Logs(_)) && !input.launch.filter.is_empty() {
+        return Err(anyhow!("the TUI opens one batch at a time; show prints several"));
+    }
+    let setup = Setup { bookmarks: input.bookmarks.clone(), ..setup(output) };
+    input.while_indexing(|exchanges, launch| browse(args, exchanges, &setup, launch))
+}
+
+/// The filter and the exchange to start with: one number opens that exchange, and several become
+/// part of the filter.
+fn first_screen(args: &Args, numbers: &Numbers) -> (String, Option<usize>) {
     let filter = args.filter.filter.clone().unwrap_or_default();
-    let (filter, exchange) = match numbers {
+    match numbers {
         [] => (filter, None),
         [only] if only.start() == only.end() => (filter, only.start().checked_sub(1)),
         ranges => {
@@ -285,79 +251,17 @@ fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
             let terms = terms.collect::<Vec<_>>().join(" || ");
             (conjunction(&filter, &format!("({terms})")), None)
         }
-    };
-    Launch { input_files, filter, exchange, ..Launch::default() }
-}
-
-/// Whether some of the traffic is in no file.
-fn is_volatile(args: &Args, inputs: &[PathBuf]) -> bool {
-    let is_pipe = |input: &PathBuf| match input.as_os_str() == "-" {
-        true => !platform::duplicate(io::stdin()).is_ok_and(|it| platform::is_regular_file(&it)),
-        false => input.metadata().is_ok_and(|it| !it.is_file() && !it.is_dir()),
-    };
-    args.live.has_source() && args.live.write.is_none() || inputs.iter().any(is_pipe)
-}
-
-/// Runs the TUI while the captures are indexed in the background.
-fn browse_session(session: &Session, setup: &Setup, mut launch: Launch) -> anyhow::Result<Outcome> {
-    let mut digest = session.summariser();
-    let source = SessionSource::new(session, Catalogue::current());
-    let (sender, finished) = mpsc::channel::<()>();
-    thread::scope(|scope| {
-        scope.spawn(|| {
-            platform::lower_priority();
-            let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
-            if panic::catch_unwind(indexing).is_err() {
-                source.fail();
-            }
-            drop(sender);
-        });
-        let stays_open = || finished.recv_timeout(LIVE_THRESHOLD) == Err(RecvTimeoutError::Timeout);
-        launch.follows = launch.exchange.is_none()
-            && session.capture().is_live()
-            && (launch.live.is_some() || stays_open());
-        // After a panic too, or the scope would wait for live input to end.
-        let _stop = StopOnDrop(session);
-        browse(&source, setup, &launch)
-    })
-}
-
-struct StopOnDrop<'s>(&'s Session);
-
-impl Drop for StopOnDrop<'_> {
-    fn drop(&mut self) {
-        self.0.stop();
     }
 }
 
-/// Runs the TUI while the batches are indexed in the background.
-fn browse_logs(
+fn browse(
     args: &Args,
-    logs: &Logs,
-    numbers: &Numbers,
-    output: &Output,
+    exchanges: &dyn Exchanges,
+    setup: &Setup,
+    launch: &Launch,
 ) -> anyhow::Result<Outcome> {
-    let source = SegmentSource::new(logs);
-    let files: Vec<PathBuf> = logs.paths().collect();
-    let launch = launch(args, &files, numbers);
-    if !launch.filter.is_empty() {
-        return Err(anyhow!("the TUI opens one batch at a time; show prints several"));
-    }
-    thread::scope(|scope| {
-        scope.spawn(|| {
-            platform::lower_priority();
-            if panic::catch_unwind(panic::AssertUnwindSafe(|| source.run())).is_err() {
-                source.fail();
-            }
-        });
-        let outcome = browse(&source, &setup(output), &launch);
-        source.stop();
-        outcome
-    })
-}
-
-fn browse(exchanges: &dyn Exchanges, setup: &Setup, launch: &Launch) -> anyhow::Result<Outcome> {
-    let ended = platform::with_terminal_restore(|| tui::run_with(exchanges, setup, launch));
+    let launch = Launch { opener: Some(TuiInputs::new(args).into_opener()), ..launch.clone() };
+    let ended = platform::with_terminal_restore(|| tui::run_with(exchanges, setup, &launch));
     ended.map(outcome).context(NEEDS_TERMINAL)
 }
 
@@ -387,13 +291,5 @@ fn colours(output: &Output) -> Colours {
     match output.palette() {
         Palette::Ansi => Colours::Wanted,
         Palette::Plain => Colours::Unwanted,
-    }
-}
-
-/// The bookmarks file of a single capture file. Multiple inputs and pipes have none.
-fn bookmarks(inputs: &[PathBuf]) -> Option<PathBuf> {
-    match inputs {
-        [input] if input.is_file() => Some(Bookmarks::file(input)),
-        _ => None,
     }
 }

@@ -16,4 +16,5 @@ mod progress;
 mod proxy_input;
 pub(super) mod screen;
 pub(super) mod segment_input;
+pub(super) mod tui_input;
 pub(super) mod value_schemas;

@@ -408,7 +408,7 @@ impl App {
             return self.find_in_view(if step == Step::Forward { 1 } else { -1 });
         }
         let notice = match (self.search.pattern(), self.panes.message_mut()) {
-            (Some(pattern), Some(message)) => match message.select_match(pattern, step) {
+            (Some(pattern), Some(message)) => match message.select_next_match(pattern, step) {
                 Some((nth, len)) => format!("{nth} of {len} here"),
                 None => "not found in this message".to_owned(),
             },

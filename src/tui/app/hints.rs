@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{App, Screen, Subject};
 use crate::tui::{
     Link, Pane, Side,
-    keys::{Action, Hint, Key},
+    keys::{Action, Arrow, Hint, Key},
     overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
     tab::Tab,
@@ -331,7 +331,12 @@ fn within_message(app: &App) -> Vec<Hint> {
             zoom,
         ],
         Pane::Grid => {
-            vec![(&[Action::Inspect], "inspector"), (&[Action::ThroughCodec], "decompressed"), zoom]
+            vec![
+                (&[Action::Select(Arrow::Right)], "select"),
+                (&[Action::Inspect], "inspector"),
+                (&[Action::ThroughCodec], "decompressed"),
+                zoom,
+            ]
         }
     }
 }

@@ -330,7 +330,8 @@ impl App {
                 }
             }
             (Action::Whole, message) => self.overlay = message.and_then(Overlay::field),
-            (Action::Copy, Some(_)) => self.overlay = Some(Overlay::copy_menu()),
+            (Action::Select(arrow), _) => self.panes.extend_range(arrow, self.areas().grid),
+            (Action::Copy, Some(message)) => self.overlay = Some(Overlay::copy_menu(message)),
             (Action::Copy, None) => self.notify("cannot copy: no message is open"),
             (Action::DecodeAs, Some(message)) => {
                 self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));

@@ -101,7 +101,7 @@ impl App {
 
     /// Whether the process may be suspended. If not, says why.
     pub(in crate::tui) fn allows_suspending(&mut self, launch: &Launch) -> bool {
-        let is_proxy = launch.live.as_ref().is_some_and(|it| it.status().is_proxy());
+        let is_proxy = launch.any_live().is_some_and(|live| live.status().is_proxy());
         if is_proxy {
             self.notify("not suspended, because that would stall the proxy's clients");
         } else if !CAN_SUSPEND {

@@ -14,11 +14,13 @@ mod keyboard;
 mod live;
 mod mouse;
 mod navigation;
+mod opening;
 mod pasting;
 mod records;
 mod rows;
 mod saving;
 mod screen;
+mod searching;
 mod status_bar;
 mod submit;
 mod tables;
@@ -52,6 +54,7 @@ use crate::message::tree::Tree;
 use detour::{Detour, Subject};
 use live::LiveState;
 use mouse::MouseState;
+use opening::OpenRequest;
 use pasting::Stack;
 pub(super) use pasting::Stacked;
 use screen::Screen;
@@ -95,6 +98,7 @@ pub struct App {
     panes: MessagePanes,
     pastes: Pastes,
     stack: Stack,
+    opening: Option<OpenRequest>,
     records: RecordsView,
     tables: Tables,
     /// Whether the caller performs tasks, without which there are no tables.
@@ -133,6 +137,7 @@ impl App {
             panes: MessagePanes::default(),
             pastes: Pastes::default(),
             stack: Stack::default(),
+            opening: None,
             records: RecordsView::default(),
             tables: Tables::default(),
             has_tasks: false,

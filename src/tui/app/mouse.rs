@@ -29,6 +29,8 @@ enum DragHandle {
     Divider(Divider),
     /// The right edge of the list column with this index.
     Column(usize),
+    /// The moving end of a range of bytes in the grid.
+    Range,
 }
 
 impl MouseState {
@@ -106,6 +108,7 @@ impl App {
                 let areas = self.areas();
                 match handle {
                     DragHandle::Divider(divider) => self.layout.drag(&areas, divider, at),
+                    DragHandle::Range => self.panes.drag_range(areas.grid, at),
                     DragHandle::Column(idx) => {
                         let notice = self.list.drag_column(idx, at.x, areas.exchanges);
                         self.notice = notice.map(Notice::Text).or(self.notice.take());
@@ -186,6 +189,9 @@ impl App {
                 // This opens the row, like a key.
                 self.layout.follow_focus();
             }
+            if pane == Pane::Grid && self.panes.has_byte_at(area, at) {
+                self.mouse.dragging.get_or_insert(DragHandle::Range);
+            }
             match pane {
                 Pane::Exchanges if self.detour.is_some() => {
                     let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
@@ -196,8 +202,6 @@ impl App {
                 Pane::Exchanges => return self.click_list(area, at, is_double),
                 Pane::Tree | Pane::Grid => self.panes.click(pane, area, at, is_double),
             }
-        } else if event.kind == MouseEventKind::Drag(MouseButton::Left) && pane == Pane::Grid {
-            self.panes.click(pane, area, at, false);
         }
         Effect::None
     }

@@ -98,22 +98,6 @@ impl App {
         self.select_pasted(nth)
     }
 
-    /// Looks for the next match of the search pattern.
-    pub(super) fn search_next(&mut self, step: Step) -> Effect {
-        let Some(pattern) = self.search.pattern().cloned() else {
-            self.notify("no search pattern; / starts a search");
-            return Effect::None;
-        };
-        if !self.pastes.is_shown() {
-            return self.search.start(pattern, self.seek_origin(), step);
-        }
-        let Some(message) = self.panes.message() else {
-            return Effect::None;
-        };
-        self.search.set_progress(Some(0));
-        Effect::SearchPasted(self.pastes.search(message, pattern, step))
-    }
-
     /// Shows the exchange list with a new filter or sort order.
     pub(super) fn set_query(&mut self, query: Query) -> Effect {
         self.pastes.hide(&mut self.panes);
@@ -159,7 +143,7 @@ impl App {
         self.panes.choice.prefer(location.side);
     }
 
-    fn seek_origin(&self) -> SeekOrigin {
+    pub(super) fn seek_origin(&self) -> SeekOrigin {
         let message = self.panes.message();
         SeekOrigin {
             idx: self.list.selected_exchange().unwrap_or(0),

@@ -36,7 +36,7 @@ pub(super) struct Stack {
     record_filter: Option<String>,
     /// Whether the latest paste is a conversation.
     pub(super) has_conversation: bool,
-    /// The tab that a stacked input was opened on; `None` at the bottom of the stack.
+    /// The tab that a stacked input was opened on; `None` if there is no input to go back to.
     opened_on: Option<Tab>,
     /// Whether quitting only returns to the input below.
     is_leaving: bool,
@@ -66,11 +66,17 @@ impl App {
         text.lines.splice(0..0, notes);
     }
 
-    /// Continues the run of `below` with this input, on `tab`.
-    pub(in crate::tui) fn stack_on(&mut self, below: &App, tab: Tab) -> Effect {
+    /// Continues the run of `below` with this input, on `tab`. Without one, there is no way back.
+    pub(in crate::tui) fn stack_on(&mut self, below: &App, tab: Option<Tab>) -> Effect {
         self.take_settings(below);
-        self.stack.opened_on = Some(tab);
-        if tab == Tab::Records {
+        let inherited = &below.saver.input_files;
+        self.saver.input_files.captures.extend_from_slice(&inherited.captures);
+        self.saver.input_files.auxiliary.extend_from_slice(&inherited.auxiliary);
+        self.stack.opened_on = tab;
+        if tab.is_some() {
+            self.title.push_str(" (Esc goes back)");
+        }
+        if tab == Some(Tab::Records) {
             self.show_records(below.stack.record_filter.clone());
         }
         self.finish_update(Effect::None)
@@ -102,8 +108,14 @@ impl App {
         self.stack.request = Some(Stacked::Conversation);
     }
 
-    pub(super) fn is_stacked(&self) -> bool {
+    pub(in crate::tui) fn is_stacked(&self) -> bool {
         self.stack.opened_on.is_some()
+    }
+
+    /// Whether there is no capture, paste or edit to come back to.
+    pub(in crate::tui) fn is_blank(&self) -> bool {
+        let has_pastes = self.pastes.has_messages() || self.stack.has_conversation;
+        !(self.has_capture() || has_pastes || self.has_edits() || self.is_stacked())
     }
 
     /// Returns to the input below, after asking for confirmation if there are edits.
@@ -115,7 +127,7 @@ impl App {
     /// Handles `msg`. Closing the records of pasted messages returns to those messages.
     pub(super) fn handle_in_stack(&mut self, msg: Msg) -> Effect {
         self.stack.is_leaving &= self.prompt.is_some();
-        if let Some(effect) = self.on_paste_field(&msg) {
+        if let Some(effect) = self.cancel_opening(&msg).or_else(|| self.on_paste_field(&msg)) {
             return effect;
         }
         let was_on_records = self.screen() == Screen::Records;
@@ -217,13 +229,13 @@ impl App {
             return;
         };
         let key = self.keymap.name_of(Action::Pasted);
-        let advice = match self.pastes.has_messages() || self.stack.has_conversation {
-            true => format!("{key} returns to the last paste"),
-            false => format!("or press {key} to type"),
+        let open = format!("or {}open a capture", self.keymap.name_of(Action::Command));
+        let field = match self.pastes.has_messages() || self.stack.has_conversation {
+            true => format!("> paste hex here, {open}; {key} returns to the last paste"),
+            false => format!("> paste hex, a dump or log lines here, {open}; {key} types"),
         };
         let x = text_at(buffer, area, 0, 0, " no capture  ", self.theme.dim());
         let width = usize::from(area.width.saturating_sub(x));
-        let field = format!("> paste hex, a dump or log lines here; {advice}");
         let style = self.theme.key().add_modifier(Modifier::UNDERLINED);
         text_at(buffer, area, x, 0, &format!("{field:width$}"), style);
     }

@@ -45,7 +45,7 @@ impl App {
             self.overlay = None;
         }
         let copied = match (event, self.panes.message()) {
-            (OverlayEvent::Copy(row), Some(message)) => copy(message, row),
+            (OverlayEvent::Copy(format), Some(message)) => copy(message, format),
             (OverlayEvent::CopyText { name, text }, _) => confirmed(text, &name),
             (OverlayEvent::Save(key), _) => {
                 self.on_save_menu(key);

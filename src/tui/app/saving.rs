@@ -209,14 +209,17 @@ impl App {
 
     /// Quits, after asking for confirmation if any message has edits.
     fn quit_unless_edited(&mut self) -> Effect {
-        let has_edits = self.panes.has_edits()
-            || self.pastes.has_edits()
-            || self.edited_layouts.has_edits()
-            || self.detour.as_ref().is_some_and(Detour::covers_edits);
-        if !has_edits {
+        if !self.has_edits() {
             return Effect::Quit;
         }
         self.open_prompt(PromptKind::ConfirmQuit, "");
         Effect::None
+    }
+
+    pub(super) fn has_edits(&self) -> bool {
+        self.panes.has_edits()
+            || self.pastes.has_edits()
+            || self.edited_layouts.has_edits()
+            || self.detour.as_ref().is_some_and(Detour::covers_edits)
     }
 }

@@ -80,6 +80,7 @@ fn messages(app: &App) -> Vec<(String, Style)> {
             format!("saving {}, {n_bytes} bytes so far; Esc cancels", escape_user_input(name));
         parts.push((text, app.theme.notice()));
     }
+    parts.extend(app.opening_progress().map(|text| (text, app.theme.notice())));
     parts.extend(app.live.failure().map(|text| (text, app.theme.error())));
     parts.extend(app.live.warning().map(|text| (text, app.theme.warning())));
     parts.extend(app.live.drop_warning().map(|text| (text, app.theme.notice())));

@@ -215,6 +215,7 @@ impl App {
             }
             Command::Pasted => self.show_pasted(),
             Command::Decode(text) => Effect::Decode(text),
+            Command::Open(paths) => self.open_paths(paths),
             Command::Save(arguments) => self.save(&arguments)?,
             Command::Quit => self.quit(),
             Command::ForceQuit => Effect::Quit,

@@ -5,7 +5,7 @@ use ratatui::crossterm::event::KeyEventKind;
 use super::{App, Notice, Screen, Subject, navigation::redecode};
 use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
-    DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row, Target, View,
+    DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Target, View,
     layout::LIST_HEADER_ROWS, message::MessageId, source::tables::model::SegmentScope,
 };
 
@@ -23,6 +23,10 @@ impl App {
     /// Scrolls to the selection and, if there is no `effect`, requests missing data.
     pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
         self.update_following();
+        self.search.select_pending_field(&mut self.panes);
+        if self.layout.focus != Pane::Grid || self.panes.is_editing() {
+            self.panes.clear_range();
+        }
         self.pastes.observe(self.panes.message());
         self.tables.set_filter(&self.list.query().filter);
         self.link_table();
@@ -68,6 +72,7 @@ impl App {
             Msg::Paste(text) => {
                 self.layout.follow_focus();
                 self.notice = None;
+                self.overlay = None;
                 match &mut self.prompt {
                     Some(prompt) => prompt.insert(&text),
                     None => return Effect::Decode(text),
@@ -96,6 +101,8 @@ impl App {
                 }
             }
             Msg::Pasted(Ok(messages)) => {
+                // It may have been opened on the old message while the new one was being decoded.
+                self.overlay = None;
                 self.end_detour();
                 self.stack.has_conversation = false;
                 let first = self.pastes.append(messages);
@@ -112,7 +119,7 @@ impl App {
             }
             Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),
             Msg::Searching(n_searched) => self.search.set_progress(Some(n_searched)),
-            Msg::Searched(hit) => self.on_hit(hit),
+            Msg::Searched(hit) => return self.on_hit(hit),
             Msg::SearchedPasted(hit) => return self.on_pasted_hit(hit),
             Msg::Counted(pattern, count) => self.search.add_count(&pattern, count, &self.list),
             Msg::Marked { idx, side, pattern, places } => {
@@ -235,46 +242,5 @@ impl App {
             return self.redecode();
         }
         Effect::None
-    }
-
-    fn on_hit(&mut self, hit: Option<Hit>) {
-        self.notice =
-            self.search.finish(hit.as_ref(), &self.list, self.status.len).map(Notice::Text);
-        let Some(hit) = hit else {
-            return;
-        };
-        self.end_detour();
-        self.panes.jump_on_open(Some(hit.span));
-        match self.panes.loaded() == Some((hit.idx, hit.side)) {
-            true => self.panes.apply_pending_jump(),
-            false => self.jump_to_side((hit.idx, hit.side)),
-        }
-        self.layout.leave_list_for(Pane::Tree);
-    }
-
-    fn on_pasted_hit(&mut self, hit: Option<PastedHit>) -> Effect {
-        self.search.set_progress(None);
-        if !self.pastes.is_shown() || self.detour.is_some() {
-            return Effect::None;
-        }
-        let Some(hit) = hit else {
-            self.notify("not found in the pasted messages");
-            return Effect::None;
-        };
-        self.panes.jump_on_open(hit.matches.get(hit.at).copied());
-        let effect = self.select_pasted(hit.nth);
-        self.panes.apply_pending_jump();
-        self.layout.leave_list_for(Pane::Tree);
-        let (at, len) = (hit.at + 1, hit.matches.len());
-        self.notify(match self.pastes.shown() {
-            Some((nth, total)) if total > 1 => format!("{at} of {len} in message {nth}"),
-            _ => format!("{at} of {len} here"),
-        });
-        if let Some(message) = self.panes.message_mut() {
-            // Search again, because the bytes may have been edited in the meantime.
-            let spans = hit.pattern.find_all(&message.tree);
-            message.set_matches(hit.pattern, spans);
-        }
-        effect
     }
 }

@@ -1,12 +1,16 @@
-//! Formats the selected field or the message for the clipboard.
+//! Formats the message, the selected field or a range of bytes for the clipboard.
 
-use std::fmt::{self, Write};
+use std::{
+    fmt::{self, Write},
+    iter,
+};
 
-use super::osc52::MAX_CLIPBOARD_BYTES;
+use super::{literal::Notation, osc52::MAX_CLIPBOARD_BYTES};
 use crate::analysis::model::{Truncation, Wording, escape, json_message, node_text};
 use crate::message::tree::Tree;
 use crate::output::render::{Palette, Parts, message, write_json};
 use crate::protocol::event::Value;
+use crate::protocol::wire::{BufferId, Span};
 use crate::tui::message::OpenMessage;
 
 /// A format that can be copied.
@@ -14,40 +18,60 @@ use crate::tui::message::OpenMessage;
 pub(crate) enum CopyFormat {
     Value,
     Path,
-    /// The selected field as hex. The other notations of bytes are of the whole message.
-    FieldHex,
-    Hex,
-    C,
-    Go,
-    Rust,
-    Java,
-    Python,
+    Message(Notation),
+    /// The selected range of bytes, or else the bytes of the selected field.
+    Selection(Notation),
     Json,
     Annotated,
 }
 
-/// The copy menu: shortcut, format and label.
-pub(crate) const COPY_MENU: [(char, CopyFormat, &str); 11] = [
-    ('m', CopyFormat::Hex, "message as hex"),
-    ('v', CopyFormat::Value, "field value"),
-    ('p', CopyFormat::Path, "field path"),
-    ('h', CopyFormat::FieldHex, "field bytes as hex"),
-    ('c', CopyFormat::C, "message as a C array"),
-    ('g', CopyFormat::Go, "message as a Go literal"),
-    ('r', CopyFormat::Rust, "message as a Rust literal"),
-    ('a', CopyFormat::Java, "message as a Java literal"),
-    ('y', CopyFormat::Python, "message as a Python literal"),
-    ('n', CopyFormat::Json, "message as JSON"),
-    ('t', CopyFormat::Annotated, "message as annotated text"),
+/// The copy menu: shortcut and format.
+const COPY_MENU: [(char, CopyFormat); 16] = [
+    ('m', CopyFormat::Message(Notation::Hex)),
+    ('v', CopyFormat::Value),
+    ('p', CopyFormat::Path),
+    ('h', CopyFormat::Selection(Notation::Hex)),
+    ('c', CopyFormat::Message(Notation::C)),
+    ('g', CopyFormat::Message(Notation::Go)),
+    ('r', CopyFormat::Message(Notation::Rust)),
+    ('a', CopyFormat::Message(Notation::Java)),
+    ('y', CopyFormat::Message(Notation::Python)),
+    ('n', CopyFormat::Json),
+    ('t', CopyFormat::Annotated),
+    ('C', CopyFormat::Selection(Notation::C)),
+    ('G', CopyFormat::Selection(Notation::Go)),
+    ('R', CopyFormat::Selection(Notation::Rust)),
+    ('A', CopyFormat::Selection(Notation::Java)),
+    ('Y', CopyFormat::Selection(Notation::Python)),
 ];
 
-/// Formats the entry in row `row` of the copy menu. Returns the text and a confirmation.
+/// The shortcut, format and label of each row of the menu. A selected range comes first.
+pub(crate) fn copy_choices(message: &OpenMessage) -> Vec<(char, CopyFormat, String)> {
+    let mut rows = COPY_MENU;
+    if message.range().is_some() {
+        rows.sort_by_key(|(_, format)| !matches!(format, CopyFormat::Selection(_)));
+    }
+    rows.into_iter().map(|(key, format)| (key, format, label(message, format))).collect()
+}
+
+fn label(message: &OpenMessage, format: CopyFormat) -> String {
+    let selection = if message.range().is_some() { "selected bytes" } else { "field bytes" };
+    match format {
+        CopyFormat::Value => "field value".to_owned(),
+        CopyFormat::Path => "field path".to_owned(),
+        CopyFormat::Message(notation) => format!("message as {}", notation.name()),
+        CopyFormat::Selection(notation) => format!("{selection} as {}", notation.name()),
+        CopyFormat::Json => "message as JSON".to_owned(),
+        CopyFormat::Annotated => "message as annotated text".to_owned(),
+    }
+}
+
+/// Returns the text to copy and a confirmation.
 ///
 /// # Errors
 /// The selection cannot be copied in that format, or is too large.
-pub(crate) fn copy(message: &OpenMessage, row: usize) -> Result<(String, String), String> {
-    let &(_, format, label) = COPY_MENU.get(row).ok_or("nothing to copy")?;
-    confirmed(text(message, format)?, label)
+pub(crate) fn copy(message: &OpenMessage, format: CopyFormat) -> Result<(String, String), String> {
+    confirmed(text(message, format)?, &label(message, format))
 }
 
 /// Returns `text`, which `label` describes, and a confirmation that it was copied.
@@ -79,8 +103,10 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
             let _ = write_annotated(&mut text, &message.tree);
             Ok(text)
         }
-        CopyFormat::FieldHex => field_hex(message),
-        format => literal(message, format),
+        CopyFormat::Message(notation) => {
+            literal(message, Span::new(BufferId::FRAME, 0, message.frame().len()), notation)
+        }
+        CopyFormat::Selection(notation) => literal(message, message.selection(), notation),
     }
 }
 
@@ -107,32 +133,27 @@ fn value(open: &OpenMessage) -> Result<String, &'static str> {
     }
 }
 
-fn literal(open: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
-    if !open.tree.hidden().is_empty() {
-        return Err(SECRET_ERROR);
-    }
-    if open.has_holes() {
-        return Err(GAP_ERROR);
-    }
+fn literal(open: &OpenMessage, span: Span, notation: Notation) -> Result<String, &'static str> {
     // Only a tree that is up to date says which bytes are secret.
     if !open.is_decoded() {
         return Err("the edited message is still being decoded");
     }
-    Ok(format_bytes(open.frame(), format))
-}
-
-fn field_hex(open: &OpenMessage) -> Result<String, &'static str> {
-    let span = open.span();
-    let is_secret = |hidden: &crate::protocol::wire::Span| {
-        hidden.buffer == span.buffer && hidden.at < span.end() && span.at < hidden.end()
-    };
-    if open.tree.hidden().iter().any(is_secret) {
+    if reveals_secret(&open.tree, span) {
         return Err(SECRET_ERROR);
     }
     if open.tree.overlaps_gap(span) {
         return Err(GAP_ERROR);
     }
-    Ok(format_bytes(open.tree.bytes(span), CopyFormat::Hex))
+    Ok(notation.format(open.tree.bytes(span)))
+}
+
+/// Whether `span` overlaps a hidden secret, or compressed bytes that hold one.
+fn reveals_secret(tree: &Tree, span: Span) -> bool {
+    let source = |inner: &Span| tree.buffers().get(usize::from(inner.buffer.0))?.source;
+    let mut secrets = tree.hidden().iter().flat_map(|&at| iter::successors(Some(at), source));
+    secrets.any(|secret| {
+        secret.buffer == span.buffer && secret.at < span.end() && span.at < secret.end()
+    })
 }
 
 const GAP_ERROR: &str = "some of these bytes were not captured; only captured fields can be copied";
@@ -140,38 +161,6 @@ const GAP_ERROR: &str = "some of these bytes were not captured; only captured fi
 /// The error for copying or saving a hidden secret.
 pub(crate) const SECRET_ERROR: &str =
     "this contains a secret; show secrets first to copy or save it";
-
-fn format_bytes(bytes: &[u8], format: CopyFormat) -> String {
-    let list = |byte: &dyn Fn(u8) -> String| {
-        let texts: Vec<String> = bytes.iter().map(|&value| byte(value)).collect();
-        texts.join(", ")
-    };
-    let hex = |byte: u8| format!("0x{byte:02x}");
-    match format {
-        CopyFormat::C => format!("{{ {} }}", list(&hex)),
-        CopyFormat::Go => format!("[]byte{{{}}}", list(&hex)),
-        CopyFormat::Rust => format!("[{}]", list(&|byte| format!("0x{byte:02x}u8"))),
-        // Java bytes are signed.
-        CopyFormat::Java => {
-            let signed = |byte: u8| match byte {
-                0x80.. => format!("(byte) 0x{byte:02x}"),
-                _ => format!("0x{byte:02x}"),
-            };
-            format!("new byte[] {{ {} }}", list(&signed))
-        }
-        CopyFormat::Python => {
-            let mut text = "b\"".to_owned();
-            for byte in bytes {
-                let _ = write!(text, "\\x{byte:02x}");
-            }
-            text + "\""
-        }
-        _ => bytes.iter().fold(String::new(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        }),
-    }
-}
 
 fn json(open: &OpenMessage) -> Option<String> {
     let line = json_message(&open.tree, &open.head()?);
@@ -191,28 +180,16 @@ mod tests {
     use crate::tui::message::tests::open;
 
     #[test]
-    fn formats_byte_literals_for_each_language() {
-        let formats = [
-            (CopyFormat::Hex, "007fff"),
-            (CopyFormat::C, "{ 0x00, 0x7f, 0xff }"),
-            (CopyFormat::Go, "[]byte{0x00, 0x7f, 0xff}"),
-            (CopyFormat::Rust, "[0x00u8, 0x7fu8, 0xffu8]"),
-            (CopyFormat::Java, "new byte[] { 0x00, 0x7f, (byte) 0xff }"),
-            (CopyFormat::Python, "b\"\\x00\\x7f\\xff\""),
-        ];
-        for (format, text) in formats {
-            assert_eq!(format_bytes(&[0, 0x7f, 0xff], format), text);
-        }
-    }
-
-    #[test]
     fn copies_the_selected_field() {
         let mut message = open(2);
         let name = message.tree.nodes().find(|&id| message.tree.path(id) == "Topics[1].Name");
         message.select(name.unwrap());
         assert_eq!(text(&message, CopyFormat::Value).unwrap(), "topic-1");
         assert_eq!(text(&message, CopyFormat::Path).unwrap(), "Topics[1].Name");
-        assert_eq!(text(&message, CopyFormat::FieldHex).unwrap(), "0007746f7069632d31");
+        assert_eq!(
+            text(&message, CopyFormat::Selection(Notation::Hex)).unwrap(),
+            "0007746f7069632d31"
+        );
         assert!(text(&message, CopyFormat::Annotated).unwrap().contains("\"topic-1\""));
         let json = text(&message, CopyFormat::Json).unwrap();
         assert!(json.contains(r#""Name":"topic-1""#), "{json}");
@@ -220,7 +197,7 @@ mod tests {
 
     #[test]
     fn menu_shortcuts_are_unique() {
-        let mut letters = COPY_MENU.map(|(letter, _, _)| letter).to_vec();
+        let mut letters = COPY_MENU.map(|(letter, _)| letter).to_vec();
         letters.sort_unstable();
         letters.dedup();
         assert_eq!(letters.len(), COPY_MENU.len());

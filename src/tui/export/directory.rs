@@ -2,13 +2,13 @@
 
 use std::fs;
 
-use super::save::{expand_home, is_savable};
+use super::save::expand_home;
 
 /// Maximum number of entries returned.
 const MAX_ENTRIES: usize = 10_000;
 
-/// The sub-directories (with a trailing slash) and the files that can be saved to. An
-/// unreadable directory gives an empty list; saving reports the error.
+/// The sub-directories (with a trailing slash) and the files. An unreadable directory gives an
+/// empty list; opening or saving reports the error.
 pub(crate) fn list_directory(directory: &str, stop: &dyn Fn() -> bool) -> Vec<String> {
     let path = match expand_home(directory) {
         path if path.is_empty() => ".".to_owned(),
@@ -29,7 +29,7 @@ pub(crate) fn list_directory(directory: &str, stop: &dyn Fn() -> bool) -> Vec<St
             // `is_dir` follows symbolic links.
             match entry.path().is_dir() {
                 true => Some(format!("{name}/")),
-                false => is_savable(&name).then_some(name),
+                false => Some(name),
             }
         })
         .take(MAX_ENTRIES)
@@ -43,14 +43,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lists_directories_and_savable_files() {
+    fn lists_directories_and_files() {
         let directory = tempfile::tempdir().unwrap();
         for name in ["b.txt", "a.BIN", "c.pcap", "d.rs", "\u{1}.txt"] {
             fs::write(directory.path().join(name), b"").unwrap();
         }
         fs::create_dir(directory.path().join("pages")).unwrap();
         let path = format!("{}/", directory.path().display());
-        assert_eq!(list_directory(&path, &|| false), ["a.BIN", "b.txt", "c.pcap", "pages/"]);
+        assert_eq!(
+            list_directory(&path, &|| false),
+            ["a.BIN", "b.txt", "c.pcap", "d.rs", "pages/"]
+        );
         assert!(list_directory("/no/such/directory/", &|| false).is_empty());
     }
 }

@@ -3,6 +3,7 @@
 mod capture;
 mod copy;
 mod directory;
+mod literal;
 pub(super) mod osc52;
 mod rows;
 mod save;
@@ -11,8 +12,8 @@ pub(super) use capture::{
     CaptureChoice, CaptureScope, ListedExchanges, MESSAGE_KEY, is_capture_name, parse_flags,
     save_menu,
 };
-pub(super) use copy::{COPY_MENU, confirmed, copy};
+pub(super) use copy::{CopyFormat, confirmed, copy, copy_choices};
 pub(super) use directory::list_directory;
 pub(super) use rows::{ListedRows, RowFormat};
 pub use save::{Existing, SaveRequest};
-pub(super) use save::{SaveOutcome, Saver};
+pub(super) use save::{SaveOutcome, Saver, expand_home, is_savable};

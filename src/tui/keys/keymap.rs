@@ -97,9 +97,12 @@ impl Keymap {
         event: KeyEvent,
         pane: Pane,
     ) -> Option<Action> {
-        let mut rows = self.rows.iter();
-        rows.find(|row| row.binding.scope.applies_in(pane) && row.matches(first, event))
-            .map(|row| row.binding.action)
+        let rows = self.rows.iter();
+        let rows =
+            rows.filter(|row| row.binding.scope.applies_in(pane) && row.matches(first, event));
+        // Shift-Down also matches the binding of Down.
+        let row = rows.min_by_key(|row| !row.keys.contains(&Key::Shift(event.code)));
+        row.map(|row| row.binding.action)
     }
 
     /// The first binding for `event` in any scope.

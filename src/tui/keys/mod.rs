@@ -127,6 +127,17 @@ pub(crate) enum Action {
     MarkTime,
     /// Applies the diagnosis to the open message.
     Repair,
+    /// Starts or extends a range of bytes in the grid.
+    Select(Arrow),
+}
+
+/// The direction of an arrow key. Variant names are part of the action names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Arrow {
+    Left,
+    Right,
+    Up,
+    Down,
 }
 
 impl Action {
@@ -272,7 +283,7 @@ impl Key {
         let ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         let alt = event.modifiers.contains(KeyModifiers::ALT);
         let shift = event.modifiers.contains(KeyModifiers::SHIFT);
-        // Shift is significant only for the left and right arrows.
+        // Except with the left and right arrows, Shift is ignored unless it has its own binding.
         let is_horizontal = matches!(event.code, KeyCode::Left | KeyCode::Right);
         match (self, first) {
             (Pair(one, two), Some(first)) => {

@@ -4,6 +4,7 @@ use ratatui::crossterm::event::KeyCode;
 
 use super::{
     Action::*,
+    Arrow,
     Key::{Char, Code, Ctrl, Shift},
     Pane,
     Scope::{Editing, Everywhere, Message, Only},
@@ -111,6 +112,30 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
         &[
             bind(&[Char('h'), Code(KeyCode::Left)], Only(Pane::Grid), Left, "previous byte"),
             bind(&[Char('l'), Code(KeyCode::Right)], Only(Pane::Grid), Right, "next byte"),
+            bind(
+                &[Shift(KeyCode::Left)],
+                Only(Pane::Grid),
+                Select(Arrow::Left),
+                "select bytes to the left",
+            ),
+            bind(
+                &[Shift(KeyCode::Right)],
+                Only(Pane::Grid),
+                Select(Arrow::Right),
+                "select bytes to the right",
+            ),
+            bind(
+                &[Shift(KeyCode::Up)],
+                Only(Pane::Grid),
+                Select(Arrow::Up),
+                "select a row of bytes up",
+            ),
+            bind(
+                &[Shift(KeyCode::Down)],
+                Only(Pane::Grid),
+                Select(Arrow::Down),
+                "select a row of bytes down",
+            ),
             bind(&[Code(KeyCode::Enter)], Only(Pane::Grid), Back, "go to the field in the tree"),
         ],
     ),

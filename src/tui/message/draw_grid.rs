@@ -15,6 +15,7 @@ use super::{
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
 };
+use crate::analysis::model::range;
 use crate::output::render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width};
 use crate::protocol::event::Section;
 use crate::tui::{
@@ -133,6 +134,24 @@ pub(crate) fn byte_at(message: &OpenMessage, area: Rect, at: Position) -> Option
     (inside < layout.bytes && byte < len).then_some(byte)
 }
 
+/// The offset of the byte closest to `at`. Above and below the grid, that is in the next hidden row,
+/// so that dragging there scrolls.
+pub(super) fn nearest_byte(message: &OpenMessage, area: Rect, at: Position) -> usize {
+    let len = message.bytes().len();
+    let layout = RowLayout::of(len, area.width);
+    let y = usize::from(at.y.min(area.bottom()).saturating_sub(area.y));
+    let row = match y.checked_sub(GRID_HEADER_ROWS) {
+        Some(visible) => message.grid_scroll + visible,
+        None => message.grid_scroll.saturating_sub(1),
+    };
+    let column = at.x.saturating_sub(area.x);
+    let inside = match layout.text {
+        Some(text) if column >= text => column - text,
+        _ => column.saturating_sub(layout.hex) / 3,
+    };
+    (row * layout.bytes + usize::from(inside).min(layout.bytes - 1)).min(len.saturating_sub(1))
+}
+
 /// Draws the grid. `edit_cursor` is set in edit mode.
 pub(super) fn draw(
     ui: DrawContext<'_>,
@@ -238,7 +257,7 @@ impl Grid<'_> {
         buffer: &mut Buffer,
     ) {
         let Grid { ui, message, body, .. } = *self;
-        let selected = message.span();
+        let selected = message.selection();
         let in_buffer = message.buffer();
         // A whole message is selected on opening, and would fill the grid.
         let is_chosen = ui.focus != Pane::Exchanges || !message.is_whole(message.selected());
@@ -330,6 +349,9 @@ fn draw_header(
     let len = message.bytes().len();
     let key = |action| ui.keymap.name_of(action);
     let text = match (n, message.buffer().0) {
+        _ if message.range().is_some() => {
+            format!("{} selected  {} copies", range(message.selection()), key(Action::Copy))
+        }
         _ if is_editing => {
             format!("bytes ({len})  editing, {} ends", key(Action::EndEditing))
         }

@@ -2,6 +2,7 @@
 
 mod ancestors;
 mod borrowing;
+mod byte_range;
 mod cache;
 mod decode_as;
 mod draw_field;
@@ -12,6 +13,7 @@ mod draw_tree;
 mod edit_buffer;
 mod editing;
 mod field_query;
+mod field_search;
 mod folding;
 mod grid_shades;
 mod hex_editor;

@@ -35,6 +35,8 @@ pub(crate) struct OpenMessage {
     pub(super) hscroll: usize,
     /// Offset of the grid cursor in the selected node's buffer.
     pub byte: usize,
+    /// The end of the selected range of bytes that stays while the grid cursor moves.
+    pub(super) anchor: Option<usize>,
     /// The first visible grid row.
     pub(super) grid_scroll: usize,
     /// Whether the cursor is to be centred the next time the panes scroll.
@@ -74,6 +76,7 @@ impl OpenMessage {
             scroll: 0,
             hscroll: 0,
             byte: 0,
+            anchor: None,
             grid_scroll: 0,
             is_centring: false,
             placed: NodeId::ROOT,
@@ -237,6 +240,7 @@ impl OpenMessage {
     pub(crate) fn select_row(&mut self, row: usize) {
         self.cursor = row.min(self.rows().len().saturating_sub(1));
         self.byte = self.span().at;
+        self.anchor = None;
     }
 
     /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.

@@ -14,7 +14,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    export::COPY_MENU,
+    export::{CopyFormat, copy_choices},
     keys::Action,
     message::OpenMessage,
     widgets::{DrawContext, text_at, wrap_anywhere},
@@ -64,8 +64,8 @@ struct Menu {
 pub(crate) enum OverlayEvent {
     StayOpen,
     Close,
-    /// Close, and copy this row of the copy menu.
-    Copy(usize),
+    /// Close, and copy the message or its selection.
+    Copy(CopyFormat),
     /// Close, and copy a text, which has this name.
     CopyText {
         name: String,
@@ -93,10 +93,9 @@ impl Overlay {
         Overlay::new(Content::Field { title, lines })
     }
 
-    pub(crate) fn copy_menu() -> Overlay {
-        let rows = COPY_MENU.iter().enumerate();
-        let rows =
-            rows.map(|(row, (key, _, label))| (*key, (*label).to_owned(), OverlayEvent::Copy(row)));
+    pub(crate) fn copy_menu(message: &OpenMessage) -> Overlay {
+        let rows = copy_choices(message).into_iter();
+        let rows = rows.map(|(key, format, label)| (key, label, OverlayEvent::Copy(format)));
         Overlay::menu("copy: a letter or Enter; Esc closes", rows.collect())
     }
 

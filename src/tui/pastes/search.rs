@@ -67,6 +67,8 @@ impl PastedSearch {
         let hit = |nth, at, matches| PastedHit { pattern: self.pattern.clone(), nth, at, matches };
         let here = self.matches(exchanges, start);
         let next = match self.step {
+            // The open message has no further field that matches, or it would have been selected.
+            _ if self.pattern.is_field() => None,
             Step::Forward => here.iter().position(|span| position(span) > cursor),
             Step::Back => here.iter().rposition(|span| position(span) < cursor),
         };

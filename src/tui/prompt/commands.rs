@@ -36,6 +36,8 @@ pub(crate) enum Command {
     Field(String),
     /// Decodes text as if it had been pasted.
     Decode(String),
+    /// Opens the files or directories that the text names.
+    Open(String),
     Follow,
     /// Decodes the message with another interpretation.
     As(String),
@@ -64,6 +66,7 @@ impl Command {
             Command::Show(_)
                 | Command::Compare(_)
                 | Command::Records(_)
+                | Command::Open(_)
                 | Command::Help
                 | Command::Quit
                 | Command::ForceQuit
@@ -139,6 +142,12 @@ const COMMANDS: &[CommandSpec] = &[
             false => parse_offset(text).map(Command::Offset),
         }
     }),
+    entry("open", "PATH", "open a capture, log segments or a file of bytes", |text| {
+        match text.is_empty() {
+            true => Err("expected the path of a file or directory; Tab completes".to_owned()),
+            false => Ok(Command::Open(text.to_owned())),
+        }
+    }),
     entry("packet", "N", "go to the message in packet N of the capture", |text| {
         match text.parse() {
             Ok(packet) if packet > 0 => Ok(Command::Packet(packet)),
@@ -192,6 +201,8 @@ pub(crate) fn listed_commands() -> impl Iterator<Item = &'static CommandSpec> + 
 
 /// Finds a command by its name or by an unambiguous prefix.
 pub(crate) fn find_command(name: &str) -> Option<&'static CommandSpec> {
+    // Released as an abbreviation, although `open` starts with it too.
+    let name = if name == "o" { "offset" } else { name };
     let exact = COMMANDS.iter().find(|entry| entry.name == name);
     // `q!` is short for `quit!` as `q` is for `quit`.
     let is_forced = name.ends_with('!');

@@ -13,7 +13,7 @@ use crate::protocol::event::Shape;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
 use crate::text::paste::flags::DecodeFlags;
-use crate::tui::{Effect, Theme};
+use crate::tui::{Effect, Theme, export::is_savable};
 
 /// Completes words, using data that worker threads fetch in the background.
 #[derive(Clone, Debug, Default)]
@@ -86,7 +86,7 @@ impl Completer {
             PromptKind::Filter => filter(before, &self.occurring),
             PromptKind::RecordFilter => record_filter(before, &self.occurring),
             PromptKind::Command => command(before, self, tree),
-            PromptKind::SaveAs | PromptKind::SaveCapture => file(before, self),
+            PromptKind::SaveAs | PromptKind::SaveCapture => file(before, self, is_savable),
             PromptKind::DecodeAs => decode_as(before),
             _ => (0, Vec::new()),
         }
@@ -217,7 +217,7 @@ fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
         PromptKind::SaveAs | PromptKind::SaveCapture => Some(before),
         PromptKind::Command => {
             let (name, rest) = before.split_once(' ')?;
-            (find_command(name)?.name == "save").then_some(rest)
+            matches!(find_command(name)?.name, "open" | "save").then_some(rest)
         }
         _ => None,
     }
@@ -229,8 +229,9 @@ fn directory_of(name: &str) -> &str {
     name.get(..end).unwrap_or_default()
 }
 
-/// Completes a file name. Hidden files are offered only after a leading dot.
-fn file(name: &str, completer: &Completer) -> (usize, Vec<String>) {
+/// Completes a directory, or a file that `is_suitable`. Hidden ones are offered only after a leading
+/// dot.
+fn file(name: &str, completer: &Completer, is_suitable: fn(&str) -> bool) -> (usize, Vec<String>) {
     let directory = directory_of(name);
     let (listed, names) = &completer.listing;
     if listed != directory {
@@ -238,7 +239,8 @@ fn file(name: &str, completer: &Completer) -> (usize, Vec<String>) {
     }
     let start = name.get(directory.len()..).unwrap_or_default();
     let wanted = |found: &&String| start.starts_with('.') || !found.starts_with('.');
-    let names = names.iter().filter(wanted);
+    let names =
+        names.iter().filter(wanted).filter(|found| found.ends_with('/') || is_suitable(found));
     let names: Vec<String> = names.map(|found| format!("{directory}{found}")).collect();
     with_prefix(name, names.iter().map(String::as_str), "")
 }
@@ -281,7 +283,8 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
         "filter" => filter(rest, &completer.occurring),
         "records" => record_filter(rest, &completer.occurring),
         "path" => tree.map_or((0, Vec::new()), |tree| path(rest, tree)),
-        "save" => file(rest, completer),
+        "open" => file(rest, completer, |_| true),
+        "save" => file(rest, completer, is_savable),
         "columns" => {
             let word = rest.rsplit([',', ' ']).next().unwrap_or_default();
             columns(word.trim_start_matches(['+', '-']))

@@ -42,7 +42,8 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
     };
     let after = escape_user_input(&after);
     let x = text_at(buffer, area, 0, row, label, ui.theme.title(false));
-    let x = text_at(buffer, area, x, row, &before, Style::new());
+    let style = if prompt.is_default { ui.theme.dim() } else { Style::new() };
+    let x = text_at(buffer, area, x, row, &before, style);
     let mut rest = after.chars();
     let under = rest.next().map_or(" ".to_owned(), String::from);
     let cursor = Style::new().add_modifier(Modifier::REVERSED);

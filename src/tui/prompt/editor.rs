@@ -98,6 +98,8 @@ pub(crate) struct Prompt {
     text: Vec<char>,
     /// Cursor position, as an index into `text`.
     cursor: usize,
+    /// Whether the text is a default, which typing replaces. Any other key keeps it for editing.
+    pub is_default: bool,
     /// The lines of the error that rejected the input.
     pub error: Vec<String>,
     /// The corrected input that the error offers, which Tab accepts.
@@ -120,6 +122,7 @@ impl Prompt {
         Prompt {
             kind,
             cursor: text.len(),
+            is_default: kind == PromptKind::DecodeAs,
             text,
             error: Vec::new(),
             suggestion: None,
@@ -149,6 +152,9 @@ impl Prompt {
 
     /// Inserts text at the cursor, replacing control characters with spaces.
     pub(crate) fn insert(&mut self, text: &str) {
+        if std::mem::take(&mut self.is_default) {
+            self.delete_to(0);
+        }
         for c in text.chars() {
             let c = if c.is_control() { ' ' } else { c };
             self.text.insert(self.cursor, c);
@@ -176,6 +182,7 @@ impl Prompt {
             };
             return PromptEvent::Entered(answer.to_owned());
         }
+        self.is_default &= matches!(event.code, KeyCode::Char(_)) && !ctrl && !alt;
         match event.code {
             KeyCode::Enter => return PromptEvent::Entered(self.text()),
             KeyCode::Esc => return PromptEvent::Cancelled,

@@ -18,13 +18,14 @@ use ratatui::{crossterm::event::Event, layout::Size};
 use super::{
     background::detect_theme,
     bookmark_store::BookmarkStore,
+    opening::{Opening, Outcome},
     terminal::{TerminalGuard, restore},
     worker::{Reply, Worker},
 };
 use crate::platform::{self, signals};
 use crate::traffic::capture::LiveMonitor;
 use crate::tui::{
-    App, Config, DecodedMessage, Effect, Exchanges, History, Launch, Msg, Theme, View,
+    App, Config, DecodedMessage, Effect, Exchanges, History, Launch, ListedInput, Msg, Theme, View,
     app::Stacked, draw, source::PastedInput, tab::Tab,
 };
 
@@ -171,6 +172,7 @@ fn event_loop(
 ) -> io::Result<Ended> {
     let mut bookmarks = BookmarkStore::open(setup.bookmarks.as_deref(), exchanges.session(), app);
     let mut conversation = None;
+    let mut opening = None;
     let update = |app: &mut App, msg| dispatch(app, worker, setup, msg);
     let mut seen = None;
     let mut topics_revision = 0;
@@ -185,12 +187,8 @@ fn event_loop(
             changed = true;
         }
         changed |= bookmarks.advance(app);
-        let session = exchanges.session();
-        if let Some(session) = session.filter(|it| it.capture().is_live()) {
-            changed |= app.follow_live_input(session);
-        }
-        changed |= app.set_live_status(launch.live.as_ref().map(LiveMonitor::status));
-        if session.is_none_or(|it| it.is_numbering_final()) {
+        changed |= follow_live_input(app, exchanges, launch);
+        if exchanges.session().is_none_or(|session| session.is_numbering_final()) {
             changed |= app.open_wanted_exchange();
         }
         let was_idle = !worker.is_busy();
@@ -199,6 +197,7 @@ fn event_loop(
                 Reply::Msg(msg) => app.update(msg),
                 Reply::Task(output) => app.apply_output(output),
                 Reply::LogNumbers(lines) => app.explain_numbers(&lines),
+                Reply::Paths(text) => app.open_paths(text),
                 Reply::Conversation(input) => {
                     conversation = Some(input);
                     app.open_conversation();
@@ -211,14 +210,30 @@ fn event_loop(
             submit(worker, &effect);
             changed = true;
         }
-        let stacked = app.take_stacked();
-        let stacked = match &stacked {
-            Some(Stacked::Records(input)) => Some((&input.0, Tab::Records)),
-            Some(Stacked::Conversation) => conversation.as_ref().map(|it| (it, Tab::Exchanges)),
-            None => None,
+        if let Some(text) = app.take_paths_to_open() {
+            opening = Some(Opening::start(launch.opener.clone(), text));
+        }
+        opening.take_if(|_| !app.is_opening());
+        let outcome = opening.as_ref().and_then(Opening::poll);
+        if outcome.is_some() {
+            app.end_opening();
+        }
+        let mut below = Below { app, exchanges, setup, launch, screen, signal };
+        let flow = match outcome {
+            Some(Outcome::Update(update)) => Some(ControlFlow::Continue(update(below.app))),
+            Some(Outcome::Input(input)) => Some(below.browse_opened(*input)?),
+            None => match (below.app.take_stacked(), &conversation) {
+                (Some(Stacked::Records(input)), _) => {
+                    Some(below.browse_pasted(&input.0, Tab::Records)?)
+                }
+                (Some(Stacked::Conversation), Some(input)) => {
+                    Some(below.browse_pasted(input, Tab::Exchanges)?)
+                }
+                _ => None,
+            },
         };
-        if let Some(stacked) = stacked {
-            match browse_stacked(app, stacked, (setup, launch), screen, signal)? {
+        if let Some(flow) = flow {
+            match flow {
                 ControlFlow::Break(ended) => return Ok(ended),
                 ControlFlow::Continue(effect) => submit(worker, &effect),
             }
@@ -255,7 +270,7 @@ fn event_loop(
             0 => {}
             number => return Ok(Ended::Signal(i32::try_from(number).unwrap_or_default())),
         }
-        let timeout = match worker.is_busy() || bookmarks.is_busy() {
+        let timeout = match worker.is_busy() || bookmarks.is_busy() || opening.is_some() {
             true => BUSY_POLL_INTERVAL,
             false => IDLE_POLL_INTERVAL,
         };
@@ -282,36 +297,85 @@ fn event_loop(
     }
 }
 
-/// Browses a pasted input with a state and workers of its own. Meanwhile `below` keeps its state,
-/// and its input is still captured and indexed.
-fn browse_stacked(
-    below: &mut App,
-    (input, tab): (&PastedInput, Tab),
-    (setup, launch): (&Setup, &Launch),
-    screen: &mut TerminalGuard,
-    signal: &AtomicUsize,
-) -> io::Result<ControlFlow<Ended, Effect>> {
-    let setup =
-        Setup { config: setup.config.clone(), memory: setup.memory.clone(), ..Setup::default() };
-    let launch = Launch {
-        title: Some(format!("{} (Esc goes back)", input.title)),
-        notes: input.notes.clone(),
-        input_files: launch.input_files.clone(),
-        live: launch.live.clone().filter(|it| it.status().is_proxy()),
-        ..Launch::default()
-    };
-    let (source, size) = (input.source(), screen.terminal.size()?);
-    thread::scope(|scope| {
-        let worker = Worker::start(scope, &*source);
-        let mut app = initial_app(&*source, &worker, &setup, &launch, size, Theme::Plain);
-        submit(&worker, &app.update(Msg::Status(source.status())));
-        submit(&worker, &app.stack_on(below, tab));
-        let ended = event_loop(&mut app, &*source, &worker, (&setup, &launch), screen, signal)?;
-        Ok(match (ended == Ended::Quit).then(|| below.resume_after(&app)) {
-            None | Some(Effect::Quit) => ControlFlow::Break(ended),
-            Some(effect) => ControlFlow::Continue(effect),
+/// Records how far a live input has come. Returns whether the screen has changed.
+fn follow_live_input(app: &mut App, exchanges: &dyn Exchanges, launch: &Launch) -> bool {
+    let session = exchanges.session().filter(|session| session.capture().is_live());
+    let has_lost_traffic = session.is_some_and(|session| app.follow_live_input(session));
+    app.set_live_status(launch.live.as_ref().map(LiveMonitor::status)) || has_lost_traffic
+}
+
+/// The input that another is stacked on. It keeps its state, and is still captured and indexed.
+struct Below<'a> {
+    app: &'a mut App,
+    exchanges: &'a dyn Exchanges,
+    setup: &'a Setup,
+    launch: &'a Launch,
+    screen: &'a mut TerminalGuard,
+    signal: &'a AtomicUsize,
+}
+
+/// Whether the TUI ends after a stacked input, or the input below continues with an effect.
+type Flow = ControlFlow<Ended, Effect>;
+
+impl Below<'_> {
+    fn browse_pasted(&mut self, input: &PastedInput, tab: Tab) -> io::Result<Flow> {
+        let title = Some(input.title.to_owned());
+        let launch = Launch { title, notes: input.notes.clone(), ..Launch::default() };
+        self.browse(&*input.source(), &launch, None, Some(tab))
+    }
+
+    fn browse_opened(&mut self, input: ListedInput) -> io::Result<Flow> {
+        let bookmarks = input.bookmarks.clone();
+        // Esc does not close a capture only to show the start screen.
+        let tab = (!self.app.is_blank()).then_some(Tab::Exchanges);
+        input.while_indexing(|exchanges, launch| self.browse(exchanges, launch, bookmarks, tab))
+    }
+
+    /// Browses `exchanges` with a state and workers of their own. Going back from `tab` closes them.
+    fn browse(
+        &mut self,
+        exchanges: &dyn Exchanges,
+        launch: &Launch,
+        bookmarks: Option<PathBuf>,
+        tab: Option<Tab>,
+    ) -> io::Result<Flow> {
+        let setup = Setup {
+            config: self.setup.config.clone(),
+            memory: self.setup.memory.clone(),
+            bookmarks,
+            ..Setup::default()
+        };
+        let launch = Launch {
+            live_below: self.launch.any_live().cloned(),
+            opener: self.launch.opener.clone(),
+            ..launch.clone()
+        };
+        let size = self.screen.terminal.size()?;
+        thread::scope(|scope| {
+            let worker = Worker::start(scope, exchanges);
+            let mut app = initial_app(exchanges, &worker, &setup, &launch, size, Theme::Plain);
+            submit(&worker, &app.update(Msg::Status(exchanges.status())));
+            submit(&worker, &app.stack_on(self.app, tab));
+            let settings = (&setup, &launch);
+            let ended =
+                event_loop(&mut app, exchanges, &worker, settings, self.screen, self.signal)?;
+            if ended == Ended::Quit {
+                // Quitting offers to save the traffic that has arrived in the meantime too.
+                follow_live_input(self.app, self.exchanges, self.launch);
+                let effect = self.app.resume_after(&app);
+                if effect != Effect::Quit {
+                    return Ok(ControlFlow::Continue(effect));
+                }
+            }
+            // As in `run_with`, do not wait for a result that is no longer needed.
+            let can_exit = !self.app.is_stacked() && launch.any_live().is_none();
+            if can_exit && !worker.stop_all_within(SHUTDOWN_TIMEOUT) {
+                restore();
+                signals::exit(ended.code());
+            }
+            Ok(ControlFlow::Break(ended))
         })
-    })
+    }
 }
 
 /// Converts a terminal event into a message.

@@ -7,6 +7,7 @@ use std::{collections::VecDeque, io, time::Duration};
 
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
+use super::typed_paths::is_dropped_file;
 use crate::text::hextext::{self, Family, ParseOutcome};
 
 /// Shorter text is never a paste: it has fewer than [`MIN_BYTES`] in hex.
@@ -52,7 +53,7 @@ impl Input {
                 true => text.split_once('\n').map_or("", |(_, rest)| rest),
                 false => &text,
             };
-            if is_paste(judged) {
+            if is_paste(judged) || !takes_text && is_dropped_file(&text) {
                 if text.len() >= MIN_PIECE_CHARS {
                     self.read_burst(&mut text, PASTE_GAP, PASTE_GAP)?;
                 }

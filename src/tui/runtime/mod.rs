@@ -4,7 +4,9 @@ mod background;
 mod bookmark_store;
 mod event_loop;
 mod input;
+mod opening;
 mod terminal;
+mod typed_paths;
 mod worker;
 
 pub(crate) use event_loop::run_with;

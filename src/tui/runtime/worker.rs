@@ -14,6 +14,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use super::typed_paths::{is_path, resembles_path};
 use crate::platform::lower_priority;
 use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
@@ -74,6 +75,8 @@ pub(super) enum Reply {
     Conversation(PastedInput),
     /// Pasted text is log lines, whose numbers have these explanations.
     LogNumbers(Vec<String>),
+    /// Pasted text names files.
+    Paths(String),
 }
 
 /// The background threads and the channel that carries their results.
@@ -221,8 +224,11 @@ impl Lane {
     }
 }
 
-/// Reads pasted text as `kafscope list` does if it can, and otherwise as `kafscope decode`.
+/// Reads pasted text as paths if it can, else as `kafscope list` does, else as `kafscope decode`.
 fn read_paste(exchanges: &dyn Exchanges, text: &str) -> Reply {
+    if is_path(text) {
+        return Reply::Paths(text.to_owned());
+    }
     // Leading flags name the type of the bytes.
     let conversation = stated_mode(text).is_none().then(|| PastedInput::conversation(text));
     if let Some(input) = conversation.flatten() {
@@ -231,6 +237,7 @@ fn read_paste(exchanges: &dyn Exchanges, text: &str) -> Reply {
     let messages = exchanges.pasted(text);
     match messages.is_err().then(|| explain_log_numbers(text)) {
         Some(Some(lines)) => Reply::LogNumbers(lines),
+        Some(None) if resembles_path(text) => Reply::Paths(text.to_owned()),
         _ => Reply::Msg(Msg::Pasted(messages)),
     }
 }

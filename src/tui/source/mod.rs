@@ -5,6 +5,7 @@ mod batch_columns;
 mod capture_views;
 mod empty;
 mod exchanges;
+mod field_match;
 mod message_search;
 mod paste;
 mod pasted_input;

@@ -1,6 +1,6 @@
 //! Search patterns and their matches within a message.
 
-use super::exchanges::Side;
+use super::{exchanges::Side, field_match::matches_field};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::value_format::Literal;
 use crate::protocol::wire::{BufferId, Span};
@@ -12,7 +12,7 @@ pub enum Pattern {
     Text(String),
     /// A byte sequence, in which `None` matches any byte.
     Bytes(Vec<Option<u8>>),
-    /// A substring of a field path, in lower case.
+    /// A part of the name of a field, or a part of its path that ends in that name, in lower case.
     Path(String),
 }
 
@@ -104,18 +104,36 @@ impl Pattern {
     pub fn find_all(&self, tree: &Tree) -> Vec<Span> {
         let mut matches = Vec::new();
         match self {
-            Pattern::Path(part) => {
-                let nodes = tree.nodes().filter(|&id: &NodeId| {
-                    tree.value(id).is_some() && tree.path(id).to_lowercase().contains(part)
-                });
-                matches.extend(nodes.map(|id| tree.span(id)).take(MAX_MATCHES));
-            }
+            Pattern::Path(_) => matches.extend(self.fields(tree).iter().map(|&id| tree.span(id))),
             Pattern::Text(_) | Pattern::Bytes(_) => {
                 let (len, is_match) = self.window_test();
                 scan_buffers(tree, len, &mut matches, is_match);
             }
         }
         matches
+    }
+
+    /// The nodes that a field pattern matches, in the order of [`Pattern::find_all`].
+    pub(crate) fn fields(&self, tree: &Tree) -> Vec<NodeId> {
+        let Pattern::Path(part) = self else {
+            return Vec::new();
+        };
+        tree.nodes().filter(|&id| matches_field(tree, id, part)).take(MAX_MATCHES).collect()
+    }
+
+    pub(crate) fn is_field(&self) -> bool {
+        matches!(self, Pattern::Path(_))
+    }
+
+    /// The field pattern for text that could be a name, such as `RecordBatch[0]`.
+    pub(crate) fn as_field(&self) -> Option<Pattern> {
+        let Pattern::Text(text) = self else {
+            return None;
+        };
+        let has_index = text.contains('[');
+        let is_in_name =
+            |c: char| c.is_alphabetic() || "_.[]".contains(c) || has_index && c.is_ascii_digit();
+        text.chars().all(is_in_name).then(|| Pattern::Path(text.to_lowercase()))
     }
 
     /// Like [`Pattern::find_all`], in a tree whose keys and values have not been decoded.

@@ -9,6 +9,8 @@ mod header;
 mod help;
 mod linked;
 mod navigation;
+#[cfg(unix)]
+mod opening;
 mod paste;
 mod pasted_captures;
 mod pty;
@@ -19,6 +21,7 @@ mod rows;
 mod saving;
 mod screens;
 mod screenshots;
+mod selection;
 mod sizes;
 mod table_data;
 mod tables;

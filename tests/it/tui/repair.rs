@@ -147,6 +147,6 @@ fn the_footer_leads_from_the_diagnosis_to_a_copy() {
     let screen = session.screen(80, 24);
     assert!(screen.contains("00 00 00 13"), "{screen}");
     assert!(!footer(&session).contains("! repair"));
-    assert!(copied(&mut session, "y c").starts_with("{ 0x00, 0x00, 0x00, 0x13, 0x00, 0x12,"));
+    assert!(copied(&mut session, "y c").starts_with("{\n    0x00, 0x00, 0x00, 0x13, 0x00, 0x12,"));
     assert_eq!(copied(&mut session, "y h"), "00000013");
 }

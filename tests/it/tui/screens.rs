@@ -175,7 +175,7 @@ fn copies_the_selection_in_the_chosen_notation() {
     insta::assert_snapshot!("copy_120x40", session.screen(120, 40));
     let starts_with =
         |effect, start| matches!(effect, Effect::Copy(text) if text.starts_with(start));
-    assert!(starts_with(session.press("g"), "[]byte{0x00, 0x00, 0x00, 0x"));
+    assert!(starts_with(session.press("g"), "[]byte{\n    0x00, 0x00, 0x00, 0x"));
     assert_eq!(session.press("y p"), Effect::Copy("RequestHeader.correlation_id".to_owned()));
     // Select the third entry with the arrow key.
     assert_eq!(
@@ -195,7 +195,7 @@ fn copies_the_selection_in_the_chosen_notation() {
         row: row as u16,
         modifiers: KeyModifiers::NONE,
     }));
-    assert!(starts_with(effect, "new byte[] { 0x00, 0x00, 0x00, "));
+    assert!(starts_with(effect, "new byte[] {\n    0x00, 0x00, 0x00, "));
 }
 
 #[test]

@@ -10,6 +10,7 @@ use ureq::{
     tls::{RootCerts, TlsConfig},
 };
 
+use crate::files::percent_decode;
 use crate::protocol::value_format::limits;
 
 pub(super) struct Client {
@@ -155,19 +156,4 @@ pub(super) fn percent_encode(segment: &str) -> String {
         false => format!("%{byte:02X}"),
     };
     segment.bytes().map(escape).collect()
-}
-
-fn percent_decode(text: &str) -> Vec<u8> {
-    let mut parts = text.split('%');
-    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
-    for part in parts {
-        let digits = part.get(..2).filter(|digits| !digits.starts_with('+'));
-        let (byte, rest) = match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
-            Some(byte) => (byte, part.get(2..).unwrap_or_default()),
-            None => (b'%', part),
-        };
-        bytes.push(byte);
-        bytes.extend(rest.bytes());
-    }
-    bytes
 }

@@ -1,0 +1,98 @@
+//! Starts searches in the capture or the pasted messages, and moves the selection to their matches.
+
+use super::{App, Notice};
+use crate::tui::{Effect, Hit, Pane, PastedHit, Pattern, Step};
+
+impl App {
+    /// Looks for the next match of the search pattern.
+    pub(super) fn search_next(&mut self, step: Step) -> Effect {
+        let Some(pattern) = self.search.pattern().cloned() else {
+            self.notify("no search pattern; / starts a search");
+            return Effect::None;
+        };
+        if self.select_next_field(&pattern, step).is_some() {
+            self.search.confirm_pattern();
+            self.layout.leave_list_for(Pane::Tree);
+            return Effect::None;
+        }
+        if !self.pastes.is_shown() {
+            return self.search.start(pattern, self.seek_origin(), step);
+        }
+        let Some(message) = self.panes.message() else {
+            return Effect::None;
+        };
+        self.search.set_progress(Some(0));
+        Effect::SearchPasted(self.pastes.search(message, pattern, step))
+    }
+
+    /// Selects the next field that matches in the open message, if there is one. A worker could not
+    /// tell which is next, because it knows the cursor only as a byte.
+    fn select_next_field(&mut self, pattern: &Pattern, step: Step) -> Option<()> {
+        let is_pasted = self.pastes.is_shown();
+        // A new search of the capture covers the entire message.
+        let is_placed = !self.search.is_new() && self.panes.loaded() == self.wanted_message();
+        let message = self.panes.message_mut().filter(|_| is_pasted || is_placed)?;
+        let nth = message.select_field_match(pattern, message.next_field_match(pattern, step)?)?;
+        let span = message.span();
+        match self.panes.loaded().filter(|_| !is_pasted) {
+            Some((idx, side)) => self.search.set_hit(Hit { idx, side, span, nth }),
+            None => self.report_pasted_match(nth),
+        }
+        Some(())
+    }
+
+    pub(super) fn on_hit(&mut self, hit: Option<Hit>) -> Effect {
+        if hit.is_none() && self.search.retry_as_field() {
+            self.search.set_progress(None);
+            return self.search_next(Step::Forward);
+        }
+        self.notice =
+            self.search.finish(hit.as_ref(), &self.list, self.status.len).map(Notice::Text);
+        let Some(hit) = hit else {
+            return Effect::None;
+        };
+        self.search.confirm_pattern();
+        self.end_detour();
+        self.panes.jump_on_open(Some(hit.span));
+        match self.panes.loaded() == Some((hit.idx, hit.side)) {
+            true => self.panes.apply_pending_jump(),
+            false => self.jump_to_side((hit.idx, hit.side)),
+        }
+        self.layout.leave_list_for(Pane::Tree);
+        Effect::None
+    }
+
+    pub(super) fn on_pasted_hit(&mut self, hit: Option<PastedHit>) -> Effect {
+        self.search.set_progress(None);
+        if !self.pastes.is_shown() || self.detour.is_some() {
+            return Effect::None;
+        }
+        let Some(hit) = hit else {
+            if self.search.retry_as_field() {
+                return self.search_next(Step::Forward);
+            }
+            self.notify("not found in the pasted messages");
+            return Effect::None;
+        };
+        self.search.confirm_pattern();
+        self.panes.jump_on_open(hit.matches.get(hit.at).copied());
+        let effect = self.select_pasted(hit.nth);
+        self.panes.apply_pending_jump();
+        self.layout.leave_list_for(Pane::Tree);
+        self.report_pasted_match((hit.at + 1, hit.matches.len()));
+        if let Some(message) = self.panes.message_mut() {
+            message.select_field_match(&hit.pattern, hit.at);
+            // Search again, because the bytes may have been edited in the meantime.
+            let spans = hit.pattern.find_all(&message.tree);
+            message.set_matches(hit.pattern, spans);
+        }
+        effect
+    }
+
+    fn report_pasted_match(&mut self, (at, len): (usize, usize)) {
+        self.notify(match self.pastes.shown() {
+            Some((nth, total)) if total > 1 => format!("{at} of {len} in message {nth}"),
+            _ => format!("{at} of {len} here"),
+        });
+    }
+}

@@ -1,0 +1,77 @@
+//! Opens the paths of `:open` on a thread of its own.
+//!
+//! The thread is detached, because a named pipe or a network file system can block it for ever.
+//! Dropping the [`Opening`] discards its result.
+
+use std::{
+    path::PathBuf,
+    sync::mpsc::{self, Receiver, TryRecvError},
+    thread,
+};
+
+use super::typed_paths::paths_in;
+use crate::tui::{
+    App, Effect, EmptySource, Exchanges, ListedInput, Opened, Opener, source::explain_log_numbers,
+};
+
+/// Paths that are being opened.
+pub(super) struct Opening(Receiver<Outcome>);
+
+/// The result of an [`Opening`].
+pub(super) enum Outcome {
+    /// An input to browse on top of the open one.
+    Input(Box<ListedInput>),
+    /// Any other result, which the open input shows.
+    Update(Box<dyn FnOnce(&mut App) -> Effect + Send>),
+}
+
+impl Opening {
+    /// Starts opening the paths in `text`.
+    pub(super) fn start(opener: Option<Opener>, text: String) -> Opening {
+        let (sender, receiver) = mpsc::channel();
+        thread::spawn(move || {
+            let paths = paths_in(&text);
+            let opened = match opener {
+                Some(Opener(open)) => open(&paths),
+                None => Err("this program opens no other input".to_owned()),
+            };
+            // Sending fails if the user has cancelled.
+            drop(sender.send(opened.map_or_else(failure, |opened| outcome(opened, paths))));
+        });
+        Opening(receiver)
+    }
+
+    /// The result, once there is one.
+    pub(super) fn poll(&self) -> Option<Outcome> {
+        match self.0.try_recv() {
+            Ok(outcome) => Some(outcome),
+            Err(TryRecvError::Empty) => None,
+            Err(TryRecvError::Disconnected) => {
+                Some(failure("opening failed because of an internal error".to_owned()))
+            }
+        }
+    }
+}
+
+fn outcome(opened: Opened, paths: Vec<PathBuf>) -> Outcome {
+    let (name, content) = match opened {
+        Opened::Input(input) => return Outcome::Input(input),
+        Opened::Messages { name, messages } => {
+            return Outcome::Update(Box::new(move |app| app.show_file(&name, paths, messages)));
+        }
+        Opened::Text { name, content } => (name, content),
+    };
+    let text = String::from_utf8_lossy(&content);
+    if let Some(lines) = explain_log_numbers(&text) {
+        return Outcome::Update(Box::new(move |app| app.explain_numbers(&lines)));
+    }
+    let reason = EmptySource.pasted(&text).err();
+    failure(format!("{name}: {}", reason.as_deref().unwrap_or("no message found")))
+}
+
+fn failure(message: String) -> Outcome {
+    Outcome::Update(Box::new(move |app| {
+        app.notify(message);
+        Effect::None
+    }))
+}
