@@ -1,6 +1,7 @@
 //! Applies a diagnosis: repairs one mistake after another, and decodes the result each time.
 //!
-//! Invariant: repaired bytes decode without errors as what the original was supposed to be.
+//! Invariant: repaired bytes decode without errors as what the original was supposed to be, and
+//! their records are ones that the receiver accepts.
 
 use crate::message::tree::{NoRepair, NodeId, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{Choice, Fix, Repair, choose_repair};
@@ -54,9 +55,7 @@ fn step(tree: &Tree, repairs: &[Repair], repaired: &mut Repaired) -> Result<Fix,
     let message = |repair: &Repair| repair.message.clone();
     let (fix, result) = match choose_repair(repairs, bytes) {
         Choice::Apply(fix, result) => (fix.clone(), result),
-        Choice::Ambiguous(tied) => {
-            return Err(NoRepair::Ambiguous(tied.into_iter().map(message).collect()));
-        }
+        Choice::Ambiguous(tied) => return Err(NoRepair::Ambiguous(tied)),
         Choice::Unknown if repairs.is_empty() => {
             let edits = Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)));
             let result = Edit::apply(&edits, bytes).ok_or_else(unknown)?;

@@ -16,7 +16,9 @@ pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
-use crate::protocol::event::{Code, Node, Prefix, Problem, Role, Section, Severity, Shape, Value};
+use crate::protocol::event::{
+    Code, FieldRef, Node, Prefix, Problem, Role, Section, Severity, Shape, Value,
+};
 use crate::protocol::explain::{Cluster, ClusterLookup};
 use crate::protocol::wire::{BufferId, Span};
 
@@ -358,9 +360,9 @@ impl Tree {
     /// Whether the message violates the protocol. Errors inside records do not count: a bad batch
     /// checksum does not make the enclosing message malformed.
     pub fn has_errors(&self) -> bool {
-        self.problems.iter().any(|found| {
-            found.problem.severity == Severity::Error && !self.is_in_records(found.node)
-        })
+        self.problems
+            .iter()
+            .any(|found| found.problem.severity == Severity::Error && !self.concerns_records(found))
     }
 
     /// Whether there is any error, or any problem in an embedded structure. Unlike
@@ -371,9 +373,21 @@ impl Tree {
         })
     }
 
-    fn is_in_records(&self, id: NodeId) -> bool {
-        std::iter::successors(Some(id), |&id| self.parent(id))
-            .any(|id| self.node(id).is_some_and(|node| node.role == Role::Records))
+    fn concerns_records(&self, found: &NodeProblem) -> bool {
+        // Content that is not a batch is a leaf, whose problem belongs to the enclosing struct.
+        let leaf = match (found.problem.code, found.problem.place) {
+            (Code::Embedded, FieldRef::Field(name)) => self.field(found.node, name),
+            _ => None,
+        };
+        std::iter::successors(leaf.or(Some(found.node)), |&id| self.parent(id))
+            .any(|id| self.is_records(id))
+    }
+
+    /// Whether a node holds batches, or is a `records` field that holds something else.
+    fn is_records(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| {
+            node.role == Role::Records || matches!(node.shape, Shape::Leaf { ty: "records" })
+        })
     }
 
     /// Adds a problem that concerns the whole message.

@@ -2,8 +2,12 @@
 
 use std::fmt;
 
-use super::Tree;
-use crate::protocol::event::{Code, Severity, n_bytes};
+use super::{NodeId, Tree};
+use crate::protocol::event::{Code, Node, Problem, Severity, Shape, n_bytes};
+use crate::protocol::records::{
+    ProduceRules, looks_like_records, may_start_a_batch, why_not_appended, why_not_records,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Kind, Plan, record_format};
 use crate::protocol::wire::Edit;
 
 /// Bytes shown of each side of a change.
@@ -33,7 +37,7 @@ pub(crate) struct RepairStep {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NoRepair {
     Valid,
-    /// These explanations are equally likely, or the only one allows different results.
+    /// These explanations are equally good, or the only one allows different results.
     Ambiguous(Vec<String>),
     /// With the diagnosis or else the error that remains.
     Unknown(String),
@@ -64,12 +68,52 @@ impl Tree {
     /// The state of a message to which no repair applies.
     pub(crate) fn unrepaired(&self) -> NoRepair {
         let mut problems = self.problems.iter().map(|found| &found.problem);
-        let diagnosis = (problems.clone()).find(|problem| problem.code == Code::Diagnosis);
-        match diagnosis.or_else(|| problems.find(|problem| problem.severity == Severity::Error)) {
-            Some(problem) => NoRepair::Unknown(problem.message.clone()),
-            None => NoRepair::Valid,
-        }
+        let diagnosis = problems.clone().find(|problem| problem.code == Code::Diagnosis);
+        // A partial batch is only a note where it is legal, at the end of a fetch.
+        let is_malformed = |problem: &&Problem| match problem.code {
+            Code::PartialBatch => problem.severity > Severity::Note,
+            _ => problem.severity == Severity::Error,
+        };
+        diagnosis
+            .or_else(|| problems.find(is_malformed))
+            .map(|problem| problem.message.clone())
+            .or_else(|| self.nodes().find_map(|id| self.records_rejection(id)))
+            .map_or(NoRepair::Valid, NoRepair::Unknown)
     }
+
+    /// Why the receiver rejects node `id`, if it is a `records` field. The decoder reports this only
+    /// in a request with its header.
+    fn records_rejection(&self, id: NodeId) -> Option<String> {
+        if !self.is_records(id) || self.overlaps_gap(self.span(id)) {
+            return None;
+        }
+        // The message set inside a compressed message is not a field.
+        let mut owners = self.ancestors(id).take_while(|&owner| !self.is_records(owner));
+        let (name, version) = owners.find_map(|owner| match *self.node(owner)? {
+            Node { name, shape: Shape::Body { version }, .. } => Some((name, version)),
+            _ => None,
+        })?;
+        let content = match self.value(id) {
+            Some(_) => self.text_or_bytes(id)?,
+            None => self.content(id),
+        };
+        let why = why_records_are_rejected(Catalogue::current().plan(name, version)?, content)?;
+        Some(format!("in {}: {why}", self.path(id)))
+    }
+}
+
+/// Why the receiver of a message of `plan` rejects `bytes` as the content of a `records` field,
+/// apart from errors inside the batches.
+fn why_records_are_rejected(plan: &Plan, bytes: &[u8]) -> Option<String> {
+    if plan.kind == Kind::Request {
+        let rejection = ProduceRules::new(plan.version, record_format(plan)).check(bytes);
+        return rejection.map(|rejection| rejection.message).or_else(|| why_not_appended(bytes));
+    }
+    // A chunk of a snapshot may start in the middle of a batch, and a fetch may end in one.
+    let is_legal = plan.api_key.map(ApiKey) == Some(ApiKey::FETCH_SNAPSHOT)
+        || may_start_a_batch(bytes)
+        || looks_like_records(bytes);
+    (!is_legal).then(|| why_not_records(bytes))
 }
 
 impl Repaired {
@@ -117,7 +161,7 @@ impl fmt::Display for NoRepair {
             NoRepair::Valid => f.write_str("no repair is needed"),
             NoRepair::Ambiguous(reasons) => {
                 let reasons = reasons.join("; or ");
-                write!(f, "several repairs are equally likely: {reasons}")
+                write!(f, "several repairs are equally good, so none is made: {reasons}")
             }
             NoRepair::Unknown(reason) => write!(f, "no repair is known: {reason}"),
         }

@@ -34,6 +34,8 @@ pub struct Walker<'s, S> {
     is_passthrough: bool,
     decompression_usage: DecompressionUsage,
     context: Context,
+    /// The version of the last body that was entered, if it is that of a request with a header.
+    request_version: Option<i16>,
 }
 
 /// The resources used by decompression so far. Uncompressed data needs no accounting, because the
@@ -61,6 +63,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             is_passthrough: true,
             decompression_usage: DecompressionUsage::default(),
             context: Context::default(),
+            request_version: None,
         }
     }
 
@@ -72,6 +75,14 @@ impl<'s, S: Sink> Walker<'s, S> {
     /// Mutable access to the state that later fields depend on.
     pub fn context_mut(&mut self) -> &mut Context {
         &mut self.context
+    }
+
+    pub(crate) fn request_version(&self) -> Option<i16> {
+        self.request_version
+    }
+
+    pub(crate) fn set_request_version(&mut self, version: Option<i16>) {
+        self.request_version = version;
     }
 
     /// Runs `content` one bytes field deeper, and restores the context afterwards.

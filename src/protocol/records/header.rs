@@ -12,6 +12,8 @@ pub(super) const CRC_AT: usize = 17;
 /// Offset of the attributes, which is also where the bytes that the CRC covers begin.
 pub(super) const ATTRIBUTES_AT: usize = 21;
 const LAST_OFFSET_DELTA_AT: usize = 23;
+const PRODUCER_ID_AT: usize = 43;
+const BASE_SEQUENCE_AT: usize = 53;
 const RECORDS_COUNT_AT: usize = 57;
 /// Length of a batch header, which no message header exceeds.
 pub(crate) const BATCH_HEADER_LEN: usize = 61;
@@ -58,6 +60,14 @@ impl BatchHeader<'_> {
 
     pub(crate) fn last_offset_delta(self) -> i32 {
         i32::from_be_bytes(self.field(LAST_OFFSET_DELTA_AT))
+    }
+
+    pub(crate) fn producer_id(self) -> i64 {
+        i64::from_be_bytes(self.field(PRODUCER_ID_AT))
+    }
+
+    pub(crate) fn base_sequence(self) -> i32 {
+        i32::from_be_bytes(self.field(BASE_SEQUENCE_AT))
     }
 
     pub(crate) fn records_count(self) -> i32 {

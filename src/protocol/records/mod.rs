@@ -14,6 +14,7 @@ mod header;
 mod limits;
 mod overview;
 mod plausible;
+mod produce;
 mod reader;
 
 pub use attributes::{Attributes, TimestampType};
@@ -25,8 +26,9 @@ pub use decompress::Codec;
 pub(crate) use header::{BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, declared_len};
 pub use header::{LOG_OVERHEAD, MAGIC_AT};
 pub use overview::{BatchOverview, Overview};
-pub(crate) use plausible::{has_valid_checksum, why_not_records};
+pub(crate) use plausible::{has_valid_checksum, may_start_a_batch, why_not_records};
 pub use plausible::{is_plausible_offset, looks_like_records};
+pub(crate) use produce::{ProduceRules, Rejection, why_not_appended};
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,
     batch_crc_matches, compressed, decompressed, is_preallocated,

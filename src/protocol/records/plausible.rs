@@ -63,6 +63,12 @@ pub fn looks_like_records(bytes: &[u8]) -> bool {
     has_valid_checksum(bytes)
 }
 
+/// Whether `bytes` could be a batch truncated before the end of its length field, judging by the
+/// leading zeros of its offset.
+pub(crate) fn may_start_a_batch(bytes: &[u8]) -> bool {
+    bytes.len() < LOG_OVERHEAD && bytes.iter().take(2).all(|&byte| byte == 0)
+}
+
 /// Says what rules out `bytes`, which do not look like records.
 pub(crate) fn why_not_records(bytes: &[u8]) -> String {
     let why = match bytes.get(MAGIC_AT).map(|&magic| magic.cast_signed()) {

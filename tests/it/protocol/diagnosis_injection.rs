@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use kafscope::{
     decode::{DecodeAs, Framing, Subject, diagnose, request, response},
     encode::{request_frame, response_frame},
-    event::{Descend, Node, Prefix, Problem, Role, Severity, Shape, Sink, Value},
-    schema::{ApiKey, Catalogue, Kind},
+    event::{Descend, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value},
+    schema::{ApiKey, Catalogue, Direction, Kind, Plan},
     wire::{BufferId, Span},
 };
 
 use crate::support::{
-    program::kafscope,
-    random::Random,
+    program::{Run, kafscope},
+    random::{Random, api_plans, example_body},
     vectors::{Vector, unhex, vectors},
 };
 
@@ -32,6 +32,7 @@ struct Leaves {
 struct Leaf {
     span: Span,
     kind: LeafKind,
+    section: Section,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -79,7 +80,7 @@ impl Sink for Leaves {
             }
             _ => return,
         };
-        self.found.push(Leaf { span, kind });
+        self.found.push(Leaf { span, kind, section: node.section });
     }
 
     fn leave(&mut self, _: usize) {
@@ -197,7 +198,11 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
 
 /// The vector as a message, unless it is a data structure or large.
 fn small_frame(vector: &Vector) -> Option<(Vec<u8>, DecodeAs)> {
-    let (catalogue, plan, body) = (Catalogue::current(), vector.plan(), &vector.body);
+    frame_of(vector.plan(), &vector.body).filter(|(frame, _)| frame.len() <= 1_000)
+}
+
+fn frame_of(plan: &Plan, body: &[u8]) -> Option<(Vec<u8>, DecodeAs)> {
+    let catalogue = Catalogue::current();
     let (api, version) = (ApiKey(plan.api_key?), plan.version);
     let (frame, claim) = match plan.kind {
         Kind::Request => {
@@ -208,7 +213,7 @@ fn small_frame(vector: &Vector) -> Option<(Vec<u8>, DecodeAs)> {
         }
         _ => return None,
     };
-    (frame.len() <= 1_000).then_some((frame, claim))
+    Some((frame, claim))
 }
 
 fn leaves(claim: DecodeAs, bytes: &[u8]) -> Leaves {
@@ -220,6 +225,20 @@ fn leaves(claim: DecodeAs, bytes: &[u8]) -> Leaves {
         }
     };
     leaves
+}
+
+/// Runs `decode --repair`, and returns the command with its input too.
+fn repair(claim: DecodeAs, bytes: &[u8]) -> (Run, String) {
+    let flags = match claim {
+        DecodeAs::Requests => "--request".to_owned(),
+        DecodeAs::Responses { api, version } => {
+            format!("--response --api {} --version {version}", api.0)
+        }
+    };
+    let command = format!("decode --repair --show-secrets {flags}");
+    let text: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+    let args: Vec<&str> = command.split(' ').collect();
+    (kafscope(&args, &text), format!("{command} {text}"))
 }
 
 #[derive(Default)]
@@ -241,7 +260,11 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
         };
         let leaves = |bytes: &[u8]| leaves(claim, bytes);
         let valid = leaves(&frame);
-        assert_eq!(valid.errors, 0);
+        if valid.errors > 0 {
+            // Its records are arbitrary bytes, which a broker rejects.
+            assert_eq!(vector.message, "ProduceRequest");
+            continue;
+        }
         for mutant in inject_mistakes(&frame, &valid.found) {
             let score = scores.entry(mutant.mistake).or_default();
             score.injected += 1;
@@ -311,16 +334,8 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
             continue;
         }
         n_planted += 1;
-        let flags = match claim {
-            DecodeAs::Requests => "--request".to_owned(),
-            DecodeAs::Responses { api, version } => {
-                format!("--response --api {} --version {version}", api.0)
-            }
-        };
-        let command = format!("decode --repair --show-secrets {flags}");
-        let text = String::from_iter(bytes.iter().map(|byte| format!("{byte:02x}")));
-        let run = kafscope(&Vec::from_iter(command.split(' ')), &text);
-        let context = format!("{mistake}: {command} {text}\n{}", run.stderr);
+        let (run, command) = repair(claim, bytes);
+        let context = format!("{mistake}: {command}\n{}", run.stderr);
         if run.status != 0 {
             assert!(run.stderr.contains("is not printed: "), "{context}");
             continue;
@@ -340,4 +355,55 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     let counts = format!("{n_repaired} repaired, {n_restored} restored, {n_misled} misled");
     println!("{counts}");
     assert!(n_repaired > 80 && n_restored > 60 && n_misled < 8, "{counts}");
+}
+
+#[test]
+fn a_damaged_length_byte_is_restored_or_declined() {
+    let mut random = Random(55);
+    let plans: Vec<&Plan> =
+        api_plans(Direction::Request).chain(api_plans(Direction::Response)).collect();
+    let mut n_restored = 0;
+    let mut n_declined = 0;
+    while n_restored + n_declined < 400 {
+        let plan = plans[random.below(plans.len())];
+        let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
+        let mut prefixes = Vec::new();
+        for leaf in leaves(claim, &frame).found {
+            if let LeafKind::Length { fixed, length, compact } = leaf.kind
+                && !matches!(leaf.section, Section::Record | Section::RecordBatch)
+            {
+                let width = if compact { 1 + usize::from(length >= 127) } else { fixed };
+                prefixes.push(leaf.span.at..leaf.span.at + width);
+            }
+        }
+        if prefixes.is_empty() {
+            continue;
+        }
+        let prefix = &prefixes[random.below(prefixes.len())];
+        // Half are miscounts, and half are any value in any byte.
+        let (at, by) = match random.below(2) {
+            0 => (prefix.end - 1, [1, 2, 254, 255][random.below(4)]),
+            _ => (prefix.start + random.below(prefix.len()), 1 + random.below(255) as u8),
+        };
+        let mut damaged = frame.clone();
+        damaged[at] = damaged[at].wrapping_add(by);
+        if leaves(claim, &damaged).errors == 0 {
+            continue;
+        }
+        let (run, command) = repair(claim, &damaged);
+        let context = format!("at {at:#06x}: {command}\n{}", run.stderr);
+        if run.status != 0 {
+            // A response that is valid in another version has no single repair either.
+            let reasons = ["several repairs are equally good", ", not version "];
+            assert!(reasons.iter().any(|reason| run.stderr.contains(reason)), "{context}");
+            n_declined += 1;
+            continue;
+        }
+        assert_eq!(unhex(run.stdout.trim()), frame, "{context}");
+        let repairs =
+            diagnose(Catalogue::current(), Subject::Message(claim, Framing::Sized), &damaged);
+        assert!(repairs[0].span.contains(BufferId::FRAME, at), "{context}");
+        n_restored += 1;
+    }
+    assert!(n_restored > 300, "{n_restored} restored, {n_declined} declined");
 }

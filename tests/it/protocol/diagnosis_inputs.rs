@@ -125,7 +125,7 @@ fn invalid_records_are_reported_with_or_without_a_later_error() {
 
     let frame = produce(2, &text);
     let output = decode("", &insert(&frame, frame.len(), &[0; 3]));
-    assert_problem(&output, "diagnosis", "in Records: expected a record batch");
+    assert_problem(&output, "embedded", "expected a record batch");
 
     let mut records = batch(NOW);
     records[11] += 12;

@@ -14,5 +14,6 @@ mod internal_topics;
 mod payload;
 mod records;
 mod records_corrupt;
+mod repair;
 mod value_formats;
 mod vectors;

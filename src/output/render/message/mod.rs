@@ -1,4 +1,4 @@
-//! One decoded message as text: object tree, problems, error notes and hex grids.
+//! One decoded message as text: object tree, problems, error notes, hex grids and diagnosis.
 
 mod byte_runs;
 mod error_notes;
@@ -25,7 +25,7 @@ use std::fmt::{self, Write};
 use crate::analysis::model::{Truncation, Wording, range};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::text::{Palette, fitted_width, reflowed};
-use crate::protocol::event::n_bytes;
+use crate::protocol::event::{Code, n_bytes};
 use crate::protocol::wire::BufferId;
 
 /// Which parts of a message to print.
@@ -47,7 +47,8 @@ const MAX_GRID_BYTES: usize = 64 << 10;
 const WIDE_BUDGET_BASE: usize = 4 << 20;
 const WIDE_BUDGET_PER_BYTE: usize = 4;
 
-/// Writes a message. `source` describes where a problem's first byte came from, if known.
+/// Writes a message, with its diagnosis last so that it stays on the screen. `source` describes where
+/// a problem's first byte came from, if known.
 pub fn message(
     out: &mut impl Write,
     tree: &Tree,
@@ -56,10 +57,13 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
+    let (diagnosis, others): (Vec<_>, Vec<_>) =
+        tree.problems().iter().partition(|found| found.problem.code == Code::Diagnosis);
+    let columns = fitted_width(truncation);
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
             object_tree(out, tree, Wording::Counted, truncation, palette)?;
-            problems::fitted_problems(out, tree, fitted_width(truncation), palette, source)?;
+            problems::fitted_problems(out, tree, others, columns, palette, &source)?;
             notes(out, tree, palette)?;
         }
         if parts == Parts::All {
@@ -72,6 +76,12 @@ pub fn message(
                 writeln!(out, "{legend}")?;
             }
             decompressed(out, tree, truncation, palette)?;
+        }
+        if parts == Parts::All && !diagnosis.is_empty() {
+            writeln!(out)?;
+        }
+        if parts != Parts::Grid {
+            problems::fitted_problems(out, tree, diagnosis, columns, palette, &source)?;
         }
         Ok(())
     })

@@ -17,18 +17,19 @@ pub fn problems(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
-    fitted_problems(out, tree, None, palette, source)
+    fitted_problems(out, tree, tree.problems(), None, palette, source)
 }
 
-/// Like [`problems`], showing only as many bytes around a diagnosis as fit in `columns`.
-pub(super) fn fitted_problems(
+/// Writes the `selected` problems, with as many bytes around a diagnosis as fit in `columns`.
+pub(super) fn fitted_problems<'a>(
     out: &mut impl Write,
     tree: &Tree,
+    selected: impl IntoIterator<Item = &'a NodeProblem>,
     columns: Option<usize>,
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
-    for found in tree.problems() {
+    for found in selected {
         let problem = &found.problem;
         let style = palette.severity(problem.severity);
         let path = tree.problem_path(found);

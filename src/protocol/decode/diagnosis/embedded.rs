@@ -55,7 +55,7 @@ impl Case<'_> {
     }
 
     /// The spans at which the decoder reports errors or undecodable content.
-    fn problem_spans(&self) -> Vec<Span> {
+    pub(super) fn problem_spans(&self) -> Vec<Span> {
         let mut spans = Vec::new();
         let mut collect = |problem: Problem| {
             if problem.severity == Severity::Error || problem.code == Code::Embedded {

@@ -1,5 +1,7 @@
 //! The edits that make a repair, and the choice among the repairs of a diagnosis.
 
+use std::collections::BTreeSet;
+
 use super::{Case, Repair};
 use crate::protocol::wire::Edit;
 
@@ -10,11 +12,29 @@ pub(crate) struct Fix {
     pub edits: Vec<Edit>,
     /// Whether the result is several size-prefixed messages.
     pub is_several: bool,
+    /// Whether the first edit only makes the size prefix agree with the others.
+    updates_size: bool,
 }
 
 impl Fix {
     pub(crate) fn of(edits: impl Into<Vec<Edit>>) -> Fix {
-        Fix { edits: edits.into(), is_several: false }
+        Fix { edits: edits.into(), ..Fix::default() }
+    }
+
+    pub(super) fn apply(&self, bytes: &[u8]) -> Option<Vec<u8>> {
+        Edit::apply(&self.edits, bytes)
+    }
+
+    pub(super) fn has_placeholder(&self) -> bool {
+        self.edits.iter().any(|edit| edit.is_placeholder)
+    }
+
+    /// The edits without the update of the size prefix that follows from them.
+    pub(super) fn own_edits(&self) -> &[Edit] {
+        match self.edits.as_slice() {
+            [_, rest @ ..] if self.updates_size => rest,
+            edits => edits,
+        }
     }
 
     /// Replaces the first `len` of `total` bytes with the size prefix of the rest.
@@ -32,31 +52,41 @@ pub(super) fn size_edit(range: std::ops::Range<usize>, size: usize) -> Edit {
 pub(crate) enum Choice<'a> {
     /// All of the most likely repairs give these bytes.
     Apply(&'a Fix, Vec<u8>),
-    /// These repairs are equally likely, and have different results.
-    Ambiguous(Vec<&'a Repair>),
+    /// Describes the repairs that are equally good, and have different results.
+    Ambiguous(Vec<String>),
     /// No edit of the bytes is known to help.
     Unknown,
 }
 
 /// Chooses among the `repairs` for `bytes`, which start with the most likely one.
 pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'a> {
-    let Some((best, fix)) = (repairs.first()).and_then(|best| Some((best, best.fixes.first()?)))
+    let Some(best) = repairs.first() else {
+        return Choice::Unknown;
+    };
+    let Some((fix, result)) = best.fixes.first().and_then(|fix| Some((fix, fix.apply(bytes)?)))
     else {
         return Choice::Unknown;
     };
-    let Some(result) = Edit::apply(&fix.edits, bytes) else {
-        return Choice::Unknown;
-    };
-    let tied = Vec::from_iter(repairs.iter().filter(|repair| repair.cost == best.cost));
-    let is_same = |fix: &Fix| Edit::apply(&fix.edits, bytes).as_ref() == Some(&result);
-    let agrees = |repair: &&Repair| !repair.fixes.is_empty() && repair.fixes.iter().all(is_same);
-    match tied.iter().all(agrees) {
+    let mut tied = repairs.iter().filter(|repair| repair.cost == best.cost);
+    let is_same = |fix: &Fix| fix.apply(bytes).as_ref() == Some(&result);
+    let agrees = |repair: &Repair| !repair.fixes.is_empty() && repair.fixes.iter().all(is_same);
+    let descriptions = tied.clone().map(Repair::with_offsets);
+    match tied.all(agrees) {
         true => Choice::Apply(fix, result),
-        false => Choice::Ambiguous(tied),
+        false => Choice::Ambiguous(descriptions.collect()),
     }
 }
 
 impl Repair {
+    /// The message, followed by the offsets at which the repair could be made.
+    fn with_offsets(&self) -> String {
+        let other_edits = self.fixes.iter().skip(1).filter_map(|fix| fix.own_edits().first());
+        let mut offsets: BTreeSet<usize> = other_edits.map(|edit| edit.range.start).collect();
+        offsets.insert(self.span.at);
+        let offsets: Vec<String> = offsets.iter().map(|at| format!("0x{at:04x}")).collect();
+        format!("{} (at {})", self.message, offsets.join(" or "))
+    }
+
     /// The same repair in a buffer that has `by` more bytes at its start.
     pub(super) fn shifted(mut self, by: usize) -> Repair {
         self.span.at += by;
@@ -74,6 +104,7 @@ impl Case<'_> {
         if self.start == 4 && self.size().is_some() {
             let size = Edit::len_after(&fix.edits, self.bytes.len() - 4);
             fix.edits.insert(0, size_edit(0..4, size));
+            fix.updates_size = true;
         }
         fix
     }
@@ -81,7 +112,11 @@ impl Case<'_> {
     /// The fix that gives a size prefix to the message that ends at `end`, before other messages.
     pub(super) fn separation(&self, end: usize, later: Option<Edit>) -> Fix {
         let size = size_edit(0..self.start, end.saturating_sub(self.start));
-        Fix { edits: [size].into_iter().chain(later).collect(), is_several: true }
+        Fix {
+            edits: [size].into_iter().chain(later).collect(),
+            is_several: true,
+            updates_size: false,
+        }
     }
 
     /// One fix for each of `values` as the int16 at `at`.

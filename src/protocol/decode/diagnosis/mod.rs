@@ -7,6 +7,7 @@
 //! `search` tries mistakes within the message; `alternatives` and `misidentified` try another
 //! start, version, API or direction, and question a size prefix that matches the length last.
 //! Candidates are ranked by how common the mistake is and how plausible the resulting values are.
+//! `ranking` then lets the fewest edits win among the likely ones.
 
 mod alternatives;
 mod batch;
@@ -15,6 +16,7 @@ mod embedded;
 mod field_order;
 mod fix;
 mod misidentified;
+mod ranking;
 mod search;
 mod surplus;
 mod text_mode;
@@ -222,7 +224,7 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     repairs.sort_by_key(|repair| repair.cost);
     repairs.dedup_by(|later, kept| {
         let is_same = later.message == kept.message;
-        if is_same && later.cost == kept.cost {
+        if is_same {
             kept.fixes.append(&mut later.fixes);
         }
         is_same
@@ -230,6 +232,7 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     // Repairs that are much more expensive than the best one probably fit by chance.
     let likeliest = repairs.first().map_or(0, |repair| repair.cost);
     repairs.retain(|repair| repair.cost <= likeliest + limits::MAX_COST_SPREAD);
+    case.rank(&mut repairs);
     repairs.truncate(limits::MAX_REPAIRS);
     repairs
 }
@@ -249,16 +252,20 @@ fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
         let mut repair = case.explanation(attempt);
         // Only the most likely attempts can be applied.
         if rank < limits::MAX_COMPARED_ATTEMPTS
-            && repairs.first().is_none_or(|best| best.cost == repair.cost)
+            && repairs.first().is_none_or(|best| repair.cost <= best.cost + limits::MAX_COST_SPREAD)
         {
             let edits = (case.expected).and_then(|expected| attempt.edits(expected, case.bytes));
             repair.fixes.extend(edits.map(|edits| case.fix(edits)));
         }
-        // Skip an arbitrary adjustment where a more likely mistake is already reported.
+        // Skip an arbitrary adjustment where a more likely mistake with its result is reported.
+        let result = |repair: &Repair| repair.fixes.first()?.apply(case.bytes);
+        let is_redundant = |reported: &Repair| {
+            attempt.is_forced_fit()
+                && reported.span.at == repair.span.at
+                && (repair.fixes.is_empty() || result(reported) == result(&repair))
+        };
         let mut reported = repairs.iter_mut().zip(&kinds);
-        let merged = reported.find(|(reported, known)| {
-            **known == kind || attempt.is_forced_fit() && reported.span.at == repair.span.at
-        });
+        let merged = reported.find(|(reported, known)| **known == kind || is_redundant(reported));
         match merged {
             Some((reported, _)) => reported.fixes.append(&mut repair.fixes),
             None => {
@@ -356,6 +363,21 @@ impl<'a> Case<'a> {
     fn fits(&self) -> bool {
         let baseline = self.baseline.as_ref();
         baseline.is_some_and(|baseline| baseline.ending == Ending::Exact)
+    }
+
+    /// The case of `bytes`, a changed copy of this one's, if they fit with or without a size prefix.
+    fn restored<'b>(&self, bytes: &'b [u8]) -> Option<Case<'b>> {
+        let premises = Premises { prefix_len: self.start, ..Premises::default() };
+        [Framing::Sized, Framing::Bare].into_iter().find_map(|framing| {
+            let subject = match self.subject {
+                Subject::Message(decode_as, _) => Subject::Message(decode_as, framing),
+                structure => structure,
+            };
+            let case = Case::with_premises(self.catalogue, subject, premises, bytes);
+            let has_wrong_size =
+                case.start == 4 && case.size().is_some() && !text_mode::may_be_sized(bytes);
+            (case.fits() && !has_wrong_size).then_some(case)
+        })
     }
 
     fn search(&self, budget: &mut Budget) -> SearchResult {

@@ -11,7 +11,8 @@ use std::cmp::Reverse;
 use crate::protocol::decode::{
     limits,
     trial::{
-        Ending, Interpretation, Outcome,
+        Ending, IMPLAUSIBLE, Interpretation, Outcome,
+        length_prefix::damaged_bytes,
         mistake::{Mistake, PATTERNS, Pattern, Scope, Site, Tolerance},
         trace::{Decision, SuspectLength},
         walk::AppliedMistake,
@@ -102,6 +103,7 @@ pub(super) fn search(
     if can_improve && !is_complete {
         found.exact.extend(trials.insertions(budget));
     }
+    found.exact.extend(trials.damaged_lengths(budget));
     found
 }
 
@@ -155,17 +157,14 @@ fn single_mistakes(baseline: &Outcome, len: usize) -> Vec<Tolerance> {
 }
 
 impl SuspectLength {
-    /// Lists corrections of the length: other values if it is out of range, and single-byte
-    /// encodings if it is overlong.
+    /// Lists the corrections to other values.
     fn mistakes(&self, len: usize) -> impl Iterator<Item = Tolerance> + use<> {
-        let SuspectLength { step, declared, is_overlong, is_out_of_range, .. } = *self;
-        let left = (len - self.at).min(limits::MAX_LENGTHS_TRIED);
-        let others = (0..=left as i64)
+        let SuspectLength { step, declared, at } = *self;
+        let left = (len - at).min(limits::MAX_LENGTHS_TRIED);
+        (0..=left as i64)
             .map(move |correct| correct - declared)
-            .filter(move |by| is_out_of_range && by.abs() > 4)
-            .map(Mistake::Off);
-        let bytes = (0..0x80).filter(move |_| is_overlong).map(Mistake::Byte);
-        others.chain(bytes).map(move |mistake| Tolerance { mistake, scope: Scope::Step(step) })
+            .filter(|by| by.abs() > 4)
+            .map(move |by| Tolerance { mistake: Mistake::Off(by), scope: Scope::Step(step) })
     }
 }
 
@@ -217,6 +216,40 @@ impl Trials<'_> {
             .collect()
     }
 
+    /// Finds a length or count with one damaged byte, among the last ones reached and the first at
+    /// each site. Some value fits easily by chance, so the result must be plausible.
+    fn damaged_lengths(&self, budget: &mut Budget) -> Vec<Attempt> {
+        let mut lengths = Vec::new();
+        for decision in &self.baseline.decisions {
+            if let Site::Field(field) = decision.site
+                && field.fixed_length().is_some()
+            {
+                lengths.push((decision, field));
+            }
+        }
+        lengths.sort_by_key(|(decision, _)| Reverse(decision.step));
+        let mut attempts = Vec::new();
+        for (idx, &(decision, field)) in lengths.iter().enumerate() {
+            let mut earlier = lengths.iter().skip(idx + 1);
+            if idx >= limits::MAX_UNSPECIFIC_STEPS
+                && earlier.any(|(earlier, _)| earlier.site == decision.site)
+            {
+                continue;
+            }
+            for mistake in damaged_bytes(field, self.bytes.get(decision.at..).unwrap_or_default()) {
+                let tolerance = Tolerance { mistake, scope: Scope::Step(decision.step) };
+                let Some(attempt) = self.attempt(vec![tolerance], None, tolerance.cost(), budget)
+                else {
+                    return attempts;
+                };
+                if attempt.outcome.explains() && attempt.outcome.implausibility < IMPLAUSIBLE {
+                    attempts.push(attempt);
+                }
+            }
+        }
+        attempts
+    }
+
     /// Extends `parent` with each possible further mistake.
     fn children(&self, parent: &Attempt, budget: &mut Budget) -> Vec<Attempt> {
         let mut traced = self.interpretation.trace(self.bytes, &parent.tolerances);
@@ -257,7 +290,7 @@ impl Attempt {
             matches!(
                 mistake,
                 Mistake::Off(_)
-                    | Mistake::Byte(_)
+                    | Mistake::Byte { .. }
                     | Mistake::Extra(_)
                     | Mistake::Reversed
                     | Mistake::Swapped
@@ -284,7 +317,7 @@ impl Attempt {
     /// The field that unexpected bytes precede and their number, if they are the only mistake.
     pub(super) fn insertion(&self) -> Option<(&'static FieldPlan, usize)> {
         match self.kind().as_slice() {
-            &[(Mistake::Extra(len), Some(Site::Field(field)))] => Some((field, len)),
+            &[(Mistake::Extra(len), Some((Site::Field(field), _)))] => Some((field, len)),
             _ => None,
         }
     }
@@ -321,14 +354,18 @@ impl Attempt {
         texts.join("; and ")
     }
 
-    /// A key that is equal for attempts that differ only in position.
-    pub(super) fn kind(&self) -> Vec<(Mistake, Option<Site>)> {
+    /// A key that is equal for attempts that differ only in position: each mistake, with its site
+    /// and number of occurrences.
+    pub(super) fn kind(&self) -> Vec<(Mistake, Option<(Site, usize)>)> {
         let applied = self.outcome.applied.iter();
         self.tolerances
             .iter()
             .zip(applied)
             .map(|(tolerance, applied)| {
-                (tolerance.mistake, applied.as_ref().map(|applied| applied.site))
+                (
+                    tolerance.mistake,
+                    applied.as_ref().map(|applied| (applied.site, applied.n_occurrences)),
+                )
             })
             .collect()
     }

@@ -1,8 +1,7 @@
 //! Diagnoses binary data that was corrupted by being handled as text: newline conversion, or
 //! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
 
-use super::{Case, Fix, Repair, Subject};
-use crate::protocol::decode::Framing;
+use super::{Case, Fix, Repair};
 use crate::protocol::event::counted;
 use crate::protocol::records::{Extent, has_valid_checksum};
 use crate::protocol::wire::{BufferId, Edit, Span};
@@ -102,8 +101,8 @@ impl Case<'_> {
     }
 
     fn repair(&self, damage: &Damage) -> Option<Repair> {
-        let cost = match self.fitness(&damage.restored) {
-            Some(implausibility) => COST + implausibility,
+        let cost = match self.restored(&damage.restored).and_then(|case| case.baseline) {
+            Some(outcome) => COST + outcome.penalty(),
             None if damage.is_reversible || damage.len == 1 => return None,
             None if is_sized(&damage.restored) => SIZE_ONLY_COST,
             None if damage.offsets.len() > 1 => REPLACEMENT_ONLY_COST,
@@ -111,25 +110,10 @@ impl Case<'_> {
         };
         damage.repair(cost)
     }
-
-    /// The penalty of the restored message, if it is valid with or without a size prefix.
-    fn fitness(&self, restored: &[u8]) -> Option<u32> {
-        let framings = [Framing::Sized, Framing::Bare];
-        let subjects = framings.map(|framing| match self.subject {
-            Subject::Message(decode_as, _) => Subject::Message(decode_as, framing),
-            structure => structure,
-        });
-        subjects.into_iter().find_map(|subject| {
-            let case = Case::new(self.catalogue, subject, restored);
-            let is_correct = case.fits() && (case.start == 0 || may_be_sized(restored));
-            let baseline = case.baseline.as_ref().filter(|_| is_correct)?;
-            Some(baseline.penalty())
-        })
-    }
 }
 
 /// Whether the size prefix matches the length, treating lost bytes as wildcards.
-fn may_be_sized(bytes: &[u8]) -> bool {
+pub(super) fn may_be_sized(bytes: &[u8]) -> bool {
     let size = (bytes.len() as u32).saturating_sub(4).to_be_bytes();
     let mut digits = size.iter().zip(bytes);
     digits.all(|(correct, digit)| digit == correct || *digit == LOST && *correct >= 0x80)

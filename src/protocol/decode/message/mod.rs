@@ -14,7 +14,7 @@ mod structure;
 mod tagged;
 
 pub use embedded::{content, undecoded};
-use records::required_format;
+use records::produce_rules;
 pub use records::{
     broker_rejects_records, count_records, count_records_in_pieces, log, metadata_log, record_set,
 };
@@ -348,7 +348,9 @@ impl<S: Sink> Walker<'_, S> {
             );
             self.problem(Severity::Note, Code::VersionFallback, FieldRef::Here, span, message);
         }
-        self.context_mut().records_format = required_format(plan);
+        let rules = produce_rules(plan);
+        self.context_mut().records_format = rules.and_then(|rules| rules.format);
+        self.set_request_version(rules.map(|rules| rules.version));
         let node = structure::body(plan, section);
         self.compound(&node, cursor, |walker, cursor| walker.structure(&plan.body, cursor))
     }

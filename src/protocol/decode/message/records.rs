@@ -11,9 +11,9 @@ use crate::protocol::event::{
 };
 use crate::protocol::payload::{self, ContentFormat, Structure, StructurePrefix};
 use crate::protocol::records::{
-    ControlType, Interpreter, LOG_OVERHEAD, MAGIC_AT, Part, Payload, PayloadKind, RecordSetReader,
-    Source, count_valid_batches, count_valid_batches_in_pieces, declared_len, looks_like_records,
-    why_not_records,
+    BATCH_HEADER_LEN, ControlType, Interpreter, Part, Payload, PayloadKind, ProduceRules,
+    RecordSetReader, Rejection, Source, count_valid_batches, count_valid_batches_in_pieces,
+    looks_like_records, may_start_a_batch,
 };
 use crate::protocol::schema::{
     Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format,
@@ -66,8 +66,11 @@ pub fn count_records<S: Sink>(direction: Direction, bytes: &[u8], sink: &mut S) 
 /// if there is a problem to report.
 pub fn count_records_in_pieces(plan: &Plan, pieces: Pieces<'_>) -> Option<u32> {
     let (n_records, n_batches) = count_valid_batches_in_pieces(pieces)?;
-    // Brokers reject more than one batch per partition in a request.
-    (n_batches <= 1 || required_format(plan).is_none()).then_some(n_records)
+    let Some(rules) = produce_rules(plan).filter(|rules| rules.format.is_some()) else {
+        return Some(n_records);
+    };
+    let header = { pieces }.array::<BATCH_HEADER_LEN>()?;
+    (n_batches == 1 && rules.check_start(&header).is_none()).then_some(n_records)
 }
 
 fn source(direction: Direction) -> Source {
@@ -137,10 +140,10 @@ impl<S: Sink> Walker<'_, S> {
                     n_bytes(bytes.len() as u64)
                 );
                 self.problem(Severity::Note, Code::PartialBatch, node, span, message);
-            } else if self.context().records_format.is_some() {
-                // Only where brokers validate the format: elsewhere the field is opaque to them.
-                let message = format!("not decoded: {}", why_not_records(bytes));
-                self.problem(Severity::Note, Code::Embedded, node, span, message);
+            } else if let Some(rejection) =
+                self.produce_rules().and_then(|rules| rules.check(bytes))
+            {
+                self.problem(Severity::Error, rejection.code, node, span, rejection.message);
             }
             return Ok(());
         }
@@ -172,71 +175,40 @@ impl<S: Sink> Walker<'_, S> {
         };
         self.compound_from(&compound, length_span.at, content, |walker, content| {
             walker.content_length(node.section, prefix, length, length_span);
-            walker.check_format(&walker.captured(content));
+            walker.check_produced(length, &walker.captured(content));
             RecordSetReader::new(source, &InternalRecords { topic }).read(walker, content);
             Ok(())
         })
     }
 
-    /// Reports records that a broker would reject: an older format, or more than one batch.
-    fn check_format(&mut self, content: &Cursor<'_>) {
-        let Some(required) = self.context().records_format else {
-            return;
-        };
-        let (from, len, message) = if let Some(magic) = older_format(required, content.rest()) {
-            let message = format!(
-                "the records have magic {magic}, but brokers require magic {required} in this \
-                 version (KIP-98)"
-            );
-            (MAGIC_AT, 1, message)
-        } else if let Some(second) = second_batch(content.rest()) {
-            let message = "found a second record batch, but brokers require exactly one per \
-                 partition in this version (KIP-98)";
-            (second, LOG_OVERHEAD, message.to_owned())
-        } else {
-            return;
-        };
-        let at = content.at() + from;
-        let span = Span::new(content.buffer(), at, at + len);
-        self.problem(Severity::Error, Code::Inconsistent, FieldRef::Here, span, message);
+    fn produce_rules(&self) -> Option<ProduceRules> {
+        let version = self.request_version()?;
+        Some(ProduceRules { version, format: self.context().records_format })
     }
-}
 
-/// The magic of `bytes`, if they are records in a format older than `required`.
-pub(super) fn older_format(required: i8, bytes: &[u8]) -> Option<i8> {
-    let magic = bytes.get(MAGIC_AT)?.cast_signed();
-    ((0..required).contains(&magic) && looks_like_records(bytes)).then_some(magic)
-}
-
-/// The offset of a second batch after a complete batch of magic 2.
-fn second_batch(bytes: &[u8]) -> Option<usize> {
-    if bytes.get(MAGIC_AT) != Some(&2) {
-        return None;
+    /// Reports records that a broker would reject. `content` is the captured start of `length` bytes.
+    fn check_produced(&mut self, length: usize, content: &Cursor<'_>) {
+        let rejection = self.produce_rules().and_then(|rules| match length {
+            0 => rules.check(&[]),
+            _ => rules.check_start(content.rest()),
+        });
+        if let Some(Rejection { code, range, message }) = rejection {
+            let at = content.at();
+            let span = Span::new(content.buffer(), at + range.start, at + range.end);
+            self.problem(Severity::Error, code, FieldRef::Here, span, message);
+        }
     }
-    let end = declared_len(bytes)?;
-    let rest = bytes.get(end..)?;
-    (rest.len() > MAGIC_AT && looks_like_records(rest)).then_some(end)
-}
-
-/// The record format that a request of `plan` must use. Brokers enforce it from the version that
-/// introduced record batches.
-pub(super) fn required_format(plan: &Plan) -> Option<i8> {
-    let is_request = plan.kind == Kind::Request;
-    Some(record_format(plan)).filter(|&format| is_request && format >= 2)
 }
 
 /// Whether brokers reject the records `bytes` in a request of `plan`, because of their format or
-/// because there is more than one batch.
+/// codec, or because they are not exactly one batch.
 pub fn broker_rejects_records(plan: &Plan, bytes: &[u8]) -> bool {
-    required_format(plan).is_some_and(|required| {
-        older_format(required, bytes).is_some() || second_batch(bytes).is_some()
-    })
+    produce_rules(plan).is_some_and(|rules| rules.check(bytes).is_some())
 }
 
-/// Whether `bytes` could be a batch truncated before the end of its length field, judging by the
-/// leading zeros of its offset.
-fn may_start_a_batch(bytes: &[u8]) -> bool {
-    bytes.len() < LOG_OVERHEAD && bytes.iter().take(2).all(|&byte| byte == 0)
+/// The rules for the records in a message of `plan`; `None` unless it is a request.
+pub(super) fn produce_rules(plan: &Plan) -> Option<ProduceRules> {
+    (plan.kind == Kind::Request).then(|| ProduceRules::new(plan.version, record_format(plan)))
 }
 
 /// Interprets the keys and values of control records and of Kafka's internal topics.

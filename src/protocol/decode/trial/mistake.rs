@@ -29,9 +29,9 @@ pub(in crate::protocol::decode) enum Mistake {
     Null,
     /// A length or count is off by this amount.
     Off(i64),
-    /// The first byte of a multi-byte compact length should have been this value, and the only
-    /// byte.
-    Byte(u8),
+    /// Byte `idx` of a length or count should have been `correct`, which can change the width of a
+    /// varint.
+    Byte { idx: usize, correct: u8 },
     /// An integer has this width instead of that of its type.
     Width(usize),
     /// The presence byte of a nullable struct is missing.
@@ -46,6 +46,8 @@ pub(in crate::protocol::decode) enum Mistake {
     UuidAsText,
     /// A record batch has no length prefix.
     LengthMissing,
+    /// Unexpected bytes lie between a record batch and its length prefix.
+    ExtraBeforeBatch,
     /// A field is swapped with the next one.
     Swapped,
     /// A string is followed by a NUL that its length does not include.
@@ -176,7 +178,7 @@ pub(in crate::protocol::decode) const PATTERNS: [Pattern; 20] = [
 impl Mistake {
     /// The mistakes worth trying at `site`.
     pub(in crate::protocol::decode) fn at(site: Site) -> impl Iterator<Item = Mistake> {
-        const ALL: [Mistake; 35] = [
+        const ALL: [Mistake; 36] = [
             Mistake::TagsMissing,
             Mistake::TagsExtra,
             Mistake::TagCount,
@@ -209,6 +211,7 @@ impl Mistake {
             Mistake::Extra(8),
             Mistake::UuidAsText,
             Mistake::LengthMissing,
+            Mistake::ExtraBeforeBatch,
             Mistake::Swapped,
             Mistake::ExtraNul,
             Mistake::NulTerminated,
@@ -239,9 +242,8 @@ impl Mistake {
         match self {
             Mistake::TagsMissing | Mistake::TagsExtra | Mistake::TagCount => false,
             Mistake::TagSize => field.node.section == Section::TaggedFields,
-            Mistake::PlusOne | Mistake::Off(_) => fixed_width.is_some(),
+            Mistake::PlusOne | Mistake::Off(_) | Mistake::Byte { .. } => fixed_width.is_some(),
             Mistake::Null => fixed_width.is_some() && !field.nullable,
-            Mistake::Byte(_) => field.compact,
             // Width 0 stands for the field's non-compact width.
             Mistake::Fixed(0) => field.compact,
             Mistake::Narrow => fixed_width == Some(4),
@@ -266,7 +268,9 @@ impl Mistake {
                 _ => field.int_size().is_some_and(|size| size != width),
             },
             Mistake::UuidAsText => matches!(field.ty, TypePlan::Uuid),
-            Mistake::LengthMissing => matches!(field.ty, TypePlan::Records),
+            Mistake::LengthMissing | Mistake::ExtraBeforeBatch => {
+                matches!(field.ty, TypePlan::Records)
+            }
             Mistake::Swapped => !is_client_id && !field.is_element(),
             Mistake::ExtraNul | Mistake::NulTerminated => matches!(field.ty, TypePlan::String),
             Mistake::PresenceMissing => field.nullable && matches!(field.ty, TypePlan::Struct(_)),
@@ -279,14 +283,17 @@ impl Mistake {
     /// explain almost anything and is expensive.
     pub(in crate::protocol::decode) fn cost(self) -> u32 {
         match self {
-            Mistake::Null | Mistake::UuidAsText | Mistake::LengthMissing => 3,
+            Mistake::Null
+            | Mistake::UuidAsText
+            | Mistake::LengthMissing
+            | Mistake::ExtraBeforeBatch => 3,
             Mistake::TagsMissing | Mistake::TagsExtra => 8,
             Mistake::PlusOne | Mistake::PresenceMissing | Mistake::TagSize => 10,
             Mistake::Fixed(_) | Mistake::Compact => 11,
             Mistake::ExtraNul => 12,
             Mistake::Off(-1 | 1) => 14,
             Mistake::Reversed | Mistake::NulTerminated => 16,
-            Mistake::Off(_) | Mistake::Byte(_) => 20,
+            Mistake::Off(_) | Mistake::Byte { .. } => 20,
             Mistake::Swapped => 22,
             Mistake::FieldMissing => 24,
             Mistake::Narrow | Mistake::TagCount => 26,

@@ -7,6 +7,7 @@
 
 pub(super) mod correction;
 mod implausibility;
+pub(super) mod length_prefix;
 pub(super) mod mistake;
 pub(super) mod trace;
 pub(super) mod walk;

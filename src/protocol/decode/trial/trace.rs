@@ -11,6 +11,8 @@ use crate::protocol::wire::Span;
 pub(in crate::protocol::decode) struct Decision {
     pub step: usize,
     pub site: Site,
+    /// Offset of the field, or of the struct's tagged fields.
+    pub at: usize,
 }
 
 /// The walker's state before an array element. A later trial that agrees up to this point can
@@ -28,7 +30,7 @@ pub(in crate::protocol::decode) struct Checkpoint {
     pub text: usize,
 }
 
-/// A length that is out of range or has an overlong encoding.
+/// A length that is negative or exceeds the remaining bytes.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::protocol::decode) struct SuspectLength {
     /// The decision that read the length.
@@ -36,10 +38,6 @@ pub(in crate::protocol::decode) struct SuspectLength {
     /// Offset after the length.
     pub at: usize,
     pub declared: i64,
-    /// Whether the varint has more bytes than it should.
-    pub is_overlong: bool,
-    /// Whether the length is negative or exceeds the remaining bytes.
-    pub is_out_of_range: bool,
 }
 
 /// The content of a bytes field, without its length prefix.

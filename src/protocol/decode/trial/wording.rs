@@ -1,6 +1,6 @@
 //! The user-visible description of each mistake.
 
-use super::mistake::Mistake;
+use super::{length_prefix::LengthPrefix, mistake::Mistake};
 use crate::protocol::event::{Section, counted, n_bytes};
 use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
 
@@ -84,6 +84,14 @@ pub(super) fn length_missing(plan: &FieldPlan, len: usize) -> String {
         "the length of {} is missing: expected {} before the record batch",
         name(plan),
         correct_length(plan, "int32", len)
+    )
+}
+
+pub(super) fn extra_before_batch(plan: &FieldPlan, len: usize) -> String {
+    format!(
+        "{} of unexpected data between the length of {} and the record batch",
+        n_bytes(len as u64),
+        name(plan)
     )
 }
 
@@ -180,27 +188,45 @@ pub(super) fn length(
         Mistake::PlusOne => {
             format!("{of} is {stored}, one too high: only compact lengths are n+1")
         }
-        Mistake::Off(by) => {
-            let correct = declared + by;
-            format!(
-                "{of} is {}, but the message is valid with {}",
-                amount(plan, declared),
-                amount(plan, correct)
-            )
-        }
+        Mistake::Off(by) => miscount(plan, declared, declared + by),
         _ => of,
     }
 }
 
-/// Describes a compact length of `n_bytes` bytes that should have been the single byte `correct`.
-pub(super) fn length_byte(plan: &FieldPlan, n_bytes: usize, declared: i64, correct: u8) -> String {
+/// Describes a length in which one byte should have been `byte`. `stored` is `None` if the prefix
+/// cannot be read as it is.
+pub(super) fn length_byte(
+    plan: &FieldPlan,
+    stored: Option<LengthPrefix>,
+    correct: LengthPrefix,
+    byte: u8,
+) -> String {
+    let found = match stored {
+        Some(stored) if stored.width == correct.width => {
+            return miscount(plan, stored.length, correct.length);
+        }
+        Some(LengthPrefix { length, width }) => {
+            format!("{} (a varint of {})", amount(plan, length), n_bytes(width as u64))
+        }
+        None => "not a valid varint".to_owned(),
+    };
+    let encoding = match correct.width {
+        1 => format!("the single byte {byte:02x}"),
+        width => format!("a varint of {}", n_bytes(width as u64)),
+    };
     format!(
-        "{} is {} (a varint of {}), but the message is valid with the single byte {correct:02x} \
-         ({})",
+        "{} is {found}, but the message is valid with {encoding} ({})",
+        length_of(plan),
+        amount(plan, correct.length)
+    )
+}
+
+fn miscount(plan: &FieldPlan, declared: i64, correct: i64) -> String {
+    format!(
+        "{} is {}, but the message is valid with {}",
         length_of(plan),
         amount(plan, declared),
-        self::n_bytes(n_bytes as u64),
-        amount(plan, i64::from(correct) - 1)
+        amount(plan, correct)
     )
 }
 

@@ -3,7 +3,10 @@
 use super::{Stop, TrialWalker, value::reversed};
 use crate::protocol::decode::{
     limits,
-    trial::{correction, implausibility, mistake::Mistake, trace::SuspectLength, wording},
+    trial::{
+        correction, implausibility, length_prefix::LengthPrefix, mistake::Mistake,
+        trace::SuspectLength, wording,
+    },
 };
 use crate::protocol::schema::{FieldPlan, TypePlan};
 
@@ -15,9 +18,13 @@ impl TrialWalker<'_> {
         fixed_width: usize,
         wrong: Option<(usize, Mistake)>,
     ) -> Result<usize, Stop> {
-        if let Some((idx, Mistake::Byte(correct))) = wrong {
-            return self.length_byte(plan, idx, correct);
-        }
+        let wrong = match wrong {
+            Some((idx, Mistake::Byte { idx: byte_idx, correct })) => {
+                return self.length_byte(plan, idx, byte_idx, correct);
+            }
+            Some((_, Mistake::PlusOne)) if self.is_legal_zero(plan) => None,
+            wrong => wrong,
+        };
         let from = self.cursor.at();
         let mistake = wrong.map(|(_, mistake)| mistake);
         let width = match mistake {
@@ -40,14 +47,11 @@ impl TrialWalker<'_> {
         let span = self.cursor.since(from);
         self.declared = Some(declared);
         if mistake.is_none() {
-            self.note_suspect_length(plan, is_compact.then_some(span.len), stored, declared);
+            self.note_suspect_length(plan, declared);
         }
         let length = match mistake {
             Some(Mistake::Off(by)) => {
-                // A miscount is unlikely to yield null or more than the whole message.
-                if declared < 0 || declared > self.cursor.end() as i64 {
-                    self.unusual += implausibility::IMPLAUSIBLE;
-                }
+                self.score_miscount(declared);
                 declared + by
             }
             _ => declared,
@@ -91,52 +95,50 @@ impl TrialWalker<'_> {
         Ok(length)
     }
 
-    /// Records the length in the trace if it is out of range or overlong. `compact` is the width of
-    /// a compact length.
-    fn note_suspect_length(
-        &mut self,
-        plan: &FieldPlan,
-        compact: Option<usize>,
-        stored: i64,
-        declared: i64,
-    ) {
-        let null = if plan.nullable { -1 } else { 0 };
-        let is_out_of_range = !(null..=self.cursor.left() as i64).contains(&declared);
-        let is_overlong = compact.is_some_and(|n_bytes| {
-            n_bytes > 1 && (is_out_of_range || stored >> (7 * (n_bytes - 1)) == 0)
-        });
-        let (step, at) = (self.n_decisions.saturating_sub(1), self.cursor.at());
-        if let Some(trace) = self.trace.as_mut().filter(|_| is_out_of_range || is_overlong) {
-            trace.note_suspect_length(SuspectLength {
-                step,
-                at,
-                declared,
-                is_overlong,
-                is_out_of_range,
-            });
+    /// Whether the next length is stored as 0 in a nullable field. That is null or empty, and
+    /// correcting it by one would only turn it into the other.
+    fn is_legal_zero(&self, plan: &FieldPlan) -> bool {
+        let zero = if plan.compact { -1 } else { 0 };
+        plan.nullable
+            && LengthPrefix::read(plan, self.cursor.rest())
+                .is_some_and(|prefix| prefix.length == zero)
+    }
+
+    /// A miscount is unlikely to yield null or more than the whole message.
+    fn score_miscount(&mut self, declared: i64) {
+        if declared < 0 || declared > self.cursor.end() as i64 {
+            self.unusual += implausibility::IMPLAUSIBLE;
         }
     }
 
-    /// Reads a compact length as if it consisted of the single byte `correct`.
+    /// Records the length in the trace if it is out of range.
+    fn note_suspect_length(&mut self, plan: &FieldPlan, declared: i64) {
+        let null = if plan.nullable { -1 } else { 0 };
+        let is_out_of_range = !(null..=self.cursor.left() as i64).contains(&declared);
+        let (step, at) = (self.n_decisions.saturating_sub(1), self.cursor.at());
+        if let Some(trace) = self.trace.as_mut().filter(|_| is_out_of_range) {
+            trace.note_suspect_length(SuspectLength { step, at, declared });
+        }
+    }
+
+    /// Reads a length as if its byte `byte_idx` were `byte`, for tolerance `idx`.
     fn length_byte(
         &mut self,
         plan: &'static FieldPlan,
         idx: usize,
-        correct: u8,
+        byte_idx: usize,
+        byte: u8,
     ) -> Result<usize, Stop> {
-        let from = self.cursor;
-        let declared = i64::from(self.uvarint()?) - 1;
-        let n_bytes = self.cursor.at() - from.at();
-        self.cursor = from;
-        let span = self.here(1);
-        self.take(1)?;
-        let length = match usize::from(correct).checked_sub(1) {
-            Some(length) if length <= self.cursor.left() => length,
-            None if plan.nullable => 0,
-            _ => return Err(Stop::Invalid),
-        };
-        self.record_use(idx, span, || wording::length_byte(plan, n_bytes, declared, correct));
-        self.correct(span, || Some(vec![correct]));
-        Ok(length)
+        let rest = self.cursor.rest();
+        let stored = LengthPrefix::read(plan, rest);
+        let correct = LengthPrefix::read_with(plan, rest, byte_idx, byte).ok_or(Stop::Invalid)?;
+        if let Some(stored) = stored.filter(|stored| stored.width == correct.width) {
+            self.score_miscount(stored.length);
+        }
+        let span = self.here(correct.width);
+        self.take(correct.width)?;
+        self.record_use(idx, span, || wording::length_byte(plan, stored, correct, byte));
+        self.correct(span, || correction::length(plan, correct.length));
+        Ok(usize::try_from(correct.length).unwrap_or(0))
     }
 }

@@ -157,7 +157,7 @@ impl<'a> TrialWalker<'a> {
             if self.implausibility > 0 {
                 trace.save_history();
             }
-            trace.note(Decision { step, site });
+            trace.note(Decision { step, site, at: self.cursor.at() });
         }
         if self.tolerances.is_empty() {
             return None;
@@ -315,6 +315,7 @@ impl<'a> TrialWalker<'a> {
             _ => {
                 let length = match wrong {
                     Some((idx, Mistake::LengthMissing)) => self.batch(plan, idx)?,
+                    Some((idx, Mistake::ExtraBeforeBatch)) => self.displaced_batch(plan, idx)?,
                     _ => self.length(plan, 4, wrong)?,
                 };
                 self.bytes(plan, length)

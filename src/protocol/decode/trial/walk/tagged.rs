@@ -72,7 +72,8 @@ impl TrialWalker<'_> {
         let wrong = self.decide(Site::Field(field));
         let from = self.cursor.at();
         let n_edits = self.edits.as_ref().map_or(0, Vec::len);
-        self.content(field, owner, None)?;
+        let wrong_length = wrong.filter(|(_, mistake)| matches!(mistake, Mistake::Byte { .. }));
+        self.content(field, owner, wrong_length)?;
         let taken = self.cursor.at() - from;
         // Corrections inside the field change its size too.
         let inside = self.edits.as_ref().and_then(|edits| edits.get(n_edits..));
@@ -85,7 +86,7 @@ impl TrialWalker<'_> {
                 self.record_use(idx, span, || wording::tag_size(field, size, taken));
                 Ok(())
             }
-            None if taken == size => Ok(()),
+            None | Some((_, Mistake::Byte { .. })) if taken == size => Ok(()),
             _ => Err(Stop::Invalid),
         }
     }

@@ -3,10 +3,11 @@
 use uuid::Uuid;
 
 use super::{Stop, TrialWalker};
-use crate::protocol::decode::trial::{
-    correction, implausibility, mistake::Mistake, trace::EmbeddedContent, wording,
+use crate::protocol::decode::{
+    limits,
+    trial::{correction, implausibility, mistake::Mistake, trace::EmbeddedContent, wording},
 };
-use crate::protocol::records::{Extent, MAGIC_AT, looks_like_records};
+use crate::protocol::records::{Extent, MAGIC_AT, has_valid_checksum, looks_like_records};
 use crate::protocol::schema::{FieldPlan, TypePlan};
 
 impl TrialWalker<'_> {
@@ -155,6 +156,26 @@ impl TrialWalker<'_> {
         let span = self.here(0);
         self.record_use(idx, span, || wording::length_missing(plan, len));
         self.correct(span, || correction::length(plan, len as i64));
+        Ok(len)
+    }
+
+    /// Reads the length of a records field, and skips to the intact batch that has this length.
+    pub(super) fn displaced_batch(
+        &mut self,
+        plan: &'static FieldPlan,
+        idx: usize,
+    ) -> Result<usize, Stop> {
+        let len = self.length(plan, 4, None)?;
+        let rest = self.cursor.rest();
+        let starts_batch = |&at: &usize| {
+            let bytes = rest.get(at..at + len).unwrap_or_default();
+            batch(bytes) == Some(len) && has_valid_checksum(bytes)
+        };
+        let n_extra = (1..=limits::MAX_EXTRA_BYTES).find(starts_batch).ok_or(Stop::Invalid)?;
+        let span = self.here(n_extra);
+        self.take(n_extra)?;
+        self.record_use(idx, span, || wording::extra_before_batch(plan, n_extra));
+        self.correct(span, || Some(Vec::new()));
         Ok(len)
     }
 
