@@ -5,8 +5,10 @@ use std::process::{Command, Output};
 use serde_json::Value;
 
 /// JSON members that hold prose, which may be reworded.
-const PROSE: &[&str] =
-    &["about", "advice", "evidence", "facts", "guess", "meaning", "message", "reason", "text"];
+const PROSE: &[&str] = &[
+    "about", "advice", "detail", "evidence", "facts", "guess", "meaning", "message", "reason",
+    "text",
+];
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
@@ -29,7 +31,8 @@ fn released_commands_and_flags_are_accepted() {
     let flags = concat!(
         include_str!("fixtures/flags.txt"),
         include_str!("fixtures/cb30822/flags.txt"),
-        include_str!("fixtures/fd521c98/flags.txt")
+        include_str!("fixtures/fd521c98/flags.txt"),
+        include_str!("fixtures/d0e166e7/flags.txt")
     );
     for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
@@ -52,7 +55,11 @@ fn assert_covers(released: &Value, current: &Value, path: &str) {
             for (name, value) in released {
                 let path = format!("{path}.{name}");
                 let member = current.get(name);
-                assert_covers(value, member.unwrap_or_else(|| panic!("no {path}")), &path);
+                let member = member.unwrap_or_else(|| panic!("no {path}"));
+                // Unlike that of a finding, the subject of a change is prose.
+                if !(name == "subject" && released["type"] == "change") {
+                    assert_covers(value, member, &path);
+                }
             }
         }
         (Value::Array(released), Value::Array(current)) if released.len() == current.len() => {
@@ -71,7 +78,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         "\n",
         include_str!("fixtures/output.txt"),
         include_str!("fixtures/cb30822/output.txt"),
-        include_str!("fixtures/fd521c98/output.txt")
+        include_str!("fixtures/fd521c98/output.txt"),
+        include_str!("fixtures/d0e166e7/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {

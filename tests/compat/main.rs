@@ -1,5 +1,4 @@
-//! Compatibility with the releases at commits 48b6b2d, cb30822 and fd521c98. See `README.md` in
-//! this directory.
+//! Compatibility with the releases that `README.md` in this directory lists.
 
 #![allow(clippy::indexing_slicing, clippy::panic, clippy::unwrap_used)]
 
@@ -10,4 +9,5 @@ mod api_cb30822;
 #[rustfmt::skip]
 mod api_fd521c98;
 mod command_line;
+mod proxy;
 mod stored_files;
