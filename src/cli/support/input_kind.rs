@@ -161,6 +161,7 @@ impl Sniffed {
         if hex_argument::text(path).is_some() {
             return Sniffed::HexArgument;
         }
+        paste_input::prompt(path);
         let start = peek(path).unwrap_or_default();
         if start.is_empty() || may_be_capture(&start) {
             Sniffed::Capture

@@ -1,7 +1,11 @@
 //! Reads a paste from a file or standard input and prints its notes. Shared by `decode`, `export`
 //! and `diff`.
 
-use std::path::Path;
+use std::{
+    io::{self, IsTerminal},
+    path::Path,
+    sync::Once,
+};
 
 use serde_json::{Value as Json, json};
 
@@ -15,16 +19,47 @@ use crate::text::paste::{
     PasteVisitor, PastedRecords, RankedInterpretation,
 };
 
+/// The keys that end the input of a terminal.
+const END_OF_INPUT: &str = if cfg!(windows) { "Ctrl-Z and Enter" } else { "Ctrl-D" };
+
+/// The length at which a Linux terminal silently truncates a line of input.
+const MAX_TERMINAL_LINE: usize = 4095;
+
 /// A callback that receives each decoded item.
 pub(in crate::cli) type ItemHandler<'a> =
     dyn FnMut(PasteItem, &mut Output) -> anyhow::Result<()> + 'a;
 
 /// The hex digits that were given in place of `path`, or else the content of that input.
 pub(in crate::cli) fn content(path: &Path) -> anyhow::Result<Vec<u8>> {
-    match hex_argument::text(path) {
-        Some(text) => Ok(text.as_bytes().to_vec()),
-        None => input::read(path),
+    if let Some(text) = hex_argument::text(path) {
+        return Ok(text.as_bytes().to_vec());
     }
+    prompt(path);
+    let text = input::read(path)?;
+    let is_truncated = |line: &[u8]| line.len() == MAX_TERMINAL_LINE;
+    if is_terminal(path)
+        && let Some(idx) = text.split(|&byte| byte == b'\n').position(is_truncated)
+    {
+        Output::report_at_once(&format!(
+            "line {} may be incomplete: a terminal passes on only {MAX_TERMINAL_LINE} characters \
+             of a line; use a file or a pipe",
+            idx + 1
+        ));
+    }
+    Ok(text)
+}
+
+/// Asks for a paste, once, if reading `path` would wait for the keyboard.
+pub(super) fn prompt(path: &Path) {
+    static PROMPT: Once = Once::new();
+    if is_terminal(path) {
+        let text = format!("paste bytes, then {END_OF_INPUT} on an empty line");
+        PROMPT.call_once(|| Output::report_at_once(&text));
+    }
+}
+
+fn is_terminal(path: &Path) -> bool {
+    path == Path::new("-") && io::stdin().is_terminal()
 }
 
 /// The name of a paste in messages and documents. Hex digits are not repeated: they may be long or

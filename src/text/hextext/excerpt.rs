@@ -1,11 +1,13 @@
 //! Tells the lines that hold bytes from the log lines and prose around them, in any notation, so
 //! that a run of lines can be parsed on its own.
 
-use std::ops::Range;
+use std::collections::BTreeMap;
+use std::ops::{Range, RangeInclusive};
 
 use super::lex::ellipsis;
 use super::normalise::NormalisedText;
-use super::outcome::{LineColumn, ParseOutcome};
+use super::outcome::{LineColumn, ParseOutcome, Part};
+use super::plain::fields::is_empty_field;
 
 /// Escapes that occur in strings of bytes. Prose rarely has two of them in a line.
 const ESCAPES: [&str; 9] = ["\\x", "\\0", "\\u00", "\\NUL", "^@", "<00>", "%00", "&#0;", "=00="];
@@ -49,22 +51,36 @@ struct Line {
     pasted: String,
     normalised: String,
     likeness: Likeness,
+    /// The likeness without regard to other lines.
+    own_likeness: Likeness,
+    /// Whether the line has been read, and is now empty.
+    is_removed: bool,
 }
 
 impl Lines {
     /// Returns `None` if `input` is not text.
     pub(crate) fn of(input: &[u8]) -> Option<Lines> {
         let text = NormalisedText::new(input).ok()?;
-        let mut lines: Vec<Line> = text.source().split_inclusive('\n').map(Line::of).collect();
-        for idx in 1..lines.len() {
-            if let Some([previous, line]) = lines.get_mut(idx - 1..=idx)
-                && previous.likeness == Likeness::Bytes
-                && continues(&previous.normalised, &line.normalised)
-            {
-                line.likeness = Likeness::Bytes;
-            }
+        let mut lines = Lines(text.source().split_inclusive('\n').map(Line::of).collect());
+        lines.classify();
+        Some(lines)
+    }
+
+    /// Sets the likeness of each line from its own text and the line above.
+    fn classify(&mut self) {
+        let mut bytes_above: Option<&str> = None;
+        for line in &mut self.0 {
+            let text = line.normalised.as_str();
+            let holds_bytes = line.own_likeness == Likeness::Bytes
+                || bytes_above.is_some_and(|above| continues(above, text));
+            line.likeness = if holds_bytes { Likeness::Bytes } else { line.own_likeness };
+            bytes_above = holds_bytes.then_some(text);
         }
-        Some(Lines(lines))
+    }
+
+    /// The indexes of all lines.
+    pub(crate) fn all(&self) -> Range<usize> {
+        0..self.0.len()
     }
 
     /// The likeness of the line that `place` is in.
@@ -89,11 +105,56 @@ impl Lines {
         }
     }
 
-    /// The runs of lines that hold bytes, with the lines that open and close their literals.
-    pub(crate) fn excerpts(&self) -> Vec<Range<usize>> {
+    /// Removes the lines of `parts`. Other bytes before or after a part on its line remain.
+    pub(crate) fn remove_parts<'p>(&mut self, parts: impl IntoIterator<Item = &'p Part>) {
+        let mut ends: BTreeMap<usize, Vec<RangeInclusive<u32>>> = BTreeMap::new();
+        for part in parts {
+            let rows = part.places.chunk_by(|one, next| one.line == next.line);
+            let n_rows = rows.clone().count();
+            for (row_idx, row) in rows.enumerate() {
+                let (Some(&first), Some(last)) = (row.iter().min(), row.iter().max()) else {
+                    continue;
+                };
+                if row_idx == 0 || row_idx + 1 == n_rows {
+                    ends.entry(index(first)).or_default().push(first.column..=last.column);
+                } else {
+                    self.remove(index(first)..index(first) + 1);
+                }
+            }
+        }
+        for (idx, columns) in ends {
+            if let Some(line) = self.0.get_mut(idx) {
+                let rest = Line::of(&blank_columns(&line.pasted, &columns));
+                *line = if rest.likeness == Likeness::Bytes { rest } else { Line::removed() };
+            }
+        }
+        self.classify();
+    }
+
+    /// Removes whole lines.
+    pub(crate) fn remove(&mut self, range: Range<usize>) {
+        self.0.get_mut(range).unwrap_or_default().fill_with(Line::removed);
+    }
+
+    /// The runs of lines that have not been removed.
+    pub(crate) fn remaining(&self) -> Vec<Range<usize>> {
+        let mut start = 0;
+        let mut runs = Vec::new();
+        for run in self.0.split(|line| line.is_removed) {
+            if !run.is_empty() {
+                runs.push(start..start + run.len());
+            }
+            start += run.len() + 1;
+        }
+        runs
+    }
+
+    /// The runs of lines in `range` that hold bytes, with the lines that open and close their
+    /// literals.
+    pub(crate) fn excerpts(&self, range: Range<usize>) -> Vec<Range<usize>> {
         let mut excerpts: Vec<Range<usize>> = Vec::new();
         let mut opening = None;
-        for (idx, line) in self.0.iter().enumerate() {
+        for (idx, line) in range.clone().zip(self.0.get(range).unwrap_or_default()) {
             let text = line.normalised.as_str();
             let holds_bytes = line.likeness == Likeness::Bytes;
             let is_punctuation = !text.contains(char::is_alphanumeric);
@@ -150,8 +211,45 @@ impl Line {
         let text = NormalisedText::new(pasted.as_bytes());
         let bytes = text.as_ref().map_or(pasted.as_bytes(), |text| text.bytes());
         let normalised = String::from_utf8_lossy(bytes).trim().to_owned();
-        Line { pasted: pasted.to_owned(), likeness: likeness(&normalised), normalised }
+        let likeness = likeness(&normalised);
+        Line {
+            pasted: pasted.to_owned(),
+            normalised,
+            likeness,
+            own_likeness: likeness,
+            is_removed: false,
+        }
     }
+
+    fn removed() -> Line {
+        Line {
+            pasted: String::new(),
+            normalised: String::new(),
+            likeness: Likeness::Text,
+            own_likeness: Likeness::Text,
+            is_removed: true,
+        }
+    }
+}
+
+/// Replaces literals with spaces, given the columns at which their first and last bytes start.
+fn blank_columns(line: &str, literals: &[RangeInclusive<u32>]) -> String {
+    let mut chars: Vec<char> = line.chars().collect();
+    for columns in literals {
+        let (first, last) = (*columns.start() as usize, *columns.end() as usize);
+        let before = chars.get(..first.saturating_sub(1)).unwrap_or_default();
+        let n_opening = before.iter().rev().take_while(|c| "'\"`[{(<".contains(**c)).count();
+        let after = chars.get(last..).unwrap_or_default();
+        let n_digits = after.iter().take_while(|c| c.is_alphanumeric()).count();
+        let closing = after.iter().skip(n_digits).take_while(|c| "'\"`]})>=".contains(**c));
+        let literal = before.len() - n_opening..last + n_digits + closing.count();
+        for c in chars.get_mut(literal).unwrap_or_default() {
+            if *c != '\n' {
+                *c = ' ';
+            }
+        }
+    }
+    chars.into_iter().collect()
 }
 
 fn likeness(line: &str) -> Likeness {
@@ -255,8 +353,11 @@ fn is_encoded(word: &str) -> bool {
 }
 
 /// Whether `line` continues the bytes of `previous`: as a shorter row, the final offset of a dump,
-/// or a mark for omitted or repeated bytes.
+/// a mark for omitted or repeated bytes, or the next named field.
 fn continues(previous: &str, line: &str) -> bool {
+    if field_delimiter(line).is_some_and(|mark| field_delimiter(previous) == Some(mark)) {
+        return true;
+    }
     let (above, own) = (words(previous), words(line));
     let data = data_start(&above);
     // Rows share their log prefix and offset column, if they have any.
@@ -285,6 +386,17 @@ fn continues(previous: &str, line: &str) -> bool {
         }
         _ => false,
     }
+}
+
+/// The delimiter after the name, if `line` is a field with hex pairs or no value: `api key: 00 12`.
+fn field_delimiter(line: &str) -> Option<char> {
+    let at = line.rfind([':', '='])?;
+    let (name, value) = line.split_at_checked(at)?;
+    let mut pairs = value.split_whitespace().skip(1).peekable();
+    let has_pairs = pairs.peek().is_some() && pairs.all(|pair| pair.len() == 2 && is_hex(pair));
+    let is_field =
+        name.starts_with(char::is_alphabetic) && has_pairs || is_empty_field(line.as_bytes());
+    value.chars().next().filter(|_| is_field)
 }
 
 /// Whether two words are equal, or are successive offsets or times.

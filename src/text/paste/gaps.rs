@@ -1,6 +1,8 @@
 //! Splits a part where bytes are missing from the paste.
 
-use crate::text::hextext::{Gap, Part};
+use std::ops::Range;
+
+use crate::text::hextext::{Gap, Note, Part};
 
 /// Splits `part` into chunks of contiguous bytes. Each gap stays at the end of the preceding chunk.
 pub fn split_at_gaps(part: &Part) -> Vec<Part> {
@@ -18,16 +20,9 @@ pub fn split_at_gaps(part: &Part) -> Vec<Part> {
             before.holes = vec![Gap { at: before.bytes.len(), len: None, ..gap }];
             continue;
         }
-        let bytes = part.bytes.get(from..end).unwrap_or_default().to_vec();
-        let at = bytes.len();
-        chunks.push(Part {
-            label: part.label.clone(),
-            way: part.way,
-            places: part.places.get(from..end).unwrap_or_default().to_vec(),
-            holes: gap.map(|gap| Gap { at, ..gap }).into_iter().collect(),
-            notes: Vec::new(),
-            bytes,
-        });
+        let holes =
+            gap.map(|gap| Gap { at: end.saturating_sub(from), ..gap }).into_iter().collect();
+        chunks.push(Part { holes, ..slice(part, from..end) });
         from = end;
     }
     chunks
@@ -51,15 +46,27 @@ pub fn remaining_after_gap(chunk: &Part) -> Option<usize> {
 /// Splits `chunk` after its first `len` bytes.
 pub fn split_at(chunk: &Part, len: usize) -> (Part, Part) {
     let len = len.min(chunk.bytes.len());
-    let part = |range: std::ops::Range<usize>| Part {
-        label: chunk.label.clone(),
-        way: chunk.way,
-        bytes: chunk.bytes.get(range.clone()).unwrap_or_default().to_vec(),
-        places: chunk.places.get(range).unwrap_or_default().to_vec(),
-        ..Part::default()
-    };
-    let mut rest = part(len..chunk.bytes.len());
+    let mut rest = slice(chunk, len..chunk.bytes.len());
     let holes = chunk.holes.iter().filter(|gap| gap.at > len);
     rest.holes = holes.map(|gap| Gap { at: gap.at - len, ..*gap }).collect();
-    (part(0..len), rest)
+    (slice(chunk, 0..len), rest)
+}
+
+/// The bytes of `part` in `range`, with their comments but without gaps.
+pub(super) fn slice(part: &Part, range: Range<usize>) -> Part {
+    let first = part.notes.partition_point(|note| note.at < range.start);
+    let notes = part.notes.iter().skip(first).take_while(|note| note.at < range.end);
+    let shift = |note: &Note| Note {
+        at: note.at.saturating_sub(range.start),
+        end: note.end.min(range.end).saturating_sub(range.start),
+        ..note.clone()
+    };
+    Part {
+        label: part.label.clone(),
+        way: part.way,
+        bytes: part.bytes.get(range.clone()).unwrap_or_default().to_vec(),
+        places: part.places.get(range.clone()).unwrap_or_default().to_vec(),
+        holes: Vec::new(),
+        notes: notes.map(shift).collect(),
+    }
 }

@@ -7,7 +7,7 @@ use super::{
     evidence::{
         CONVINCING, Evidence, KNOWN_MISTAKE, READABLE_STRINGS, Score, is_text, small_number_bits,
     },
-    label::Label,
+    label::{LABEL, Label},
     raw_evidence::{
         KNOWN_VERSION, SIGNATURE, add_request_header, int16, int32, is_size_prefixed, token_score,
     },
@@ -52,6 +52,8 @@ pub(super) struct Surroundings<'a> {
     pub previous_request: Option<(ApiKey, i16)>,
     /// The text before the bytes.
     pub label: Option<&'a str>,
+    /// The framing of a response, if the notes beside the bytes name its header.
+    pub noted_response: Option<Framing<'static>>,
     /// Whether the paste omits the bytes that follow.
     pub ends_at_gap: bool,
     /// Whether the bytes are one of several consecutive frames.
@@ -103,6 +105,7 @@ pub(super) fn rank_readings(
     ranking.request();
     ranking.prefer_exact();
     ranking.prefer_valid();
+    ranking.prefer_noted();
     // The sort is stable, so ties keep responses before bodies and the newest version first.
     let mut found = ranking.found;
     found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
@@ -369,6 +372,26 @@ impl Ranking<'_> {
             if has_error && score.bits < valid + EQUAL_MARGIN {
                 score.bits = score.bits.min(valid - 1.0);
             }
+        }
+    }
+
+    /// Ranks the response that the notes describe above every guess, if its layout explains all
+    /// bytes. A SASL token is exempt, because it must stay masked.
+    fn prefer_noted(&mut self) {
+        let noted = self.surroundings.noted_response;
+        let is_noted = |found: &Scored| matches!(found.reading, Reading::Response { framing, .. } if Some(framing) == noted);
+        let exact = self.best(|found| is_noted(found) && found.score.coverage == Coverage::Exact);
+        let Some(exact) = exact.filter(|&bits| self.best(is_noted) == Some(bits)) else {
+            return;
+        };
+        let is_token = |found: &Scored| matches!(found.reading, Reading::SaslToken(_));
+        if self.best(is_token).is_some_and(|bits| bits > exact) {
+            return;
+        }
+        let rival = self.best(|found| !is_noted(found)).unwrap_or(0.0);
+        let lift = (rival.max(CONVINCING) + 1.0 - exact).max(0.0);
+        for found in self.found.iter_mut().filter(|found| is_noted(found)) {
+            found.score.add(lift, LABEL);
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::{
     error::PasteError,
+    headings::split_at_headings,
     join::join_pieces,
     log_numbers,
     options::PasteOptions,
@@ -27,6 +28,7 @@ pub(super) fn interpret(
 ) -> Result<Interpretations, PasteError> {
     for candidate in &mut candidates {
         candidate.warnings.extend(prepare(&mut candidate.parts));
+        split_at_headings(catalogue, options, &mut candidate.parts);
         join_pieces(catalogue, options, candidate);
     }
     let mut ranked = rank(catalogue, options.mode, candidates).into_iter();

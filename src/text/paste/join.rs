@@ -3,6 +3,7 @@
 
 use super::{
     evidence::CONVINCING,
+    label::named_direction,
     options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, try_parts},
@@ -80,6 +81,7 @@ impl Joiner {
             let gain = together.score - apart.iter().map(|piece| piece.score).sum::<i32>();
             let is_better = match together.fit {
                 Fit::Sound => return Some(n_pieces),
+                Fit::Partly if names_both_directions(parts.get(..n_pieces)?) => false,
                 Fit::Partly if first.is_recognised() => gain >= MIN_GAIN,
                 // Only a wrong size can spoil a piece that is valid on its own.
                 Fit::Partly => {
@@ -93,6 +95,12 @@ impl Joiner {
         }
         best.map(|(_, n_pieces)| n_pieces)
     }
+}
+
+/// Whether the labels call one of `pieces` a request and another a response.
+fn names_both_directions(pieces: &[Part]) -> bool {
+    let mut directions = pieces.iter().filter_map(|piece| named_direction(piece.label.as_deref()?));
+    directions.next().is_some_and(|first| directions.any(|other| other != first))
 }
 
 /// The numbers of pieces worth trying, likeliest first: as many as the size prefix covers, all up

@@ -1,7 +1,10 @@
-//! What the text before pasted bytes, such as `Metadata response:`, says about their type.
+//! What the text before pasted bytes, such as `Metadata response:`, and the notes beside them say
+//! about their type.
 
 use super::evidence::Score;
+use crate::protocol::decode::Framing;
 use crate::protocol::schema::{ApiKey, Direction};
+use crate::text::hextext::Note;
 
 /// The evidence of a label that agrees with a reading.
 pub(super) const LABEL: &str = "the label";
@@ -19,11 +22,7 @@ impl Label {
     pub(super) fn new(text: &str) -> Label {
         let mut text = text.to_ascii_lowercase();
         text.retain(|character| character.is_ascii_alphanumeric());
-        let direction = match (text.contains("request"), text.contains("response")) {
-            (true, false) => Some(Direction::Request),
-            (false, true) => Some(Direction::Response),
-            _ => None,
-        };
+        let direction = named_direction(&text);
         let api = ApiKey::all()
             .filter(|api| api.name().is_some_and(|name| mentions(&text, name)))
             .max_by_key(|api| api.name().map(str::len));
@@ -43,6 +42,34 @@ impl Label {
         if name.is_some_and(|name| mentions(&self.text, name)) {
             score.add(10.0, LABEL);
         }
+    }
+}
+
+/// The direction that `text` names, unless it names both.
+pub(super) fn named_direction(text: &str) -> Option<Direction> {
+    let text = text.to_ascii_lowercase();
+    match (text.contains("request"), text.contains("response")) {
+        (true, false) => Some(Direction::Request),
+        (false, true) => Some(Direction::Response),
+        _ => None,
+    }
+}
+
+/// The framing of the response at offset `start`, if `notes` name its header: a correlation id that
+/// comes first, or directly after the size. A request has its API key there.
+pub(super) fn noted_response(notes: &[Note], start: usize) -> Option<Framing<'static>> {
+    let is_named = |at: usize, names: &[&str]| {
+        let first = notes.partition_point(|note| note.at < at);
+        let here = notes.iter().skip(first).take_while(|note| note.at == at);
+        // A note beside a longer row describes several fields.
+        let mut texts =
+            here.filter(|note| note.end <= at + 4).map(|note| note.text.to_ascii_lowercase());
+        texts.any(|text| names.iter().any(|name| text.contains(name)))
+    };
+    if is_named(start, &["size", "length"]) {
+        is_named(start + 4, &["correlation"]).then_some(Framing::Sized)
+    } else {
+        is_named(start, &["correlation"]).then_some(Framing::Bare)
     }
 }
 

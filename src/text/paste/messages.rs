@@ -5,10 +5,11 @@ use super::{
     evidence::{KNOWN_MISTAKE, POSSIBLE},
     identify::{Scored, Surroundings, rank_readings},
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    label::LABEL,
+    label::{LABEL, noted_response},
     raw_evidence::{SIGNATURE, is_size_prefixed},
     reading::Reading,
     salvage::salvage_batches,
+    signatures::Printable,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
     verdict::{Verdict, paired_response, winner},
@@ -117,7 +118,10 @@ impl MessageDecoder {
             item = match reading {
                 Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
                 Some(reading) => self.item(reading, bytes, source),
-                None => self.unrecognised(UNRECOGNISED, &ranking, bytes, source),
+                None => {
+                    let label = Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name());
+                    self.unrecognised(label, &ranking, bytes, source)
+                }
             };
             // Scoring skips the content of records, so only the tree has every error.
             if let Some(best) = ranking.first_mut() {
@@ -191,6 +195,7 @@ impl MessageDecoder {
             paired,
             previous_request: self.previous_request,
             label: chunk.label.as_deref(),
+            noted_response: noted_response(&chunk.notes, frame.range.start),
             ends_at_gap,
             is_in_stream: bytes.len() < chunk.bytes.len(),
             has_raw_tokens: self.correlator.has_raw_tokens(),

@@ -7,7 +7,7 @@ use super::{
     options::PasteOptions,
     parts::PartDecoder,
     rank::{ParsedBytes, RankedInterpretation},
-    surroundings::ignore_surroundings,
+    surroundings::read_by_lines,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Gap;
@@ -30,7 +30,7 @@ impl Paste {
     ) -> Result<Paste, PasteError> {
         let whole = parse_bytes(catalogue, input)
             .and_then(|candidates| interpret(catalogue, candidates, options));
-        let found = ignore_surroundings(catalogue, input, options, whole)?;
+        let found = read_by_lines(catalogue, input, options, whole)?;
         Ok(Paste::new(catalogue, options, found))
     }
 

@@ -6,6 +6,7 @@
 use super::{
     error::PasteError,
     interpret::{Interpretations, interpret, parse_outcome},
+    leftovers::{MAX_ID_BYTES, add_leftovers, is_conversation, line_list, line_range},
     log_numbers,
     options::PasteOptions,
     rank::RankedInterpretation,
@@ -17,42 +18,61 @@ use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
 const MAX_INPUT_BYTES: usize = 1 << 20;
 
-/// The length of a UUID. Unrecognised parts up to this length may be ids.
-const MAX_ID_BYTES: usize = 16;
-
-/// The number of line ranges that the note lists.
-const MAX_LISTED_RANGES: usize = 8;
-
-/// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes.
-pub(super) fn ignore_surroundings(
+/// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes and for
+/// those that are bytes in another notation.
+pub(super) fn read_by_lines(
     catalogue: &'static Catalogue,
     input: &[u8],
     options: PasteOptions,
     whole: Result<Interpretations, PasteError>,
 ) -> Result<Interpretations, PasteError> {
-    let (parts, family) = match &whole {
-        Ok(paste) => (paste.best.parsed.parts.as_slice(), paste.best.parsed.family),
-        Err(PasteError::Syntax(_) | PasteError::LogNumbers(_)) => (&[][..], None),
+    let parts = match &whole {
+        Ok(paste) => paste.best.parsed.parts.as_slice(),
+        Err(PasteError::Syntax(_) | PasteError::LogNumbers(_)) => &[],
         Err(_) => return whole,
     };
-    // Raw bytes have no lines, and the lines between packets say how they belong together.
-    let needs_all = |part: &Part| part.places.is_empty() || part.way.is_some();
-    if input.len() > MAX_INPUT_BYTES || parts.iter().any(needs_all) {
+    // Raw bytes have no lines.
+    if input.len() > MAX_INPUT_BYTES || parts.iter().any(|part| part.places.is_empty()) {
         return whole;
     }
-    let Some(mut lines) = Lines::of(input).filter(|lines| !lines.are_all_bytes()) else {
+    let Some(mut lines) = Lines::of(input) else {
         return whole;
+    };
+    // The lines between packets say how they belong together.
+    let (mut paste, is_excerpted) = match lines.are_all_bytes() || is_conversation(parts) {
+        true => (whole?, false),
+        false => ignore_surroundings(catalogue, input, options, &mut lines, whole)?,
+    };
+    add_leftovers(catalogue, options, lines, &mut paste);
+    if is_excerpted {
+        let read = &mut paste.best.parsed;
+        read.warnings.splice(0..0, lines_note(&read.parts));
+    }
+    Ok(paste)
+}
+
+/// Returns `whole` or, with `true`, the different bytes that its excerpts yield.
+fn ignore_surroundings(
+    catalogue: &'static Catalogue,
+    input: &[u8],
+    options: PasteOptions,
+    lines: &mut Lines,
+    whole: Result<Interpretations, PasteError>,
+) -> Result<(Interpretations, bool), PasteError> {
+    let (parts, family) = match &whole {
+        Ok(paste) => (paste.best.parsed.parts.as_slice(), paste.best.parsed.family),
+        Err(_) => (&[][..], None),
     };
     let trials = try_parts(catalogue, options, parts);
     for (part, trial) in parts.iter().zip(&trials) {
-        mark_message(&mut lines, part, family, *trial);
+        mark_message(lines, part, family, *trial);
     }
-    if lines.excerpts().is_empty() && !parts.is_empty() {
+    if lines.excerpts(lines.all()).is_empty() && !parts.is_empty() {
         let numbers = hextext::read_numbers(input);
         let is_id = |part: &Part| {
             let len = part.bytes.len();
             len <= MAX_ID_BYTES
-                && likeness(&lines, part) == Likeness::Text
+                && likeness(lines, part) == Likeness::Text
                 && numbers.iter().all(|number| number.value != len as i64)
         };
         if !numbers.is_empty() && parts.iter().all(is_id) {
@@ -60,27 +80,24 @@ pub(super) fn ignore_surroundings(
             return Err(PasteError::LogNumbers(explained));
         }
     }
-    let excerpts = read_excerpts(catalogue, options, &lines, &whole);
+    let excerpts = read_excerpts(catalogue, options, lines, &whole);
     let all_parts = excerpts.iter().flat_map(|paste| &paste.best.parsed.parts);
     let excerpt_trials = try_parts(catalogue, options, &Vec::from_iter(all_parts.cloned()));
     let n_valid = |trials: &[Trial]| trials.iter().filter(|trial| trial.fit == Fit::Sound).count();
-    let excerpted = combine(&lines, excerpts, &excerpt_trials);
-    let Some(mut excerpted) = excerpted.filter(|_| n_valid(&excerpt_trials) >= n_valid(&trials))
-    else {
-        return whole;
+    let excerpted = combine(lines, excerpts, &excerpt_trials);
+    let Some(excerpted) = excerpted.filter(|_| n_valid(&excerpt_trials) >= n_valid(&trials)) else {
+        return Ok((whole?, false));
     };
-    let read = &mut excerpted.best.parsed;
-    if !have_same_bytes(&read.parts, parts) {
-        read.warnings.splice(0..0, lines_note(&read.parts));
-        return Ok(excerpted);
+    if !have_same_bytes(&excerpted.best.parsed.parts, parts) {
+        return Ok((excerpted, true));
     }
     whole.map(|mut paste| {
         let is_about_bytes = |other: &RankedInterpretation| {
             let mut parts = other.parsed.parts.iter();
-            other.is_exact() || parts.any(|part| likeness(&lines, part) == Likeness::Bytes)
+            other.is_exact() || parts.any(|part| likeness(lines, part) == Likeness::Bytes)
         };
         paste.alternatives.retain(is_about_bytes);
-        paste
+        (paste, false)
     })
 }
 
@@ -123,7 +140,7 @@ fn read_excerpts(
     whole: &Result<Interpretations, PasteError>,
 ) -> Vec<Interpretations> {
     let mut pastes = Vec::new();
-    for excerpt in lines.excerpts() {
+    for excerpt in lines.excerpts(lines.all()) {
         let candidates = parse_outcome(catalogue, lines.read(excerpt));
         match candidates.and_then(|found| interpret(catalogue, found, options)) {
             Ok(paste) => pastes.push(paste),
@@ -183,29 +200,9 @@ fn have_same_bytes(some: &[Part], others: &[Part]) -> bool {
 
 /// The note that says which lines `parts` were read from.
 fn lines_note(parts: &[Part]) -> Option<ParseWarning> {
-    let mut ranges: Vec<(u32, u32)> = Vec::new();
-    for part in parts {
-        let (first, last) = (part.places.iter().min()?.line, part.places.iter().max()?.line);
-        match ranges.last_mut() {
-            Some((_, end)) if first <= *end + 1 => *end = last,
-            _ => ranges.push((first, last)),
-        }
-    }
-    let listed = ranges.iter().take(MAX_LISTED_RANGES);
-    let listed = listed.map(|(first, last)| match first == last {
-        true => first.to_string(),
-        false => format!("{first}-{last}"),
-    });
-    let mut list = listed.collect::<Vec<_>>().join(", ");
-    if ranges.len() > MAX_LISTED_RANGES {
-        list += &format!(" and {} more ranges", ranges.len() - MAX_LISTED_RANGES);
-    }
-    let noun = match ranges.as_slice() {
-        [(first, last)] if first == last => "line",
-        _ => "lines",
-    };
+    let list = line_list(parts.iter().map(line_range));
     Some(ParseWarning {
         place: *parts.first()?.places.first()?,
-        text: format!("read the bytes in {noun} {list} and ignored the other lines as text"),
+        text: format!("read the bytes in {list} and ignored the other lines as text"),
     })
 }

@@ -53,10 +53,14 @@ pub(super) struct Trial {
     pub fit: Fit,
     /// The total score of the recognised items; 0 if there is none.
     pub score: i32,
+    /// Whether every item is a request or response.
+    pub are_messages: bool,
+    /// Whether the type of any item is a guess.
+    pub has_guess: bool,
 }
 
 impl Trial {
-    const EMPTY: Trial = Trial { fit: Fit::Sound, score: 0 };
+    const EMPTY: Trial = Trial { fit: Fit::Sound, score: 0, are_messages: true, has_guess: false };
 
     /// Whether any item is recognised.
     pub(super) fn is_recognised(self) -> bool {
@@ -111,6 +115,8 @@ impl PasteVisitor for Tally<'_> {
         self.0.set(Trial {
             fit: before.fit.min(fit),
             score: before.score + if is_recognised { score } else { 0 },
+            are_messages: before.are_messages && item.header().is_some(),
+            has_guess: before.has_guess || item.is_guess,
         });
         Ok(())
     }

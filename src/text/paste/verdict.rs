@@ -7,6 +7,8 @@ use super::{
     identify::Scored,
     raw_evidence::KNOWN_VERSION,
     reading::Reading,
+    signatures::Printable,
+    standalone::RECORD_VALUE,
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::Coverage;
@@ -162,7 +164,16 @@ impl Verdict {
 
     fn unrecognised_hints(&self, tree: &Tree, advice: &str) -> Vec<String> {
         let bytes = public_bytes(tree);
-        let mut hint = "not recognised as Kafka: no message or structure is convincing".to_owned();
+        let printable = Printable::of(tree.bytes(tree.span(NodeId::ROOT)));
+        let reason = match printable {
+            None => "no message or structure is convincing".to_owned(),
+            Some(Printable::Text) => "the bytes are text".to_owned(),
+            Some(Printable::Json) => format!("the bytes are JSON (--as {RECORD_VALUE})"),
+            Some(Printable::InvalidJson { line, column }) => format!(
+                "the bytes are text that starts like JSON, but is invalid in its line {line}, column {column}"
+            ),
+        };
+        let mut hint = format!("not recognised as Kafka: {reason}");
         if !self.alternatives.is_empty() {
             hint += &format!("; closest: {}", self.alternative_list());
         }
@@ -173,7 +184,7 @@ impl Verdict {
             hint += &format!("; as a number these bytes are {}", numbers.join(" or "));
         }
         let hints = [hint].into_iter().chain(self.strings_hint());
-        hints.chain([advice.to_owned()]).collect()
+        hints.chain(printable.is_none().then(|| advice.to_owned())).collect()
     }
 
     fn strings_hint(&self) -> Option<String> {

@@ -1,4 +1,5 @@
-//! A message decodes the same between any log lines, and in any number of pieces.
+//! A message decodes the same between any log lines, next to any other notation, and in any number
+//! of pieces.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value as Json, json};
@@ -144,6 +145,67 @@ fn ids_neither_hide_a_logged_size_nor_are_one() {
     let run = kafscope(&["decode"], "Sent HeartbeatRequest (v3, 88 bytes @ 0, CorrId 5521)");
     assert!(run.stdout.contains("5521 (correlation id)"), "{}", run.stdout);
     assert!(!run.stdout.contains("(size)"), "{}", run.stdout);
+}
+
+#[test]
+fn every_pair_of_notations_yields_both_messages() {
+    let mut random = Random(6);
+    for first in NOTATIONS {
+        for second in NOTATIONS {
+            let texts = [first(&random.heartbeat(0)), second(&random.heartbeat(0))];
+            let paste = texts.join(["\n", "\n\n", "\n// next\n"][random.below(3)]);
+            let decoded = kafscope::decode_text(&paste, &kafscope::DecodeOptions::new()).unwrap();
+            let apis: Vec<Json> =
+                decoded.messages.iter().map(|message| message.to_json()["api"].clone()).collect();
+            assert_eq!(apis, ["Heartbeat"; 2], "{paste}");
+        }
+    }
+}
+
+#[test]
+fn skipped_bytes_are_named_with_their_line() {
+    let request = python(&Random(7).heartbeat(0));
+    let run = kafscope(&["decode"], format!("{request}\n93 01 fe 10 8f 02 c4 d1 9a\n"));
+    assert!(run.stderr.contains("skipped the bytes in line 2"), "{}", run.stderr);
+}
+
+#[test]
+fn headings_separate_messages_but_not_fields() {
+    let mut random = Random(8);
+    for size_errors in [[0, 0], [0, 4], [4, 0], [4, 4]] {
+        let texts = size_errors.map(|size_error| hex(&random.heartbeat(size_error), " "));
+        let expected = texts.each_ref().map(|text| decoded(text)[0].clone());
+        let paste = format!("// request 1\n{}\n// request 2\n{}\n", texts[0], texts[1]);
+        assert_eq!(decoded(&paste), expected, "{paste}");
+
+        let (header, body) = texts[0].split_at(3 * (8 + random.below(16)));
+        let paste = format!("// header\n{header}\n// HeartbeatRequest\n{body}\n");
+        assert_eq!(decoded(&paste), expected[..1], "{paste}");
+    }
+}
+
+#[test]
+fn a_node_buffer_is_hex_and_printable_bytes_are_named() {
+    let mut random = Random(9);
+    for _ in 0..8 {
+        let word: String = (0..12).map(|_| char::from(b'a' + random.below(26) as u8)).collect();
+        for (name, text) in [("JSON", json!({ "kiln": word }).to_string()), ("text", word)] {
+            let paste = format!("<Buffer {}>", hex(text.as_bytes(), " "));
+            let item: Json =
+                serde_json::from_str(&kafscope(&["decode", "--json"], paste).stdout).unwrap();
+            assert_eq!(item["name"], name);
+            assert_eq!(item["value"]["_undecoded"], hex(text.as_bytes(), ""));
+        }
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_terminal_is_asked_for_the_paste() {
+    let mut terminal = crate::support::pty::Terminal::start(&["decode"], 120, 60);
+    terminal.wait_for("paste bytes, then Ctrl-D");
+    terminal.send(&format!("{}\n\x04", hex(&Random(10).heartbeat(0), " ")));
+    terminal.wait_for("HeartbeatRequest");
 }
 
 /// The API, values and problem codes of each item in the best interpretation.

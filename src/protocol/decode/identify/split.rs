@@ -4,12 +4,12 @@
 use std::{collections::BTreeSet, ops::Range};
 
 use crate::protocol::decode::{
-    DecodeAs, Framing,
+    Coverage, DecodeAs, Framing, LayoutMatch,
     framing::{fits_exactly, request_body, size, strip_size_prefix},
     limits, request, response,
 };
 use crate::protocol::event::{DynSink, FieldSink, Node, Role, Scope, Value};
-use crate::protocol::schema::Catalogue;
+use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::Span;
 
 /// The position and framing of one message in the input.
@@ -92,6 +92,23 @@ fn likelier_framing(
         .is_some_and(|size| size >= decode_as.min_header_len() && size / 1_000 < bytes.len());
     if !is_credible {
         return Framing::Bare;
+    }
+    // A number too small to be the size is the correlation id, if only that makes the bytes a valid
+    // start of the stated response.
+    if let DecodeAs::Responses { api, version } = decode_as
+        && size(bytes).is_some_and(|size| size < actual)
+    {
+        let coverage = |framing| {
+            let layout = (Direction::Response, api, version);
+            let matched =
+                LayoutMatch::message(catalogue, layout, strip_size_prefix(framing, bytes)?);
+            matched.map(|matched| matched.coverage)
+        };
+        if coverage(Framing::Bare) == Some(Coverage::Truncated)
+            && coverage(Framing::Sized) == Some(Coverage::Malformed)
+        {
+            return Framing::Bare;
+        }
     }
     let unread = |framing| {
         let mut n_bytes = 0;

@@ -74,6 +74,22 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     }
 }
 
+/// Whether `line` names a field that has no bytes: `key = null`, `key: (empty)`, `key = ""`. A name
+/// with only a colon is a heading.
+pub(crate) fn is_empty_field(line: &[u8]) -> bool {
+    const NO_VALUE: [&[u8]; 5] = [b"", b"null", b"nil", b"none", b"empty"];
+    let Some(at) = line.iter().rposition(|byte| b":=".contains(byte)) else {
+        return false;
+    };
+    let value = slice(line, at + 1..line.len()).trim_ascii();
+    let mut word = value.to_ascii_lowercase();
+    word.retain(|byte| !b"()<>[]'\"-".contains(byte));
+    let is_heading = value.is_empty() && byte(line, at) == b':';
+    byte(line.trim_ascii_start(), 0).is_ascii_alphabetic()
+        && NO_VALUE.contains(&word.as_slice())
+        && !is_heading
+}
+
 /// Joins the fields of all lines and returns them with their names, provided that they form
 /// complete frames and no single line is a frame.
 fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<usize>>)> {

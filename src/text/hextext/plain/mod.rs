@@ -49,7 +49,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
     };
     let wanted =
         |entry: &Entry| only_hex || fields || entry.is_certain || (entry.leads && mostly_hex);
-    let mut groups = group(&lines, layout, wanted);
+    let mut groups = group(&scan.code, &lines, layout, wanted);
     drop_numbers(&mut groups);
     let mut stats = DigitStats::default();
     for (_, cells) in &groups {
@@ -211,7 +211,12 @@ enum LabelRole {
 }
 
 /// The cells of each part, with its label.
-fn group(lines: &HexLines, layout: LabelRole, wanted: impl Fn(&Entry) -> bool) -> Vec<Group<'_>> {
+fn group<'l>(
+    code: &[u8],
+    lines: &'l HexLines,
+    layout: LabelRole,
+    wanted: impl Fn(&Entry) -> bool,
+) -> Vec<Group<'l>> {
     let mut groups: Vec<Group<'_>> = Vec::new();
     let mut label: Option<Range<usize>> = None;
     let mut open = false;
@@ -222,6 +227,9 @@ fn group(lines: &HexLines, layout: LabelRole, wanted: impl Fn(&Entry) -> bool) -
                     cells.push(&Cell::Break);
                 }
             }
+            Line::Words(range)
+                if layout == LabelRole::Fields
+                    && fields::is_empty_field(slice(code, range.clone())) => {}
             Line::Words(range) => {
                 label = Some(range.clone());
                 open = false;

@@ -113,7 +113,7 @@ fn number(
     let value: i64 = digits.replace(',', "").parse().ok()?;
     let value = if negative { -value } else { value };
     let start = range.start - usize::from(negative);
-    let role = role_from_unit(code, range.end, words).or_else(|| role(code, words))?;
+    let role = role_from_unit(code, value, range.end, words).or_else(|| role(code, words))?;
     let bytes = match role {
         NumberRole::Limit => Vec::new(),
         NumberRole::Size | NumberRole::CorrelationId | NumberRole::Count => {
@@ -132,7 +132,12 @@ fn number(
 }
 
 /// The role given by the words after a number: `expected 1735156090 bytes > 61 remaining bytes`.
-fn role_from_unit(code: &[u8], end: usize, words: &[std::ops::Range<usize>]) -> Option<NumberRole> {
+fn role_from_unit(
+    code: &[u8],
+    value: i64,
+    end: usize,
+    words: &[std::ops::Range<usize>],
+) -> Option<NumberRole> {
     let unit = end + 1..word_end(code, end + 1);
     let next = unit.end + 1..word_end(code, unit.end + 1);
     let is_any = |word: &std::ops::Range<usize>, names: &[&str]| {
@@ -145,8 +150,13 @@ fn role_from_unit(code: &[u8], end: usize, words: &[std::ops::Range<usize>]) -> 
         None
     } else if is_rest(&unit) || is_bytes && is_rest(&next) {
         Some(NumberRole::Limit)
+    } else if !is_bytes || !is_any(words.last()?, &verbs) {
+        None
+    } else if matches!(value, 1 | 2 | 4 | 8) {
+        // The width of an integer comes from the parser, not from the wire.
+        Some(NumberRole::Limit)
     } else {
-        (is_bytes && is_any(words.last()?, &verbs)).then_some(NumberRole::Size)
+        Some(NumberRole::Size)
     }
 }
 

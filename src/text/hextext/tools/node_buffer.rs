@@ -1,4 +1,5 @@
-//! Node.js `ArrayBuffer` and `DataView` output: `[Uint8Contents]: <00 12>`.
+//! Node.js `Buffer`, `ArrayBuffer` and `DataView` output, which is always hex: `<Buffer 00 12>`,
+//! `[Uint8Contents]: <00 12>`.
 //!
 //! Each buffer is one part, restricted to its view if there is one: `DataView { byteLength: 22,
 //! byteOffset: 3, buffer: ArrayBuffer { ... } }` yields 22 bytes starting at offset 3.
@@ -6,27 +7,40 @@
 use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
     lex::{
-        bytes::{byte, hex_pair, slice},
+        bytes::{byte, hex_pair, line_start, slice},
         ellipsis,
     },
     outcome::Family,
 };
 
-/// The text that precedes the bytes.
-const MARKER: &[u8] = b"[Uint8Contents]: <";
+/// The text that precedes the bytes, with the name of the notation.
+const MARKERS: [(&str, &str); 2] =
+    [("[Uint8Contents]: <", "Node ArrayBuffer"), ("<Buffer ", "Node Buffer")];
+
+/// Maximum length of the label before a buffer.
+const MAX_LABEL_LEN: usize = 160;
 
 /// Maximum distance from the start of a view to its bytes: two numbers plus indentation.
 const MAX_VIEW_DISTANCE: usize = 400;
 
 /// Finds buffers.
 pub(crate) fn find(code: &[u8], found: &mut Findings) {
+    for (marker, notation) in MARKERS {
+        found.add(candidate(code, marker, notation));
+    }
+}
+
+fn candidate(code: &[u8], marker: &str, notation: &'static str) -> RawCandidate {
     let mut parts = Vec::new();
     let mut warnings = Vec::new();
-    for at in memchr::memmem::find_iter(code, MARKER) {
-        let Some(buffer) = contents(code, at + MARKER.len()) else {
+    let mut previous_end = 0;
+    for at in memchr::memmem::find_iter(code, marker) {
+        let Some(buffer) = contents(code, at + marker.len()) else {
             continue;
         };
         let shown = buffer.bytes.len();
+        let label = line_start(code, at, MAX_LABEL_LEN).max(previous_end)..at;
+        previous_end = buffer.offsets.last().map_or(at, |last| last + "00>".len());
         let part = match view(code, at) {
             Some((from, len)) => restrict_to_view(buffer, from, len),
             None => buffer,
@@ -38,17 +52,17 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
             );
             warnings.push((at, text));
         }
-        parts.push(part);
+        parts.push(RawPart { label: Some(label), ..part });
     }
-    found.add(RawCandidate {
+    RawCandidate {
         family: Family::Hex,
-        notation: "Node ArrayBuffer",
+        notation,
         confidence: 96,
-        why: "the bytes are labelled `[Uint8Contents]`, as Node prints them".into(),
+        why: format!("the bytes follow `{}`, as Node prints them", marker.trim_end()),
         parts,
         warnings,
         comments: Vec::new(),
-    });
+    }
 }
 
 /// Reads the bytes from `at` to the closing `>` or the end of the paste.

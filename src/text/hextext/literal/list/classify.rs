@@ -9,7 +9,7 @@ use super::List;
 use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawError},
     lex::{
-        bytes::{byte, line_start, slice},
+        bytes::{byte, line_start, slice, word_end},
         scan::Scan,
     },
     outcome::Family,
@@ -113,7 +113,7 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
         };
     }
     let even_padding = list.padded > 0 && !list.uneven && list.width == Some(3);
-    if list.padded > 0 && !even_padding {
+    if list.padded > 0 && !even_padding || is_in_hex_row(list, code) {
         return 0;
     }
     // Uniformly two-digit elements could also be unprefixed hex.
@@ -130,6 +130,26 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
         (false, _) if n >= 4 && list.commas + 1 >= n => 55,
         _ => 0,
     }
+}
+
+/// Whether two-digit numbers are hex pairs that happen to have no letter: the text calls them hex,
+/// or their row goes on with a pair that has one, as in `68 65 6c`.
+fn is_in_hex_row(list: &List, code: &[u8]) -> bool {
+    let offsets = &list.part.offsets;
+    let (Some(&first), Some(&last)) = (offsets.first(), offsets.last()) else {
+        return false;
+    };
+    let is_pair_at = |at: usize| {
+        let before = at.checked_sub(1).map_or(b' ', |at| byte(code, at));
+        let word = slice(code, at..word_end(code, at));
+        !before.is_ascii_alphanumeric() && word.len() == 2 && word.iter().all(u8::is_ascii_hexdigit)
+    };
+    let step = offsets.get(1).map_or(0, |second| second.saturating_sub(first));
+    let has_neighbour = matches!(step, 3 | 4)
+        && (is_pair_at(last + step) || first.checked_sub(step).is_some_and(is_pair_at));
+    let is_called_hex =
+        || memchr::memmem::find(&context(list, code).to_ascii_lowercase(), b"hex").is_some();
+    list.width == Some(2) && !list.uneven && list.signed == 0 && (has_neighbour || is_called_hex())
 }
 
 /// Whether the list directly follows the constructor of a byte array, and so is data however short.
