@@ -124,8 +124,10 @@ impl Lines {
         }
         for (idx, columns) in ends {
             if let Some(line) = self.0.get_mut(idx) {
-                let rest = Line::of(&blank_columns(&line.pasted, &columns));
-                *line = if rest.likeness == Likeness::Bytes { rest } else { Line::removed() };
+                let filled = |filler| Line::of(&fill_columns(&line.pasted, &columns, filler));
+                // Spaces would make one row of a dump's offset and its ASCII column.
+                let has_more = filled('?').likeness == Likeness::Bytes;
+                *line = if has_more { filled(' ') } else { Line::removed() };
             }
         }
         self.classify();
@@ -232,8 +234,8 @@ impl Line {
     }
 }
 
-/// Replaces literals with spaces, given the columns at which their first and last bytes start.
-fn blank_columns(line: &str, literals: &[RangeInclusive<u32>]) -> String {
+/// Replaces literals with `filler`, given the columns at which their first and last bytes start.
+fn fill_columns(line: &str, literals: &[RangeInclusive<u32>], filler: char) -> String {
     let mut chars: Vec<char> = line.chars().collect();
     for columns in literals {
         let (first, last) = (*columns.start() as usize, *columns.end() as usize);
@@ -245,7 +247,7 @@ fn blank_columns(line: &str, literals: &[RangeInclusive<u32>]) -> String {
         let literal = before.len() - n_opening..last + n_digits + closing.count();
         for c in chars.get_mut(literal).unwrap_or_default() {
             if *c != '\n' {
-                *c = ' ';
+                *c = filler;
             }
         }
     }

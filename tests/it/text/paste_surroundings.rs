@@ -170,6 +170,14 @@ fn skipped_bytes_are_named_with_their_line() {
 }
 
 #[test]
+fn the_offsets_and_ascii_column_of_a_dump_are_not_skipped_bytes() {
+    let message = [&Random(11).heartbeat(0)[..32], b"e1"].concat();
+    let run = kafscope(&["decode"], format!("{}\n00000022\n", NOTATIONS[0](&message)));
+    assert!(run.stdout.contains("HeartbeatRequest"), "{}", run.stdout);
+    assert!(!run.stderr.contains("skipped"), "{}", run.stderr);
+}
+
+#[test]
 fn headings_separate_messages_but_not_fields() {
     let mut random = Random(8);
     for size_errors in [[0, 0], [0, 4], [4, 0], [4, 4]] {
