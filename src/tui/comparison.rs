@@ -18,8 +18,8 @@ use crate::protocol::wire::Span;
 pub(super) struct Operand {
     /// For example `exchange 18`.
     pub label: String,
-    /// The index of its exchange; `None` if the message is pasted, edited or from the reference.
-    pub exchange: Option<usize>,
+    /// `None` if the message is pasted, edited or from the reference.
+    captured: Option<MessageId>,
     content: Content,
 }
 
@@ -43,10 +43,10 @@ pub(super) struct Comparison {
 }
 
 impl Operand {
-    pub(super) fn captured(noun: &str, idx: usize) -> Operand {
+    pub(super) fn captured(noun: &str, (idx, side): MessageId) -> Operand {
         Operand {
             label: format!("{noun} {}", idx + 1),
-            exchange: Some(idx),
+            captured: Some((idx, side)),
             content: Content::Pending,
         }
     }
@@ -59,7 +59,11 @@ impl Operand {
             origins: Vec::new(),
             files: Vec::new(),
         };
-        Operand { label, exchange: None, content: Content::Decoded(Box::new(message)) }
+        Operand { label, captured: None, content: Content::Decoded(Box::new(message)) }
+    }
+
+    fn exchange(&self) -> Option<usize> {
+        self.captured.map(|(idx, _)| idx)
     }
 
     fn is_pending(&self) -> bool {
@@ -68,7 +72,9 @@ impl Operand {
 }
 
 impl Comparison {
-    pub(super) fn new(operands: [Operand; 2], side: Side) -> Comparison {
+    /// Compares exchanges on the side that was shown when the first of them was chosen.
+    pub(super) fn new(operands: [Operand; 2]) -> Comparison {
+        let (_, side) = operands.iter().find_map(|operand| operand.captured).unwrap_or_default();
         Comparison { operands, side, requested: None, differences: Vec::new(), linked_row: None }
     }
 
@@ -76,11 +82,11 @@ impl Comparison {
     pub(super) fn of_other_side(&self) -> Option<Comparison> {
         let operands = self.operands.each_ref().map(|operand| Operand {
             label: operand.label.clone(),
-            exchange: operand.exchange,
+            captured: operand.exchange().map(|idx| (idx, self.side.other())),
             content: Content::Pending,
         });
-        let are_captured = operands.iter().all(|it| it.exchange.is_some());
-        are_captured.then(|| Comparison::new(operands, self.side.other()))
+        let are_captured = operands.iter().all(|operand| operand.captured.is_some());
+        are_captured.then(|| Comparison::new(operands))
     }
 
     pub(super) fn side(&self) -> Side {
@@ -90,14 +96,14 @@ impl Comparison {
     /// The next message to decode.
     pub(super) fn next_request(&mut self) -> Option<MessageId> {
         let missing = self.operands.iter().find(|operand| operand.is_pending())?;
-        let wanted = (missing.exchange?, self.side);
+        let wanted = (missing.exchange()?, self.side);
         (self.requested.replace(wanted) != Some(wanted)).then_some(wanted)
     }
 
     /// Takes a decoded message. Returns whether it was one of the two.
     pub(super) fn accept(&mut self, id: MessageId, message: Option<DecodedMessage>) -> bool {
         let mut pending = self.operands.iter_mut().filter(|operand| operand.is_pending());
-        let operand = pending.find(|operand| operand.exchange == Some(id.0));
+        let operand = pending.find(|operand| operand.exchange() == Some(id.0));
         let Some(operand) = operand.filter(|_| id.1 == self.side) else {
             return false;
         };

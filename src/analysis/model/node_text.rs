@@ -9,8 +9,8 @@ use super::{
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
-use crate::protocol::explain::{self, ClusterLookup};
-use crate::protocol::payload::guess;
+use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
+use crate::protocol::payload::{guess, is_plain_text};
 use crate::protocol::wire::{BufferId, Span};
 
 /// How long values and meanings are truncated.
@@ -24,12 +24,12 @@ pub enum Truncation {
     Wide,
 }
 
-/// How an array length is described.
+/// Whether descriptions are of real values or of a layout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wording {
-    /// As a count of real elements.
+    /// Lengths count real elements, and a description says only what applies to the value.
     Counted,
-    /// As the sample element of a reference layout.
+    /// An array has a sample element, and a description covers every value.
     Sample,
 }
 
@@ -331,7 +331,14 @@ pub(crate) fn length_note(prefix: Prefix, len: Option<usize>) -> String {
 }
 
 fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
+    let about = || match described_value(node, value).filter(|_| wording == Wording::Counted) {
+        Some(value) => explain::applicable_description(node.about, value),
+        None => node.about.to_owned(),
+    };
     match (node.role, node.shape) {
+        (Role::FrameSize, _) if wording == Wording::Sample => {
+            format!("{}, patched after encoding", node.about)
+        }
         (_, Shape::Body { version }) => format!("message body, version {version}"),
         (Role::Length { count }, _) => {
             let null = matches!(value, Some(Value::Uvarint(0) | Value::Int32(-1)));
@@ -349,7 +356,7 @@ fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
         },
         // The derived absolute value comes first, since most readers look for it.
         (Role::Offset { absolute }, _) if value != Some(Value::Int64(absolute)) => {
-            note(&format!("offset {absolute}"), node.about)
+            note(&format!("offset {absolute}"), &about())
         }
         (Role::Timestamp { millis }, _) if value != Some(Value::Int64(millis)) => {
             let derived = match (millis, explain::time(millis)) {
@@ -357,16 +364,37 @@ fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
                 (_, Some(time)) => format!("timestamp {millis}, {time}"),
                 (_, None) => format!("timestamp {millis}"),
             };
-            note(&derived, node.about)
+            note(&derived, &about())
         }
-        (Role::Payload, _) => match value {
-            Some(Value::Bytes(bytes, _)) => match guess(bytes) {
-                Some(guess) => note(&format!("looks like {}", escape_str(&guess)), node.about),
-                None => node.about.to_owned(),
-            },
-            _ => node.about.to_owned(),
+        (Role::Payload, _) => match value.and_then(format_guess) {
+            Some(guess) => note(&format!("looks like {}", escape_str(&guess)), &about()),
+            None => about(),
         },
-        _ => node.about.to_owned(),
+        _ => about(),
+    }
+}
+
+fn described_value(node: &Node, value: Option<Value<'_>>) -> Option<DescribedValue> {
+    use DescribedValue::{Length, Number};
+    Some(match (value, node.shape) {
+        (Some(Value::Null(_)), _) | (None, Shape::Struct { present: false, .. }) => Length(None),
+        (Some(Value::String(bytes, _) | Value::Bytes(bytes, _)), _) => Length(Some(bytes.len())),
+        (Some(Value::Int8(number)), _) => Number(number.into()),
+        (Some(Value::Int16(number)), _) => Number(number.into()),
+        (Some(Value::Int32(number)), _) => Number(number.into()),
+        (Some(Value::Int64(number)), _) => Number(number),
+        (None, Shape::Array { len, .. }) => Length(len.map(|len| len as usize)),
+        (None, Shape::Content { len, .. }) => Length(Some(len)),
+        (None, Shape::Struct { .. }) => Length(Some(1)),
+        _ => return None,
+    })
+}
+
+/// What a key or value looks like, unless its quoted text shows that already.
+fn format_guess(value: Value<'_>) -> Option<String> {
+    match value {
+        Value::Bytes(bytes, _) if !(is_quoted(value) && is_plain_text(bytes)) => guess(bytes),
+        _ => None,
     }
 }
 

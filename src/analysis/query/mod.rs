@@ -11,6 +11,7 @@ mod compat;
 mod computed;
 mod error;
 mod filter;
+mod group_fetches;
 mod observed;
 mod path;
 mod record_column;

@@ -1,12 +1,16 @@
 //! Collects the values that filter variables take in a capture, for completion. Variables with
 //! mostly distinct values, such as times and latencies, are skipped.
 
-use std::{cmp::Reverse, collections::HashMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, HashMap},
+};
 
 use crate::analysis::model::{
     DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, error_text,
 };
-use crate::analysis::query::filter::text_literal;
+use crate::analysis::query::{filter::text_literal, group_fetches};
+use crate::analysis::stats::ExchangeFilter;
 use crate::protocol::event::DAY;
 use crate::source::session::{Entity, Exchange, Index, Session};
 
@@ -20,13 +24,34 @@ const MAX_SAMPLED: usize = 100_000;
 
 /// The values of each variable as CEL literals (`"Produce"`, `11`), most frequent first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ObservedValues(Vec<(&'static str, Vec<String>)>);
+pub struct ObservedValues {
+    values: Vec<(&'static str, Vec<String>)>,
+    /// By group, the condition that selects its fetches.
+    fetches: BTreeMap<String, String>,
+}
 
 impl ObservedValues {
     /// The values of a variable, or `None` if none were collected for it.
     pub fn of(&self, name: &str) -> Option<&[String]> {
-        let found = self.0.iter().find(|(known, _)| *known == name);
+        let found = self.values.iter().find(|(known, _)| *known == name);
         found.map(|(_, values)| values.as_slice())
+    }
+
+    /// Attributes fetches to groups, which decodes them all unless the capture has no group.
+    pub(crate) fn add_fetches(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        keep: ExchangeFilter<'_>,
+    ) {
+        if self.of(Entity::Group.name()).is_some() {
+            self.fetches = group_fetches::conditions(session, index, keep);
+        }
+    }
+
+    /// The condition that selects the fetches of a group, or their records.
+    pub(crate) fn fetches_of(&self, group: &str) -> Option<&str> {
+        self.fetches.get(group).map(String::as_str)
     }
 }
 
@@ -102,7 +127,7 @@ impl ValueCounter {
         let errors = errors.map(|(text, n)| (text_literal(&text), n));
         found.push(("error", sorted(errors.collect())));
         found.retain(|(_, values)| !values.is_empty());
-        ObservedValues(found)
+        ObservedValues { values: found, fetches: BTreeMap::new() }
     }
 }
 

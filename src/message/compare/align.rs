@@ -63,6 +63,30 @@ pub(super) fn align<T: Copy, K: Hash + Eq>(
     sides
 }
 
+/// Among the unpaired items that `can_pair`, pairs the n-th of the first list with the n-th of the
+/// second.
+pub(super) fn pair_leftovers<T: Copy>(
+    mut sides: Vec<Side<T>>,
+    can_pair: impl Fn(T) -> bool,
+) -> Vec<Side<T>> {
+    let is_open = |side: &Side<T>| matches!(*side, Side::Second(item) if can_pair(item));
+    let n_open = sides.iter().filter(|side| is_open(side)).count();
+    let mut partners = Vec::new();
+    sides.retain(|side| match *side {
+        Side::First(item) if can_pair(item) && partners.len() < n_open => {
+            partners.push(item);
+            false
+        }
+        _ => true,
+    });
+    for (side, partner) in sides.iter_mut().filter(|side| is_open(side)).zip(partners) {
+        if let Side::Second(item) = *side {
+            *side = Side::Both(partner, item);
+        }
+    }
+    sides
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Side::*, *};

@@ -1,10 +1,10 @@
 //! Compares the field values of two messages.
 //!
 //! Fields are paired by name. Array elements are paired by the topic, partition, group or broker
-//! that they identify, or else by position. Sizes and counts are derived from other fields and not
-//! compared.
+//! that they identify, and those that remain by their order. Sizes and counts are derived from other
+//! fields and not compared.
 
-use super::align::{Side, align};
+use super::align::{Side, align, pair_leftovers};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
 
@@ -55,19 +55,11 @@ impl Comparison<'_> {
             SideNode::From(id) => key(self.from, id),
             SideNode::To(id) => key(self.to, id),
         };
-        let mut sides = align(&first, &second, by_key);
-        // If no identities match but the counts do, assume that the elements were renamed.
-        let have_common = sides.iter().any(|side| match side {
-            Side::Both(SideNode::From(id), _) => has_index(self.from, *id),
-            _ => false,
-        });
-        if first.len() == second.len() && !have_common {
-            sides = align(&first, &second, |at| match at {
-                SideNode::From(id) => position(self.from, id),
-                SideNode::To(id) => position(self.to, id),
-            });
-        }
-        for side in sides {
+        let is_element = |at| match at {
+            SideNode::From(id) => has_index(self.from, id),
+            SideNode::To(id) => has_index(self.to, id),
+        };
+        for side in pair_leftovers(align(&first, &second, by_key), is_element) {
             match side {
                 Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
                     self.list.push(Difference { from: Some(id), to: None })

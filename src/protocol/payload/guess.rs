@@ -40,29 +40,33 @@ fn text(bytes: &[u8]) -> Option<&str> {
     text.chars().all(is_readable).then_some(text)
 }
 
+/// Whether `bytes` is text in no recognised format.
+pub(crate) fn is_plain_text(bytes: &[u8]) -> bool {
+    text(bytes).is_some_and(|text| text_format(text).is_none())
+}
+
 fn describe_text(text: &str) -> String {
-    let trimmed = text.trim();
-    let kind = match trimmed.as_bytes() {
-        [b'{', .., b'}'] => Some("a JSON object"),
-        [b'[', .., b']'] => Some("a JSON array"),
-        [b'<', .., b'>'] => return "XML".to_owned(),
-        _ => None,
-    };
-    if let Some(kind) = kind {
-        let is_json =
-            text.len() >= limits::MAX_JSON_BYTES || serde_json::from_str::<Json>(trimmed).is_ok();
-        if is_json {
-            return kind.to_owned();
-        }
-    }
-    if trimmed.len() == 36 && Uuid::try_parse(trimmed).is_ok() {
-        return "a UUID as text".to_owned();
+    if let Some(format) = text_format(text) {
+        return format.to_owned();
     }
     let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();
     if shown.len() < text.len() {
         shown.push_str("...");
     }
     format!("text '{shown}'")
+}
+
+fn text_format(text: &str) -> Option<&'static str> {
+    let trimmed = text.trim();
+    let is_json =
+        || text.len() >= limits::MAX_JSON_BYTES || serde_json::from_str::<Json>(trimmed).is_ok();
+    match trimmed.as_bytes() {
+        [b'{', .., b'}'] if is_json() => Some("a JSON object"),
+        [b'[', .., b']'] if is_json() => Some("a JSON array"),
+        [b'<', .., b'>'] => Some("XML"),
+        _ if trimmed.len() == 36 && Uuid::try_parse(trimmed).is_ok() => Some("a UUID as text"),
+        _ => None,
+    }
 }
 
 /// Maximum number of characters to quote.

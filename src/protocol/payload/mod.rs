@@ -22,6 +22,7 @@ pub use context::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
 };
 pub use guess::guess;
+pub(crate) use guess::is_plain_text;
 pub use internal::{key, value};
 pub use limits::{MAX_DEPTH, MAX_METRICS_BYTES, MAX_SEARCH_BYTES};
 pub use named::named_content;

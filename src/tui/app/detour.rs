@@ -151,13 +151,13 @@ impl App {
                 self.pastes.open(idx, &mut self.panes);
                 self.operand()
             }
-            false => Some(Operand::captured(self.list.unit.singular(), idx)),
+            false => Some(Operand::captured(self.list.unit.singular(), (idx, side))),
         });
         if self.pastes.is_shown() {
             self.pastes.open(selected, &mut self.panes);
         }
         if let [Some(first), Some(second)] = operands {
-            self.open_comparison(Comparison::new([first, second], side));
+            self.open_comparison(Comparison::new([first, second]));
         }
         Ok(())
     }
@@ -318,9 +318,7 @@ impl App {
         };
         match self.marked.take() {
             Some(first) if first.label == second.label => self.notify("comparison cancelled"),
-            Some(first) => {
-                self.open_comparison(Comparison::new([first, second], self.wanted_side()))
-            }
+            Some(first) => self.open_comparison(Comparison::new([first, second])),
             None => self.marked = Some(second),
         }
     }
@@ -334,7 +332,7 @@ impl App {
             }
             (None, _) if self.pastes.is_shown() => format!("paste {}", self.pastes.selected() + 1),
             (_, wanted) => {
-                let operand = Operand::captured(self.list.unit.singular(), wanted?.0);
+                let operand = Operand::captured(self.list.unit.singular(), wanted?);
                 if self.panes.loaded() != wanted || message.is_none_or(|it| it.is_unmodified()) {
                     return Some(operand);
                 }

@@ -10,6 +10,7 @@ use crate::tui::{
     overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
     tab::Tab,
+    timeline,
 };
 
 /// Separator between hints.
@@ -42,7 +43,10 @@ const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")
 impl App {
     /// The help, opened on the keys of the focused pane or screen.
     pub(super) fn help(&self) -> Overlay {
+        let is_timeline_focused =
+            self.tables.is_timeline_focused().filter(|_| self.screen() == Screen::Table);
         let place = match (self.screen(), self.layout.focus) {
+            _ if is_timeline_focused == Some(true) => "timeline".to_owned(),
             (Screen::Pager, _) => "text view".to_owned(),
             (Screen::Start, _) => "start screen".to_owned(),
             (Screen::Table | Screen::Records, _) => {
@@ -58,7 +62,14 @@ impl App {
         };
         let mut hints = current_hints(self);
         hints.retain(|&hint| hint != HELP);
-        Overlay::help(Help::new(&place, self.bound_pane(), hints))
+        let mut help = Help::new(&place, self.bound_pane(), hints);
+        if let Some(is_focused) = is_timeline_focused {
+            help.legend = timeline::help::legend();
+            if is_focused {
+                help.descriptions = &timeline::help::KEYS;
+            }
+        }
+        Overlay::help(help)
     }
 }
 

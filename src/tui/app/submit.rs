@@ -3,7 +3,7 @@
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
 use super::{App, Notice, Screen};
-use crate::analysis::query::{Column, Filter, QueryError, RecordFilter, Sort, text_literal};
+use crate::analysis::query::{Column, Filter, QueryError, RecordFilter, Sort};
 use crate::tui::{
     Effect, Pane, Pattern, Query, Step, Target,
     export::RowFormat,
@@ -187,7 +187,8 @@ impl App {
                 Effect::None
             }
             Command::Records(filter) => {
-                let filter = filter.map(expand_bare_word);
+                let filter =
+                    filter.map(|text| self.completer.expand_record_name(&text).unwrap_or(text));
                 if let Some(filter) = filter.as_deref().filter(|filter| !filter.is_empty()) {
                     let filter = RecordFilter::parse(filter)?;
                     self.notice =
@@ -198,7 +199,6 @@ impl App {
             }
             Command::Filter(filter) => {
                 let expanded = self.completer.expand_name(&filter);
-                let expanded = expanded.filter(|_| Filter::parse(&filter).is_err());
                 self.apply_query(self.list.with_filter(expanded.unwrap_or(filter)))?
             }
             Command::Sort(sort) => self.apply_query(self.list.with_sort(sort))?,
@@ -334,16 +334,6 @@ impl App {
         self.layout.leave_list_for(Pane::Tree);
         Ok(Effect::None)
     }
-}
-
-/// Turns a single word that is not a valid record filter into one for that key or topic.
-fn expand_bare_word(filter: String) -> String {
-    let is_syntax = |c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c);
-    if filter.is_empty() || filter.contains(is_syntax) || RecordFilter::parse(&filter).is_ok() {
-        return filter;
-    }
-    let word = text_literal(&filter);
-    format!("key == {word} || topic == {word}")
 }
 
 /// Whether a filter tests the content of records, and so is valid only for the records view.

@@ -16,6 +16,7 @@ use crate::tui::{
     },
     tab::Tab,
     tables::{Excursion, InputVersion},
+    timeline,
     widgets::DrawContext,
 };
 
@@ -24,17 +25,6 @@ const CAUGHT_UP: f64 = 0.999;
 
 /// From this screen width there is room for the less important hints.
 const WIDE_HINTS_FROM: u16 = 120;
-
-const TIMELINE_HINTS: [(&[Action], &str); 8] = [
-    (&[Action::Help], "help"),
-    (&[Action::Open], "exchanges"),
-    (&[Action::Taller, Action::Lower], "zoom"),
-    (&[Action::NextPane], "findings"),
-    (&[Action::NextExchange, Action::PreviousExchange], "event"),
-    (&[Action::MarkTime], "range"),
-    (&[Action::Zoom], "maximise"),
-    (&[Action::Quit], "back"),
-];
 
 impl App {
     /// The findings of the whole input, which are computed in the background; `None` until then.
@@ -266,10 +256,11 @@ impl App {
 
     /// The key hints for the table on the screen, most important first, with the exit key last.
     pub(super) fn table_hints(&self) -> Vec<(&'static [Action], &'static str)> {
-        if self.tables.is_timeline_focused() == Some(true) {
-            return TIMELINE_HINTS.into();
-        }
         let mut hints: Vec<(&'static [Action], &'static str)> = vec![(&[Action::Help], "help")];
+        if self.tables.is_timeline_focused() == Some(true) {
+            hints.extend(timeline::help::KEYS.map(|(hint, _)| hint));
+            return hints;
+        }
         let table = self.tables.top();
         match table.and_then(|table| table.selected()?.target.as_ref()) {
             Some(RowTarget::Exchanges(_) | RowTarget::Filter(_)) => {

@@ -61,6 +61,10 @@ pub(crate) struct Help {
     /// The pane whose bindings apply there.
     pane: Pane,
     hints: Vec<Hint>,
+    /// What the keys of a hint do here, where the key table says something else.
+    pub descriptions: &'static [(Hint, &'static str)],
+    /// The symbols on the screen and their meanings.
+    pub legend: Vec<(&'static str, String)>,
     /// The words that narrow the help.
     search: String,
     is_typing: bool,
@@ -88,6 +92,8 @@ impl Help {
             heading: format!("keys of the {place}"),
             pane,
             hints,
+            descriptions: &[],
+            legend: Vec::new(),
             search: String::new(),
             is_typing: false,
             selected: 0,
@@ -179,8 +185,13 @@ impl Help {
         let available = usize::from(ui.screen.width).saturating_sub(2);
         let here = (self.hints.iter()).filter_map(|&hint| self.hint_entry(ui, hint, available));
         let here = (self.heading.as_str(), here.collect());
+        let legend = self.legend.iter().map(|(symbols, meaning)| Entry {
+            lines: format_entry(symbols, HINT_KEY_WIDTH, meaning, available),
+            action: None,
+        });
+        let legend = ("legend", legend.collect());
         let (mut lines, mut n_entries) = (Vec::new(), 0);
-        for (heading, mut entries) in [here].into_iter().chain(topics(ui, available)) {
+        for (heading, mut entries) in [here, legend].into_iter().chain(topics(ui, available)) {
             entries.retain(|entry| {
                 let text = format!("{heading} {}", entry.lines.join(" ")).to_lowercase();
                 search.split_whitespace().all(|word| text.contains(word))
@@ -211,9 +222,12 @@ impl Help {
         let (first, last) = (rows.first()?.binding, rows.last()?.binding);
         let help = merge_opposites(first.help, last.help).unwrap_or(first.help.to_owned());
         let is_implied = label.split(' ').all(|word| help.contains(word));
-        let description = match is_implied {
-            true => help,
-            false => format!("{label}: {help}"),
+        let own = self.descriptions.iter().find(|(described, _)| *described == hint);
+        let description = match own {
+            Some((_, description)) => (*description).to_owned(),
+            None if first.action == Action::NextExchange => format!("next/previous {label}"),
+            None if is_implied => help,
+            None => format!("{label}: {help}"),
         };
         let keys = Vec::from_iter(rows.iter().map(|row| row.name())).join("/");
         Some(Entry {

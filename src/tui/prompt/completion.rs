@@ -68,7 +68,12 @@ impl Completer {
 
     /// The filter that a bare name, such as `Produce`, stands for.
     pub(crate) fn expand_name(&self, word: &str) -> Option<String> {
-        super::shorthand::expand(word, &self.occurring)
+        super::shorthand::exchange_filter(word, &self.occurring)
+    }
+
+    /// The record filter that a bare word, such as a key, stands for.
+    pub(crate) fn expand_record_name(&self, word: &str) -> Option<String> {
+        super::shorthand::record_filter(word, &self.occurring)
     }
 
     pub(crate) fn set_listing(&mut self, directory: String, names: Vec<String>) {

@@ -1,28 +1,77 @@
-//! Expands a bare name at the filter prompt into the condition that it stands for.
+//! Expands a bare word at a filter prompt into one condition for each kind of name that it is in the
+//! capture. A valid filter, such as `routine`, keeps its meaning.
 
-use crate::analysis::query::{ObservedValues, text_literal};
+use crate::analysis::query::{Filter, ObservedValues, RecordFilter, text_literal};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
-/// The filter for `word` if it names an API, or a topic, group or client id of the capture, or an
-/// error code.
-pub(super) fn expand(word: &str, observed: &ObservedValues) -> Option<String> {
-    // A number could be an API key, an error code or an exchange.
-    if word.parse::<i64>().is_ok() {
+/// A name, and the variable of an exchange that can have it.
+struct Name {
+    variable: &'static str,
+    literal: String,
+}
+
+/// The exchange filter for `word`, if it is a name in the capture or that of an API or an error.
+pub(super) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<String> {
+    if Filter::parse(word).is_ok() {
+        return None;
+    }
+    let mut names = names_in_capture(word, observed);
+    if names.is_empty() {
+        names = protocol_names(word).collect();
+    }
+    let conditions = names.iter().map(|Name { variable, literal }| match *variable {
+        "topics" | "errors" => format!("{literal} in {variable}"),
+        _ => format!("{variable} == {literal}"),
+    });
+    let conditions: Vec<String> = conditions.chain(fetches(word, observed)).collect();
+    (!conditions.is_empty()).then(|| conditions.join(" || "))
+}
+
+/// The record filter for `word`, if it is a name in the capture or has no CEL syntax. Any word may
+/// be a key.
+pub(super) fn record_filter(word: &str, observed: &ObservedValues) -> Option<String> {
+    if word.is_empty() || RecordFilter::parse(word).is_ok() {
         return None;
     }
     let literal = text_literal(word);
-    let occurs = |name: &&str| observed.of(name).is_some_and(|it| it.contains(&literal));
-    if let Some(name) = ApiKey::parse(word).and_then(ApiKey::name) {
-        return Some(format!("api == {}", text_literal(name)));
-    }
-    let variables = ["topics", "group", "transactional_id", "client_id"];
-    match variables.into_iter().find(occurs) {
-        Some("topics") => Some(format!("{literal} in topics")),
-        Some(name) => Some(format!("{name} == {literal}")),
-        None => {
-            let name = ErrorCode::parse(word)?.name()?;
-            Some(format!("{} in errors", text_literal(name)))
+    let mut names = names_in_capture(word, observed);
+    if names.is_empty() {
+        if word.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c)) {
+            return None;
         }
+        // The topics of log segments are not observed.
+        names.push(Name { variable: "topics", literal: literal.clone() });
     }
+    let mut conditions = vec![format!("key == {literal}")];
+    conditions.extend(names.iter().map(|Name { variable, literal }| match *variable {
+        "topics" => format!("topic == {literal}"),
+        "errors" => format!("error == {literal}"),
+        _ => format!("{variable} == {literal}"),
+    }));
+    conditions.extend(fetches(word, observed));
+    Some(conditions.join(" || "))
+}
+
+fn names_in_capture(word: &str, observed: &ObservedValues) -> Vec<Name> {
+    let variables = ["topics", "group", "transactional_id", "client_id"];
+    let names = variables.map(|variable| Name { variable, literal: text_literal(word) });
+    let occurs = |name: &Name| {
+        observed.of(name.variable).is_some_and(|values| values.contains(&name.literal))
+    };
+    names.into_iter().chain(protocol_names(word)).filter(occurs).collect()
+}
+
+/// The API and the error that `word` names, in any of their spellings.
+fn protocol_names(word: &str) -> impl Iterator<Item = Name> {
+    // A number could be an API key, an error code or an exchange.
+    let is_number = word.parse::<i64>().is_ok();
+    let api = ApiKey::parse(word).and_then(ApiKey::name);
+    let error = ErrorCode::parse(word).and_then(ErrorCode::name);
+    let names = [("api", api), ("errors", error)].into_iter().filter(move |_| !is_number);
+    names.filter_map(|(variable, name)| Some(Name { variable, literal: text_literal(name?) }))
+}
+
+fn fetches(group: &str, observed: &ObservedValues) -> Option<String> {
+    observed.fetches_of(group).map(str::to_owned)
 }

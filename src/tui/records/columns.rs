@@ -1,5 +1,7 @@
 //! The columns of the records view.
 
+use std::collections::HashSet;
+
 use crate::analysis::model::timestamp;
 use crate::output::render::latency_text;
 use crate::tui::{
@@ -12,19 +14,25 @@ use crate::tui::{
     },
 };
 
-/// The columns, in the order of [`cells`] and of `RecordColumn`.
-/// The minimum widths of all but the headers and the time fit 80 cells.
-pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
+/// The minimum width of the client and the topic.
+const MIN_NAME_WIDTH: usize = 8;
+
+/// The columns on a screen of `width` cells, in the order of [`cells`] and of `RecordColumn`.
+///
+/// The minimum widths of all but the headers and the time fit 80 cells. On a wider screen, the
+/// value, the topic and the key grow before the headers are shown.
+pub(super) fn columns(unit: Unit, width: usize) -> [TableColumn; 11] {
+    let spare = width.saturating_sub(80);
     [
         column(unit.singular(), "n", Number, 3),
         column("time", "time", Text { min: 15 }, 9),
         column("direction", "dir", Text { min: 8 }, 2),
-        column("client", "client", Text { min: 8 }, 8),
-        column("topic", "topic", Text { min: 8 }, 4),
+        column("client", "client", Text { min: MIN_NAME_WIDTH }, 8),
+        column("topic", "topic", Text { min: MIN_NAME_WIDTH + spare / 8 }, 4),
         column("partition", "p", Number, 6),
         column("offset", "offset", Number, 5),
-        column("key", "key", Text { min: 10 }, 0),
-        column("value", "value", Text { min: 12 }, 1),
+        column("key", "key", Text { min: 10 + spare / 20 }, 0),
+        column("value", "value", Text { min: 12 + spare / 5 }, 1),
         column("headers", "headers", Text { min: 24 }, 10),
         column("outcome", "outcome", Text { min: 8 }, 7),
     ]
@@ -39,19 +47,34 @@ fn column(
     TableColumn { title, short_title, sizing, hide_rank }
 }
 
+/// Whether the ends of `names` tell more of them apart than their starts do in a narrow column, as
+/// with `connect-configs` and `connect-status`.
+pub(super) fn differ_at_end<'a>(names: impl Iterator<Item = &'a str>) -> bool {
+    let (mut starts, mut ends) = (HashSet::new(), HashSet::new());
+    for name in names.collect::<HashSet<_>>() {
+        starts.insert(name.chars().take(MIN_NAME_WIDTH - 1).collect::<String>());
+        ends.insert(name.chars().rev().take(MIN_NAME_WIDTH - 1).collect::<String>());
+    }
+    ends.len() > starts.len()
+}
+
 /// How the rows of a list are presented.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Presentation {
     /// The columns with one value, which the title has instead.
     pub constant: Vec<RecordColumn>,
+    /// The width of the screen.
+    pub width: usize,
     pub hides_microseconds: bool,
+    /// Whether a row with headers has been on the screen. Until then they get no column.
+    pub shows_headers: bool,
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
 }
 
 impl Presentation {
     pub(super) fn columns(&self, unit: Unit) -> [TableColumn; 11] {
-        let mut columns = columns(unit);
+        let mut columns = columns(unit, self.width);
         if let Some(direction) = columns.get_mut(RecordColumn::Direction as usize)
             && self.origin.is_some()
         {
@@ -115,7 +138,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell
         or_dim(row.offset.map(|offset| offset.to_string()), "-"),
         or_dim(row.key.clone(), "null"),
         or_dim(row.value.clone(), "null"),
-        plain(&row.headers),
+        plain(if presentation.shows_headers { &row.headers } else { "" }),
         Cell::new(&row.outcome, outcome),
     ]
 }

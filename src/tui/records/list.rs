@@ -5,7 +5,7 @@ use std::{collections::HashMap, sync::Arc};
 use ratatui::{buffer::Buffer, layout::Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::columns::{Presentation, columns};
+use super::columns::{Presentation, columns, differ_at_end};
 use crate::tui::{
     list::Unit,
     source::records::{
@@ -43,6 +43,8 @@ pub(super) struct RecordList {
     presentation: Presentation,
     /// The width of the screen.
     available: usize,
+    /// Whether a row with headers has been on the screen.
+    has_shown_headers: bool,
     /// The width of the widest row so far, with microseconds and without its constant cells.
     widest_row: usize,
     scan: Scan,
@@ -87,7 +89,7 @@ impl RecordList {
         anchor: Anchor,
         unit: Unit,
     ) -> RecordList {
-        let mut table = Table::new(&columns(unit));
+        let mut table = Table::new(&columns(unit, 0));
         table.sorted = sort.map(header_mark);
         RecordList {
             selection,
@@ -97,6 +99,7 @@ impl RecordList {
             unit,
             presentation: Presentation::default(),
             available: 0,
+            has_shown_headers: false,
             widest_row: 0,
             is_centring: false,
             index: Arc::default(),
@@ -150,6 +153,14 @@ impl RecordList {
             centre_cursor(&mut self.table, area);
         }
         self.table.scroll_to_cursor(area);
+        let has_headers = |row| {
+            let loaded = self.index.get(row).and_then(|id| self.rows.get(&id));
+            loaded.is_some_and(|(row, _)| !row.headers.is_empty())
+        };
+        if !self.has_shown_headers && self.table.visible(area).any(has_headers) {
+            self.has_shown_headers = true;
+            self.format_rows();
+        }
     }
 
     pub(super) fn selected_id(&self) -> Option<RecordId> {
@@ -278,7 +289,9 @@ impl RecordList {
         let is_trace = matches!(self.selection, RecordSelection::SameAs(_));
         let mut wanted = Presentation {
             constant: self.overview.constant.clone(),
+            width: self.available,
             hides_microseconds: false,
+            shows_headers: self.has_shown_headers,
             origin: self.overview.earliest.filter(|_| is_trace),
         };
         // A single record has only constants, and in a trace the direction carries the delay.
@@ -298,6 +311,15 @@ impl RecordList {
         for (&id, (row, cells)) in &mut self.rows {
             *cells = self.presentation.cells(id, row);
             self.table.measure(cells);
+        }
+        for column in [RecordColumn::Client as usize, RecordColumn::Topic as usize] {
+            let cells = self.rows.values().filter_map(|(_, cells)| cells.get(column));
+            // The choice is kept, so that scrolling does not change how a name looks.
+            if !self.table.cut_at_start.contains(&column)
+                && differ_at_end(cells.map(|cell| cell.text.as_str()))
+            {
+                self.table.cut_at_start.push(column);
+            }
         }
     }
 

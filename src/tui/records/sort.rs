@@ -34,7 +34,7 @@ pub(super) fn by_name(name: &str, unit: Unit) -> Result<Option<RecordSort>, Stri
         return Ok(None);
     }
     let title = name.strip_prefix('-').unwrap_or(name);
-    let all = columns(unit);
+    let all = columns(unit, 0);
     let mut named = all.iter().zip(RecordColumn::ALL);
     match named.find(|(it, _)| [it.title, it.short_title].contains(&title)) {
         Some((_, column)) => Ok(Some(RecordSort { column, is_descending: name.starts_with('-') })),

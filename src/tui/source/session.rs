@@ -12,7 +12,7 @@ use super::{
     paste::{decode_paste, flags_of, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
-    tables::model::Tone,
+    tables::{build::with_input, model::Tone},
     view::{View, ViewText},
 };
 use crate::analysis::model::escape_user_input;
@@ -368,7 +368,7 @@ impl Exchanges for SessionSource<'_> {
     fn occurring(&self, stop: &dyn Fn() -> bool) -> Option<ObservedValues> {
         let mut occurrences = ValueCounter::default();
         let mut examined = 0;
-        loop {
+        let mut values = loop {
             let index = self.session.index();
             examined = examined.max(index.n_discarded());
             let end = index.len().min(examined + QUERY_BATCH);
@@ -381,9 +381,13 @@ impl Exchanges for SessionSource<'_> {
                 return None;
             }
             if examined >= index.len() {
-                return Some(occurrences.finish(self.session, &index));
+                break occurrences.finish(self.session, &index);
             }
-        }
+        };
+        with_input(self.session, None, stop, &mut |_| {}, |input| {
+            values.add_fetches(input.session, input.index, input.keep);
+        });
+        (!stop()).then_some(values)
     }
 
     fn cells(

@@ -1,6 +1,7 @@
 //! The timeline above the findings: its cursor, its zoom and its keys.
 
 mod draw;
+pub(super) mod help;
 
 use ratatui::layout::{Position, Rect};
 

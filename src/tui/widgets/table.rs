@@ -13,7 +13,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
+use super::{
+    DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate_start,
+};
 use crate::output::render::{ColumnWidth, cut_to_width, fit_columns};
 use crate::tui::{Theme, keys::Action};
 
@@ -62,6 +64,8 @@ pub(crate) struct Table {
     n_skipped: usize,
     /// The column that the rows are sorted by, which is never hidden, and whether they descend.
     pub sorted: Option<(usize, bool)>,
+    /// The columns whose cells lose their start instead of their end.
+    pub cut_at_start: Vec<usize>,
 }
 
 /// A visible column.
@@ -81,6 +85,7 @@ impl Table {
             scroll: 0,
             n_skipped: 0,
             sorted: None,
+            cut_at_start: Vec::new(),
         }
     }
 
@@ -222,7 +227,11 @@ impl Table {
                 let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
                     return ("…".into(), Style::new());
                 };
-                (cell.text.as_str().into(), cell.tone.style(ui.theme))
+                let text = match self.cut_at_start.contains(&slot.idx) {
+                    true => truncate_start(&cell.text, slot.width),
+                    false => cell.text.as_str().into(),
+                };
+                (text, cell.tone.style(ui.theme))
             });
             if is_selected {
                 let line = Rect::new(body.x, body.y + y, body.width, 1);

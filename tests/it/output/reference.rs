@@ -26,7 +26,7 @@ fn layouts_match_the_reference() {
 }
 
 #[test]
-fn decoded_reference_bytes_differ_only_in_count_wording() {
+fn decoded_reference_bytes_differ_only_in_what_is_untrue_of_them() {
     for (page, api, version, direction) in PAGES {
         let hex = golden(&format!("{page}.hex"));
         let mut args = vec!["decode", "--only", "tree", direction];
@@ -34,8 +34,10 @@ fn decoded_reference_bytes_differ_only_in_count_wording() {
             args.extend(["--api", api, "--version", version]);
         }
         let tree = kafscope(&args, &hex).stdout;
-        let sampled = tree.replace("1 element follows", "one sample element follows");
-        assert_eq!(sampled, golden(&format!("{page}.tree")), "{page}");
+        let documented = golden(&format!("{page}.tree"))
+            .replace("one sample element follows", "1 element follows")
+            .replace(", patched after encoding", "");
+        assert_eq!(tree, documented, "{page}");
     }
 }
 

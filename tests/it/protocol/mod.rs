@@ -2,6 +2,7 @@
 
 mod apache;
 mod corrupt_messages;
+mod descriptions;
 mod diagnosis;
 mod diagnosis_cases;
 mod diagnosis_injection;

@@ -133,6 +133,23 @@ fn three_keys_compare_two_exchanges() {
 }
 
 #[test]
+fn a_comparison_starts_on_the_side_that_was_marked() {
+    let mut tui = cluster(120, 40);
+    // Exchange 6 failed, so it opens on its response.
+    tui.run("4").press("X").run("6").press("X").find("exchange 4: CreateTopicsRequest");
+    tui.find("ReplicationFactor");
+    tui.press("r").find("exchange 4: CreateTopicsResponse");
+    tui.press("q X").run("4").press("X").find("exchange 6: CreateTopicsResponse");
+}
+
+#[test]
+fn error_names_are_whole_before_times_have_microseconds() {
+    let mut tui = cluster(120, 40);
+    tui.run("6").find("TOPIC_ALREADY_EXISTS");
+    assert!(tui.line("13:07:52.084").contains("INVALID_REPLICATION_FACTOR"), "{}", tui.text());
+}
+
+#[test]
 fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     let mut tui = cluster(200, 50);
     tui.run("diff 18 20").find("12 differences");

@@ -1,5 +1,6 @@
 //! The terminal UI.
 
+mod bare_words;
 mod bookmarks;
 mod columns;
 mod completion;

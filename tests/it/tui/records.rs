@@ -450,3 +450,27 @@ fn routine_records_start_hidden_unless_there_are_no_others() {
     let tui = with_metadata_log(Traffic::new());
     assert_eq!(position(&tui), "▌records: record 1 of 2");
 }
+
+#[test]
+fn width_goes_to_values_and_to_what_tells_topics_apart() {
+    let mut traffic = Traffic::new();
+    let value = "v".repeat(300);
+    for (nth, topic) in ["status", "offsets"].iter().cycle().take(30).enumerate() {
+        let headers = [("trace", Some(value.as_bytes()))];
+        let headers = if nth == 29 { &headers[..] } else { &[] };
+        let batch = Batch::new(0, 0).record(0, Some(b"k"), Some(value.as_bytes()), headers);
+        let partition = json!({"Index": 0, "Records": hex(&batch.bytes())});
+        let name = format!("a-long-prefix-that-all-topics-of-the-cluster-share-{topic}");
+        let request =
+            json!({"Acks": 1, "TopicData": [{"Name": name, "PartitionData": [partition]}]});
+        traffic.exchange(1, "shop", ("Produce", 9), &request, &json!({}));
+    }
+    let mut tui = Session::on(source(&traffic), 140, 24);
+    tui.press("2");
+    let screen = tui.screen(140, 24);
+    let row = screen.lines().nth(5).unwrap();
+    assert!(row.contains("share-offsets") && row.contains(&value[..30]), "{screen}");
+    assert!(!screen.contains("headers"), "{screen}");
+    tui.press("G");
+    assert!(tui.screen(140, 24).lines().nth(3).unwrap().contains("headers"));
+}

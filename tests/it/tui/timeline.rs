@@ -136,3 +136,15 @@ fn open_connections_are_judged_like_those_of_a_file() {
         assert!(terminal.end().success());
     }
 }
+
+#[test]
+fn the_help_says_what_the_keys_and_symbols_mean_here() {
+    let capture = open(&stall(3, 2, 10, 8));
+    let mut tui = findings_tab(&capture);
+    tui.press("<tab> ?");
+    let help = rows(&tui).join("\n");
+    for text in ["keys of the timeline", "list the exchanges under the cursor", "L leader moved"] {
+        assert!(help.contains(text), "{help}");
+    }
+    assert!(!help.contains("difference") && !help.contains("pane"), "{help}");
+}

@@ -32,7 +32,7 @@ impl<S: Sink> Walker<'_, S> {
                 "size",
                 Role::FrameSize,
                 Section::Frame,
-                "number of bytes that follow, patched after encoding",
+                "number of bytes that follow",
                 cursor,
             )?;
             if i64::from(size) != cursor.left() as i64 {

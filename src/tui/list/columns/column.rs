@@ -46,7 +46,7 @@ default_columns! {
     Topics 7 10 28 2;
     Bytes 9 9 17 6;
     LatencyMs 8 9 11 1;
-    Errors 12 14 40 0;
+    Errors 12 42 42 0;
 }
 
 /// The least priority of a default column that is empty: it is hidden before the time and client id.

@@ -9,7 +9,8 @@ use crate::output::render::cut_to_width;
 
 const UNKNOWN: &str = "?";
 
-const TITLES: [&str; 6] = ["partition", "member", "committed", "log end", "lag", "trend"];
+const TITLES: [&str; 6] =
+    ["partition", "member", "committed", "log end", "lag at end", "lag at commits"];
 
 /// The indexes of the titles whose columns are right-aligned.
 const NUMBERS: std::ops::Range<usize> = 2..5;
@@ -83,7 +84,7 @@ fn member(owner: &Owner) -> (String, Tone) {
             DutyState::Rebalancing => (format!("{} (rejoining)", shown(name)), Tone::Normal),
             DutyState::Silent => (format!("{} (silent)", shown(name)), Tone::Warning),
             DutyState::Unassigned => ("(unassigned)".to_owned(), Tone::Warning),
-            DutyState::NoMembers => ("(no members)".to_owned(), Tone::Normal),
+            DutyState::NoMembers => ("(members left)".to_owned(), Tone::Normal),
         },
     }
 }

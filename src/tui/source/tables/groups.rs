@@ -60,7 +60,10 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let mentioned = traffic.into_iter();
     rows.extend(mentioned.map(|(id, it)| mentioned_row(Entity::Group, id, it, columns.len())));
     TableData {
-        title: counted(rows.len(), "group"),
+        title: match rows.len() {
+            0 => "0 groups".to_owned(),
+            n => format!("{} (lag at the end, members ever seen)", counted(n, "group")),
+        },
         columns,
         rows,
         note: timeline_caveat(index, input.keep),

@@ -40,7 +40,7 @@ pub(crate) fn clock(time: i64, step: i64) -> String {
     text
 }
 
-/// The largest value in `readings` in at most nine columns, such as `5.58 s` or `lag 410`.
+/// The largest value in `readings` in at most nine columns, such as `5.58 s` or `peak 410`.
 pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
     let samples = readings.iter().filter_map(|reading| reading.largest);
     let Some(sample) = samples.max_by_key(|sample| sample.value) else {
@@ -49,10 +49,10 @@ pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
     match (sample.request, sample.value) {
         (Some(_), nanos @ ..1_000_000_000_000) => latency_text(nanos),
         (Some(_), nanos) => format!("{} min", nanos / SECOND / 60),
-        (None, records @ ..100_000) => format!("lag {records}"),
-        (None, records @ ..10_000_000) => format!("lag {}k", records / 1_000),
-        (None, records @ ..10_000_000_000) => format!("lag {}M", records / 1_000_000),
-        (None, records) => format!("lag {}G", records / 1_000_000_000),
+        (None, records @ ..10_000) => format!("peak {records}"),
+        (None, records @ ..1_000_000) => format!("peak {}k", records / 1_000),
+        (None, records @ ..1_000_000_000) => format!("peak {}M", records / 1_000_000),
+        (None, records) => format!("peak {}G", records / 1_000_000_000),
     }
 }
 

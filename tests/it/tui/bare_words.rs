@@ -1,0 +1,76 @@
+//! A bare word at a filter prompt stands for every kind of name that it is in the capture.
+
+use serde_json::json;
+
+use crate::support::{
+    capture_builder::Traffic,
+    random::Random,
+    tui_shop::{fetch, orders, produce, shop},
+    tui_tree::Tui,
+};
+
+fn commit(traffic: &mut Traffic, connection: u8, client: &str, group: &str) {
+    let partition = json!({"PartitionIndex": 2, "CommittedOffset": 1});
+    let topics = json!([{"Name": "orders", "Partitions": [partition]}]);
+    let request = json!({"GroupId": group, "Topics": topics});
+    let response = json!({"Topics": [{"Name": "orders", "Partitions": [{"PartitionIndex": 2}]}]});
+    traffic.exchange(connection, client, ("OffsetCommit", 8), &request, &response);
+}
+
+/// The numbers in the first column of the list on `tab`, once it is filtered by `word`.
+fn listed(traffic: &Traffic, tab: &str, word: &str) -> Vec<usize> {
+    let mut tui = Tui::open(traffic, 200, 80);
+    tui.press(tab).session.enter("f", word);
+    let text = tui.text();
+    assert!(text.contains(", filter "), "{text}");
+    let rows = text.lines().skip(4);
+    rows.map_while(|row| row.split_whitespace().next()?.parse().ok()).collect()
+}
+
+#[test]
+fn a_name_selects_its_topic_client_and_group_with_its_fetches() {
+    const NAMES: [&str; 4] = ["orders", "billing", "a b", "42"];
+    let mut random = Random(5);
+    for _ in 0..6 {
+        let (mut traffic, batch) = (Traffic::new(), orders(0, 0..1).bytes());
+        produce(&mut traffic, 9, &batch, 0, 0);
+        // The names of each exchange, and whether it has a record.
+        let mut exchanges = vec![(vec!["orders"], true)];
+        for (connection, client) in (2..).zip(NAMES) {
+            let group = NAMES[random.below(NAMES.len())];
+            commit(&mut traffic, connection, client, group);
+            fetch(&mut traffic, connection, client, &batch);
+            exchanges
+                .extend([false, true].map(|is_fetch| (vec!["orders", client, group], is_fetch)));
+        }
+        for word in NAMES {
+            let named = (1..).zip(&exchanges).filter(|(_, (names, _))| names.contains(&word));
+            let all: Vec<usize> = named.clone().map(|(n, _)| n).collect();
+            assert_eq!(listed(&traffic, "1", word), all, "{word} in {exchanges:?}");
+            let with_records = named.filter(|(_, (_, has_record))| *has_record);
+            let with_records: Vec<usize> = with_records.map(|(n, _)| n).collect();
+            assert_eq!(listed(&traffic, "2", word), with_records, "{word} in {exchanges:?}");
+        }
+    }
+}
+
+#[test]
+fn groups_that_share_a_client_id_keep_their_own_fetches() {
+    let (mut traffic, batch) = (Traffic::new(), orders(0, 0..1).bytes());
+    for (connection, group) in [(1, "first"), (2, "second")] {
+        commit(&mut traffic, connection, "rdkafka", group);
+        fetch(&mut traffic, connection, "rdkafka", &batch);
+    }
+    assert_eq!(listed(&traffic, "1", "first"), [1, 2]);
+    assert_eq!(listed(&traffic, "2", "second"), [4]);
+    assert_eq!(listed(&traffic, "1", r#"group == "first""#), [1]);
+}
+
+#[test]
+fn apis_errors_and_keys_are_names_too() {
+    let traffic = shop();
+    assert_eq!(listed(&traffic, "1", "fetch"), [3, 4]);
+    assert_eq!(listed(&traffic, "1", "not-leader-or-follower"), [5]);
+    assert_eq!(listed(&traffic, "2", "NOT_LEADER_OR_FOLLOWER"), [5, 5]);
+    assert_eq!(listed(&traffic, "2", "order-17"), [2, 3, 4]);
+}
