@@ -100,6 +100,14 @@ impl Theme {
         self.colour(246, 242, Color::DarkGray)
     }
 
+    /// Fields and bytes that were decoded after a fault, and so are probably misread.
+    pub(super) fn unreliable(self) -> Style {
+        match self {
+            Theme::Plain => Style::new().add_modifier(Modifier::DIM),
+            _ => self.colour(242, 247, Color::DarkGray),
+        }
+    }
+
     /// Separators and scrollbar tracks.
     pub(super) fn faint(self) -> Style {
         self.colour(239, 250, Color::DarkGray)

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Code, Node, Problem, Role, Severity, Shape, Value};
 use crate::protocol::explain::ErrorCode;
+use crate::protocol::wire::Span;
 
 /// A distinct error code in a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,9 +42,9 @@ pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
 /// The region misdecoded because of the diagnosed encoding mistake, where error codes are
 /// unreliable: the rest of the message, or of the bytes field that contains the mistake. A wrong
 /// frame size alone does not affect any field.
-struct MisreadRegion {
-    /// The offset of the mistake.
-    at: usize,
+#[derive(Debug)]
+pub(crate) struct MisreadRegion {
+    mistake: Span,
     covers_message: bool,
     /// Indexes of the affected bytes fields.
     contents: BTreeSet<usize>,
@@ -51,11 +52,11 @@ struct MisreadRegion {
 
 impl MisreadRegion {
     /// Returns `None` if the tree has no diagnosis.
-    fn of(tree: &Tree) -> Option<MisreadRegion> {
+    pub(crate) fn of(tree: &Tree) -> Option<MisreadRegion> {
         let mut problems = tree.problems().iter();
         let mistake = problems.find(|found| found.problem.code == Code::Diagnosis)?;
         let mut misread = MisreadRegion {
-            at: mistake.problem.span.at,
+            mistake: mistake.problem.span,
             covers_message: false,
             contents: BTreeSet::new(),
         };
@@ -71,9 +72,12 @@ impl MisreadRegion {
         Some(misread)
     }
 
-    fn covers(&self, tree: &Tree, node: NodeId) -> bool {
+    pub(crate) fn covers(&self, tree: &Tree, node: NodeId) -> bool {
         let is_in_one = || ancestors(tree, node).any(|id| self.contents.contains(&id.idx()));
-        self.at <= tree.span(node).at && (self.covers_message || is_in_one())
+        // Decompressed data has the position of the field that it came from.
+        let mut spans = ancestors(tree, node).map(|id| tree.span(id));
+        let span = spans.find(|span| span.buffer == self.mistake.buffer);
+        span.is_some_and(|span| self.mistake.at <= span.at) && (self.covers_message || is_in_one())
     }
 }
 

@@ -16,6 +16,7 @@ mod record;
 mod time;
 
 pub(crate) use detail_label::DetailLabel;
+pub(crate) use error_notes::MisreadRegion;
 pub use error_notes::{ErrorNote, error_notes};
 pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
 pub(crate) use escape::{is_hidden, is_plain};

@@ -19,12 +19,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
     if !screen.covers_panes() {
         draw_panes(app, screen, &areas, buffer);
     }
-    if status_bar::overflows_into_hints(app, areas.status) {
-        status_bar::draw(app, areas.status.union(areas.hints), buffer);
-    } else {
-        status_bar::draw(app, areas.status, buffer);
-        status_bar::draw_hints(app, areas.hints, buffer);
-    }
+    status_bar::draw(app, &areas, buffer);
     match (screen, app.pagers.top()) {
         (Screen::Pager, Some(pager)) => draw_pager(ui, pager, app.status.len, area, buffer),
         (Screen::Table, _) => {
@@ -69,7 +64,7 @@ fn draw_panes(app: &App, screen: Screen, areas: &Areas, buffer: &mut Buffer) {
         }
     }
     let label = match screen {
-        Screen::Pastes => Some("pasted"),
+        Screen::Pastes => Some(app.pastes.label()),
         _ => app.list.has_batches().then_some("batch"),
     };
     let has_selection = app.wanted_message().is_some();

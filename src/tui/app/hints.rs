@@ -353,7 +353,7 @@ fn within_message(app: &App) -> Vec<Hint> {
 }
 
 /// The key that repairs the open message, if it can be repaired here.
-pub(super) fn repair_hint(app: &App) -> Option<Hint> {
+fn repair_hint(app: &App) -> Option<Hint> {
     let can_change = app.screen() != Screen::Linked && !app.panes.is_editing();
     (can_change && app.panes.message()?.tree.has_repair()).then_some((&[Action::Repair], "repair"))
 }

@@ -312,10 +312,7 @@ impl App {
                 return Some(self.step_edits(OpenMessage::redo, "nothing to redo"));
             }
             (Action::Repair, _) => return Some(self.repair()),
-            (Action::Meanings, _) => {
-                let areas = self.areas();
-                self.panes.toggle_descriptions(&areas);
-            }
+            (Action::Meanings, _) => self.panes.tree_options.describes_below ^= true,
             (Action::Secrets, _) => {
                 let notice = self.panes.toggle_secrets();
                 self.notify(notice);

@@ -8,6 +8,7 @@ mod batches;
 mod detour;
 mod draw;
 mod evidence;
+mod field_status;
 mod header;
 mod hints;
 mod keyboard;
@@ -38,7 +39,7 @@ use super::{
     keys::Keymap,
     layout::{Areas, LayoutContent, ListShare, ScreenLayout},
     list::{ExchangeList, JumpList},
-    message::{MessageId, MessagePanes, note_lines, notes_view},
+    message::{MessageId, MessagePanes, cause_lines, has_notes, note_lines, notes_view},
     overlay::Overlay,
     pager::PagerStack,
     pastes::Pastes,
@@ -310,10 +311,14 @@ impl App {
     /// The tree of the open message, if it has notes.
     fn noted_tree(&self) -> Option<&Tree> {
         let tree = self.panes.message()?.tree.as_ref();
-        (!tree.notes().is_empty()).then_some(tree)
+        has_notes(tree).then_some(tree)
     }
 
     fn areas(&self) -> Areas {
+        let (width, height) = self.layout.size;
+        let tree = self.noted_tree();
+        let notes = tree.iter().flat_map(|tree| note_lines(tree, width));
+        let is_standalone = matches!(self.screen_under_pager(), Screen::Pastes | Screen::Layout);
         self.layout.areas(LayoutContent {
             list_len: match self.screen_under_pager() {
                 Screen::Linked => self.tables.top().map_or(0, |table| table.len()),
@@ -328,16 +333,14 @@ impl App {
                     ListShare::All
                 }
                 Some(Subject::Segments(_)) => ListShare::Large,
+                _ if self.shows_single_paste() => ListShare::Nothing,
                 _ => ListShare::Normal,
             },
-            note_rows: self.noted_tree().map_or(0, |tree| {
-                let (width, height) = self.layout.size;
-                let lines = note_lines(tree, width).take(usize::from(height));
-                u16::try_from(lines.count()).unwrap_or(height)
-            }),
-            has_long_status: status_bar::is_long(self),
+            cause_rows: tree.map_or(0, |tree| cause_lines(tree, width).len()),
+            note_rows: notes.take(height.into()).count(),
+            tree_rows: is_standalone.then(|| self.panes.tree_rows()),
             grid_width: self.panes.grid_width(),
-            grid_rows: self.panes.grid_rows(self.is_paired()),
+            grid_rows: self.panes.grid_rows().filter(|_| is_standalone),
             is_paired: self.is_paired(),
             active_side: self.panes.active_side(),
         })

@@ -191,7 +191,9 @@ impl App {
             Pane::Exchanges => (first_pane, !is_on_first_side),
             focus if focus == first_pane => (last_pane, false),
             _ if self.is_paired() && is_on_first_side => (first_pane, true),
-            _ if self.screen() == Screen::Layout => (first_pane, false),
+            _ if self.screen() == Screen::Layout || self.shows_single_paste() => {
+                (first_pane, false)
+            }
             _ => (Pane::Exchanges, false),
         };
         if switches && self.is_paired() {
@@ -233,7 +235,7 @@ impl App {
         }
         if self.resume_records() {
             self.layout.focus = Pane::Exchanges;
-        } else if self.layout.focus == Pane::Exchanges
+        } else if (self.layout.focus == Pane::Exchanges || self.shows_single_paste())
             && let Some(effect) = self.resume_tables()
         {
             return effect;
@@ -246,7 +248,7 @@ impl App {
                 }
             } else if self.has_capture() {
                 self.pastes.hide(&mut self.panes);
-            } else if self.layout.focus == Pane::Exchanges {
+            } else if self.layout.focus == Pane::Exchanges || self.shows_single_paste() {
                 self.notify("there is no capture to go back to; q quits");
             }
             self.layout.focus = Pane::Exchanges;

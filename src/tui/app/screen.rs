@@ -36,6 +36,11 @@ impl App {
         if self.pagers.is_open() { Screen::Pager } else { self.screen_under_pager() }
     }
 
+    /// Whether the panes show the only pasted message, which needs no list.
+    pub(super) fn shows_single_paste(&self) -> bool {
+        self.screen_under_pager() == Screen::Pastes && self.pastes.len() == 1
+    }
+
     /// The screen that closing every text view would show.
     pub(super) fn screen_under_pager(&self) -> Screen {
         if let Some(subject) = self.subject() {

@@ -27,6 +27,9 @@ impl App {
         if self.layout.focus != Pane::Grid || self.panes.is_editing() {
             self.panes.clear_range();
         }
+        if self.shows_single_paste() {
+            self.layout.leave_list_for(Pane::Tree);
+        }
         self.pastes.observe(self.panes.message());
         self.tables.set_filter(&self.list.query().filter);
         self.link_table();
@@ -106,9 +109,12 @@ impl App {
                 self.end_detour();
                 self.stack.has_conversation = false;
                 let first = self.pastes.append(messages);
-                self.panes.jump_to_problem_on_open();
                 self.layout.focus = Pane::Tree;
-                return self.open_pasted(first);
+                let effect = self.open_pasted(first);
+                if let Some(message) = self.panes.message_mut() {
+                    message.select_blamed_or_root();
+                }
+                return effect;
             }
             Msg::Sought(target, Ok(id)) if target.is_problem() => self.jump_to_problem(id),
             Msg::Sought(Target::Packet(_), Ok(id)) => self.jump_to_side(id),

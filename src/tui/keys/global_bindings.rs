@@ -237,7 +237,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 "toggle request/response, or next pasted message",
             ),
             bind(&[Char('|')], Everywhere, BothSides, "show request and response side by side"),
-            bind(&[Char('m')], Everywhere, Meanings, "show or hide field descriptions"),
+            bind(&[Char('m')], Everywhere, Meanings, "put descriptions under the rows"),
             bind(
                 &[Char('i')],
                 Everywhere,

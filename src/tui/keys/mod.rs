@@ -46,7 +46,7 @@ pub(crate) enum Action {
     NextProblem,
     PreviousProblem,
     Notes,
-    /// Toggles the field descriptions in the tree.
+    /// Moves the descriptions in the tree below their rows, or back.
     Meanings,
     Filter,
     ClearFilter,

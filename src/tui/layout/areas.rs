@@ -27,6 +27,8 @@ pub(crate) struct Areas {
     pub notes: Rect,
     pub status: Rect,
     pub hints: Rect,
+    /// The rows that a short paste leaves blank, below its grid.
+    pub(super) spare_rows: u16,
     /// The side shown in `tree`.
     active_side: Side,
 }
@@ -70,8 +72,8 @@ const MIN_LIST_HEIGHT: u16 = LIST_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 
-/// From this height, the status area always has two lines.
-const TALL_SCREEN_HEIGHT: u16 = 28;
+/// Below a tree that leaves it the room, the grid is this tall, for the selected field beside it.
+const GRID_HEIGHT_FOR_FIELD: u16 = 8;
 
 /// Minimum height in which both tree and grid are shown below a large list.
 const MIN_HEIGHT_BELOW_LARGE_LIST: u16 = 14;
@@ -81,6 +83,9 @@ const MIN_TREE_HEIGHT_WITH_INSPECTOR: u16 = 6;
 
 /// Width of the inspector, which shows both byte orders.
 const INSPECTOR_WIDTH: u16 = 56;
+
+/// Beside the grid, it may be as narrow as a UUID and its label.
+const MIN_INSPECTOR_WIDTH: u16 = 42;
 
 /// Height of the inspector: a title and one row per type.
 const INSPECTOR_HEIGHT: u16 = 17;
@@ -100,11 +105,10 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     // A screen this small shows only the focused pane.
     let tiny = area.height < 12 || area.width < 40;
     let bars = if area.height < 6 { 0 } else { 1 };
-    let is_long = content.has_long_status || area.height >= TALL_SCREEN_HEIGHT;
-    let status = if is_long && area.height >= 20 { 2 } else { bars };
+    let status = if area.height >= 20 { 2 } else { bars };
     let notes = match layout.zoomed || tiny {
         true => 0,
-        false => content.note_rows.min(area.height / 4 + 1),
+        false => notes_height(content, area.height - status - bars),
     };
     let [main, notes, status, hints] = Layout::vertical([
         Constraint::Fill(1),
@@ -133,10 +137,12 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     // If only two panes fit, keep the tree: it explains both the exchange and the byte.
     let (has_list, has_grid) = match layout.enlarged() {
         _ if has_all => (true, true),
+        _ if content.list_share == ListShare::Nothing => (false, true),
         Pane::Exchanges => (true, false),
         Pane::Tree | Pane::Grid => (false, true),
     };
     let rows = match (has_list, has_grid) {
+        _ if content.list_share == ListShare::Nothing => 0,
         _ if content.list_share == ListShare::Heading => 1,
         (false, _) => 0,
         (_, true) => exchanges_rows(layout, content, main, min),
@@ -163,6 +169,18 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     areas
 }
 
+/// The height of the notes within `height` rows. They get a quarter, or what the diagnosis needs.
+fn notes_height(content: LayoutContent, height: u16) -> u16 {
+    // One more line says that there are further notes.
+    let essential = content.cause_rows + content.note_rows.min(1);
+    let rows = (content.cause_rows + content.note_rows).min(usize::from(height / 4 + 2));
+    saturate(rows.max(essential)).min(height.saturating_sub(MIN_TREE_HEIGHT + MIN_GRID_HEIGHT))
+}
+
+fn saturate(rows: usize) -> u16 {
+    u16::try_from(rows).unwrap_or(u16::MAX)
+}
+
 /// The automatic heights of the list and the grid; the tree gets the rest. They do not depend on
 /// the message, so the list keeps its height as its cursor moves.
 fn shares(layout: &ScreenLayout, list_share: ListShare) -> (u16, u16) {
@@ -172,10 +190,7 @@ fn shares(layout: &ScreenLayout, list_share: ListShare) -> (u16, u16) {
         (Pane::Tree, _) => (14, 24),
         (Pane::Grid, _) => (14, 41),
     };
-    let rows = |percent: u32| {
-        let rows = u32::from(layout.screen().height) * percent / 100;
-        u16::try_from(rows).unwrap_or(u16::MAX)
-    };
+    let rows = |percent| saturate(usize::from(layout.screen().height) * percent / 100);
     (rows(list), rows(grid))
 }
 
@@ -211,7 +226,7 @@ fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, res
     let needed = match content.list_len {
         // An empty list shows an explanation.
         0 => MIN_LIST_HEIGHT,
-        len => u16::try_from(len + LIST_HEADER_ROWS).unwrap_or(u16::MAX),
+        len => saturate(len + LIST_HEADER_ROWS),
     };
     let rows = match layout.splits.exchanges {
         Some(rows) => rows.max(MIN_LIST_HEIGHT),
@@ -236,25 +251,44 @@ fn divide_message(
             .areas(message);
         (trees, grid)
     } else {
-        // A short message leaves the spare rows of its grid to the tree.
-        let needed = content.grid_rows.and_then(|rows| rows.checked_add(GRID_HEADER_ROWS));
-        let needed = needed.and_then(|rows| u16::try_from(rows).ok());
-        let (_, share) = shares(layout, content.list_share);
-        let mut default = share.min(needed.unwrap_or(u16::MAX));
-        // Make the grid as tall as the inspector beside it.
-        if layout.show_inspector && !content.is_paired && inspector_fits_beside(content, message) {
-            let max = message.height.saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
-            default = default.max(INSPECTOR_HEIGHT.min(max));
-        }
-        let rows = layout.splits.grid_rows.unwrap_or(default);
-        let rows =
-            clamp_max_first(MIN_GRID_HEIGHT, rows, message.height.saturating_sub(MIN_TREE_HEIGHT));
-        let [trees, grid] =
-            Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(message);
+        let (tree_rows, grid_rows) = stacked_heights(layout, content, message);
+        let [trees, grid, _] = Layout::vertical([
+            Constraint::Length(tree_rows),
+            Constraint::Length(grid_rows),
+            Constraint::Fill(1),
+        ])
+        .areas(message);
+        areas.notes.y = grid.bottom();
+        areas.spare_rows = message.bottom() - grid.bottom();
+        areas.notes.height += areas.spare_rows;
         (trees, grid)
     };
     areas.grid = grid;
     trees
+}
+
+/// The heights of a tree and of the grid below it. A short paste needs less than all of `message`.
+fn stacked_heights(layout: &ScreenLayout, content: LayoutContent, message: Rect) -> (u16, u16) {
+    let needed = |rows: Option<usize>, header_rows: usize| {
+        rows.map_or(u16::MAX, |rows| saturate(rows.saturating_add(header_rows)))
+    };
+    let needed_by_tree = needed(content.tree_rows, TREE_HEADER_ROWS).max(MIN_TREE_HEIGHT);
+    let needed_by_grid = needed(content.grid_rows, GRID_HEADER_ROWS);
+    let (_, share) = shares(layout, content.list_share);
+    let mut grid = share.min(needed_by_grid);
+    // Make the grid as tall as the inspector beside it.
+    if layout.show_inspector && !content.is_paired && inspector_fits_beside(content, message) {
+        let max = message.height.saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
+        grid = grid.max(INSPECTOR_HEIGHT.min(max));
+    }
+    let max = message.height.saturating_sub(MIN_TREE_HEIGHT);
+    let grid = clamp_max_first(MIN_GRID_HEIGHT, layout.splits.grid_rows.unwrap_or(grid), max);
+    let tree = message.height - grid;
+    if tree <= needed_by_tree || layout.splits.grid_rows.is_some() {
+        return (tree, grid);
+    }
+    let wanted_by_grid = grid.max(needed_by_grid).max(GRID_HEIGHT_FOR_FIELD);
+    (needed_by_tree, wanted_by_grid.min(message.height - needed_by_tree))
 }
 
 /// Splits the tree area and the grid between request and response if both are shown.
@@ -303,13 +337,10 @@ fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Ar
         [areas.other, areas.inspector] = split_bottom(column, rows);
         areas.other_grid = Rect::default();
     } else if inspector_fits_beside(content, grid) {
-        [areas.grid, areas.inspector, _] = Layout::horizontal([
-            Constraint::Length(needed),
-            Constraint::Length(INSPECTOR_WIDTH),
-            Constraint::Fill(1),
-        ])
-        .spacing(1)
-        .areas(grid);
+        [areas.grid, areas.inspector] =
+            Layout::horizontal([Constraint::Length(needed), Constraint::Fill(1)])
+                .spacing(1)
+                .areas(grid);
     } else if grid.height >= INSPECTOR_HEIGHT + 8 {
         [areas.grid, areas.inspector] = split_bottom(grid, INSPECTOR_HEIGHT);
     } else if grid.y > main.y && layout.focus != Pane::Grid && main.width < INSPECTOR_OVERLAP_WIDTH
@@ -333,7 +364,7 @@ fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Ar
 
 /// Whether the inspector fits beside the grid within `area`.
 fn inspector_fits_beside(content: LayoutContent, area: Rect) -> bool {
-    area.width > content.grid_width + INSPECTOR_WIDTH + 1
+    area.width > content.grid_width + MIN_INSPECTOR_WIDTH
 }
 
 /// Splits `rows` rows off the bottom of `pane`.
@@ -387,8 +418,9 @@ mod tests {
         let areas = layout.areas(LayoutContent {
             list_len: 1_000,
             list_share: ListShare::Normal,
+            cause_rows: 0,
             note_rows: 0,
-            has_long_status: false,
+            tree_rows: None,
             grid_width: 76,
             grid_rows: None,
             is_paired: layout.allows_pair(),

@@ -18,8 +18,8 @@ pub(super) const GRID_HEADER_ROWS: usize = 2;
 /// Minimum screen width for showing request and response side by side.
 pub(super) const MIN_PAIR_WIDTH: u16 = 160;
 
-/// The width in which a tree has all its columns, even that of a Fetch response with records.
-pub(super) const FULL_TREE_WIDTH: u16 = 160;
+/// The width that a tree keeps before a grid or another tree is put beside it.
+const FULL_TREE_WIDTH: u16 = 160;
 
 /// Cells by which one key press moves a divider.
 const DIVIDER_STEP: i32 = 2;
@@ -59,13 +59,14 @@ pub(super) struct LayoutContent {
     /// Number of exchanges or pasted messages in the list.
     pub list_len: usize,
     pub list_share: ListShare,
-    /// Number of lines in the notes of the open message.
-    pub note_rows: u16,
-    /// Whether the status area has more to show than the selected field.
-    pub has_long_status: bool,
+    /// Number of lines in the diagnosis of the open message, and in its other notes.
+    pub cause_rows: usize,
+    pub note_rows: usize,
     /// Width of a full grid for the open message.
     pub grid_width: u16,
-    /// Number of rows that the longest grid needs, if known.
+    /// The rows that the tree and the grid of a paste or a layout need. In a capture they are `None`,
+    /// so that the panes keep their heights from one exchange to the next.
+    pub tree_rows: Option<usize>,
     pub grid_rows: Option<usize>,
     /// Whether request and response are both shown.
     pub is_paired: bool,
@@ -76,6 +77,8 @@ pub(super) struct LayoutContent {
 /// How much of the screen the part above the message gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ListShare {
+    /// No row: a single message needs no list.
+    Nothing,
     /// One row, which cannot have the focus.
     Heading,
     /// Nearly half while it has the focus.
@@ -239,7 +242,9 @@ impl ScreenLayout {
         let splits = &mut self.splits;
         match divider {
             Divider::BelowList => splits.exchanges = resized(areas.exchanges.height, by),
-            Divider::AboveGrid => splits.grid_rows = resized(areas.grid.height, -by),
+            Divider::AboveGrid => {
+                splits.grid_rows = resized(areas.grid.height + areas.spare_rows, -by);
+            }
             Divider::LeftOfGrid => splits.grid_columns = resized(areas.grid.width, -by),
             Divider::BetweenTrees => splits.request_columns = resized(areas.pair().0.width, by),
         }

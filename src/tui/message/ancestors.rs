@@ -1,26 +1,25 @@
-//! Names the nodes that enclose a row in one line: `orders-0 › batch 3-4, zstd › record 1`.
+//! Names the nodes that enclose the selection in one line: `orders-0 › batch 3-4, zstd › record 1`.
 
 use super::{open_message::OpenMessage, summary::Summariser};
 use crate::message::tree::NodeId;
 use crate::protocol::event::{Role, Shape};
 
-const SEPARATOR: &str = " › ";
+pub(super) const SEPARATOR: &str = " › ";
 
-/// The path down to and including node `id`, without the steps that the next one implies.
+/// The ancestors of node `id` below the body, without those that the next step implies.
 pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
     let tree = message.tree.as_ref();
     let summariser = Summariser { tree, leaves: &message.leaves };
     let mut labels = Vec::new();
     let mut is_list = false;
-    let path = std::iter::once(id).chain(tree.ancestors(id));
-    for step in path.take_while(|&step| !message.is_whole(step)) {
+    for step in tree.ancestors(id).take_while(|&step| !message.is_whole(step)) {
         let Some(node) = tree.node(step) else {
             continue;
         };
         // An element stands for its list, and a field for what only wraps it.
         let is_wrapper = node.role == Role::Compressed
             || matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. });
-        let is_implied = is_list || is_wrapper && step != id;
+        let is_implied = is_list || is_wrapper && !labels.is_empty();
         is_list = node.index.is_some();
         let subject = node.index.and_then(|_| summariser.subject(step));
         labels.push(match (node.role, node.index, subject) {

@@ -8,7 +8,7 @@ use ratatui::{
 
 use super::{
     open_message::OpenMessage,
-    value_cell::{ValueCell, whole_characters},
+    value_cell::{EQUALS, ValueCell, whole_characters},
 };
 use crate::analysis::model::{Truncation, escape, full_meaning, hex, is_quoted, node_text};
 use crate::message::tree::NodeId;
@@ -35,8 +35,7 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
     text_at(buffer, area, x, 0, &ty, ui.theme.dim());
 
-    let value = content(message, id, width * height)
-        .unwrap_or_else(|| ValueCell::new(message, id, text.value.as_deref()).text(usize::MAX));
+    let value = whole_value(message, width * height);
     let meaning = full_meaning(tree, id, message.wording()).unwrap_or_default();
     let [mut value, mut meaning] = [value, meaning].map(|text| match text.is_empty() {
         true => Vec::new(),
@@ -47,7 +46,7 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let n_lines = height.saturating_sub(meaning.len()).max(height.div_ceil(2));
     shorten(&mut value, n_lines, width, &more);
     shorten(&mut meaning, height - value.len(), width, &more);
-    let style = match message.leaves.is_error(id) {
+    let style = match message.leaves.is_error(id) || message.is_blamed(id) {
         true => ui.theme.error(),
         false => Style::new(),
     };
@@ -56,6 +55,17 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     for (y, (line, style)) in (1..).zip(value.chain(meaning)) {
         text_at(buffer, area, 0, y, line, style);
     }
+}
+
+/// The value of the selected field, uncut for at least `n_cells` cells.
+pub(crate) fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
+    let id = message.selected();
+    content(message, id, n_cells).unwrap_or_else(|| {
+        let text = node_text(&message.tree, id, message.wording(), Truncation::Short);
+        let printed = text.and_then(|text| text.value);
+        let value = ValueCell::new(message, id, printed.as_deref()).text(usize::MAX);
+        value.strip_prefix(EQUALS).unwrap_or(&value).to_owned()
+    })
 }
 
 /// The text or bytes in node `id`, if it has any, of which at least `n_cells` cells are returned.

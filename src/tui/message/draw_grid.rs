@@ -259,10 +259,9 @@ impl Grid<'_> {
         let Grid { ui, message, body, .. } = *self;
         let selected = message.selection();
         let in_buffer = message.buffer();
-        // A whole message is selected on opening, and would fill the grid.
-        let is_chosen = ui.focus != Pane::Exchanges || !message.is_whole(message.selected());
-        let is_selected = is_chosen && selected.contains(in_buffer, at);
-        let mut style = byte_style(ui.theme, owner);
+        let is_selected =
+            message.highlighted_span().is_some_and(|span| span.contains(in_buffer, at));
+        let mut style = byte_style(ui.theme, message, at, owner);
         if message.highlights.has_byte(in_buffer, at) {
             style = style.patch(ui.theme.matching_row());
         }

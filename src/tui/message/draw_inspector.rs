@@ -6,6 +6,7 @@ use ratatui::{
     style::{Modifier, Style},
     widgets::{Clear, Widget},
 };
+use unicode_width::UnicodeWidthStr;
 
 use super::{inspector::inspect, open_message::OpenMessage};
 use crate::output::render::cut_to_width;
@@ -13,6 +14,14 @@ use crate::tui::widgets::{DrawContext, text_at};
 
 /// Number of bytes inspected, which is enough for any type.
 const MAX_BYTES: usize = 64;
+
+/// The columns at which the value starts, and the value in the other byte order.
+const VALUE_X: usize = 11;
+const MIN_SWAPPED_X: usize = 23;
+const MAX_SWAPPED_X: usize = 33;
+
+/// The width of the lowest int64.
+const SWAPPED_WIDTH: usize = 20;
 
 pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffer: &mut Buffer) {
     let area = area.intersection(buffer.area);
@@ -24,7 +33,9 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let row = Rect { height: 1, ..area };
     buffer.set_style(row, ui.theme.title(false));
     text_at(buffer, area, 0, 0, &title, ui.theme.title(false));
-    text_at(buffer, area, 33, 0, "swapped", ui.theme.title(false));
+    let width = usize::from(area.width);
+    let swapped_x = width.saturating_sub(SWAPPED_WIDTH).clamp(MIN_SWAPPED_X, MAX_SWAPPED_X);
+    text_at(buffer, area, swapped_x as u16, 0, "swapped", ui.theme.title(false));
     let from = message.byte;
     let bytes = message.bytes();
     let end = bytes.len().min(from.saturating_add(MAX_BYTES));
@@ -39,13 +50,13 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     for (y, entry) in (1..area.height).zip(inspect(shown)) {
         text_at(buffer, area, 0, y, "│", ui.theme.faint());
         text_at(buffer, area, 1, y, entry.name, ui.theme.dim());
-        let available = usize::from(area.width.saturating_sub(11));
-        let width = match entry.swapped.is_empty() {
-            true => available,
-            false => 21,
-        };
+        // A long value uses the blank space after its name and that of the other byte order.
+        let x = width.saturating_sub(entry.value.width()).clamp(entry.name.len() + 2, VALUE_X);
+        let value = cut_to_width(&entry.value, width.saturating_sub(x));
         let bold = Style::new().add_modifier(Modifier::BOLD);
-        text_at(buffer, area, 11, y, &cut_to_width(&entry.value, width), bold);
-        text_at(buffer, area, 33, y, &entry.swapped, Style::new());
+        let end = text_at(buffer, area, x as u16, y, &value, bold);
+        let x = swapped_x.max(usize::from(end) + 1);
+        let swapped = cut_to_width(&entry.swapped, width.saturating_sub(x));
+        text_at(buffer, area, x as u16, y, &swapped, Style::new());
     }
 }

@@ -15,12 +15,15 @@ use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
 const HSCROLL_STEP: usize = 8;
 
 impl MessagePanes {
-    /// The number of rows that the longest visible grid needs; `None` if no message is open.
-    pub(crate) fn grid_rows(&self, is_paired: bool) -> Option<usize> {
-        let other = self.other.as_ref().filter(|_| is_paired);
-        let other = other.and_then(|(_, message)| message.as_ref());
-        let messages = self.message().into_iter().chain(other);
-        messages.map(draw_grid::max_rows).max()
+    /// The number of rows that the active grid needs; `None` if no message is open.
+    pub(crate) fn grid_rows(&self) -> Option<usize> {
+        self.message().map(draw_grid::max_rows)
+    }
+
+    /// The rows that the active tree needs to be whole, however it is folded.
+    pub(crate) fn tree_rows(&self) -> usize {
+        let lines_per_row = 1 + usize::from(self.tree_options.describes_below);
+        self.message().map_or(0, |message| lines_per_row * message.max_rows)
     }
 
     /// The width of a full grid for the active message.
@@ -52,15 +55,6 @@ impl MessagePanes {
         max > 0
     }
 
-    /// Hides the descriptions if the active tree shows them, and otherwise makes room for them.
-    pub(crate) fn toggle_descriptions(&mut self, areas: &Areas) {
-        let options = &self.tree_options;
-        let shows = |message| draw_tree::has_descriptions(options, message, areas.tree);
-        let are_shown =
-            options.show_descriptions == Some(true) || self.message().is_some_and(shows);
-        self.tree_options.show_descriptions = Some(!are_shown);
-    }
-
     /// Scrolls every pane so that its cursor is visible.
     pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
         let options = &self.tree_options;
@@ -81,7 +75,7 @@ impl MessagePanes {
         &self,
         ui: DrawContext<'_>,
         side: Side,
-        label: Option<&'static str>,
+        label: Option<&str>,
         has_selection: bool,
         areas: &Areas,
         buffer: &mut Buffer,

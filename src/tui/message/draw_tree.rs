@@ -1,15 +1,19 @@
 //! Draws the object tree.
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Modifier};
+use unicode_width::UnicodeWidthStr;
 
 use super::{
-    ancestors::ancestors_line, open_message::OpenMessage, scroll_marks::ScrollMarks,
-    tree_lines::TreeLines, tree_options::TreeOptions, tree_window::TreeWindow,
+    ancestors::{SEPARATOR, ancestors_line},
+    open_message::OpenMessage,
+    scroll_marks::ScrollMarks,
+    tree_lines::TreeLines,
+    tree_options::TreeOptions,
+    tree_window::TreeWindow,
 };
-use crate::analysis::model::{Truncation, Wording, node_text};
 use crate::message::annotate::Interpretation;
 use crate::message::tree::NodeId;
-use crate::protocol::event::{Severity, counted};
+use crate::protocol::event::{Severity, Shape, counted};
 use crate::tui::{
     Pane, Side,
     keys::Action,
@@ -29,7 +33,7 @@ pub(super) struct TreePane<'a> {
     /// False for the second tree of a side-by-side pair.
     pub is_active: bool,
     /// Replaces the side in the title.
-    pub label: Option<&'static str>,
+    pub label: Option<&'a str>,
     /// Whether the message is still being decoded.
     pub is_loading: bool,
     /// Whether loading has finished, so that no message means that it was not captured.
@@ -53,21 +57,23 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         text_at(buffer, area, 1, 0, &text, ui.theme.dim());
         return;
     };
-    let errors = message
-        .tree
-        .problems()
-        .iter()
-        .filter(|found| found.problem.severity == Severity::Error)
-        .count();
-    let label = message.label.as_deref().or(pane.label);
-    let mut text = label.unwrap_or(pane.side.name()).to_owned();
-    if let Some(columns) =
-        node_text(&message.tree, NodeId::ROOT, Wording::Counted, Truncation::Short)
+    let text = title(ui, pane, message);
+    draw_title(ui.theme, focused, &text, area, buffer);
+    draw_ancestors(ui, focused, message, text.width(), area, buffer);
+    let window = TreeWindow::new(pane.options, message, area);
+    draw_scrollbar(ui, window, buffer);
+    draw_rows(ui, pane.options, window, focused, buffer);
+}
+
+/// Names the message and its state: `request: FetchRequest v17, edited, 1 error (e)`.
+fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> String {
+    let tree = &message.tree;
+    let label = message.label.as_deref().or(pane.label).unwrap_or(pane.side.name());
+    let mut text = format!("{label}: {}", tree.name(NodeId::ROOT));
+    if let Some(Shape::Message { version: version @ 0.. } | Shape::Body { version }) =
+        tree.node(NodeId::ROOT).map(|root| root.shape)
     {
-        text = match columns.name == columns.ty {
-            true => format!("{text}: {} {}", columns.name, columns.range),
-            false => format!("{text}: {} {} {}", columns.name, columns.ty, columns.range),
-        };
+        text.push_str(&format!(" v{version}"));
     }
     if message.is_edited() {
         text.push_str(", edited");
@@ -75,20 +81,31 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
     if *message.interpretation() != Interpretation::Captured {
         text.push_str(", reinterpreted");
     }
-    let key = ui.keymap.name_of(Action::NextProblem);
-    if errors > 0 {
-        text.push_str(&format!(", {} ({key})", counted(errors, "error")));
+    let errors = tree.problems().iter().filter(|found| found.problem.severity == Severity::Error);
+    if let n_errors @ 1.. = errors.count() {
+        let key = ui.keymap.name_of(Action::NextProblem);
+        text.push_str(&format!(", {} ({key})", counted(n_errors, "error")));
     }
-    let below_title = draw_title(ui.theme, focused, &text, area, buffer);
-    let window = TreeWindow::new(pane.options, message, area);
-    if let Some(parent) = window.pinned() {
-        let line = ancestors_line(message, parent);
-        let line = truncate_start(&line, usize::from(area.width));
-        let style = ui.theme.dim().add_modifier(Modifier::BOLD);
-        text_at(buffer, below_title, 0, 0, &line, style);
+    text
+}
+
+/// Names the ancestors of the selection after a title of `title_width` cells.
+fn draw_ancestors(
+    ui: DrawContext<'_>,
+    focused: bool,
+    message: &OpenMessage,
+    title_width: usize,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    let line = ancestors_line(message, message.selected());
+    let x = u16::try_from(title_width + 1).unwrap_or(u16::MAX);
+    let room = usize::from(area.width.saturating_sub(x)).saturating_sub(SEPARATOR.width());
+    if !line.is_empty() && room > 1 {
+        let text = format!("{SEPARATOR}{}", truncate_start(&line, room));
+        let style = ui.theme.title(focused).remove_modifier(Modifier::BOLD);
+        text_at(buffer, area, x, 0, &text, style);
     }
-    draw_scrollbar(ui, window, buffer);
-    draw_rows(ui, pane.options, window, focused, buffer);
 }
 
 /// The number of cells by which the longest visible line exceeds a pane that occupies `area`.
@@ -99,19 +116,9 @@ pub(crate) fn overflow(
     area: Rect,
 ) -> usize {
     let window = TreeWindow::new(options, message, area);
-    let lines = TreeLines::new(options, window, None);
-    excess(&lines.segments(ui.theme), content_area(window))
-}
-
-/// Whether a pane that occupies `area` shows descriptions.
-pub(super) fn has_descriptions(options: &TreeOptions, message: &OpenMessage, area: Rect) -> bool {
-    visible_lines(options, TreeWindow::new(options, message, area)).has_descriptions()
-}
-
-fn visible_lines<'m>(options: &TreeOptions, window: TreeWindow<'m>) -> TreeLines<'m> {
-    let width = usize::from(content_area(window).width);
-    let is_fitted = window.message.hscroll == 0;
-    TreeLines::new(options, window, is_fitted.then_some(width))
+    let area = content_area(window);
+    let lines = TreeLines::new(options, window, area.width.into(), true);
+    excess(&lines.segments(ui.theme), area)
 }
 
 fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
@@ -121,7 +128,7 @@ fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
 
 /// The area of the rows without the scrollbar.
 fn content_area(window: TreeWindow<'_>) -> Rect {
-    let area = window.rows_area();
+    let area = window.area;
     Rect { width: area.width.saturating_sub(scrollbar::WIDTH), ..area }
 }
 
@@ -136,7 +143,7 @@ fn draw_scrollbar(ui: DrawContext<'_>, window: TreeWindow<'_>, buffer: &mut Buff
         first: line_of(message.scroll),
         marks: &[(Mark::Problem, &problems), (Mark::Hit, &matches)],
     };
-    scrollbar::draw(ui.theme, &bar, window.rows_area(), buffer);
+    scrollbar::draw(ui.theme, &bar, window.area, buffer);
 }
 
 fn draw_rows(
@@ -147,7 +154,8 @@ fn draw_rows(
     buffer: &mut Buffer,
 ) {
     let (message, area) = (window.message, content_area(window));
-    let lines = visible_lines(options, window).segments(ui.theme);
+    let lines = TreeLines::new(options, window, area.width.into(), message.hscroll > 0);
+    let lines = lines.segments(ui.theme);
     // Vertical scrolling may have brought shorter rows into view.
     let skip = message.hscroll.min(excess(&lines, area));
     for (y, segments) in (0..area.height).zip(&lines) {
@@ -156,5 +164,8 @@ fn draw_rows(
     let selected = window.lines().position(|id| id == message.selected());
     if let Some(line) = selected.and_then(|y| area.rows().nth(y)) {
         ui.theme.paint_selection(focused, line, buffer);
+        if message.is_blamed(message.selected()) {
+            buffer.set_style(line, ui.theme.error());
+        }
     }
 }

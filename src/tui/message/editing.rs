@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::{
+    blame::Blame,
     edit_buffer::EditBuffer,
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
@@ -175,6 +176,8 @@ impl OpenMessage {
         self.matches = None;
         self.decoded = decoded;
         self.leaves = LeafIndex::new(&self.tree);
+        self.blame = Blame::of(&self.tree, &self.leaves);
+        self.max_rows = self.max_rows.max(self.tree.len());
         self.folding = Folding::new(&self.tree, FoldMode::BySize);
         self.problem = None;
         self.cursor = 0;

@@ -2,22 +2,37 @@
 
 use ratatui::style::{Color, Modifier, Style};
 
-use super::leaf_index::ByteOwner;
+use super::{leaf_index::ByteOwner, open_message::OpenMessage};
 use crate::tui::Theme;
 
-/// The style of a byte: its section's colour or, for an error code, red. Every other field has a
-/// stronger shade on a band, or an underline in a theme without shades.
-pub(super) fn byte_style(theme: Theme, owner: ByteOwner) -> Style {
+/// The style of byte `at` of the message's current buffer.
+pub(super) fn byte_style(
+    theme: Theme,
+    message: &OpenMessage,
+    at: usize,
+    owner: ByteOwner,
+) -> Style {
+    let style = field_style(theme, owner);
+    match &message.blame {
+        // The underline marks the fault in a terminal without colours.
+        Some(blame) if blame.span.contains(message.buffer(), at) => {
+            style.patch(theme.error()).add_modifier(Modifier::UNDERLINED)
+        }
+        _ if message.is_misread(owner.node) => style.patch(theme.unreliable()),
+        _ if owner.is_error => style.patch(theme.error()),
+        _ => style,
+    }
+}
+
+/// The colour of a field's section. Every other field has a stronger shade on a band, or an
+/// underline in a theme without shades.
+fn field_style(theme: Theme, owner: ByteOwner) -> Style {
     let section = theme.section(owner.section);
-    let style = match theme {
+    match theme {
         _ if owner.ordinal.is_multiple_of(2) => section,
         Theme::Dark => shaded(section, lighter).bg(Color::Indexed(237)),
         Theme::Light => shaded(section, darker).bg(Color::Indexed(254)),
         Theme::Sixteen | Theme::Plain => section.add_modifier(Modifier::UNDERLINED),
-    };
-    match owner.is_error {
-        true => style.patch(theme.error()),
-        false => style,
     }
 }
 

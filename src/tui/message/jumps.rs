@@ -2,7 +2,6 @@
 
 use super::open_message::OpenMessage;
 use crate::message::tree::NodeId;
-use crate::protocol::event::Severity;
 use crate::tui::{Pattern, Step};
 
 impl OpenMessage {
@@ -30,16 +29,31 @@ impl OpenMessage {
         true
     }
 
-    /// Selects the first decoding error, or else the first error code, or else the first problem.
+    /// Selects the bytes at fault, or else the first error code, or else the first problem.
     pub(crate) fn select_worst(&mut self) {
-        let problems = self.tree.problems().iter();
-        let error = problems
-            .map(|found| found.problem.severity)
-            .position(|severity| severity == Severity::Error);
-        self.problem = error.and_then(|idx| idx.checked_sub(1));
-        let _ = error.is_some() && self.select_problem(Step::Forward)
-            || self.select_first_error()
-            || self.select_problem(Step::Forward);
+        self.problem = None;
+        if !self.select_blamed() && !self.select_first_error() {
+            self.select_problem(Step::Forward);
+        }
+    }
+
+    /// Selects the bytes at fault in a malformed message, and the root of any other.
+    pub(crate) fn select_blamed_or_root(&mut self) {
+        if !self.select_blamed() {
+            self.start_at(NodeId::ROOT);
+            self.hscroll = 0;
+        }
+    }
+
+    /// Selects the bytes at fault without making them the selection of later messages. Returns
+    /// false if the message is not malformed.
+    pub(super) fn select_blamed(&mut self) -> bool {
+        let Some((id, at)) = self.blame.as_ref().map(|blame| (blame.node, blame.span.at)) else {
+            return false;
+        };
+        self.offer(id);
+        self.byte = at;
+        true
     }
 
     /// Selects the next or previous non-zero error code, wrapping around. Returns false if there
@@ -64,10 +78,16 @@ impl OpenMessage {
         let Some(&id) = self.leaves.errors_in(&self.tree, NodeId::ROOT).first() else {
             return false;
         };
-        self.select(id);
-        (self.placed, self.offered_error) = (id, Some(id));
-        (self.is_centring, self.hscroll) = (true, 0);
+        self.offer(id);
         true
+    }
+
+    /// Selects and centres a field that the user did not ask for.
+    fn offer(&mut self, id: NodeId) {
+        self.select_centred(id);
+        self.placed = id;
+        self.offered_error = Some(id);
+        self.hscroll = 0;
     }
 
     /// Selects the next or previous match of `pattern`, wrapping around. Returns its one-based

@@ -21,6 +21,7 @@ pub(super) struct ByteOwner {
     pub section: Section,
     /// The position of the leaf among those of its buffer.
     pub ordinal: usize,
+    pub node: NodeId,
     pub is_error: bool,
 }
 
@@ -91,7 +92,12 @@ impl LeafIndex {
             };
             let end = span.end().saturating_sub(at).min(len);
             if let (Some(node), Some(run)) = (tree.node(id), owners.get_mut(first..end)) {
-                run.fill(ByteOwner { section: node.section, ordinal, is_error: self.is_error(id) });
+                run.fill(ByteOwner {
+                    section: node.section,
+                    ordinal,
+                    node: id,
+                    is_error: self.is_error(id),
+                });
             }
         }
         owners

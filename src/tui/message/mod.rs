@@ -1,6 +1,7 @@
 //! The message panes: the object tree, the hex grid with its editor, and the data inspector.
 
 mod ancestors;
+mod blame;
 mod borrowing;
 mod byte_range;
 mod cache;
@@ -25,25 +26,28 @@ mod notes;
 mod open_message;
 mod panes;
 mod pending_jump;
+mod row_cells;
 mod scroll_marks;
 mod side_choice;
 mod summary;
 #[cfg(test)]
 pub(super) mod tests;
+mod tree_format;
 mod tree_lines;
 mod tree_options;
-mod tree_widths;
 mod tree_window;
 mod value_cell;
 mod view_state;
 
+pub(super) use blame::root_cause;
 pub(super) use cache::MessageId;
 pub(super) use decode_as::{describe_interpretation, parse_offset};
+pub(super) use draw_field::whole_value;
 pub(super) use edit_buffer::EditBuffer;
 pub(super) use editing::head;
 pub(super) use field_query::{field_column, field_filter};
 pub(super) use highlights::Highlights;
-pub(super) use notes::{draw_notes, note_lines, notes_view};
+pub(super) use notes::{cause_lines, draw_notes, has_notes, note_lines, notes_view};
 pub(super) use open_message::OpenMessage;
 pub(super) use panes::MessagePanes;
 pub(super) use tree_options::TreeColumn;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{
+    blame::Blame,
     edit_buffer::EditBuffer,
     editing::detected_interpretation,
     folding::{FoldMode, Folding},
@@ -27,6 +28,12 @@ pub(crate) struct OpenMessage {
     pub decoded: Option<Decoded>,
     pub(super) folding: Folding,
     pub(super) leaves: LeafIndex,
+    /// `None` unless the message is malformed.
+    pub(super) blame: Option<Blame>,
+    /// The most rows that the tree has had. Edits never lower it, so the grid stays where it is.
+    pub(super) max_rows: usize,
+    /// Whether the cursor is still where the message opened: on its root or its body.
+    pub(super) is_at_start: bool,
     /// The tree row of the selected node.
     pub cursor: usize,
     /// The first visible tree row.
@@ -43,7 +50,7 @@ pub(crate) struct OpenMessage {
     pub(super) is_centring: bool,
     /// The last selection that the user did not make by moving the cursor.
     pub(super) placed: NodeId,
-    /// The error code that was selected without being asked for.
+    /// The error code or the field at fault that was selected without being asked for.
     pub(super) offered_error: Option<NodeId>,
     /// Index of the problem most recently jumped to.
     pub(super) problem: Option<usize>,
@@ -66,9 +73,13 @@ pub(crate) struct OpenMessage {
 impl OpenMessage {
     pub(crate) fn new(page: DecodedMessage) -> OpenMessage {
         let DecodedMessage { tree, decoded, origins, files } = page;
+        let leaves = LeafIndex::new(&tree);
         let mut message = OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
-            leaves: LeafIndex::new(&tree),
+            blame: Blame::of(&tree, &leaves),
+            leaves,
+            max_rows: tree.len(),
+            is_at_start: true,
             detected: detected_interpretation(&tree, decoded.as_ref()),
             tree: tree.into(),
             decoded,
@@ -91,7 +102,8 @@ impl OpenMessage {
             label: None,
             unedited_wording: Wording::Counted,
         };
-        message.select_body();
+        // The body is usually of more interest than the header.
+        message.start_at(message.body().unwrap_or_default());
         message
     }
 
@@ -189,12 +201,6 @@ impl OpenMessage {
         (self.tree.children(id)).any(|child| self.folding.is_listed(&self.tree, child))
     }
 
-    /// Whether the message has a problem or an error code.
-    pub(crate) fn has_trouble(&self) -> bool {
-        let errors = self.leaves.errors_in(&self.tree, NodeId::ROOT);
-        !errors.is_empty() || !self.tree.problems().is_empty()
-    }
-
     /// Whether node `id` is the root or the body, which the title of the tree names.
     pub(super) fn is_whole(&self, id: NodeId) -> bool {
         let shape = self.tree.node(id).map(|node| node.shape);
@@ -241,6 +247,7 @@ impl OpenMessage {
         self.cursor = row.min(self.rows().len().saturating_sub(1));
         self.byte = self.span().at;
         self.anchor = None;
+        self.is_at_start = false;
     }
 
     /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.
@@ -404,13 +411,15 @@ impl OpenMessage {
         })
     }
 
-    /// Selects the body, which is usually of more interest than the header.
-    fn select_body(&mut self) {
-        if let Some(body) = self.body() {
-            self.select(body);
-            // Put the body at the top of a small pane. A larger pane scrolls back to fill itself.
-            self.scroll = self.cursor;
-        }
+    /// Selects the root or the body as the place where reading starts.
+    pub(super) fn start_at(&mut self, id: NodeId) {
+        self.select(id);
+        self.is_at_start = true;
+    }
+
+    /// The bytes that the grid highlights. A whole message would hide the colours of its sections.
+    pub(super) fn highlighted_span(&self) -> Option<Span> {
+        (!self.is_at_start && self.selected() != NodeId::ROOT).then(|| self.span())
     }
 }
 

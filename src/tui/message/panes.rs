@@ -20,7 +20,7 @@ use super::{
     tree_options::TreeOptions,
     tree_window::TreeWindow,
 };
-use crate::message::tree::Secrecy;
+use crate::message::tree::{NodeId, Secrecy};
 use crate::protocol::wire::{BufferId, Span};
 use crate::tui::{DecodedMessage, Pane, Row, Side, Step, keys::Action, layout::Areas};
 
@@ -176,10 +176,11 @@ impl MessagePanes {
         }
     }
 
-    /// Like [`Self::prepare`], and selects a response's error unless the user has chosen a field.
+    /// Like [`Self::prepare`], and selects a fault or an error code unless the user has chosen a field.
     fn prepare_captured(&self, (_, side): MessageId, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
-        if side == Side::Response && !self.choice.has_field(&message.api_name()) {
+        let is_free = !self.choice.has_field(&message.api_name());
+        if is_free && !message.select_blamed() && side == Side::Response {
             message.select_first_error();
         }
         message
@@ -200,13 +201,21 @@ impl MessagePanes {
         message
     }
 
-    /// Like [`Self::prepare`], for a message that is read from the top, with no field folded.
+    /// Like [`Self::prepare`], for a message that is read from its root, or from its fault.
+    pub(crate) fn prepare_pasted(&self, decoded: DecodedMessage) -> OpenMessage {
+        let mut message = self.prepare(decoded);
+        if message.is_at_start || message.blame.is_some() {
+            message.select_blamed_or_root();
+        }
+        message
+    }
+
+    /// Like [`Self::prepare`], for a message that is read from its root, with no field folded.
     pub(crate) fn prepare_unfolded(&self, decoded: DecodedMessage) -> OpenMessage {
         let mut message = OpenMessage::new(decoded);
         message.set_secrecy(self.secrecy);
         message.folding.reset(&message.tree, FoldMode::Unfolded);
-        message.select(message.body().unwrap_or_default());
-        message.scroll = message.cursor;
+        message.start_at(NodeId::ROOT);
         message
     }
 

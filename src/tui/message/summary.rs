@@ -61,7 +61,7 @@ pub(super) struct Summariser<'a> {
 
 impl<'a> Summariser<'a> {
     /// The summary of node `id`. `size` describes an array or bytes field: `3 elements`.
-    pub(super) fn summary(self, id: NodeId, size: &str, is_folded: bool) -> Summary {
+    pub(super) fn summary(self, id: NodeId, size: &str) -> Summary {
         let mut summary = Summary::default();
         let Some(node) = self.tree.node(id) else {
             return summary;
@@ -77,8 +77,7 @@ impl<'a> Summariser<'a> {
             }
             _ => {
                 summary.push(size);
-                // The rows below an unfolded container show its error themselves.
-                match self.error(id).filter(|_| is_folded) {
+                match self.error(id) {
                     Some(error) if size.is_empty() => summary.essence = error,
                     Some(error) => summary.essence = format!("{size}: {error}"),
                     None => {

@@ -22,6 +22,11 @@ impl TreeColumn {
         TreeColumn::Meaning,
     ];
 
+    /// Whether its text may use the blank space of its neighbours, and they its own.
+    pub(super) fn is_flexible(self) -> bool {
+        matches!(self, TreeColumn::Name | TreeColumn::Type | TreeColumn::Value)
+    }
+
     /// The name in `config.toml`.
     pub(crate) fn name(self) -> &'static str {
         match self {
@@ -38,32 +43,12 @@ impl TreeColumn {
 #[derive(Clone, Debug)]
 pub(crate) struct TreeOptions {
     pub columns: Vec<TreeColumn>,
-    /// The user's choice; `None` shows descriptions if they fit.
-    pub show_descriptions: Option<bool>,
+    /// Whether each description has a line of its own, below its row.
+    pub describes_below: bool,
 }
 
 impl Default for TreeOptions {
     fn default() -> TreeOptions {
-        TreeOptions { columns: TreeColumn::ALL.to_vec(), show_descriptions: None }
-    }
-}
-
-impl TreeOptions {
-    /// Whether `column` is shown if there is room.
-    pub(super) fn wants(&self, column: TreeColumn) -> bool {
-        match (column, self.show_descriptions) {
-            (TreeColumn::Meaning, Some(is_wanted)) => is_wanted,
-            _ => self.columns.contains(&column),
-        }
-    }
-
-    /// The wanted columns in their order.
-    pub(super) fn wanted(&self) -> Vec<TreeColumn> {
-        let mut columns = self.columns.clone();
-        if !columns.contains(&TreeColumn::Meaning) {
-            columns.push(TreeColumn::Meaning);
-        }
-        columns.retain(|&column| self.wants(column));
-        columns
+        TreeOptions { columns: TreeColumn::ALL.to_vec(), describes_below: false }
     }
 }

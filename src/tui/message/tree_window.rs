@@ -1,30 +1,24 @@
 //! Decides which node is on each line of a tree pane, for drawing, scrolling and clicks alike.
 //!
-//! The first line names the ancestors of the first row, unless the title does. A row takes a second
-//! line if its description is below it. The work depends only on the height of the pane.
+//! A row takes a second line if its description is below it. The work depends only on the height of
+//! the pane.
 
 use ratatui::layout::Rect;
 
-use super::{
-    open_message::OpenMessage,
-    tree_options::{TreeColumn, TreeOptions},
-};
-use crate::analysis::model::{Wording, full_meaning};
+use super::{open_message::OpenMessage, tree_options::TreeOptions};
+use crate::analysis::model::full_meaning;
 use crate::message::tree::NodeId;
-use crate::tui::layout::{FULL_TREE_WIDTH, TREE_HEADER_ROWS};
+use crate::tui::layout::TREE_HEADER_ROWS;
 
 /// A shorter pane has a row on every line.
-const MIN_HEIGHT_FOR_EXTRAS: u16 = 3;
-
-/// In a narrower pane, descriptions go below their rows only on request.
-const MIN_DESCRIBED_WIDTH: u16 = 100;
+const MIN_DESCRIBED_HEIGHT: u16 = 3;
 
 /// The visible part of a tree.
 #[derive(Clone, Copy)]
 pub(super) struct TreeWindow<'m> {
     pub message: &'m OpenMessage,
     /// The pane without its title.
-    area: Rect,
+    pub area: Rect,
     /// Whether descriptions are below their rows rather than in a column.
     pub describes_below: bool,
 }
@@ -33,38 +27,14 @@ impl<'m> TreeWindow<'m> {
     /// The window of a tree that occupies `pane`.
     pub(super) fn new(options: &TreeOptions, message: &'m OpenMessage, pane: Rect) -> Self {
         let area = without_top(pane, TREE_HEADER_ROWS as u16);
-        let has_room = || {
-            let mut parts = message.tree.children(NodeId::ROOT).take(area.height.into());
-            let body = parts.find(|&id| message.is_whole(id)).unwrap_or_default();
-            2 * (message.tree.len() - body.idx()) <= usize::from(area.height)
-        };
-        // A layout of the reference is read for its descriptions.
-        let is_due = || message.wording() == Wording::Sample || has_room();
-        let is_requested = options.show_descriptions == Some(true);
-        TreeWindow {
-            message,
-            area,
-            describes_below: options.wants(TreeColumn::Meaning)
-                && area.width < FULL_TREE_WIDTH
-                && area.height >= MIN_HEIGHT_FOR_EXTRAS
-                && (is_requested || area.width >= MIN_DESCRIBED_WIDTH && is_due()),
-        }
+        let describes_below = options.describes_below && area.height >= MIN_DESCRIBED_HEIGHT;
+        TreeWindow { message, area, describes_below }
     }
 
-    /// The innermost node of the line of ancestors, if there is such a line.
-    pub(super) fn pinned(self) -> Option<NodeId> {
-        self.pinned_above(self.message.scroll)
-    }
-
-    /// The area below the line of ancestors.
-    pub(super) fn rows_area(self) -> Rect {
-        without_top(self.area, self.pinned().is_some().into())
-    }
-
-    /// The node on each line of [`Self::rows_area`].
+    /// The node on each line.
     pub(super) fn lines(self) -> impl Iterator<Item = NodeId> {
         let rows = self.message.rows().iter().skip(self.message.scroll);
-        let mut room = usize::from(self.rows_area().height);
+        let mut room = usize::from(self.area.height);
         // A row without its description would scroll away from the click that selects it.
         rows.map_while(move |&id| {
             let height = self.height_of(id);
@@ -76,8 +46,7 @@ impl<'m> TreeWindow<'m> {
 
     /// The node in row `y` of the screen.
     pub(super) fn node_at(self, y: u16) -> Option<NodeId> {
-        let mut lines = self.pinned().into_iter().chain(self.lines());
-        lines.nth(y.checked_sub(self.area.y)?.into())
+        self.lines().nth(y.checked_sub(self.area.y)?.into())
     }
 
     /// The number of rows that take about `lines` lines.
@@ -104,6 +73,11 @@ impl<'m> TreeWindow<'m> {
         let (message, height) = (self.message, usize::from(self.area.height));
         let first = match message.is_centring {
             true => self.first_row(message.cursor, height.div_ceil(2)),
+            // The frame and the header are shown if they leave half of the pane to the body.
+            false if message.is_at_start => match self.first_row(message.cursor, height / 2) {
+                0 => 0,
+                _ => message.cursor,
+            },
             false => message.scroll,
         };
         let last_page = self.first_row(message.rows().len().saturating_sub(1), height);
@@ -114,17 +88,11 @@ impl<'m> TreeWindow<'m> {
     fn first_row(self, last: usize, height: usize) -> usize {
         let mut used = 0;
         let rows = self.message.rows().iter().enumerate().take(last + 1).rev();
-        let fitting = rows.take_while(|&(row, &id)| {
+        let fitting = rows.take_while(|&(_, &id)| {
             used += self.height_of(id);
-            used + usize::from(self.pinned_above(row).is_some()) <= height
+            used <= height
         });
         fitting.last().map_or(last, |(row, _)| row)
-    }
-
-    fn pinned_above(self, row: usize) -> Option<NodeId> {
-        let parent = self.message.tree.parent(*self.message.rows().get(row)?)?;
-        let has_room = self.area.height >= MIN_HEIGHT_FOR_EXTRAS;
-        (has_room && !self.message.is_whole(parent)).then_some(parent)
     }
 
     fn height_of(self, id: NodeId) -> usize {

@@ -26,6 +26,7 @@ pub(super) struct ViewState {
     /// Distance of the selected row from the top of the pane.
     row_in_pane: usize,
     hscroll: usize,
+    is_at_start: bool,
 }
 
 impl ViewState {
@@ -43,11 +44,13 @@ impl ViewState {
             offset_in_node: message.byte.saturating_sub(message.span().at),
             row_in_pane: message.cursor.saturating_sub(message.scroll),
             hscroll: message.hscroll,
+            is_at_start: message.is_at_start,
         }
     }
 
     /// Applies the state to `message`, as far as it has the same nodes.
     pub(super) fn apply(&self, message: &mut OpenMessage) {
+        let start = message.selected();
         message.folding = Folding::new(&message.tree, self.mode);
         for (path, is_open) in &self.overrides {
             match find(&message.tree, path) {
@@ -56,13 +59,16 @@ impl ViewState {
                 _ => {}
             }
         }
+        message.hscroll = self.hscroll;
+        if self.is_at_start {
+            return message.start_at(start);
+        }
         let (id, is_exact) = find(&message.tree, &self.selected);
         message.select(id);
         if is_exact && self.offset_in_node < message.span().len {
             message.byte += self.offset_in_node;
         }
         message.scroll = message.cursor.saturating_sub(self.row_in_pane);
-        message.hscroll = self.hscroll;
     }
 }
 

@@ -8,7 +8,7 @@ use std::{collections::HashMap, sync::Arc};
 
 use super::{
     DecodedMessage, Pattern, Step,
-    message::{EditBuffer, MessagePanes, OpenMessage},
+    message::{EditBuffer, MessagePanes, OpenMessage, root_cause},
     widgets::scroll_to_show,
 };
 use crate::message::annotate::Interpretation;
@@ -145,7 +145,8 @@ impl Pastes {
         self.open = None;
         (self.selected, self.is_shown) = (nth, true);
         let original = self.messages.get(nth);
-        let mut message = original.map(|original| panes.prepare(DecodedMessage::clone(original)));
+        let mut message =
+            original.map(|original| panes.prepare_pasted(DecodedMessage::clone(original)));
         let mut is_pending = false;
         if let (Some(message), Some(edit)) = (&mut message, self.edits.remove(&nth))
             && message.restore_edits((edit.buffer, edit.interpretation))
@@ -229,6 +230,14 @@ impl Pastes {
         }
     }
 
+    /// What the title of the tree calls the selected message. Only a list can say more.
+    pub(super) fn label(&self) -> &str {
+        match &self.file {
+            Some((file, _)) if self.len() == 1 => file.rsplit(['/', '\\']).next().unwrap_or(file),
+            _ => "pasted",
+        }
+    }
+
     /// The name and suffix of the list title: `dump.txt` and `: message 1 of 2` for a message from
     /// the file, or `pasted` and ` message 3 of 3`, which also counts the file's messages.
     fn heading(&self) -> Option<(&str, String)> {
@@ -269,8 +278,11 @@ fn is_unrecognised(tree: &Tree) -> bool {
         && fields.all(|node| matches!(node.role, Role::Undecoded | Role::Secret))
 }
 
-/// The text of the first of the most severe problems, ignoring notes.
+/// The diagnosis, or else the first of the most severe problems, ignoring notes.
 fn worst_problem_text(tree: &Tree) -> Option<String> {
+    if let Some(cause) = root_cause(tree) {
+        return Some(cause.message.clone());
+    }
     let problems = tree.problems().iter();
     let problems = problems.filter(|found: &&NodeProblem| found.problem.severity > Severity::Note);
     let worst = problems.rev().max_by_key(|found| found.problem.severity)?;

@@ -90,13 +90,13 @@ pub(crate) fn draw_wrapped(
 ) -> u16 {
     let (mut x, mut y) = (0_u16, 0_u16);
     for (text, style) in parts.iter().filter(|(text, _)| !text.is_empty()) {
-        for word in text.split(' ') {
+        for word in words(text, area.width) {
             let width = u16::try_from(word.width()).unwrap_or(u16::MAX);
             if x > 0 && x.saturating_add(width) > area.width && y + 1 < area.height {
                 (x, y) = (0, y + 1);
             }
             let is_cut = x.saturating_add(width) > area.width && y + 1 >= area.height;
-            x = text_at(buffer, area, x, y, word, *style).saturating_add(1);
+            x = text_at(buffer, area, x, y, &word, *style).saturating_add(1);
             if is_cut {
                 let end = format!("…{more}");
                 let x = (area.width).saturating_sub(u16::try_from(end.width()).unwrap_or(0));
@@ -107,6 +107,27 @@ pub(crate) fn draw_wrapped(
         x = x.saturating_add(1);
     }
     area.height.min(y + u16::from(x > 0))
+}
+
+/// The number of lines of `width` cells that [`draw_wrapped`] needs for `parts`.
+pub(crate) fn wrapped_height(parts: &[(&str, Style)], width: u16) -> usize {
+    let (mut x, mut n_lines) = (0, 1);
+    for (text, _) in parts.iter().filter(|(text, _)| !text.is_empty()) {
+        for word in words(text, width) {
+            if x > 0 && x + word.width() > usize::from(width) {
+                x = 0;
+                n_lines += 1;
+            }
+            x += word.width() + 1;
+        }
+        x += 1;
+    }
+    n_lines
+}
+
+/// The words of `text`. One that is longer than a line counts as several.
+fn words(text: &str, width: u16) -> impl Iterator<Item = String> {
+    text.split(' ').flat_map(move |word| wrap_anywhere(word, width.into()))
 }
 
 /// Wraps `text` at `width` cells, between words where possible and otherwise anywhere.

@@ -1,0 +1,152 @@
+//! What the status lines say about the selected field.
+
+use ratatui::{layout::Rect, style::Style};
+use unicode_width::UnicodeWidthStr;
+
+use super::App;
+use crate::analysis::model::{Truncation, escape_str, full_meaning, node_text};
+use crate::message::tree::NodeId;
+use crate::output::render::provenance;
+use crate::protocol::event::{Code, Problem, Role, Value};
+use crate::protocol::explain::ErrorCode;
+use crate::tui::{
+    layout::Areas,
+    message::{OpenMessage, root_cause, whole_value},
+    widgets::{truncate_start, wrapped_height},
+};
+
+/// Maximum number of raw bytes shown for the selected field.
+const MAX_RAW_BYTES: usize = 8;
+
+/// A path is not shortened to fewer cells than this.
+const MIN_PATH_WIDTH: usize = 16;
+
+/// Text and its style.
+pub(super) type Part = (String, Style);
+
+/// The facts about the selected field.
+pub(super) struct FieldStatus {
+    problems: Vec<Part>,
+    path: String,
+    /// The offset, size and type, which the field's row has too.
+    location: Vec<Part>,
+    /// The value and the description, unless they are beside the grid.
+    content: Vec<Part>,
+    /// Whatever else there is room for.
+    extras: Vec<Part>,
+}
+
+impl FieldStatus {
+    pub(super) fn new(app: &App, message: &OpenMessage, areas: &Areas) -> Option<FieldStatus> {
+        let (tree, id, dim) = (&message.tree, message.selected(), app.theme.dim());
+        let text = node_text(tree, id, message.wording(), Truncation::Short)?;
+        let meaning = (full_meaning(tree, id, message.wording())?, dim);
+        let (mut content, mut extras) = (Vec::new(), Vec::new());
+        extras.extend(error_texts(message, id).map(|text| (text.to_owned(), Style::new())));
+        extras.extend(raw_bytes(message).map(|text| (text, Style::new())));
+        if areas.field.is_empty() {
+            if tree.value(id).is_some() {
+                let n_cells = areas.status.union(areas.hints).area() as usize;
+                content.push((format!("= {}", whole_value(message, n_cells)), Style::new()));
+            }
+            content.push(meaning);
+        } else {
+            extras.push(meaning);
+        }
+        extras.extend(message.origin().map(|(origin, file)| {
+            let file = if message.has_several_files() { file } else { "the file" };
+            (provenance::byte(origin, message.byte, file), dim)
+        }));
+        let path = tree.path(id);
+        Some(FieldStatus {
+            problems: problems(app, message, areas),
+            path: if path.is_empty() { text.name } else { path },
+            location: vec![(text.range, dim), (text.ty.into_owned(), dim)],
+            content,
+            extras,
+        })
+    }
+
+    /// Whether `area` can hold the problems, the value and the description.
+    pub(super) fn fits(&self, area: Rect) -> bool {
+        fits(&self.essentials(MIN_PATH_WIDTH, &[]), area)
+    }
+
+    /// The parts to draw in `area`. The path and then the location give way to the content.
+    pub(super) fn parts(&self, area: Rect) -> Vec<Part> {
+        let widths = (MIN_PATH_WIDTH..=self.path.width().max(MIN_PATH_WIDTH)).rev();
+        let mut candidates = widths.map(|width| self.essentials(width, &self.location));
+        let mut parts = candidates
+            .find(|parts| fits(parts, area))
+            .unwrap_or_else(|| self.essentials(MIN_PATH_WIDTH, &[]));
+        for extra in &self.extras {
+            parts.push(extra.clone());
+            if !fits(&parts, area) {
+                parts.pop();
+            }
+        }
+        parts
+    }
+
+    fn essentials(&self, path_width: usize, location: &[Part]) -> Vec<Part> {
+        let path = (truncate_start(&self.path, path_width).into_owned(), Style::new());
+        [&self.problems, &[path][..], location, &self.content].concat()
+    }
+}
+
+fn fits(parts: &[Part], area: Rect) -> bool {
+    let parts: Vec<_> = parts.iter().map(|(text, style)| (text.as_str(), *style)).collect();
+    wrapped_height(&parts, area.width) <= usize::from(area.height)
+}
+
+/// The problem at the cursor. The cause of the message's errors is added if it is not under the grid.
+fn problems(app: &App, message: &OpenMessage, areas: &Areas) -> Vec<Part> {
+    let (tree, id, span) = (&message.tree, message.selected(), message.span());
+    let here = tree.problems().iter().find(|found| {
+        let location = found.problem.span;
+        location.buffer == span.buffer
+            && (span.covers(location) || location.contains(span.buffer, message.byte))
+            && (found.node == id || tree.value(id).is_some())
+    });
+    let cause = root_cause(tree);
+    let here = message.current_problem().or(here).map(|found| &found.problem);
+    let here = here.filter(|&problem| Some(problem) != cause);
+    let part = |problem: &Problem| {
+        let text = escape_str(&problem.message);
+        match problem.code {
+            Code::Diagnosis => (format!("diagnosis: {text}"), app.theme.error()),
+            _ => {
+                let severity = problem.severity;
+                (format!("{}: {text}", severity.name()), app.theme.severity(severity))
+            }
+        }
+    };
+    cause.filter(|_| areas.notes.is_empty()).into_iter().chain(here).map(part).collect()
+}
+
+/// The meaning of and advice for the field's error code, if it is one and is not `NONE`.
+fn error_texts(message: &OpenMessage, id: NodeId) -> impl Iterator<Item = &'static str> {
+    let code = match (message.tree.node(id), message.tree.value(id)) {
+        (Some(node), Some(Value::Int16(code))) if node.role == Role::ErrorCode => ErrorCode(code),
+        _ => ErrorCode::NONE,
+    };
+    [code.meaning(), code.advice()].into_iter().flatten().filter(move |_| code != ErrorCode::NONE)
+}
+
+/// The first bytes of the selected leaf, in hex.
+fn raw_bytes(message: &OpenMessage) -> Option<String> {
+    let (tree, id, span) = (&message.tree, message.selected(), message.span());
+    if tree.value(id).is_none() || tree.overlaps_gap(span) {
+        return None;
+    }
+    if tree.is_hidden(id) {
+        return Some("**".to_owned());
+    }
+    let bytes = tree.bytes(span);
+    let mut text: Vec<String> =
+        bytes.iter().take(MAX_RAW_BYTES).map(|byte| format!("{byte:02x}")).collect();
+    if bytes.len() > MAX_RAW_BYTES {
+        text.push("…".to_owned());
+    }
+    Some(text.join(" "))
+}
