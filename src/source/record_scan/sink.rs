@@ -430,6 +430,8 @@ impl Sink for RecordSink<'_, '_> {
                 self.entry.marks.add_if(Mark::Corrupt, true);
                 self.add_fault(|| problem.message);
             }
+            // A broker rejects such a `Records` field, but it hides no record that is not reported.
+            (Severity::Error, Code::Inconsistent | Code::Embedded) if self.entry.depth == 0 => {}
             (Severity::Error, _)
             | (Severity::Warning, Code::Bound | Code::PartialBatch | Code::Decompression) => {
                 self.record.is_corrupt = true;
