@@ -37,7 +37,7 @@ use super::{
     header::TrafficCounter,
     history::TrackedHistory,
     keys::Keymap,
-    layout::{Areas, LayoutContent, ListShare, ScreenLayout},
+    layout::{Areas, LayoutContent, ListShare, Pane, ScreenLayout},
     list::{ExchangeList, JumpList},
     message::{MessageId, MessagePanes, cause_lines, has_notes, note_lines, notes_view},
     overlay::Overlay,
@@ -231,7 +231,9 @@ impl App {
         // A sort order alone does not exclude any exchange.
         let is_filtered = !view.is_reference() && !filter.is_empty();
         self.pagers.push(view.clone(), filter.clone());
-        if let Some(tree) = self.noted_tree().filter(|_| view == View::Notes) {
+        // The exchange list stands for the whole capture, which has notes of its own.
+        let is_on_message = self.pastes.is_shown() || self.layout.focus != Pane::Exchanges;
+        if let Some(tree) = self.noted_tree().filter(|_| view == View::Notes && is_on_message) {
             let text = notes_view(tree, self.layout.size.0);
             self.pagers.set_text(&view, text);
             return Effect::None;

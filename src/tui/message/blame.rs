@@ -30,14 +30,14 @@ impl Blame {
     }
 }
 
-/// The most likely diagnosis or else the first error. Bytes that the capture lacks are no fault of
-/// the message.
+/// The most likely diagnosis or else the first error. A wrong checksum comes last, because it does
+/// not say which byte is wrong. Bytes that the capture lacks are no fault of the message.
 pub(crate) fn root_cause(tree: &Tree) -> Option<&Problem> {
-    let mut problems = tree.problems().iter().map(|found| &found.problem);
-    let is_error =
-        |problem: &&Problem| problem.severity == Severity::Error && problem.code != Code::Gap;
+    let problems = tree.problems().iter().map(|found| &found.problem);
     let diagnosis = problems.clone().find(|problem| problem.code == Code::Diagnosis);
-    diagnosis.or_else(|| problems.find(is_error))
+    let errors =
+        problems.filter(|problem| problem.severity == Severity::Error && problem.code != Code::Gap);
+    diagnosis.or_else(|| errors.min_by_key(|problem| problem.code == Code::Checksum))
 }
 
 impl OpenMessage {

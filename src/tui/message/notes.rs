@@ -65,7 +65,7 @@ pub(crate) fn draw_notes(ui: DrawContext<'_>, tree: &Tree, area: Rect, buffer: &
             return;
         };
         if row + 1 == area.height && lines.peek().is_some() {
-            text_at(buffer, area, 0, row, "... N shows all notes", ui.theme.dim());
+            text_at(buffer, area, 0, row, "... N in the tree shows all notes", ui.theme.dim());
         } else {
             text_at(buffer, area, 0, row, &line, style);
         }

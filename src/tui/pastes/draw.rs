@@ -32,6 +32,9 @@ const EDITED: &str = "edited";
 /// Maximum column width.
 const MAX_COLUMN_WIDTH: usize = 40;
 
+/// A narrower list leaves the ids to the tree, so that there is room for the diagnosis.
+const MIN_WIDTH_FOR_IDS: u16 = 110;
+
 /// The pasted messages together with the outside state that their list displays.
 pub(crate) struct PasteListWidget<'a> {
     pub pastes: &'a Pastes,
@@ -63,6 +66,11 @@ impl PasteListWidget<'_> {
             for (width, cell) in widths.iter_mut().zip(cells) {
                 *width = (*width).max(cell.width()).min(MAX_COLUMN_WIDTH);
             }
+        }
+        if area.width < MIN_WIDTH_FOR_IDS {
+            let [_, _, correlation_id, client_id, _] = &mut widths;
+            *correlation_id = 0;
+            *client_id = 0;
         }
         let problem_x = draw_cells(buffer, area, 0, (&TITLES, &widths), ui.theme.dim());
         text_at(buffer, area, problem_x, 0, "problem", ui.theme.dim());
@@ -135,6 +143,9 @@ fn draw_cells(
 ) -> u16 {
     let mut x = 0;
     for ((cell, &width), right) in cells.iter().zip(widths).zip(RIGHT_ALIGNED) {
+        if width == 0 {
+            continue;
+        }
         let text = cut_to_width(cell, width);
         let pad = " ".repeat(width.saturating_sub(text.width()));
         let text = match right {

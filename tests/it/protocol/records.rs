@@ -254,6 +254,9 @@ fn reports_header_fields_that_contradict_the_records() {
         message,
         "records[0].records_count: records_count is 4, but the batch has 3 records"
     );
+    batch.count = -1;
+    let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
+    assert!(message.ends_with("records_count is -1, but a count cannot be negative"), "{message}");
     let mut batch = sample();
     batch.last_offset_delta = 1;
     problem(&batch.bytes(), Severity::Error, Code::Inconsistent);

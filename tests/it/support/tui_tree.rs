@@ -39,6 +39,11 @@ impl Tui {
         self
     }
 
+    pub(crate) fn paste(&mut self, text: &str) -> &mut Tui {
+        self.session.send(Msg::Paste(text.to_owned()));
+        self
+    }
+
     pub(crate) fn buffer(&self) -> Buffer {
         self.session.buffer(self.size.0, self.size.1)
     }
@@ -85,6 +90,6 @@ impl Tui {
 /// The rows of the tree, without the scrollbar.
 pub(crate) fn tree_rows(tui: &Tui) -> Vec<String> {
     let text = tui.text();
-    let rows = text.lines().filter(|line| line.contains("+-") || line.contains("+▸"));
+    let rows = text.lines().filter(|line| line.contains("+-"));
     Vec::from_iter(rows.map(|row| row.trim_end_matches(['│', '┃', '!', '╬', '╪', ' ']).to_owned()))
 }

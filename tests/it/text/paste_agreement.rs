@@ -147,7 +147,7 @@ fn decode_as_accepts_and_completes_the_names_of_the_command_line() {
         assert!(screen_text(&session, 120, 40).contains("pasted: MetadataRequest"));
         session.enter("a", line);
         let screen = screen_text(&session, 120, 40);
-        assert!(screen.contains("pasted: records [0x0000, 78B]"), "{screen}");
+        assert!(screen.contains("records records = 78 bytes [0x0000, 78B]"), "{screen}");
     }
     let mut session = pasted(&format!("ffff {STORED_KEY}"), 120, 40);
     session.enter("a", "OffsetCommitKey@2");

@@ -53,7 +53,7 @@ fn edits_to_a_paste_survive_closing_it() {
     assert!(screen.contains(", edited"), "{screen}");
     session.press("<esc> <esc> V");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v2"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains(", edited"), "{screen}");
     session.press("<esc> <esc>");
     assert_eq!(session.press("q"), Effect::None);

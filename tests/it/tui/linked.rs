@@ -43,9 +43,13 @@ fn a_layout_has_every_documented_row_and_byte() {
             let (rows, shown) = (Vec::from_iter(rows), tree_rows(&tui));
             assert_eq!(shown.len(), rows.len());
             for (shown, row) in shown.iter().zip(rows) {
-                // The documented pages shorten long descriptions.
-                let row = row.trim_end().trim_end_matches(['.', '…']);
-                assert!(shown.starts_with(row), "\n{shown}\n{row}");
+                // Both shorten long descriptions, and they have their columns in different places.
+                let [shown, row] = [shown, row].map(|text| {
+                    let words: Vec<&str> = text.split_whitespace().collect();
+                    words.join(" ").trim_end_matches(['.', '…']).to_owned()
+                });
+                assert!(shown.contains("B]"), "{shown}");
+                assert!(shown.starts_with(&row) || row.starts_with(&shown), "\n{shown}\n{row}");
             }
             tui.press("r");
         }
@@ -57,13 +61,13 @@ fn five_keys_show_a_layout_and_one_more_its_pages() {
     let mut tui = cluster(80, 24);
     tui.press("8").session.enter("/", "DeleteTopics");
     tui.press("<enter> p").find("DeleteTopics v5 request");
-    assert!(tui.line("TimeoutMs").contains("[0x0011, 4B]"));
+    assert!(tui.press("G").line("TimeoutMs").contains("[0x0011, 4B]"));
     tui.find("0000  00 00 00 12 00 14 00 05");
     tui.press("W").find("TopicNames array of string");
     tui.press("n").find("v6 request: wire diagram");
     tui.press("r Z").find("v6 response: schema");
     tui.press("N").find("What is DeleteTopics?");
-    tui.press("q").find("layout: DeleteTopicsResponse message v6");
+    tui.press("q").find("layout: DeleteTopicsResponse v6");
     tui.press("n").find("there is no further version");
     tui.press("q").assert_selected("DeleteTopics");
 }
@@ -125,9 +129,9 @@ fn three_keys_compare_two_exchanges() {
     let mut tui = cluster(80, 24);
     tui.press("X j j").find("compares it with exchange 1");
     tui.press("X").find("exchange 1 -> exchange 3: 1 difference");
-    assert!(tui.line("≠-correlation_id").contains("= 0"));
+    assert!(tui.line("≠-- correlation_id").contains("= 0"));
     assert_eq!(marked_bytes(&tui), [11]);
-    assert!(tui.press("X").line("≠-correlation_id").contains("= 2"));
+    assert!(tui.press("X").line("≠-- correlation_id").contains("= 2"));
     tui.press("r").find("exchange 1: ApiVersionsResponse");
     tui.press("q").find("exchange 3 of 74");
 }
@@ -155,7 +159,7 @@ fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     tui.run("diff 18 20").find("12 differences");
     assert!(tui.line("exchange 18: ").contains("exchange 20: "));
     tui.session.enter("/", "value.item");
-    assert!(tui.line("= \"webcam\"").contains("≠-item"));
+    assert!(tui.line("= \"webcam\"").contains("≠-- item"));
     tui.press("<tab>").run("path records_count").find("row 7 of 12");
     tui.run("diff 18 99").find("there is no exchange 99");
 }

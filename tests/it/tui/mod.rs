@@ -2,6 +2,7 @@
 
 mod bare_words;
 mod bookmarks;
+mod broken_messages;
 mod columns;
 mod completion;
 mod editing;
@@ -28,4 +29,5 @@ mod table_data;
 mod tables;
 mod timeline;
 mod tree;
+mod tree_format;
 mod usability;

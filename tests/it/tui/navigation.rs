@@ -378,8 +378,7 @@ fn paste_is_labelled_and_diagnosed() {
     let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     tui.send(Msg::Paste(text));
-    assert!(tui.heading().starts_with("pasted message 1 of 1"), "{}", tui.heading());
-    tui.press("e");
+    assert!(tui.heading().starts_with("▌pasted: DeleteGroups"), "{}", tui.heading());
     assert!(tui.shows("the rest of the message is valid"), "{}", tui.screen(140, 40));
 }
 

@@ -95,10 +95,10 @@ fn pasted_messages_and_batches_have_records() {
         terminal.send("2");
         terminal.wait("the records", |it| {
             let screen = it.contents();
-            screen.contains("hello") && !screen.contains("pasted message")
+            screen.contains("hello") && !screen.contains("pasted: ")
         });
         terminal.send("\x1b");
-        terminal.wait_for("pasted message");
+        terminal.wait_for("pasted: ");
     }
     quit(terminal);
 }
@@ -123,7 +123,10 @@ fn a_burst_of_data_is_a_paste() {
     ];
     for (text, n) in texts.iter().zip(1..) {
         terminal.send(text);
-        terminal.wait_for(&format!("pasted message {n} of {n}"));
+        // A single message has no list.
+        let title =
+            if n == 1 { "pasted: ".to_owned() } else { format!("pasted message {n} of {n}") };
+        terminal.wait_for(&title);
     }
     terminal.send(&sample("tcpdump.txt").replace('\n', "\r"));
     terminal.wait_for("pasted capture");
@@ -140,8 +143,7 @@ fn a_burst_of_keys_is_not_a_paste() {
     terminal.send("fcorrelation_id != 1234567890123456 && n == 3\r");
     terminal.wait_for("n == 3");
     terminal.send("F:decode 0000000a0012000000000001ffff\r");
-    let screen = terminal.wait_for("pasted message 1 of 1");
-    assert!(screen.contains("1 message, no problems"), "{screen}");
+    terminal.wait_for("1 message, no problems");
     quit(terminal);
 }
 

@@ -73,7 +73,7 @@ fn exit_does_not_wait_for_a_slow_filter() {
 fn redraws_after_extreme_resizes() {
     let mut terminal = open(120, 40);
     terminal.send("j");
-    terminal.wait_for("MetadataRequest message");
+    terminal.wait_for("MetadataRequest v");
     for (columns, rows) in [(20, 5), (1, 1), (80, 24), (200, 50), (3, 60)] {
         terminal.resize(columns, rows);
         terminal.send("kj");
@@ -88,7 +88,7 @@ fn redraws_after_extreme_resizes() {
         let parts = [
             "exchange 2 of 24",
             "▸\n 1  17:52:33.9438     1     111  ApiVersions",
-            "request: MetadataRequest message v12",
+            "request: MetadataRequest v12",
             "\n0000  00 00 00 17 00 03 00 0c",
             "\n? help  Enter open",
         ];
@@ -151,9 +151,9 @@ fn hex_and_raw_files_open_like_pasted_messages() {
 #[test]
 fn every_paste_opens_in_the_tui() {
     for (input, expected) in [
-        ("samples/heartbeat-body.hex", "pasted: HeartbeatRequest"),
-        ("samples/control-batch.hex", "pasted: records"),
-        ("0000000a0012000000000001ffff", "command line: message 1"),
+        ("samples/heartbeat-body.hex", "heartbeat-body.hex: HeartbeatRequest"),
+        ("samples/control-batch.hex", "control-batch.hex: records"),
+        ("0000000a0012000000000001ffff", "command line: ApiVersionsRequest"),
     ] {
         let mut terminal = Terminal::start(&[input], 120, 40);
         terminal.wait_for(expected);

@@ -68,8 +68,10 @@ fn a_click_selects_the_field_under_it() {
 #[test]
 fn jumps_to_the_problem_of_a_truncated_message() {
     let mut session = Session::new(200, 50);
-    session.press("G <enter> e");
-    assert!(session.status().starts_with("[0x0000, 4B]  error: "), "{}", session.status());
+    session.press("G <enter>");
+    assert!(session.status().starts_with("Frame.size"), "{}", session.status());
+    let screen = session.screen(200, 50);
+    assert!(screen.contains("error [0x0000, 4B]: "), "{screen}");
     session.press("r");
     assert!(session.screen(200, 50).contains("no response in the capture"));
 }
@@ -82,7 +84,7 @@ fn jumps_to_problems_from_the_list() {
     session.press("e");
     assert!(session.status().starts_with("no further exchange"), "{}", session.status());
     session.press("N");
-    assert!(session.screen(200, 50).contains("packet 9 is cut"));
+    assert!(session.screen(200, 50).contains("packet 9 is cut"), "{}", session.screen(200, 50));
     session.press("<esc> g <enter> e");
     assert!(session.status().starts_with("this message has no problems"), "{}", session.status());
 }
@@ -224,18 +226,18 @@ fn editing_a_byte_updates_the_tree() {
     // The version's low byte.
     session.press("c <right> 0 2");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v2"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains("edited"), "{screen}");
     insta::assert_snapshot!("edited_160x50", screen);
     session.press("<esc> u u");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v3"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v3"), "{screen}");
     assert!(!screen.contains("edited"), "{screen}");
     session.press("<ctrl-r> <ctrl-r>");
     // Edits survive a visit to another exchange.
     session.press("n p");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v2"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains("edited"), "{screen}");
 }
 
@@ -271,7 +273,7 @@ fn decodes_a_message_as_another_version() {
     assert!(screen.contains("Metadata 12 response"), "{screen}");
     session.press("<ctrl-u> m e t a d a t a <space> 9 <enter>");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("MetadataResponse message v9"), "{screen}");
+    assert!(screen.contains("MetadataResponse v9"), "{screen}");
     assert!(screen.contains("reinterpreted"), "{screen}");
     session.press("a <ctrl-u> n o n e <space> 9 <enter>");
     assert!(session.screen(160, 50).contains("none: unknown API name"));
@@ -380,9 +382,9 @@ fn a_pasted_message_can_be_edited() {
     session.carry(effect);
     session.press("g j j j j j c <right> 0 2 <esc>");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v2"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains("edited"), "{screen}");
     session.press("u u");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("ApiVersionsRequest message v3"), "{screen}");
+    assert!(screen.contains("ApiVersionsRequest v3"), "{screen}");
 }

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use kafscope::{
     schema::Catalogue,
     session::{Input, Options, SchemaSummariser},
-    tui::SessionSource,
+    tui::{EmptySource, Msg, SessionSource},
 };
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -40,14 +40,28 @@ fn screenshots_are_current() {
             session.enter(":", command);
         }
         session.press(keys);
-        let drawn = to_svg(&session.buffer(width, height));
-        let file = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
-        if std::env::var("TRYCMD").is_ok_and(|mode| mode == "overwrite") {
-            std::fs::write(&file, drawn).unwrap();
-        } else {
-            let stored = std::fs::read_to_string(&file).unwrap();
-            assert!(stored == drawn, "{name}.svg is outdated");
-        }
+        compare(name, &session.buffer(width, height));
+    }
+}
+
+#[test]
+fn the_screenshot_of_a_paste_is_current() {
+    let (width, height) = (120, 30);
+    let mut session = Session::on(EmptySource, width, height);
+    session.enter(":", "theme dark");
+    let hex = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
+    session.send(Msg::Paste(hex));
+    compare("paste", &session.buffer(width, height));
+}
+
+fn compare(name: &str, screen: &Buffer) {
+    let drawn = to_svg(screen);
+    let file = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
+    if std::env::var("TRYCMD").is_ok_and(|mode| mode == "overwrite") {
+        std::fs::write(&file, drawn).unwrap();
+    } else {
+        let stored = std::fs::read_to_string(&file).unwrap();
+        assert!(stored == drawn, "{name}.svg is outdated");
     }
 }
 

@@ -25,7 +25,7 @@ fn the_tree_has_the_rows_and_columns_of_printed_output() {
     let printed =
         traffic.run(&["show", "--filter=true", "--request", "--only", "tree", "--wide"]).stdout;
     let printed = Vec::from_iter(printed.lines().filter(|line| line.contains("+-- ")));
-    let shown = tree_rows(&Tui::open(&traffic, 200, 50));
+    let shown = tree_rows(&Tui::open(&traffic, 300, 50));
     assert_eq!(shown.len(), printed.len());
     for (shown, printed) in shown.iter().zip(printed) {
         // Every cell appears, in the same order. The TUI adds summaries, also in place of `= struct`.
@@ -60,11 +60,12 @@ fn the_description_key_has_an_effect_at_every_width() {
     for width in [60, 80, 120, 200] {
         let mut tui = Tui::open(&shop(), width, 40);
         let is_described = |tui: &Tui| tui.text().contains("length-delimited");
-        let at_first = is_described(tui.press("<enter> g"));
-        assert_eq!(at_first, width == 200);
-        assert_eq!(is_described(tui.press("m")), !at_first, "{}", tui.text());
+        let is_below = |tui: &Tui| !tui.line("length-delimited").contains("Frame");
+        assert_eq!(is_described(tui.press("<enter> g")), width >= 120);
+        assert!(is_below(tui.press("m")), "{}", tui.text());
         assert!(tree_rows(&tui).iter().all(|row| row.contains("B]")));
-        assert_eq!(is_described(tui.press("m")), at_first, "{}", tui.text());
+        assert_eq!(is_described(tui.press("m")), width >= 120, "{}", tui.text());
+        assert!(width < 120 || !is_below(&tui), "{}", tui.text());
     }
 }
 
@@ -90,13 +91,13 @@ fn configured_columns_keep_their_order() {
 
 #[test]
 fn records_and_batches_are_summarised() {
-    let mut tui = Tui::open(&shop(), 120, 60);
+    let mut tui = Tui::open(&shop(), 200, 60);
     tui.run("3").press("r <enter> z");
     tui.find("offsets 100-101, 2 records, uncompressed");
     tui.find(r#"key="order-15" value={"item":"widget 15"}"#);
     assert!(tui.line("PartitionData[0]").contains(" orders-2"));
     tui.run("path Partitions[0].Records[1]").press("h");
-    let line = tui.line("▸RecordBatch[1]");
+    let line = tui.line("▸ RecordBatch[1]");
     assert!(line.contains("offsets 102-104, 3 records, gzip"), "{line}");
     // Bytes that are not text never reach the terminal.
     tui.run("5").press("r");
@@ -136,7 +137,7 @@ fn summaries_mask_secrets() {
 
 #[test]
 fn errors_are_red_and_the_selection_has_one_colour() {
-    let mut tui = Tui::open(&shop(), 120, 40);
+    let mut tui = Tui::open(&shop(), 200, 50);
     tui.run("5").press("<enter>");
     let (buffer, (_, y)) = (tui.buffer(), tui.find(ERROR));
     assert!((0..110).all(|x| buffer[(x, y)].style() == buffer[(0, y)].style()));
@@ -235,7 +236,7 @@ fn tree_pane(tui: &Tui) -> Vec<String> {
 /// The indentation of a row; `None` for a line that is not a row.
 fn indentation(line: &str) -> Option<usize> {
     let rest = line.trim_start_matches(['|', ' ']);
-    (rest.starts_with("+-") || rest.starts_with("+▸")).then(|| line.len() - rest.len())
+    (rest.starts_with("+-") || rest.starts_with("…-")).then(|| line.len() - rest.len())
 }
 
 /// The location that ends a row or follows a path: `[0x0004, 2B]`.
@@ -280,62 +281,36 @@ fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
 }
 
 #[test]
-fn values_are_in_one_column_and_no_indentation_is_shared() {
+fn every_row_has_its_offset_and_a_type_from_80_columns() {
+    let mut n_numbers = 0;
     for_any_selection(1, |tui, _| {
-        let lines = tree_pane(tui);
-        let rows = Vec::from_iter(lines.iter().filter(|line| indentation(line).is_some()));
-        let column = |row: &&String, at: usize| row[..at].chars().count();
-        let mut values =
-            Vec::from_iter(rows.iter().filter_map(|row| Some(column(row, row.find("  = ")?))));
-        values.dedup();
-        assert!(values.len() <= 1, "{}", tui.text());
-        assert!(rows.iter().all(|row| place(row).is_some()), "{}", tui.text());
-        let least = rows.iter().filter_map(|row| indentation(row)).min();
-        assert_eq!(least.unwrap_or(0), 0, "{}", tui.text());
-    });
-}
-
-#[test]
-fn indentation_narrows_before_a_column_is_dropped() {
-    let mut n_wide = 0;
-    for_any_selection(2, |tui, _| {
-        let lines = tree_pane(tui);
-        let is_wide = lines.iter().any(|line| line.contains("+-- "));
-        let numbers = ["+-- correlation_id ", "+-- length ", "+-- size "];
-        let number = (lines.iter()).find(|line| numbers.iter().any(|name| line.contains(name)));
-        if let Some(row) = number.filter(|_| is_wide) {
-            n_wide += 1;
-            let before_value = row.split("  = ").next().unwrap();
-            assert!(before_value.contains("int"), "{}", tui.text());
+        let has_types = tui.buffer().area.width >= 80;
+        for row in tree_pane(tui).iter().filter(|line| indentation(line).is_some()) {
+            assert!(place(row).is_some(), "{row}\n{}", tui.text());
+            if has_types && row.contains("+-- length ") {
+                n_numbers += 1;
+                let (before_value, _) = row.split_once("  = ").unwrap();
+                assert!(before_value.contains("int"), "{row}\n{}", tui.text());
+            }
         }
     });
-    assert!(n_wide > 3, "{n_wide}");
+    assert!(n_numbers > 20, "{n_numbers}");
 }
 
 #[test]
-fn the_ancestors_and_the_rows_account_for_the_whole_path() {
+fn the_title_names_the_ancestors_of_the_selection() {
     let mut random = Random(3);
     let mut tui = Tui::open(&shop(), 80, 24);
     tui.run("3").press("r <enter>");
     for _ in 0..80 {
-        tui.resize(70 + random.below(170) as u16, 20 + random.below(30) as u16);
+        tui.resize(100 + random.below(140) as u16, 20 + random.below(30) as u16);
         let (batch, offsets, n_records) =
-            [(0, "100-101", 2), (1, "102-104, gzip", 3)][random.below(2)];
+            [(0, "100-101, uncompressed", 2), (1, "102-104, gzip", 3)][random.below(2)];
         let record = random.below(n_records);
         let field = ["key", "value.item", "headers[0].value"][random.below(3)];
         tui.run(&format!("path Records[{batch}].records[{record}].{field}"));
-        let lines = tree_pane(&tui);
-        let steps = [
-            ("orders-2".to_owned(), "[0]  ".to_owned()),
-            (format!("batch {offsets}"), format!("[{batch}]  ")),
-            (format!("record {record}"), format!("[{record}]  ")),
-        ];
-        let pinned = Some(&lines[0]).filter(|line| place(line).is_none());
-        for ((label, index), name) in steps.iter().zip(["Partiti", "RecordB", "Record["]) {
-            let is_row = |line: &String| line.contains(name) && line.contains(index);
-            let is_named = pinned.is_some_and(|line| line.contains(label));
-            assert!(is_named || lines.iter().any(is_row), "{label}\n{}", tui.text());
-        }
+        let ancestors = format!("batch {offsets} › record {record}");
+        assert!(tui.line("▌response").contains(&ancestors), "{ancestors}\n{}", tui.text());
     }
 }
 
@@ -396,33 +371,6 @@ fn the_focused_pane_grows_unless_the_user_has_sized_it() {
 }
 
 #[test]
-fn the_documented_messages_keep_types_and_descriptions_at_120_columns() {
-    for layout in ["DeleteGroups:2", "DeleteTopics:6"] {
-        let mut tui = Tui::open(&shop(), 120, 40);
-        tui.run(&format!("layout {layout}"));
-        for _ in ["request", "response"] {
-            // Together, the first and the last page have every row.
-            let first = tree_pane(tui.press("g"));
-            let lines = [first, tree_pane(tui.press("G"))].concat();
-            let shown = lines.join("\n");
-            let rows = lines.iter().filter(|line| indentation(line).is_some());
-            assert!(rows.clone().all(|row| row.contains("+-- ") && !row.contains('…')), "{shown}");
-            for text in [
-                "  int32  ",
-                "  uvarint  ",
-                "  []",
-                "patched after encoding",
-                "one sample element follows",
-                "number of tagged fields in this struct",
-            ] {
-                assert!(shown.contains(text), "{text}\n{shown}");
-            }
-            tui.press("r");
-        }
-    }
-}
-
-#[test]
 fn the_punctuation_of_json_has_no_rows_and_selects_its_object() {
     let mut tui = Tui::open(&shop(), 120, 40);
     tui.run("path value.item").lacks("syntax");
@@ -434,22 +382,24 @@ fn the_punctuation_of_json_has_no_rows_and_selects_its_object() {
 }
 
 #[test]
-fn the_selected_field_is_shown_whole_beside_the_grid_and_has_its_type_in_the_status_line() {
+fn the_selected_field_is_shown_whole() {
     let name = "0123456789".repeat(15);
     let mut traffic = Traffic::new();
     let request = json!({"Topics": [{"Name": name}]});
     traffic.exchange(1, "c", ("DeleteTopics", 6), &request, &json!({}));
     let mut tui = Tui::open(&traffic, 200, 50);
-    let (x, y) = tui.run("path Topics[0].Name").find("Name  string");
+    let y = tui.run("path Topics[0].Name").find("D  E  F").1;
+    let x = tui.line("D  E  F").find("Name  string").unwrap();
     let text = tui.text();
     let lines = text.lines().skip(usize::from(y) + 1).take(3);
-    let beside = String::from_iter(lines.flat_map(|line| line.chars().skip(x.into())));
+    let beside = String::from_iter(lines.flat_map(|line| line.chars().skip(x)));
     assert!(beside.starts_with(&format!("\"{name}\"")) && beside.contains("topic"), "{text}");
-    assert!(tui.resize(80, 24).line("Topics[0].Name").contains("B]  string"));
+    let narrow = tui.resize(80, 24).text();
+    assert!(narrow.replace('\n', "").contains(&name), "{narrow}");
 }
 
 #[test]
-fn bytes_are_highlighted_once_a_field_or_the_message_is_chosen() {
+fn bytes_are_highlighted_once_a_field_is_chosen() {
     let mut tui = Tui::open(&shop(), 80, 24);
     let is_highlighted = |tui: &Tui| {
         let (buffer, top) = (tui.buffer(), tui.find("bytes (").1 + 2);
@@ -457,6 +407,6 @@ fn bytes_are_highlighted_once_a_field_or_the_message_is_chosen() {
         cells.any(|at| buffer[at].modifier.contains(Modifier::REVERSED))
     };
     assert!(!is_highlighted(&tui));
-    assert!(is_highlighted(tui.press("<enter>")));
+    assert!(!is_highlighted(tui.press("<enter>")));
     assert!(is_highlighted(tui.press("j <esc>")));
 }

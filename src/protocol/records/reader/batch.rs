@@ -223,6 +223,11 @@ impl<S: Sink> EntryReader<'_, S> {
         let at = window.at();
         let count = RECORDS_COUNT
             .read(walker, window, Cursor::i32, |count| (Role::RecordsCount, Value::Int32(count)))?;
+        if count < 0 {
+            let message = format!("records_count is {count}, but a count cannot be negative");
+            let (field, span) = (FieldRef::Field(RECORDS_COUNT.name), window.since(at));
+            walker.problem(Severity::Error, Code::Inconsistent, field, span, message);
+        }
         Ok(BatchHeader {
             base_offset,
             attributes,
@@ -300,7 +305,7 @@ impl<S: Sink> EntryReader<'_, S> {
             walker.problem(severity, Code::Inconsistent, FieldRef::Field(name), span, message);
         };
         let (count, span) = batch.count;
-        if i64::from(count) != i64::from(totals.found) {
+        if count >= 0 && i64::from(count) != i64::from(totals.found) {
             let message = format!(
                 "records_count is {count}, but the batch has {}",
                 counted(totals.found, "record")
