@@ -25,13 +25,15 @@ fn the_tree_has_the_rows_and_columns_of_printed_output() {
     let printed =
         traffic.run(&["show", "--filter=true", "--request", "--only", "tree", "--wide"]).stdout;
     let printed = Vec::from_iter(printed.lines().filter(|line| line.contains("+-- ")));
-    let shown = tree_rows(&Tui::open(&traffic, 300, 50));
+    let shown = tree_rows(&Tui::open(&traffic, 200, 50));
     assert_eq!(shown.len(), printed.len());
     for (shown, printed) in shown.iter().zip(printed) {
         // Every cell appears, in the same order. The TUI adds summaries, also in place of `= struct`.
         let mut rest = shown.as_str();
         let cells = printed.split("  ").map(str::trim);
         for cell in cells.filter(|&cell| cell != "= struct") {
+            // A long description ends at the edge of the pane.
+            let cell = cell.get(..40).unwrap_or(cell);
             let at = rest.find(cell);
             rest = &rest[at.unwrap_or_else(|| panic!("{cell}\n{shown}")) + cell.len()..];
         }
