@@ -2,6 +2,7 @@
 //! An indexed input enters, and typed results leave.
 
 pub mod check;
+pub(crate) mod history;
 pub(crate) mod model;
 pub mod query;
 pub mod stats;

@@ -7,10 +7,8 @@ use super::{
     collector::{Findings, Sighting},
     findings::Kind,
 };
-use crate::analysis::stats::{
-    encrypted,
-    topology::{Node, Topology},
-};
+use crate::analysis::history::topology::{Node, Topology};
+use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session};
 

@@ -5,7 +5,8 @@
 
 use std::collections::HashMap;
 
-use crate::analysis::stats::{allowed_wait, is_unanswered};
+use crate::analysis::history::waits::allowed_wait;
+use crate::analysis::stats::is_unanswered;
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Index, Session};
 

@@ -10,10 +10,9 @@ use super::{
     evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
 };
-use crate::analysis::stats::{
-    ExchangeFilter,
+use crate::analysis::history::{
+    Blind, ExchangeFilter,
     endings::{Endings, Link, Outcome, Reason},
-    history::Blind,
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};

@@ -11,7 +11,7 @@ use super::{
     problems::{PathProblem, ProblemCollector},
     tolerated::{self, Tolerated},
 };
-use crate::analysis::stats::ExchangeFilter;
+use crate::analysis::history::ExchangeFilter;
 use crate::parallel::map_in_order;
 use crate::protocol::event::Code;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};

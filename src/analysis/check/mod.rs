@@ -50,7 +50,7 @@ pub use crate::protocol::event::Severity;
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::stats::{ExchangeFilter, endings::Endings, history::History};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
 use crate::source::session::{Index, Session};
 
 /// Options for [`check`].

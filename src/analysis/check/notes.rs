@@ -9,7 +9,7 @@ use super::{
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
-use crate::analysis::stats::ExchangeFilter;
+use crate::analysis::history::ExchangeFilter;
 use crate::protocol::schema::Direction;
 use crate::source::session::{CaptureWarning, GapCause, Index, Note, Subject};
 

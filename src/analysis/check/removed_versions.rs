@@ -12,7 +12,8 @@ use super::{
     evidence::{Evidence, FieldRef},
     findings::Kind,
 };
-use crate::analysis::stats::{ExchangeFilter, endings::is_removed, software};
+use crate::analysis::history::{ExchangeFilter, endings::is_removed};
+use crate::analysis::stats::software;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Index, Session};
 

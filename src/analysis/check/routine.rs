@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 
-use crate::analysis::stats::endings::Endings;
+use crate::analysis::history::endings::Endings;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::{Exchange, Index, Message};
 

@@ -1,12 +1,12 @@
 //! Places the findings on the timeline of their capture.
 
 use super::{Entry, Options, Root, Scope, check_with_history};
-use crate::analysis::stats::{
+use crate::analysis::history::{
     ExchangeFilter,
     endings::Endings,
     periods::{Period, Periods},
-    timeline::{Span, Timeline},
 };
+use crate::analysis::stats::timeline::{Span, Timeline};
 use crate::source::session::{Index, Session};
 
 /// Checks a capture, and builds its timeline from the same history.

@@ -5,8 +5,8 @@
 
 use std::borrow::Cow;
 
+use crate::analysis::history::waits::{Wait, WaitPart};
 use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
-use crate::analysis::stats::{Wait, WaitPart};
 use crate::source::session::Entity;
 
 /// A field beside those of [`ExchangeField`](crate::analysis::model::ExchangeField), which cannot

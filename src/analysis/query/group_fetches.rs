@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::filter::text_literal;
-use crate::analysis::stats::{
-    ExchangeFilter,
-    history::Ownership,
+use crate::analysis::history::{
+    ExchangeFilter, Ownership,
     offsets::{Detail, Offsets},
     topology::Topology,
 };

@@ -6,11 +6,11 @@ use std::{
     collections::{BTreeMap, HashMap},
 };
 
+use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::{
     DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, error_text,
 };
 use crate::analysis::query::{filter::text_literal, group_fetches};
-use crate::analysis::stats::ExchangeFilter;
 use crate::protocol::event::DAY;
 use crate::source::session::{Entity, Exchange, Index, Session};
 

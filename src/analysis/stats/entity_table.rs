@@ -3,9 +3,10 @@
 use std::{cmp::Reverse, collections::HashMap};
 
 use super::{
-    ExchangeFilter, Sort, Tally, is_intended_wait,
+    Sort, Tally,
     tally::{Records, has_error},
 };
+use crate::analysis::history::{ExchangeFilter, waits::is_intended_wait};
 use crate::source::session::{Entity, Index, Session};
 
 /// The sorted rows for the ids of one kind.

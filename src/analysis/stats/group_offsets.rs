@@ -3,10 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    Group, GroupAnalysis, GroupKind,
-    groups::tenures,
-    history::{Duties, DutyState, History, Ownership},
+use crate::analysis::history::{
+    Duties, DutyState, History, Ownership,
+    groups::{Group, GroupAnalysis, GroupKind, tenures},
     offsets::{Consumer, Detail, Ends, Offsets, Position, Progress},
     topology::{Topic, TopicPartition, Topology},
 };

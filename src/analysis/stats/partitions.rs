@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use super::{ExchangeFilter, attribution::Part};
+use super::attribution::Part;
+use crate::analysis::history::ExchangeFilter;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, PartitionReader, PartitionRules, Session};
 

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::{ExchangeFilter, fields::fields};
+use crate::analysis::history::{ExchangeFilter, fields::fields};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Index, Session};
 

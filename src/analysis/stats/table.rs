@@ -6,14 +6,14 @@ use std::{
 };
 
 use super::{
-    By, ExchangeFilter, Software, Sort, Tally,
+    By, Software, Sort, Tally,
     attribution::{Attribution, Part},
-    is_intended_wait,
     partitions::{Partition, PartitionCounter, names_partitions},
     software,
     tally::{Records, has_error},
     time_buckets::Buckets,
 };
+use crate::analysis::history::{ExchangeFilter, waits::is_intended_wait};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, NameId, Session};
 

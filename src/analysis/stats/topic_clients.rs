@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    ExchangeFilter,
-    history::Ownership,
+use super::software::{Software, software};
+use crate::analysis::history::{
+    ExchangeFilter, Ownership,
     offsets::{ClientKey, Detail, Offsets, batches, count_records},
-    software::{Software, software},
     topology::Topology,
 };
 use crate::protocol::schema::{ApiKey, Direction};

@@ -6,11 +6,17 @@ use serde_json::json;
 
 use super::segment;
 use crate::analysis::check::{Coverage, Extent, Options, check_with_history, timeline::spans};
+use crate::analysis::history::{
+    ExchangeFilter,
+    endings::Endings,
+    groups::{Group, groups},
+    transactions::{Transactions, transactions},
+    usable::timeline_caveat,
+};
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::{
-    By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, endings::Endings,
-    entity_table, groups, report, timeline::Timeline, timeline_caveat, transactions,
+    By, Encrypted, Sort, encrypted, entity_table, report, timeline::Timeline,
 };
 use crate::cli::{
     Outcome,

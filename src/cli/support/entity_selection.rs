@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::analysis::history::ExchangeFilter;
 use crate::analysis::query::Filter;
-use crate::analysis::stats::ExchangeFilter;
 use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// The ids for which a filter is true in at least one exchange.

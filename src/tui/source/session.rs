@@ -15,11 +15,11 @@ use super::{
     tables::{build::with_input, model::Tone},
     view::{View, ViewText},
 };
+use crate::analysis::history::waits::is_intended_wait;
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
-use crate::analysis::stats::is_intended_wait;
 use crate::message::annotate::Interpretation;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;

@@ -6,10 +6,8 @@ pub(super) mod help;
 use ratatui::layout::{Position, Rect};
 
 use super::keys::Action;
-use crate::analysis::stats::{
-    periods::Period,
-    timeline::{Axis, Lane, Selection, Timeline},
-};
+use crate::analysis::history::periods::Period;
+use crate::analysis::stats::timeline::{Axis, Lane, Selection, Timeline};
 use crate::output::render::{
     Glyphs,
     timeline::{Chart, Columns, wording},

@@ -1,7 +1,7 @@
 //! Adds to an incident what the history says about its circumstances.
 
 use super::{incident::Incident, phrases::duration, traffic::Traffic};
-use crate::analysis::stats::history::Subject;
+use crate::analysis::history::Subject;
 
 impl Incident {
     /// Appends what last changed for `subjects` before the harm began at `onset`, as a fact and not

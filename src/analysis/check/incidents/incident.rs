@@ -7,7 +7,7 @@ use crate::analysis::check::{
     evidence::{Evidence, Renumbering},
     findings::Extent,
 };
-use crate::analysis::stats::{history::Absence, periods::Periods};
+use crate::analysis::history::{Absence, periods::Periods};
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]

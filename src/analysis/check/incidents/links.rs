@@ -7,7 +7,7 @@ use super::{
     traffic::{ClientKey, Traffic},
 };
 use crate::analysis::check::evidence::{Evidence, SegmentRef, Sign};
-use crate::analysis::stats::endings::Link;
+use crate::analysis::history::endings::Link;
 use crate::protocol::schema::Direction;
 use crate::source::session::{End, Endpoint, Exchange, Handshake};
 

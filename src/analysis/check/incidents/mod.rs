@@ -29,7 +29,7 @@ pub(crate) use incident::{Incident, Scope};
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::stats::{ExchangeFilter, endings::Endings, history::History};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
 use crate::source::session::{Index, Session};
 use traffic::Traffic;
 

@@ -10,9 +10,13 @@ use super::{
     libraries::{self, Library},
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-pub(super) use crate::analysis::stats::offsets::ClientKey;
-use crate::analysis::stats::{
-    self, Fields, Group, endings::Endings, history::History, usable_exchange,
+pub(super) use crate::analysis::history::offsets::ClientKey;
+use crate::analysis::history::{
+    History,
+    endings::Endings,
+    fields::{Fields, fields},
+    groups::Group,
+    usable::usable_exchange,
 };
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Session};
@@ -62,13 +66,13 @@ impl<'a> Traffic<'a> {
     /// Decodes the request; `None` if it is absent, or too incomplete or malformed to rely on.
     pub(super) fn request(&self, exchange: &Exchange) -> Option<Fields> {
         let usable = usable_exchange(self.session, exchange)?;
-        stats::fields(self.session, &usable, Direction::Request)
+        fields(self.session, &usable, Direction::Request)
     }
 
     /// Decodes the response, like [`Self::request`].
     pub(super) fn response(&self, exchange: &Exchange) -> Option<Fields> {
         let usable = usable_exchange(self.session, exchange)?;
-        stats::fields(self.session, &usable, Direction::Response)
+        fields(self.session, &usable, Direction::Response)
     }
 
     /// The sender of the request.

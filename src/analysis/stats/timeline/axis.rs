@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use crate::analysis::stats::{periods::Period, time_buckets::Buckets};
+use crate::analysis::history::periods::Period;
+use crate::analysis::stats::time_buckets::Buckets;
 
 /// Consecutive cells of equal length. There is at least one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,10 +14,10 @@ use super::{
     lane::{Lane, LaneId, Mark, MarkKind, Sample},
     least_scale, waits,
 };
-use crate::analysis::stats::{
-    ExchangeFilter, Group,
+use crate::analysis::history::{
+    Absence, Change, ChangeKind, ExchangeFilter, History, Subject,
     endings::{Link, Outcome},
-    history::{Absence, Change, ChangeKind, History, Subject},
+    groups::Group,
     periods::{Period, Periods},
 };
 use crate::source::session::Endpoint;

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::HashMap;
 
 use super::{axis::Axis, lane::Sample};
-use crate::analysis::stats::{
-    history::History,
+use crate::analysis::history::{
+    History,
     offsets::{COMMIT_INTERVAL, Log, Position, Timeline as LogEnds, latest},
 };
 use crate::protocol::event::SECOND;

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, fmt};
 
 use super::axis::Axis;
-use crate::analysis::stats::{
+use crate::analysis::history::{
     periods::{Period, Periods},
     topology::Node,
 };

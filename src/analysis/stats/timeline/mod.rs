@@ -17,7 +17,7 @@ pub(crate) use selection::Selection;
 
 use std::collections::BTreeSet;
 
-use super::periods::Period;
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{SECOND, Severity};
 
 /// The least wait that fills a cell: `offsets.commit.timeout.ms`, the shortest timeout of a request.

@@ -4,7 +4,7 @@ use super::{
     lane::{Lane, LaneId},
     waits::end_of,
 };
-use crate::analysis::stats::{ExchangeFilter, periods::Period};
+use crate::analysis::history::{ExchangeFilter, periods::Period};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
 

@@ -1,7 +1,11 @@
 //! Measures how long each exchange of a connection waited for no intended reason.
 
 use super::lane::Sample;
-use crate::analysis::stats::{RequestClass, allowed_wait, endings::Link, history::History};
+use crate::analysis::history::{
+    History,
+    endings::Link,
+    waits::{RequestClass, allowed_wait},
+};
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Status};
 

@@ -7,11 +7,9 @@ use super::{
     cells::{self, count, details, list, number, number_column, text, text_column},
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
+use crate::analysis::history::endings::{Endings, Link};
 use crate::analysis::model::escape_str;
-use crate::analysis::stats::{
-    endings::{Endings, Link},
-    is_unanswered,
-};
+use crate::analysis::stats::is_unanswered;
 use crate::output::render::{ending_cells, ending_text, wording};
 use crate::protocol::event::counted;
 use crate::source::session::{Connection, NameId, StallCause};

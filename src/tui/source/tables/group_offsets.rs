@@ -3,8 +3,9 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::model::{Detail, SortKey, TableCell, Tone};
+use crate::analysis::history::DutyState;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets, history::DutyState};
+use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
 use crate::output::render::cut_to_width;
 
 const UNKNOWN: &str = "?";

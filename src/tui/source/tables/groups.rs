@@ -10,12 +10,14 @@ use super::{
     statistics::{by_entity, mentioned_row},
 };
 use crate::analysis::check::{Extent, Incident, Options, Root, Severity, check_with_history};
+use crate::analysis::history::{
+    endings::Endings,
+    groups::{Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger},
+    usable::timeline_caveat,
+};
 use crate::analysis::model::{escape_str, escape_unquoted};
 use crate::analysis::query::text_literal;
-use crate::analysis::stats::{
-    self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, GroupOffsets, Rebalance, Trigger,
-    endings::Endings, timeline_caveat,
-};
+use crate::analysis::stats::{self, GroupOffsets};
 use crate::output::render::wording::{self, Trouble};
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;

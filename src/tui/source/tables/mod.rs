@@ -21,7 +21,8 @@ pub(crate) mod text;
 mod topics;
 mod transactions;
 
-use crate::analysis::stats::{By, ExchangeFilter};
+use crate::analysis::history::ExchangeFilter;
+use crate::analysis::stats::By;
 use crate::source::session::{Index, Session};
 use model::{TableData, TableId};
 

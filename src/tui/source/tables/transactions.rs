@@ -10,11 +10,15 @@ use super::{
     },
     statistics::{by_entity, mentioned_row},
 };
-use crate::analysis::model::escape_str;
-use crate::analysis::stats::{
-    self, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent, TransactionEventKind,
-    Transactional, Transactions, timeline_caveat,
+use crate::analysis::history::{
+    transactions::{
+        Event as TransactionEvent, Fault, FaultKind, Outcome, Producer, Transaction,
+        TransactionEventKind, Transactional, Transactions,
+    },
+    usable::timeline_caveat,
 };
+use crate::analysis::model::escape_str;
+use crate::analysis::stats;
 use crate::output::render::wording;
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;

@@ -8,9 +8,9 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
+use crate::analysis::history::{
+    Absence,
     endings::{Link, Outcome, Reason},
-    history::Absence,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::schema::Direction;

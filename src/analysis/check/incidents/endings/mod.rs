@@ -13,7 +13,7 @@ use super::{
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, SegmentRef};
-use crate::analysis::stats::endings::Link;
+use crate::analysis::history::endings::Link;
 
 pub(super) const DETECTORS: &[Detector] = &[detect];
 

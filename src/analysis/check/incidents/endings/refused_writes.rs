@@ -10,9 +10,9 @@ use crate::analysis::check::{
         settings::Setting, traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
+use crate::analysis::history::{
+    Subject,
     endings::{Link, Reason},
-    history::Subject,
 };
 use crate::protocol::event::counted;
 use crate::source::session::Exchange;

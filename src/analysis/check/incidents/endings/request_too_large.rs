@@ -5,7 +5,7 @@ use crate::analysis::check::{
     evidence::{FieldRef, Pointer},
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
-use crate::analysis::stats::endings::{Link, Reason};
+use crate::analysis::history::endings::{Link, Reason};
 use crate::protocol::event::counted;
 
 /// The size prefix does not count towards `socket.request.max.bytes`.

@@ -8,7 +8,7 @@ use crate::analysis::check::incidents::{
     phrases::duration,
     traffic::Traffic,
 };
-use crate::analysis::stats::endings::{Link, Reason};
+use crate::analysis::history::endings::{Link, Reason};
 use crate::protocol::event::{MILLISECOND, counted};
 
 /// Reports one incident, since the limit is the listener's.

@@ -5,7 +5,7 @@ use crate::analysis::check::{
     evidence::SegmentRef,
     incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
-use crate::analysis::stats::endings::{Link, Reason, TlsCause, TlsFailure};
+use crate::analysis::history::endings::{Link, Reason, TlsCause, TlsFailure};
 use crate::protocol::event::{SECOND, counted};
 use crate::protocol::schema::Direction;
 

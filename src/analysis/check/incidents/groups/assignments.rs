@@ -9,7 +9,7 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
-use crate::analysis::stats::{AssignmentTarget, Event, Group, GroupEventKind, Member};
+use crate::analysis::history::groups::{AssignmentTarget, Event, Group, GroupEventKind, Member};
 use crate::protocol::event::counted;
 
 /// A partition that a member received.

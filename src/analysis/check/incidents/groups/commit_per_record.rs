@@ -17,7 +17,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::Fields;
+use crate::analysis::history::fields::Fields;
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;

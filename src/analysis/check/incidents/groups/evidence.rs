@@ -6,8 +6,9 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{incident::Scope, libraries::Library, settings::Setting, traffic::Traffic},
 };
-use crate::analysis::stats::{
-    Group, GroupAnalysis, GroupEventKind, GroupKind, Member, history::Absence,
+use crate::analysis::history::{
+    Absence,
+    groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Member},
 };
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, error_codes::*};

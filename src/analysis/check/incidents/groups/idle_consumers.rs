@@ -12,7 +12,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{Event, Group, GroupEventKind, GroupKind};
+use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind};
 use crate::protocol::event::{MILLISECOND, counted};
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {

@@ -12,7 +12,7 @@ mod rebalance_wait;
 mod session_timeout;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
-use crate::analysis::stats::GroupAnalysis;
+use crate::analysis::history::groups::GroupAnalysis;
 
 pub(super) const DETECTORS: &[Detector] = &[
     rebalances,

@@ -11,7 +11,7 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign};
+use crate::analysis::history::groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign};
 use crate::protocol::event::MILLISECOND;
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {

@@ -16,7 +16,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{GroupAnalysis, GroupKind, Rebalance, Trigger};
+use crate::analysis::history::groups::{GroupAnalysis, GroupKind, Rebalance, Trigger};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 

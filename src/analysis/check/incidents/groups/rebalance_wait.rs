@@ -17,9 +17,10 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    GroupAnalysis, GroupKind, Holdup, Member, MemberWait, allowed_wait,
-    history::{Absence, Subject},
+use crate::analysis::history::{
+    Absence, Subject,
+    groups::{GroupAnalysis, GroupKind, Holdup, Member, MemberWait},
+    waits::allowed_wait,
 };
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::{ApiKey, error_codes::*};

@@ -14,7 +14,7 @@ use crate::analysis::check::incidents::{
     requests::wording::times,
     traffic::Traffic,
 };
-use crate::analysis::stats::{GroupAnalysis, GroupEventKind, Member};
+use crate::analysis::history::groups::{GroupAnalysis, GroupEventKind, Member};
 use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// Stands for the timeout of a member whose join was not captured: `group.min.session.timeout.ms`.

@@ -15,7 +15,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::topology::{Listener, Topology, View};
+use crate::analysis::history::topology::{Listener, Topology, View};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{Endpoint, Handshake};
 

@@ -16,8 +16,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::endings::{HANDOVER_ERRORS, Reason};
-use crate::analysis::stats::topology::{LeaderMove, Node, TopicPartition, Topology};
+use crate::analysis::history::endings::{HANDOVER_ERRORS, Reason};
+use crate::analysis::history::topology::{LeaderMove, Node, TopicPartition, Topology};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashSet};
 
 pub(super) use crate::analysis::check::incidents::links::scope_of;
 use crate::analysis::check::incidents::traffic::Traffic;
-pub(super) use crate::analysis::stats::endings::Link;
-pub(super) use crate::analysis::stats::topology::canonical;
+pub(super) use crate::analysis::history::endings::Link;
+pub(super) use crate::analysis::history::topology::canonical;
 use crate::source::session::{Endpoint, Handshake};
 
 /// All connections of a capture.

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::{connections::Connections, outages::unanswered};
 use crate::analysis::check::incidents::traffic::Traffic;
-use crate::analysis::stats::{RequestClass, Wait, WaitPart, allowed_wait};
+use crate::analysis::history::waits::{RequestClass, Wait, WaitPart, allowed_wait};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Status};

@@ -13,7 +13,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::endings::Reason;
+use crate::analysis::history::endings::Reason;
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::source::session::{FailureKind, ResetCause};
 

@@ -13,7 +13,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::topology::{PartitionState, Topic, TopicPartition};
+use crate::analysis::history::topology::{PartitionState, Topic, TopicPartition};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
 

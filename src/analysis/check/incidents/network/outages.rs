@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::connections::{Connections, Link, is_broker};
-use crate::analysis::stats::topology::{Node, Topology};
+use crate::analysis::history::topology::{Node, Topology};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
 

@@ -9,7 +9,7 @@ use crate::analysis::check::{
         incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
     },
 };
-use crate::analysis::stats::endings::{Mismatch, Reason};
+use crate::analysis::history::endings::{Mismatch, Reason};
 use crate::protocol::event::counted;
 use crate::protocol::schema::Direction;
 

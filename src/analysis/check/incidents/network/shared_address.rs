@@ -12,7 +12,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
+use crate::analysis::history::{
     endings::HANDOVER_ERRORS,
     topology::{Listener, View},
 };

@@ -14,8 +14,11 @@ use crate::analysis::check::{
     evidence::Evidence,
     incidents::phrases::{duration, list, occasions},
 };
-use crate::analysis::stats::{RequestClass, WaitPart, endings::HANDOVER_ERRORS};
-use crate::analysis::stats::{history::Subject, periods::Periods, topology::Topology};
+use crate::analysis::history::{Subject, periods::Periods, topology::Topology};
+use crate::analysis::history::{
+    endings::HANDOVER_ERRORS,
+    waits::{RequestClass, WaitPart},
+};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Handshake};

@@ -9,7 +9,7 @@ use crate::analysis::check::{
         incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
     },
 };
-use crate::analysis::stats::offsets::{Consumer, Offsets};
+use crate::analysis::history::offsets::{Consumer, Offsets};
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let ownership = traffic.history.ownership();

@@ -13,7 +13,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::offsets::Offsets;
+use crate::analysis::history::offsets::Offsets;
 
 /// Ten times the rate of an idle connection with the default `fetch.max.wait.ms` of 500.
 const EMPTY_FETCHES_PER_SECOND: usize = 20;

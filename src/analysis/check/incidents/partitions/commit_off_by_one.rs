@@ -7,7 +7,7 @@ use crate::analysis::check::incidents::{
     kind::IncidentKind,
     traffic::Traffic,
 };
-use crate::analysis::stats::offsets::{
+use crate::analysis::history::offsets::{
     COMMIT_INTERVAL, Delivery, Jump, JumpCause, Offsets, Position,
 };
 use crate::source::session::Partition;

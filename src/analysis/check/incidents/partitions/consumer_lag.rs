@@ -16,8 +16,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    history::{Absence, Ownership},
+use crate::analysis::history::{
+    Absence, Ownership,
     offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
 };
 use crate::protocol::event::{MILLISECOND, SECOND};

@@ -10,8 +10,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    history::Absence,
+use crate::analysis::history::{
+    Absence,
     offsets::{Consumer, Flow, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::counted;

@@ -9,7 +9,7 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
-use crate::analysis::stats::offsets::{Offsets, Position, partition_of, visit_records};
+use crate::analysis::history::offsets::{Offsets, Position, partition_of, visit_records};
 use crate::protocol::event::counted;
 use crate::source::session::Partition;
 

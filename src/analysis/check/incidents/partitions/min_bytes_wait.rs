@@ -13,7 +13,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::offsets::{Delivery, Ends, Fetcher, Offsets, Position};
+use crate::analysis::history::offsets::{Delivery, Ends, Fetcher, Offsets, Position};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Partition;
 

@@ -13,7 +13,7 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::{ClientKey, Traffic},
 };
-use crate::analysis::stats::offsets::{Flow, Jump, JumpCause, Offsets, Position, latest};
+use crate::analysis::history::offsets::{Flow, Jump, JumpCause, Offsets, Position, latest};
 use crate::source::session::Partition;
 
 /// What the runs of an application have in common. Java derives the default client id from the group

@@ -9,7 +9,7 @@ use crate::analysis::check::incidents::{
     phrases::duration,
     traffic::Traffic,
 };
-use crate::analysis::stats::offsets::{COMMIT_INTERVAL, JumpCause, Offsets, Pass};
+use crate::analysis::history::offsets::{COMMIT_INTERVAL, JumpCause, Offsets, Pass};
 use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// A group that has lost its position must also have missed an automatic commit, by half an interval.

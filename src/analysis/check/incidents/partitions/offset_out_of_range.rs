@@ -17,8 +17,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    history::Subject,
+use crate::analysis::history::{
+    Subject,
     offsets::{Flow, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::{SECOND, counted};

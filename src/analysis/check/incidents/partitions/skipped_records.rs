@@ -9,8 +9,8 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::{
-    history::Subject,
+use crate::analysis::history::{
+    Subject,
     offsets::{Jump, JumpCause, Offsets},
 };
 

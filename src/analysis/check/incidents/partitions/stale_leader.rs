@@ -14,7 +14,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::topology::{Topic, TopicPartition, canonical};
+use crate::analysis::history::topology::{Topic, TopicPartition, canonical};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
 use crate::source::session::{Endpoint, Exchange, PartitionReader};

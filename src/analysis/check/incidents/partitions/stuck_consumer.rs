@@ -9,8 +9,8 @@ use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic},
 };
-use crate::analysis::stats::{
-    Group, GroupAnalysis, GroupEventKind,
+use crate::analysis::history::{
+    groups::{Group, GroupAnalysis, GroupEventKind},
     offsets::{Consumer, Offsets, Pass, batches, partition_of, visit_records},
 };
 use crate::protocol::event::{MILLISECOND, counted};

@@ -13,7 +13,7 @@ use super::{
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-use crate::analysis::stats::history::{Absence, Subject};
+use crate::analysis::history::{Absence, Subject};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;

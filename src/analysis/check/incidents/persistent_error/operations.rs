@@ -1,7 +1,7 @@
 //! What each API does for an application, and which of its errors harm that.
 
 use crate::analysis::check::incidents::requests::is_read_only_admin;
-use crate::analysis::stats::Fields;
+use crate::analysis::history::fields::Fields;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 

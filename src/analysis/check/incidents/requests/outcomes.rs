@@ -1,7 +1,7 @@
 //! Reads the result for each topic, partition or other resource from an exchange.
 
 use crate::analysis::check::incidents::traffic::Traffic;
-use crate::analysis::stats::Fields;
+use crate::analysis::history::fields::Fields;
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{ApiKey, error_codes::NONE};
 use crate::source::session::Exchange;

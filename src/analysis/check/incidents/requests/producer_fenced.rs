@@ -10,7 +10,7 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
-use crate::analysis::stats::Fields;
+use crate::analysis::history::fields::Fields;
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{

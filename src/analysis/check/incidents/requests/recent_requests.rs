@@ -7,7 +7,7 @@ use std::{
 
 use super::outcomes::{Layout, Target};
 use crate::analysis::check::incidents::traffic::Traffic;
-use crate::analysis::stats::Fields;
+use crate::analysis::history::fields::Fields;
 
 /// Streaks come in order of time, so neighbours share their few requests.
 const CAPACITY: usize = 16;

@@ -10,8 +10,8 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::{
-    Fields, history::TopicLimit, offsets::visit_records, topology::TopicPartition,
+use crate::analysis::history::{
+    TopicLimit, fields::Fields, offsets::visit_records, topology::TopicPartition,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::records::LOG_OVERHEAD;

@@ -14,7 +14,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::history::Absence;
+use crate::analysis::history::Absence;
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;

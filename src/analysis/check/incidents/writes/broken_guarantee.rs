@@ -12,8 +12,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    history::Absence,
+use crate::analysis::history::{
+    Absence,
     offsets::{Breach, Guarantee},
 };
 use crate::protocol::event::counted;

@@ -14,8 +14,8 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{
-    history::Absence,
+use crate::analysis::history::{
+    Absence,
     offsets::{Duplicate, Offsets},
 };
 use crate::protocol::event::counted;

@@ -18,8 +18,11 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::offsets::{Log, Offsets, Replica, Watermarks};
-use crate::analysis::stats::{Fields, Outcome, Transaction, Transactional};
+use crate::analysis::history::offsets::{Log, Offsets, Replica, Watermarks};
+use crate::analysis::history::{
+    fields::Fields,
+    transactions::{Outcome, Transaction, Transactional},
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Exchange;
 

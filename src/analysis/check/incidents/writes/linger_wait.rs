@@ -16,7 +16,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::offsets::visit_records;
+use crate::analysis::history::offsets::visit_records;
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;

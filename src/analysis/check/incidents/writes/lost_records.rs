@@ -9,7 +9,7 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::{history::Subject, offsets::Truncation};
+use crate::analysis::history::{Subject, offsets::Truncation};
 use crate::protocol::event::counted;
 
 /// Reports one incident per topic. A truncation within a leader epoch is a broken guarantee.

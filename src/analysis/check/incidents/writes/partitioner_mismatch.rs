@@ -17,7 +17,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::stats::{offsets::visit_records, topology::Topic};
+use crate::analysis::history::{offsets::visit_records, topology::Topic};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 

@@ -17,7 +17,10 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::stats::{Failure, Transaction, TransactionEventKind, Transactional};
+use crate::analysis::history::{
+    failure::Failure,
+    transactions::{Transaction, TransactionEventKind, Transactional},
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};

@@ -11,11 +11,10 @@ use crate::analysis::check::{
     Entry, Options, Root, Severity,
     timeline::{check_with_timeline, spans},
 };
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
 use crate::analysis::stats::{
-    Count, ExchangeFilter, Interval, activity,
-    endings::Endings,
-    history::History,
+    Count, Interval, activity,
     timeline::{Axis, Timeline},
 };
 use crate::output::render::{

@@ -11,7 +11,7 @@ use super::{
     tables::RowLimit,
     text_table::{LineWidth, write_table},
 };
-use crate::analysis::stats::ExchangeFilter;
+use crate::analysis::history::ExchangeFilter;
 use crate::output::render::text::{Palette, wrap};
 use crate::source::session::{Index, Session};
 

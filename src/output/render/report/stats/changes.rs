@@ -7,11 +7,8 @@ use super::{
     cells::{number, number_column, text, text_column},
     rfc3339,
 };
+use crate::analysis::history::{Change, ExchangeFilter, History};
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{
-    ExchangeFilter,
-    history::{Change, History},
-};
 use crate::output::render::text::time_of_day;
 
 /// The filter selects changes by the exchange that shows them; it hides no earlier state.

@@ -6,8 +6,9 @@ use super::{
     Glyphs, LineWidth, RowLimit, TimelineStyle, groups::timeline_text, table_text, tables::shown,
     total_text,
 };
+use crate::analysis::history::groups::GroupAnalysis;
 use crate::analysis::model::Truncation;
-use crate::analysis::stats::{Attributions, By, Group, GroupAnalysis, Row, Stats, Table};
+use crate::analysis::stats::{Attributions, By, Group, Row, Stats, Table};
 use crate::output::render::text::Palette;
 
 /// Writes a group's summary, its members and up to `row_limit` events.

@@ -7,11 +7,11 @@ use super::{
     cells::{TableCell, Tone, number, number_column, text, text_column},
     duration, ms, rfc3339,
 };
-use crate::analysis::model::escape_str;
-use crate::analysis::stats::{
+use crate::analysis::history::{
     ExchangeFilter,
     endings::{Endings, Link, Outcome, Reason},
 };
+use crate::analysis::model::escape_str;
 use crate::source::session::{Index, Session};
 
 /// Failed connections come first, and open ones last.

@@ -3,7 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use super::{rfc3339, time_of_day};
-use crate::analysis::stats::Failure;
+use crate::analysis::history::failure::Failure;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 

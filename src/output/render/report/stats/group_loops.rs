@@ -5,8 +5,8 @@ use std::{
     ops::Range,
 };
 
+use crate::analysis::history::groups::GroupAnalysis;
 use crate::analysis::model::escape_str;
-use crate::analysis::stats::GroupAnalysis;
 use crate::output::render::text::Palette;
 use crate::protocol::event::{Severity, counted};
 

@@ -12,8 +12,8 @@ use super::{
     groups::{TimelineStyle, timeline_text},
     text_table::{LineWidth, write_table},
 };
+use crate::analysis::history::groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger};
 use crate::analysis::model::{Truncation, escape_str};
-use crate::analysis::stats::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger};
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 

@@ -9,11 +9,11 @@ use super::{
     tables::RowLimit,
     time_of_day,
 };
-use crate::analysis::model::{Truncation, escape_str};
-use crate::analysis::stats::{
+use crate::analysis::history::groups::{
     Assigned, AssignmentTarget, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Member,
     Task,
 };
+use crate::analysis::model::{Truncation, escape_str};
 use crate::output::render::text::Palette;
 use crate::protocol::event::{Severity, counted};
 

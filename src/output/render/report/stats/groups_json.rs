@@ -3,7 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use super::{failure::failure_json, ms, rfc3339};
-use crate::analysis::stats::{
+use crate::analysis::history::groups::{
     Assigned, AssignmentTarget, Epoch, Event, Group, GroupAnalysis, GroupEventKind, GroupKind,
     Member, Rebalance,
 };

@@ -9,13 +9,12 @@ use super::{
     cells::{TableCell, TableColumn, Tone, count, number, number_column, text, text_column},
     rfc3339,
 };
-use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{
-    ExchangeFilter,
-    history::Ownership,
+use crate::analysis::history::{
+    ExchangeFilter, Ownership,
     offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position, Progress},
     topology::Topology,
 };
+use crate::analysis::model::escape_unquoted;
 use crate::output::render::text::time_of_day;
 use crate::source::session::{Index, Partition, Session};
 

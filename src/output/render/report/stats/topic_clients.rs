@@ -6,8 +6,9 @@ use super::{
     account::{AccountRow, AccountTable},
     cells::{TableCell, TableColumn, bytes, number, number_column, text, text_column},
 };
+use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{ClientRole, ExchangeFilter, topic_clients};
+use crate::analysis::stats::{ClientRole, topic_clients};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Index, Session};
 

@@ -6,11 +6,11 @@ use std::{
 };
 
 use super::{Glyphs, RowLimit, duration, failure::failure, groups::ranges, time_of_day};
-use crate::analysis::model::escape_str;
-use crate::analysis::stats::{
-    Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent as Event,
-    TransactionEventKind as What, Transactional, Transactions,
+use crate::analysis::history::transactions::{
+    Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
+    Transactional, Transactions,
 };
+use crate::analysis::model::escape_str;
 use crate::output::render::text::Palette;
 use crate::protocol::event::{Severity, counted};
 use crate::protocol::explain::ErrorCode;

@@ -3,9 +3,8 @@
 use serde_json::{Value as Json, json};
 
 use super::{failure::failure_json, ms, rfc3339, transactions::Partitions};
-use crate::analysis::stats::{
-    FaultKind, Producer, Transaction, TransactionEvent as Event, TransactionEventKind as What,
-    Transactions,
+use crate::analysis::history::transactions::{
+    Event, FaultKind, Producer, Transaction, TransactionEventKind as What, Transactions,
 };
 use crate::protocol::explain::ErrorCode;
 

@@ -7,7 +7,11 @@ use serde_json::{Value as Json, json};
 use super::account::{AccountRow, AccountTable};
 use super::cells::{TableCell, number, number_column, text, text_column};
 use super::{duration, json::latency_json, latency};
-use crate::analysis::stats::{ExchangeFilter, Latencies, RequestClass, Wait, WaitPart};
+use crate::analysis::history::{
+    ExchangeFilter,
+    waits::{RequestClass, Wait, WaitPart},
+};
+use crate::analysis::stats::Latencies;
 use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session};
 

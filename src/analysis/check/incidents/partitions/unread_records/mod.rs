@@ -15,9 +15,9 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::{
-    Group, GroupAnalysis, Member,
-    history::{Absence, Duties, Subject},
+use crate::analysis::history::{
+    Absence, Duties, Subject,
+    groups::{Group, GroupAnalysis, Member},
     offsets::{COMMIT_INTERVAL, Offsets},
 };
 use crate::protocol::event::MILLISECOND;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::analysis::stats::offsets::{Offsets, Position};
+use crate::analysis::history::offsets::{Offsets, Position};
 use crate::source::session::Partition;
 
 /// A period in which a group neither received nor committed anything new in a partition.

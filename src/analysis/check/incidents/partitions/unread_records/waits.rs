@@ -5,9 +5,9 @@ use std::{cell::OnceCell, collections::BTreeMap, net::IpAddr, ops::Range};
 use foldhash::HashMap;
 
 use super::progress::{Pause, advances, pauses};
-use crate::analysis::stats::{
-    Member,
-    history::{Duties, Duty, DutyState, Ownership},
+use crate::analysis::history::{
+    Duties, Duty, DutyState, Ownership,
+    groups::Member,
     offsets::{COMMIT_INTERVAL, Log, Offsets, Position, Timeline, latest},
 };
 use crate::protocol::event::SECOND;

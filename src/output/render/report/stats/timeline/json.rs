@@ -3,10 +3,8 @@
 use serde_json::{Value as Json, json};
 
 use super::wording::mark_names;
-use crate::analysis::stats::{
-    periods::Period,
-    timeline::{Axis, Lane, LaneId, Timeline},
-};
+use crate::analysis::history::periods::Period;
+use crate::analysis::stats::timeline::{Axis, Lane, LaneId, Timeline};
 use crate::output::render::report::stats::{ms, rfc3339};
 
 /// A `timeline`, a `span` for each period of each finding, and each `lane` with `n_cells` values.

@@ -1,10 +1,8 @@
 //! The names and descriptions of what the timeline shows. All text is escaped.
 
+use crate::analysis::history::periods::Period;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{
-    periods::Period,
-    timeline::{Lane, Mark, MarkKind, Reading, Sample, Span},
-};
+use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span};
 use crate::output::render::{
     report::stats::duration,
     text::{latency_text, time_of_day},

@@ -1,0 +1,332 @@
+//! Where and when the capture was blind: dropped packets, connections that it cannot read, hosts
+//! that it does not cover, and its edges.
+//!
+//! Invariant: silence is evidence only where this module finds the capture sighted.
+
+use std::{
+    net::IpAddr,
+    ops::{Range, RangeInclusive},
+};
+
+use foldhash::HashMap;
+
+use super::{
+    endings::{Endings, Link, Outcome},
+    periods::{Period, Periods},
+    topology::canonical,
+    waits::allowed_wait,
+};
+use crate::protocol::event::SECOND;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session};
+
+/// Within this time a running peer responds, and TCP acknowledges or retransmits: the initial
+/// retransmission timeout (RFC 6298 section 2.1).
+const MAX_REACTION: i64 = SECOND;
+
+const ALWAYS: Period = i64::MIN..=i64::MAX;
+
+/// Traffic that a conclusion assumes did not occur.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Absence {
+    /// If it outlasts the capture, the conclusion holds up to the capture's end.
+    pub(crate) period: Range<i64>,
+    /// The host that would have sent or received it; `None` for any that is captured.
+    pub(crate) client: Option<IpAddr>,
+    /// Its peer; `None` for any that is captured.
+    pub(crate) server: Option<Endpoint>,
+}
+
+pub(crate) struct Blind {
+    /// From the first to the last packet.
+    capture: Period,
+    /// When the capture dropped packets, which can hit any connection.
+    drops: Periods,
+    by_parties: HashMap<Parties, Sight>,
+    /// When the capture covers each host.
+    hosts: HashMap<IpAddr, Period>,
+    /// The hosts that take part in every connection, as the one that was captured does.
+    vantage_points: Vec<IpAddr>,
+}
+
+/// A client host and a server; `None` for any.
+type Parties = (Option<IpAddr>, Option<Endpoint>);
+
+/// What the capture shows of the connections between some parties.
+struct Sight {
+    /// When one of them lost data or could not be read.
+    unseen: Periods,
+    /// When sequence numbers would reveal a drop on any of them. Earlier, one may have been opened
+    /// unseen; later, one may have been closed unseen.
+    verified: Period,
+}
+
+impl Blind {
+    pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> Blind {
+        let spans = endings.links.iter().map(span);
+        let capture = spans.reduce(|a, b| *a.start().min(b.start())..=*a.end().max(b.end()));
+        let capture = capture.unwrap_or(0..=0);
+        let is_relevant = |link: &&Link<'_>| link.is_kafka || link.connection.protocol.is_none();
+        let links = Vec::from_iter(endings.links.iter().filter(is_relevant));
+        let hosts = covered_hosts(session, &links, &capture);
+        let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
+        for link in &links {
+            let [client, server] = ends(link);
+            let server = Endpoint { addr: server, ..link.connection.server };
+            let (own_unseen, own_verified) = (unseen(link, &hosts), verified(link));
+            for client in [Some(client), None] {
+                for server in [Some(server), None] {
+                    let entry = by_parties.entry((client, server));
+                    let (unseen, verified) = entry.or_insert((Vec::new(), ALWAYS));
+                    unseen.extend_from_slice(&own_unseen);
+                    *verified = common(verified, &own_verified);
+                }
+            }
+        }
+        let sights = by_parties.into_iter().map(|(parties, (unseen, verified))| {
+            let unseen = Periods::from_iter(unseen);
+            (parties, Sight { unseen, verified })
+        });
+        let mut vantage_points = Vec::from_iter(links.iter().take(1).flat_map(|link| ends(link)));
+        vantage_points.retain(|host| links.iter().all(|link| ends(link).contains(host)));
+        Blind {
+            capture,
+            drops: drops(index, &endings.links),
+            by_parties: sights.collect(),
+            hosts,
+            vantage_points,
+        }
+    }
+
+    /// Whether the capture may have missed the traffic of an absence.
+    pub(crate) fn hides(&self, absence: &Absence) -> bool {
+        self.hidden(absence).next().is_some()
+    }
+
+    /// Whether it may have missed it for most of the period.
+    pub(crate) fn hides_most_of(&self, absence: &Absence) -> bool {
+        let length = |period: &Period| period.end().saturating_sub(*period.start());
+        let hidden = Periods::from_iter(self.hidden(absence));
+        let hidden = hidden.within(ALWAYS).map(|part| length(&part));
+        hidden.fold(0, i64::saturating_add) > length(&self.period(absence)) / 2
+    }
+
+    /// Whether it dropped packets of any connection within `period`.
+    pub(crate) fn has_dropped(&self, period: Period) -> bool {
+        self.drops.within(period).next().is_some()
+    }
+
+    /// Until when a connection is known to have stayed open and silent after its last packet.
+    pub(crate) fn watched_until(&self, link: &Link<'_>) -> i64 {
+        let last = *span(link).end();
+        if lacks_acknowledgment(link) || link.tcp.is_one_sided {
+            return last;
+        }
+        let next_drop = self.drops.within(last..=i64::MAX).next();
+        let hosts = ends(link).map(|host| self.hosts.get(&host).map(|covered| *covered.end()));
+        let limits = hosts.into_iter().flatten();
+        let limits = limits.chain(next_drop.map(|drop| *drop.start()));
+        limits.fold(*self.capture.end(), i64::min)
+    }
+
+    /// The parts of its period in which the capture was blind. They may overlap.
+    pub(crate) fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
+        let period = self.period(absence);
+        let client = absence.client.map(canonical);
+        let server =
+            absence.server.map(|server| Endpoint { addr: canonical(server.addr), ..server });
+        let sight = self.by_parties.get(&(client, server));
+        let uncovered = outside(&period, self.covered((client, server)));
+        // An unnamed client may have come and gone within a drop.
+        let verified = sight.filter(|_| client.is_some());
+        let unverified = outside(&period, verified.map(|sight| sight.verified.clone()));
+        let dropped = unverified.flat_map(|part| self.drops.within(part));
+        let unseen = sight.map(|sight| sight.unseen.within(period.clone()));
+        uncovered.chain(dropped).chain(unseen.into_iter().flatten())
+    }
+
+    fn period(&self, absence: &Absence) -> Period {
+        let Range { start, end } = absence.period;
+        start..=end.min(*self.capture.end()).max(start)
+    }
+
+    /// When the capture would show a connection between the parties; `None` if never.
+    fn covered(&self, (client, server): Parties) -> Option<Period> {
+        self.by_parties.get(&(client, None))?;
+        self.by_parties.get(&(None, server))?;
+        let named = Vec::from_iter(client.into_iter().chain(server.map(|server| server.addr)));
+        let is_remote = |point: &IpAddr| named.len() == 2 && !named.contains(point);
+        if !self.vantage_points.is_empty() && self.vantage_points.iter().all(is_remote) {
+            return None;
+        }
+        let hosts = named.iter().filter_map(|host| self.hosts.get(host));
+        Some(hosts.fold(self.capture.clone(), |all, host| common(&all, host)))
+    }
+}
+
+impl Link<'_> {
+    /// Whether the capture may have dropped some of its packets within `period`.
+    pub(crate) fn has_dropped(&self, period: Period) -> bool {
+        let jumps = &self.tcp.jumps;
+        let next = jumps.get(jumps.partition_point(|jump| jump.end() < period.start()));
+        next.is_some_and(|jump| jump.start() <= period.end())
+    }
+}
+
+/// The client's and the server's host.
+fn ends(link: &Link<'_>) -> [IpAddr; 2] {
+    [link.connection.client, link.connection.server].map(|end| canonical(end.addr))
+}
+
+/// From the first to the last packet of a connection. One that is still being indexed lasts to the
+/// end of the capture.
+fn span(link: &Link<'_>) -> Period {
+    if link.is_finished() {
+        return link.tcp.start..=link.tcp.end;
+    }
+    let (start, end) = link.index.times().unwrap_or_default();
+    link.exchanges().next().map_or(start, |first| first.time())..=end
+}
+
+fn is_open(link: &Link<'_>) -> bool {
+    matches!(link.ending.outcome, Outcome::Open | Outcome::Connecting)
+}
+
+/// When the capture covers each host. One that appears in the middle of its connections may have
+/// been active before. One that disappears in the middle of them, without a sign of trouble, is no
+/// longer captured.
+fn covered_hosts(
+    session: &Session,
+    links: &[&Link<'_>],
+    capture: &Period,
+) -> HashMap<IpAddr, Period> {
+    let mut by_host: HashMap<IpAddr, Vec<&Link<'_>>> = HashMap::default();
+    for link in links {
+        let [client, server] = ends(link);
+        by_host.entry(client).or_default().push(link);
+        if server != client {
+            by_host.entry(server).or_default().push(link);
+        }
+    }
+    let covered = |links: &[&Link<'_>]| {
+        let first = links.iter().min_by_key(|link| *span(link).start())?;
+        let last = links.iter().map(|link| *span(link).end()).max()?;
+        let heard = links.iter().filter_map(|link| link.last_heard()).max();
+        let open = || links.iter().filter(|link| is_open(link));
+        let is_overdue = |request: Exchange| {
+            let due = allowed_wait(session, first.index, &request).saturating_add(MAX_REACTION);
+            last.saturating_add(due) < *capture.end()
+        };
+        let has_vanished = open().count() > 1
+            && heard >= Some(last.saturating_sub(MAX_REACTION))
+            && open()
+                .filter_map(|link| link.ending.pending.and(link.last_exchange()))
+                .any(is_overdue);
+        let since = Some(*span(first).start()).filter(|since| {
+            first.tcp.handshake == Handshake::NotCaptured
+                && since.saturating_sub(MAX_REACTION) > *capture.start()
+        });
+        Some(since.unwrap_or(i64::MIN)..=if has_vanished { last } else { i64::MAX })
+    };
+    let hosts = by_host.into_iter();
+    hosts.filter_map(|(host, links)| Some((host, covered(&links)?))).collect()
+}
+
+/// When the capture is known to lack the messages of a connection.
+fn unseen(link: &Link<'_>, hosts: &HashMap<IpAddr, Period>) -> Vec<Period> {
+    let mut unseen = link.tcp.jumps.clone();
+    let is_encrypted = link.is_kafka && link.connection.n_exchanges == 0;
+    if is_encrypted || link.tcp.is_one_sided {
+        let (first, last) = span(link).into_inner();
+        unseen.push(first..=last);
+    }
+    if link.connection.counts.a.lost > 0 {
+        // Truncated records hide nothing that a Produce request does not show by being there.
+        let requests = link.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
+        let requests = requests.filter_map(|exchange| exchange.request);
+        let truncated = requests.filter(|request| !request.is_fully_captured());
+        unseen.extend(truncated.map(|request| request.time..=request.last_time));
+    }
+    let covered = ends(link).into_iter().filter_map(|host| hosts.get(&host));
+    let vanished = covered.map(|covered| *covered.end());
+    unseen.extend((vanished.filter(|&last| last < i64::MAX)).map(|last| last + 1..=i64::MAX));
+    unseen
+}
+
+/// See [`Sight::verified`].
+fn verified(link: &Link<'_>) -> Period {
+    let (first, last) = span(link).into_inner();
+    let start = (link.tcp.handshake == Handshake::NotCaptured).then_some(first);
+    start.unwrap_or(i64::MIN)..=if is_open(link) { last } else { i64::MAX }
+}
+
+/// When packets were dropped. Each connection that lost some bounds the time between two of its
+/// packets, and a busy one bounds it more tightly than the idle ones around it.
+fn drops(index: &Index, links: &[Link<'_>]) -> Periods {
+    let jumps = links.iter().flat_map(|link| link.tcp.jumps.iter().cloned());
+    let mut bounds = Vec::from_iter(jumps.chain(missed_handshakes(index, links)));
+    bounds.sort_by_key(|bound| (*bound.end(), std::cmp::Reverse(*bound.start())));
+    let mut latest_start = None;
+    bounds.retain(|bound| {
+        let is_tightest = Some(*bound.start()) > latest_start;
+        latest_start = latest_start.max(Some(*bound.start()));
+        is_tightest
+    });
+    Periods::from_iter(bounds)
+}
+
+/// The pauses before connections that begin with a SYN-ACK or with their first request, or that
+/// appear only to be closed by their client, as one does that was opened a moment earlier.
+fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
+    let has_handshake = |link: &&Link<'_>| link.tcp.handshake == Handshake::Completed;
+    let Some(first_seen) = links.iter().filter(has_handshake).map(|it| it.tcp.start).min() else {
+        return Vec::new();
+    };
+    let missed = links.iter().filter(|link| {
+        let first = link.exchanges().next().map(|first| first.api_key());
+        let is_brief = |closed: i64| closed.saturating_sub(link.tcp.start) <= MAX_REACTION;
+        let lacks_syn = match link.tcp.handshake {
+            Handshake::NotCaptured => {
+                first == Some(ApiKey::API_VERSIONS)
+                    || first.is_some() && link.client_close().is_some_and(is_brief)
+            }
+            _ => link.tcp.lacks_syn && link.connection.counts.a.packets > 0,
+        };
+        lacks_syn && link.tcp.start > first_seen
+    });
+    let starts = Vec::from_iter(missed.map(|link| link.tcp.start));
+    if starts.is_empty() {
+        return Vec::new();
+    }
+    let times = Vec::from_iter(index.exchanges_by_time().map(|exchange| exchange.time()));
+    let pause_before = |start: i64| {
+        let previous = times.partition_point(|&time| time < start).checked_sub(1)?;
+        Some(*times.get(previous)?..=start)
+    };
+    starts.into_iter().filter_map(pause_before).collect()
+}
+
+/// Whether the client's last data was neither acknowledged nor sent again, which TCP never allows.
+fn lacks_acknowledgment(link: &Link<'_>) -> bool {
+    let acks = link.tcp.acks.of(link.connection.client_end());
+    let is_unexplained =
+        acks.outstanding_since.is_some() && acks.late.last().is_some_and(|late| !late.is_proven);
+    is_unexplained && (acks.is_measured || acks.has_bare)
+}
+
+fn common(a: &Period, b: &Period) -> Period {
+    *a.start().max(b.start())..=*a.end().min(b.end())
+}
+
+/// The parts of `period` before and after `known`; all of it if there is none.
+fn outside(period: &Period, known: Option<Period>) -> impl Iterator<Item = Period> + use<> {
+    let (start, end) = (*period.start(), *period.end());
+    let parts = match known.map(RangeInclusive::into_inner) {
+        Some((first, last)) => [
+            (start < first).then_some(start..=end.min(first)),
+            (last < end).then_some(start.max(last)..=end),
+        ],
+        None => [Some(start..=end), None],
+    };
+    parts.into_iter().flatten()
+}

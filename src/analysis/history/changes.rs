@@ -1,0 +1,320 @@
+//! The changes in a history, as a list that users can read.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    sync::Arc,
+};
+
+use foldhash::HashMap;
+
+use super::{
+    groups::{Event, Group, GroupEventKind, Member},
+    offsets::Offsets,
+    topology::{AdminOperation, Node, PartitionState, Topic, TopicPartition, Topology},
+};
+use crate::protocol::event::SECOND;
+
+/// All changes, in time order.
+#[derive(Default)]
+pub(crate) struct Changes {
+    pub(crate) all: Vec<Change>,
+    /// Ascending indexes into `all`.
+    by_subject: HashMap<Subject, Vec<usize>>,
+}
+
+/// The first sign of a new state. It may have begun earlier.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Change {
+    pub(crate) time: i64,
+    /// The exchange that shows it.
+    pub(crate) n: u32,
+    /// The path of the field in its response that shows it, if one does.
+    pub(crate) field: Option<String>,
+    pub(crate) subject: Subject,
+    pub(crate) kind: ChangeKind,
+}
+
+/// What a change happens to.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Subject {
+    Broker(Node),
+    Topic(Topic),
+    Partition(TopicPartition),
+    Group(Box<str>),
+}
+
+/// Brokers are given by node id, and members by client id.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ChangeKind {
+    BrokerJoined,
+    BrokerLeft,
+    Admin(AdminOperation),
+    /// Metadata gives the topic's name a new id.
+    Recreated,
+    PartitionsAdded {
+        from: i32,
+        to: i32,
+    },
+    /// Only a consumer's commits and fetches link the topic's name to this id.
+    NameInferred(Arc<str>),
+    LeaderMoved {
+        from: i64,
+        to: i64,
+    },
+    Reassigned(Arc<[i64]>),
+    IsrChanged(Arc<[i64]>),
+    MemberJoined(String),
+    MemberLeft(String),
+    MemberVanished(String),
+    Rebalanced(i64),
+}
+
+/// By time and exchange, the number of a topic's partitions when it grew, and the state that shows it.
+type Sizes<'t> = BTreeMap<(i64, u32), (i32, &'t PartitionState)>;
+
+impl Changes {
+    pub(super) fn of(topology: &Topology, groups: &[Group], offsets: &Offsets<'_>) -> Changes {
+        let mut changes = Changes::default();
+        changes.add_brokers(topology);
+        changes.add_actions(topology);
+        changes.add_topics(topology);
+        for (partition, states) in &topology.partitions {
+            for (before, now) in states.iter().zip(states.iter().skip(1)) {
+                changes.add_state(partition, before, now);
+            }
+        }
+        groups.iter().for_each(|group| changes.add_group(group));
+        for inferred in &offsets.inferred {
+            let subject = Subject::Topic(offsets.topic(inferred.topic));
+            let kind = ChangeKind::NameInferred(Arc::clone(&inferred.id));
+            changes.add((inferred.proof.time, inferred.proof.n), None, subject, kind);
+        }
+        (changes.all).sort_by(|a, b| (a.time, a.n, &a.subject).cmp(&(b.time, b.n, &b.subject)));
+        for (change_idx, change) in changes.all.iter().enumerate() {
+            if !matches!(change.kind, ChangeKind::NameInferred(_)) {
+                let of_subject = changes.by_subject.entry(change.subject.clone());
+                of_subject.or_default().push(change_idx);
+            }
+        }
+        changes
+    }
+
+    /// The last change to any of `subjects`, or to the topic of a partition, at or before `time`.
+    pub(crate) fn last_before(&self, subjects: &[Subject], time: i64) -> Option<&Change> {
+        let end = self.all.partition_point(|change| change.time <= time);
+        let last_of = |subject: &Subject| {
+            let indexes = self.by_subject.get(subject)?;
+            let n_earlier = indexes.partition_point(|&change_idx| change_idx < end);
+            indexes.get(n_earlier.checked_sub(1)?).copied()
+        };
+        let of_topics = subjects.iter().filter_map(|subject| match subject {
+            Subject::Partition(partition) => last_of(&Subject::Topic(partition.topic.clone())),
+            _ => None,
+        });
+        self.all.get(subjects.iter().filter_map(last_of).chain(of_topics).max()?)
+    }
+
+    /// Whether partitions were added to a topic.
+    pub(crate) fn has_grown(&self, topic: &Topic) -> bool {
+        let indexes = self.by_subject.get(&Subject::Topic(topic.clone()));
+        let mut changes = indexes.into_iter().flatten().filter_map(|&idx| self.all.get(idx));
+        changes.any(|change| matches!(change.kind, ChangeKind::PartitionsAdded { .. }))
+    }
+
+    fn add(
+        &mut self,
+        (time, n): (i64, u32),
+        field: Option<String>,
+        subject: Subject,
+        kind: ChangeKind,
+    ) {
+        self.all.push(Change { time, n, field, subject, kind });
+    }
+
+    fn add_brokers(&mut self, topology: &Topology) {
+        let mut clusters: HashMap<usize, BTreeSet<Node>> = HashMap::default();
+        for view in &topology.views {
+            let now = BTreeSet::from_iter(view.listeners().iter().map(|listener| listener.node));
+            if now.is_empty() {
+                continue;
+            }
+            let before = clusters.insert(view.cluster(), now.clone());
+            for &node in before.iter().flat_map(|before| before.symmetric_difference(&now)) {
+                let kind = match now.contains(&node) {
+                    true => ChangeKind::BrokerJoined,
+                    false => ChangeKind::BrokerLeft,
+                };
+                let (at, field) = ((view.time, view.exchange.n), "Brokers".to_owned());
+                self.add(at, Some(field), Subject::Broker(node), kind);
+            }
+        }
+    }
+
+    fn add_actions(&mut self, topology: &Topology) {
+        for action in &topology.actions {
+            let (cluster, time) = (action.cluster, action.time);
+            let subject = match (&action.operation, action.name.parse()) {
+                (AdminOperation::AlterBroker(_), Ok(id)) => Subject::Broker(Node { cluster, id }),
+                (AdminOperation::AlterBroker(_), Err(_)) => continue,
+                _ => Subject::Topic(topology.topic(cluster, &action.name, time)),
+            };
+            let kind = ChangeKind::Admin(action.operation.clone());
+            self.add((time, action.n), Some(action.field.clone()), subject, kind);
+        }
+    }
+
+    fn add_topics(&mut self, topology: &Topology) {
+        let mut sizes: BTreeMap<&Topic, Sizes<'_>> = BTreeMap::new();
+        for (partition, states) in &topology.partitions {
+            let Some(first) = states.first() else {
+                continue;
+            };
+            let size = (partition.index.saturating_add(1), first);
+            let of_topic = sizes.entry(&partition.topic).or_default();
+            let largest = of_topic.entry((first.time, first.n)).or_insert(size);
+            *largest = std::cmp::max_by_key(*largest, size, |size| size.0);
+        }
+        let is_creation = |change: &&Change| {
+            matches!(change.kind, ChangeKind::Admin(AdminOperation::CreateTopic))
+        };
+        let created = self.all.iter().filter(is_creation);
+        let created = BTreeSet::from_iter(created.map(|change| change.subject.clone()));
+        for (topic, sizes) in sizes {
+            let subject = Subject::Topic(topic.clone());
+            let mut previous = None;
+            for (at, (to, state)) in sizes {
+                let kind = match previous.replace(to) {
+                    Some(from) if from < to => ChangeKind::PartitionsAdded { from, to },
+                    None if topic.instance.generation > 0 && !created.contains(&subject) => {
+                        ChangeKind::Recreated
+                    }
+                    _ => continue,
+                };
+                let field = Some(state.field("PartitionIndex"));
+                self.add(at, field, subject.clone(), kind);
+            }
+        }
+    }
+
+    /// Adds the most consequential difference between two states of a partition.
+    fn add_state(&mut self, of: &TopicPartition, before: &PartitionState, now: &PartitionState) {
+        let (old, new) = (&before.row, &now.row);
+        let (field, kind) = if old.leader != new.leader {
+            let (from, to) = (old.leader, new.leader);
+            ("LeaderId", ChangeKind::LeaderMoved { from, to })
+        } else if old.replicas != new.replicas {
+            ("ReplicaNodes", ChangeKind::Reassigned(new.replicas.clone()))
+        } else if old.isr != new.isr {
+            ("IsrNodes", ChangeKind::IsrChanged(new.isr.clone()))
+        } else {
+            return;
+        };
+        let subject = Subject::Partition(of.clone());
+        self.add((now.time, now.n), Some(now.field(field)), subject, kind);
+    }
+
+    fn add_group(&mut self, group: &Group) {
+        let mut members = BTreeSet::new();
+        for event in &group.events {
+            let member = event.member.and_then(|idx| group.members.get(idx));
+            let name = || member.map_or("a member", |it| it.client()).to_owned();
+            let kind = match &event.what {
+                // The coordinator names a new member of a classic group before it may join.
+                GroupEventKind::Named | GroupEventKind::Joined { .. }
+                    if is_new(event, member) && members.insert(event.member) =>
+                {
+                    ChangeKind::MemberJoined(name())
+                }
+                GroupEventKind::Left { .. } => ChangeKind::MemberLeft(name()),
+                GroupEventKind::Gone { .. } => ChangeKind::MemberVanished(name()),
+                GroupEventKind::Began { epoch } => match group.epochs.get(*epoch) {
+                    Some(epoch) => ChangeKind::Rebalanced(epoch.number),
+                    None => continue,
+                },
+                _ => continue,
+            };
+            let subject = Subject::Group(group.id.clone());
+            self.add((event.time, event.n), None, subject, kind);
+        }
+    }
+}
+
+/// Whether an event is the result of a member's first request, so that it is not rejoining.
+fn is_new(event: &Event, member: Option<&Member>) -> bool {
+    match event.what {
+        GroupEventKind::Joined { waited, .. } => {
+            member.is_some_and(|member| member.first >= event.time.saturating_sub(waited + SECOND))
+        }
+        _ => true,
+    }
+}
+
+impl ChangeKind {
+    /// The name in JSON.
+    pub(crate) fn name(&self) -> &'static str {
+        match self {
+            ChangeKind::BrokerJoined => "broker-joined",
+            ChangeKind::BrokerLeft => "broker-left",
+            ChangeKind::Admin(AdminOperation::CreateTopic) | ChangeKind::Recreated => "created",
+            ChangeKind::Admin(AdminOperation::DeleteTopic) => "deleted",
+            ChangeKind::Admin(AdminOperation::DeleteRecords) => "records-deleted",
+            ChangeKind::Admin(_) => "configured",
+            ChangeKind::PartitionsAdded { .. } => "partitions-added",
+            ChangeKind::NameInferred(_) => "name-inferred",
+            ChangeKind::LeaderMoved { .. } => "leader-moved",
+            ChangeKind::Reassigned(_) => "reassigned",
+            ChangeKind::IsrChanged(_) => "isr-changed",
+            ChangeKind::MemberJoined(_) => "member-joined",
+            ChangeKind::MemberLeft(_) => "member-left",
+            ChangeKind::MemberVanished(_) => "member-vanished",
+            ChangeKind::Rebalanced(_) => "rebalanced",
+        }
+    }
+}
+
+impl fmt::Display for Subject {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Subject::Broker(node) => write!(f, "broker {}", node.id),
+            Subject::Topic(topic) => write!(f, "topic {}", topic.name),
+            Subject::Partition(partition) => write!(f, "partition {partition}"),
+            Subject::Group(id) => write!(f, "group {id}"),
+        }
+    }
+}
+
+/// A predicate for the subject, such as `grew from 3 to 6 partitions`.
+impl fmt::Display for ChangeKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        use {AdminOperation::*, ChangeKind::*};
+        match self {
+            BrokerJoined => f.write_str("appeared in Metadata"),
+            BrokerLeft => f.write_str("disappeared from Metadata"),
+            Admin(CreateTopic) => f.write_str("was created"),
+            Admin(DeleteTopic) => f.write_str("was deleted"),
+            Admin(DeleteRecords) => f.write_str("had its oldest records deleted on request"),
+            Admin(AlterTopic(names) | AlterBroker(names)) => {
+                write!(f, "was reconfigured ({})", names.join(", "))
+            }
+            Recreated => f.write_str("was created again"),
+            PartitionsAdded { from, to } => write!(f, "grew from {from} to {to} partitions"),
+            NameInferred(id) => write!(f, "is inferred to have the id {id}"),
+            LeaderMoved { from, to: ..0 } => write!(f, "lost its leader, broker {from}"),
+            LeaderMoved { from: ..0, to } => write!(f, "got broker {to} as its leader"),
+            LeaderMoved { from, to } => write!(f, "changed its leader from broker {from} to {to}"),
+            Reassigned(replicas) => write!(f, "was reassigned to the replicas {replicas:?}"),
+            IsrChanged(isr) => write!(f, "changed its in-sync replicas to {isr:?}"),
+            MemberJoined(member) => write!(f, "was joined by {member}"),
+            MemberLeft(member) => write!(f, "was left by {member}"),
+            MemberVanished(member) => write!(f, "lost {member}, which did not leave"),
+            Rebalanced(number) => write!(f, "rebalanced to generation or epoch {number}"),
+        }
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.subject, self.kind)
+    }
+}

@@ -1,0 +1,141 @@
+//! What peers declared about their own limits: the timeouts of transactions and the settings of
+//! topics. The limits of a connection are in `endings`.
+
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use super::{
+    History,
+    fields::{Fields, fields},
+    topology::AdminOperation,
+    usable::usable_exchange,
+};
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::Exchange;
+
+/// The `ResourceType` of a topic.
+const TOPIC_RESOURCE: i64 = 2;
+
+/// The settings that limit what a topic accepts.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum TopicLimit {
+    MaxMessageBytes,
+    MinInsyncReplicas,
+}
+
+/// A value stated in exchange `n`.
+#[derive(Clone, Copy)]
+pub(crate) struct Declared {
+    pub(crate) n: u32,
+    pub(crate) time: i64,
+    /// `None` if it was changed to a value that the capture does not show.
+    pub(crate) value: Option<i64>,
+}
+
+/// The declarations of a capture, each list in time order.
+#[derive(Default)]
+pub(crate) struct Declarations {
+    /// `TransactionTimeoutMs` in InitProducerId, by transactional id.
+    pub(crate) transaction_timeouts: HashMap<Box<str>, Vec<Declared>>,
+    /// By cluster and topic name.
+    topic_limits: HashMap<(usize, Arc<str>, TopicLimit), Vec<Declared>>,
+}
+
+impl TopicLimit {
+    const ALL: [TopicLimit; 2] = [Self::MaxMessageBytes, Self::MinInsyncReplicas];
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            TopicLimit::MaxMessageBytes => "max.message.bytes",
+            TopicLimit::MinInsyncReplicas => "min.insync.replicas",
+        }
+    }
+}
+
+impl Declarations {
+    pub(super) fn of(history: &History<'_>) -> Declarations {
+        let mut declarations = Declarations::default();
+        for exchange in history.index.exchanges() {
+            let (direction, array, name) = match exchange.api_key() {
+                ApiKey::INIT_PRODUCER_ID => (Direction::Request, "", "TransactionalId"),
+                ApiKey::DESCRIBE_CONFIGS => (Direction::Response, "Results", "ResourceName"),
+                ApiKey::CREATE_TOPICS => (Direction::Response, "Topics", "Name"),
+                _ => continue,
+            };
+            let usable = usable_exchange(history.session, &exchange);
+            let Some(body) = usable.and_then(|it| fields(history.session, &it, direction)) else {
+                continue;
+            };
+            if let Some((id, ms)) = body.text(name).zip(body.int("TransactionTimeoutMs")) {
+                let timeouts = declarations.transaction_timeouts.entry(id.into());
+                timeouts.or_default().push(Declared::new(&exchange, ms));
+            }
+            let cluster = history.topology.cluster_of(&exchange);
+            for row in body.rows(array) {
+                if let Some(topic) = row.text(name) {
+                    declarations.add_topic(&exchange, (cluster, topic), row);
+                }
+            }
+        }
+        for action in &history.topology.actions {
+            let is_changed = |limit: &TopicLimit| match &action.operation {
+                AdminOperation::AlterTopic(names) => names.iter().any(|name| name == limit.name()),
+                operation => *operation == AdminOperation::DeleteTopic,
+            };
+            for limit in TopicLimit::ALL.into_iter().filter(is_changed) {
+                let (n, time, value) = (action.n, action.time, None);
+                let key = (action.cluster, Arc::clone(&action.name), limit);
+                let values = declarations.topic_limits.entry(key).or_default();
+                values.push(Declared { n, time, value });
+            }
+        }
+        let lists = declarations.topic_limits.values_mut();
+        for values in lists.chain(declarations.transaction_timeouts.values_mut()) {
+            values.sort_by_key(|declared| declared.time);
+        }
+        declarations
+    }
+
+    /// The timeout of a transactional id at `time`, in milliseconds.
+    pub(crate) fn transaction_timeout(&self, id: &str, time: i64) -> Option<i64> {
+        value_at(self.transaction_timeouts.get(id)?, time).filter(|&ms| ms > 0)
+    }
+
+    /// A limit of a topic at `time`.
+    pub(crate) fn topic_limit(
+        &self,
+        (cluster, topic): (usize, &str),
+        limit: TopicLimit,
+        time: i64,
+    ) -> Option<i64> {
+        value_at(self.topic_limits.get(&(cluster, topic.into(), limit))?, time)
+    }
+
+    fn add_topic(&mut self, exchange: &Exchange, (cluster, topic): (usize, &str), row: &Fields) {
+        if row.int("ResourceType").unwrap_or(TOPIC_RESOURCE) != TOPIC_RESOURCE {
+            return;
+        }
+        for config in row.rows("Configs") {
+            let is_named = |limit: &TopicLimit| config.text("Name") == Some(limit.name());
+            if let Some(limit) = TopicLimit::ALL.into_iter().find(is_named)
+                && let Some(value) = config.text("Value").and_then(|text| text.parse().ok())
+            {
+                let values = self.topic_limits.entry((cluster, topic.into(), limit));
+                values.or_default().push(Declared::new(exchange, value));
+            }
+        }
+    }
+}
+
+impl Declared {
+    fn new(exchange: &Exchange, value: i64) -> Declared {
+        Declared { n: exchange.n, time: exchange.time(), value: Some(value) }
+    }
+}
+
+/// The last value declared by `time`, or else the first one, since settings seldom change.
+fn value_at(values: &[Declared], time: i64) -> Option<i64> {
+    let n_earlier = values.partition_point(|declared| declared.time <= time);
+    values.get(n_earlier.saturating_sub(1))?.value
+}

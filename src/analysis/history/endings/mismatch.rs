@@ -1,0 +1,167 @@
+//! Recognises connections on which the client's `security.protocol` is not that of the listener.
+
+use std::fmt;
+
+use super::{Link, Reason, declared::offers};
+use crate::analysis::history::{fields::fields, usable::usable_exchange};
+use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
+use crate::source::session::{Exchange, Protocol, Session};
+
+/// The ports of other services, on which a rejected ClientHello says nothing about Kafka.
+const MAX_WELL_KNOWN_PORT: u16 = 1023;
+
+/// The content types of TLS records, which precede the major version 3 (RFC 8446 section 5.1).
+const TLS_ALERT: u8 = 21;
+const TLS_HANDSHAKE: u8 = 22;
+
+/// How the protocols of client and listener differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Mismatch {
+    PlaintextToTls,
+    TlsToPlaintext,
+    MissingSasl,
+    UnexpectedSasl,
+}
+
+/// What the successful connections to a port show about it.
+#[derive(Default)]
+struct Listener {
+    serves_tls: bool,
+    serves_plaintext: bool,
+    serves_sasl: bool,
+    serves_without_sasl: bool,
+}
+
+/// Marks the mismatches among the connections to one server.
+pub(super) fn explain(session: &Session, links: &mut [Link<'_>]) {
+    let listener = Listener::of(links);
+    for link in links.iter_mut().filter(|link| link.ending.reason.is_none()) {
+        let found =
+            tls_rejection(link, &listener).or_else(|| sasl_rejection(session, link, &listener));
+        link.ending.reason =
+            found.map(|(kind, is_conclusive)| Reason::Mismatch(kind, is_conclusive));
+    }
+}
+
+impl Mismatch {
+    /// The exchange that the listener rejected.
+    pub(crate) fn rejected(self, link: &Link<'_>) -> Option<Exchange> {
+        match self {
+            Mismatch::PlaintextToTls | Mismatch::TlsToPlaintext => link.exchanges().next(),
+            Mismatch::MissingSasl | Mismatch::UnexpectedSasl => first_request(link),
+        }
+    }
+}
+
+impl fmt::Display for Mismatch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Mismatch::PlaintextToTls => "plaintext to a TLS port",
+            Mismatch::TlsToPlaintext => "TLS to a plaintext port",
+            Mismatch::MissingSasl => "no SASL on a SASL port",
+            Mismatch::UnexpectedSasl => "SASL on a port without SASL",
+        })
+    }
+}
+
+impl Listener {
+    fn of(links: &[Link<'_>]) -> Listener {
+        let mut listener = Listener::default();
+        for link in links {
+            listener.serves_tls |= link.has_tls_session();
+            listener.serves_plaintext |= link.connection.tls.is_none()
+                && link.exchanges().any(|exchange| exchange.response.is_some());
+            // Only the requests need to be complete, since authentication comes first.
+            if let Some(first) = first_request(link)
+                && link.connection.from_start
+                && link.connection.counts.a.lost == 0
+                && link.exchanges().any(|it| it.n >= first.n && it.response.is_some())
+                && !link.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
+            {
+                listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
+                listener.serves_without_sasl |= !is_api(&first, ApiKey::SASL_HANDSHAKE);
+            }
+        }
+        listener
+    }
+}
+
+fn is_api(exchange: &Exchange, api: ApiKey) -> bool {
+    exchange.api.is_some_and(|(key, _)| key == api.0)
+}
+
+/// The first exchange after ApiVersions, which every listener answers before authentication.
+fn first_request(link: &Link<'_>) -> Option<Exchange> {
+    link.exchanges().find(|exchange| !is_api(exchange, ApiKey::API_VERSIONS))
+}
+
+fn tls_rejection(link: &Link<'_>, listener: &Listener) -> Option<(Mismatch, bool)> {
+    let (connection, client) = (link.connection, link.connection.client_end());
+    let (sent, received) = (*link.tcp.head.of(client), *link.tcp.head.of(client.other()));
+    let is_dropped = link.is_server_silent() && link.server_close().is_some();
+    Some(if matches!(sent?, [TLS_HANDSHAKE, 3, _]) {
+        // A broker reads the record header as a size above socket.request.max.bytes.
+        let may_be_broker =
+            listener.serves_plaintext || connection.server.port > MAX_WELL_KNOWN_PORT;
+        (is_dropped && may_be_broker && !listener.serves_tls).then_some(())?;
+        (Mismatch::TlsToPlaintext, listener.serves_plaintext)
+    } else if matches!(received, Some([TLS_ALERT, 3, _])) {
+        // The alert can arrive before the request is recognised; a size prefix starts with zero.
+        let is_frame =
+            connection.protocol == Some(Protocol::TlsAlert) && matches!(sent?, [0, 0, _]);
+        (connection.n_exchanges > 0 || is_frame).then_some(())?;
+        (Mismatch::PlaintextToTls, true)
+    } else {
+        let is_tls_only = listener.serves_tls && !listener.serves_plaintext;
+        (is_dropped && is_tls_only && connection.n_exchanges > 0).then_some(())?;
+        (Mismatch::PlaintextToTls, true)
+    })
+}
+
+fn sasl_rejection(
+    session: &Session,
+    link: &Link<'_>,
+    listener: &Listener,
+) -> Option<(Mismatch, bool)> {
+    let first = first_request(link).filter(|_| link.connection.from_start)?;
+    let is_illegal = link.index.errors(&first).contains(&ILLEGAL_SASL_STATE);
+    Some(if is_api(&first, ApiKey::SASL_HANDSHAKE) {
+        is_illegal.then_some(())?;
+        (Mismatch::UnexpectedSasl, true)
+    } else {
+        // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
+        let is_dropped = link.is_fully_captured()
+            && link.server_close().is_some()
+            && link.exchanges().all(|it| it.n < first.n || it.response.is_none())
+            && (first.answered || listener.serves_sasl);
+        let is_suspect = (is_dropped || is_illegal)
+            && !listener.serves_without_sasl
+            && !is_api(&first, ApiKey::SASL_AUTHENTICATE)
+            && is_supported(session, link, &first, listener);
+        is_suspect.then_some(())?;
+        (Mismatch::MissingSasl, listener.serves_sasl || is_illegal)
+    })
+}
+
+/// Whether the broker would have understood a request, since it also closes the connection on one
+/// that is malformed or has an unsupported version.
+fn is_supported(
+    session: &Session,
+    link: &Link<'_>,
+    exchange: &Exchange,
+    listener: &Listener,
+) -> bool {
+    let is_valid =
+        exchange.problems == 0 && exchange.request.is_some_and(|sent| sent.is_fully_captured());
+    let Some((key, version)) = exchange.api.filter(|_| is_valid) else {
+        return false;
+    };
+    let Some(handshake) = link.exchanges().take_while(|earlier| earlier.n < exchange.n).last()
+    else {
+        // Some clients skip ApiVersions, and start with Metadata.
+        return listener.serves_sasl || ApiKey(key) == ApiKey::METADATA;
+    };
+    let usable = usable_exchange(session, &handshake);
+    let response = usable.and_then(|it| fields(session, &it, Direction::Response));
+    response.and_then(|response| offers(&response, (key, version))) == Some(true)
+}

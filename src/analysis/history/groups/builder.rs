@@ -1,0 +1,300 @@
+//! Accumulates group timelines and looks up groups, members and epochs by id.
+
+use std::collections::{HashMap, HashSet};
+
+use super::{
+    Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
+    fetch_pauses::FetchPauses, jobs::Jobs,
+};
+use crate::analysis::history::failure::Failure;
+use crate::protocol::explain::Cluster;
+use crate::protocol::schema::error_codes::{FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID};
+use crate::source::session::{Exchange, Index, Session};
+
+/// Node ids by group, with the host and port that FindCoordinator gave for them.
+type Nodes = HashMap<Box<str>, Vec<(i32, Box<str>, u16)>>;
+
+/// Number of most recent epochs that a delayed response can still refer to.
+const MAX_RECENT_EPOCHS: usize = 2;
+
+/// The group timelines under construction.
+pub(super) struct GroupsBuilder<'s> {
+    pub(super) session: &'s Session,
+    pub(super) index: &'s Index,
+    pub(super) cluster: std::sync::Arc<Cluster>,
+    pub(super) fetch_pauses: FetchPauses,
+    jobs: Jobs,
+    groups: Vec<Group>,
+    by_id: HashMap<Box<str>, usize>,
+    members: HashMap<(usize, Box<str>), usize>,
+    /// The group, first exchange and member of each entry in an [`Epoch::members`].
+    enrolled: HashSet<(usize, u32, usize)>,
+    nodes: Nodes,
+}
+
+impl<'s> GroupsBuilder<'s> {
+    pub(super) fn new(session: &'s Session, index: &'s Index) -> GroupsBuilder<'s> {
+        GroupsBuilder {
+            session,
+            index,
+            cluster: session.cluster(),
+            fetch_pauses: FetchPauses::default(),
+            jobs: Jobs::default(),
+            groups: Vec::new(),
+            by_id: HashMap::new(),
+            members: HashMap::new(),
+            enrolled: HashSet::new(),
+            nodes: HashMap::new(),
+        }
+    }
+
+    /// Completes the timelines: adds expired members, sorts events and resolves coordinator node
+    /// ids.
+    pub(super) fn finish(mut self) -> Vec<Group> {
+        self.fetch_pauses.finish(self.index, &mut self.groups);
+        for group in &mut self.groups {
+            expiry::add_expired_members(group);
+            group.events.sort_by_key(|event| event.time);
+            let nodes = self.nodes.get(&group.id).map_or(&[][..], Vec::as_slice);
+            for coordinator in &mut group.coordinators {
+                coordinator.node = node(coordinator, nodes);
+            }
+        }
+        self.groups
+    }
+
+    /// Returns the index of a group, creating the group if needed.
+    pub(super) fn group(&mut self, id: &str) -> usize {
+        if let Some(&group) = self.by_id.get(id) {
+            return group;
+        }
+        self.groups.push(Group { id: id.into(), ..Group::default() });
+        self.by_id.insert(id.into(), self.groups.len() - 1);
+        self.groups.len() - 1
+    }
+
+    /// Like [`Self::group`], and also records the exchange's server as a coordinator of the group.
+    pub(super) fn coordinated_group(&mut self, id: &str, exchange: &Exchange) -> usize {
+        let group = self.group(id);
+        let server = self.index.connection(exchange.connection);
+        let server = server.map(|connection| connection.server);
+        if let (Some(entry), Some(endpoint)) = (self.groups.get_mut(group), server) {
+            let known = entry.coordinators.iter();
+            if !known.clone().any(|known| known.endpoint == endpoint) {
+                let node = None;
+                entry.coordinators.push(Coordinator { endpoint, node });
+            }
+        }
+        group
+    }
+
+    pub(super) fn group_mut(&mut self, group: usize) -> Option<&mut Group> {
+        self.groups.get_mut(group)
+    }
+
+    pub(super) fn member_mut(&mut self, group: usize, at: Option<usize>) -> Option<&mut Member> {
+        self.groups.get_mut(group)?.members.get_mut(at?)
+    }
+
+    pub(super) fn set_kind(&mut self, group: usize, kind: GroupKind) {
+        if let Some(group) = self.groups.get_mut(group) {
+            group.kind = Some(kind);
+        }
+    }
+
+    /// Like [`Self::member`], and also records that the member sent the exchange's request.
+    pub(super) fn sender(&mut self, group: usize, id: &str, exchange: &Exchange) -> Option<usize> {
+        let at = self.member(group, id, exchange.time())?;
+        let (connection, index) = (self.index.connection(exchange.connection), self.index);
+        let group = self.groups.get_mut(group)?;
+        let member = group.members.get_mut(at)?;
+        if let Some(client_id) = exchange.client_id {
+            member.client_id = Some(index.name(client_id).into());
+        }
+        member.host = connection.map(|connection| connection.client.addr);
+        let is_eviction = |code: &i16| matches!(*code, UNKNOWN_MEMBER_ID | FENCED_MEMBER_EPOCH);
+        if member.silence_before_eviction.is_none()
+            && !member.has_gaps
+            && index.errors(exchange).iter().any(is_eviction)
+        {
+            let previous = (member.last_request).and_then(|(_, n)| index.exchange(n as usize));
+            let since = match previous {
+                // A member that waits for a response is not silent.
+                Some(previous) => previous.response.map(|it| it.time),
+                None => (index.times())
+                    .filter(|_| connection.is_some_and(|it| !it.from_start))
+                    .map(|(start, _)| start),
+            };
+            let since = since.unwrap_or(exchange.time());
+            member.silence_before_eviction = Some((exchange.n, since..exchange.time()));
+        }
+        member.last_request = Some((exchange.connection, exchange.n));
+        member.has_gaps =
+            connection.is_some_and(|ends| ends.counts.a.lost + ends.counts.b.lost > 0);
+        let time = exchange.request.map_or(exchange.time(), |request| request.time);
+        member.last = member.last.max(time);
+        // Exchanges arrive in request order but an epoch starts at a response, so this request may
+        // predate an epoch that is already recorded.
+        for epoch in group.epochs.iter_mut().rev().take(MAX_RECENT_EPOCHS) {
+            if let Some(last) = epoch.last_seen_before.get_mut(&at)
+                && time < epoch.start
+            {
+                *last = time.max(*last);
+            }
+        }
+        Some(at)
+    }
+
+    /// Returns the index of a member, creating the member if needed; `None` for an empty id.
+    pub(super) fn member(&mut self, group: usize, id: &str, time: i64) -> Option<usize> {
+        if id.is_empty() {
+            return None;
+        }
+        if let Some(&at) = self.members.get(&(group, id.into())) {
+            return Some(at);
+        }
+        let members = &mut self.groups.get_mut(group)?.members;
+        members.push(Member { id: id.into(), first: time, last: time, ..Member::default() });
+        self.members.insert((group, id.into()), members.len() - 1);
+        Some(members.len() - 1)
+    }
+
+    pub(super) fn event(
+        &mut self,
+        group: usize,
+        (time, n): (i64, u32),
+        member: Option<usize>,
+        what: GroupEventKind,
+    ) {
+        let Some(group) = self.groups.get_mut(group) else {
+            return;
+        };
+        group.events.push(Event { time, n, member, what });
+        let at = group.events.len() - 1;
+        if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
+            member.last_event = Some(at);
+        }
+    }
+
+    /// The member's most recent event.
+    pub(super) fn last_event(
+        &self,
+        group: usize,
+        member: Option<usize>,
+    ) -> Option<&GroupEventKind> {
+        let group = self.groups.get(group)?;
+        let at = group.members.get(member?)?.last_event?;
+        group.events.get(at).map(|event| &event.what)
+    }
+
+    /// Adds an event for each error code, merging a repeat into the member's previous event.
+    pub(super) fn errors(
+        &mut self,
+        group: usize,
+        exchange: &Exchange,
+        member: Option<usize>,
+        codes: &[i16],
+    ) {
+        for failure in codes.iter().filter_map(|&code| Failure::of(exchange, code)) {
+            let Some(entry) = self.groups.get_mut(group) else {
+                return;
+            };
+            let last = match member {
+                Some(member) => entry.members.get(member).and_then(|entry| entry.last_event),
+                None => entry.events.len().checked_sub(1),
+            };
+            let last = last.and_then(|at| entry.events.get_mut(at));
+            if let Some(Event {
+                what: GroupEventKind::Failed(before), member: event_member, ..
+            }) = last
+                && *event_member == member
+                && before.merge(&failure)
+            {
+                continue;
+            }
+            let at = (failure.last_time, failure.last);
+            self.event(group, at, member, GroupEventKind::Failed(failure));
+        }
+    }
+
+    /// Records that a member left with the exchange's request.
+    pub(super) fn leave(&mut self, group: usize, member: Option<usize>, exchange: &Exchange) {
+        let (Some(at), index) = (member, self.index) else {
+            return;
+        };
+        let fetches = self.fetch_pauses.leave(index, exchange, group, at);
+        let members = self.groups.get_mut(group).map(|group| &mut group.members);
+        if let Some(member) = members.and_then(|members| members.get_mut(at)) {
+            let commit = (member.last_commit.take()).and_then(|n| index.exchange(n as usize));
+            member.left = Some(exchange.time());
+            member.has_finished = self.jobs.has_finished(self.session, group, commit, fetches);
+        }
+    }
+
+    /// Returns the epoch with this number after adding `members` to it, starting it at this exchange
+    /// if it is new. Only recent epochs match, because numbering restarts when a group is emptied
+    /// and recreated.
+    pub(super) fn epoch(
+        &mut self,
+        group: usize,
+        number: i64,
+        (time, n): (i64, u32),
+        members: impl IntoIterator<Item = usize>,
+    ) -> Option<&mut Epoch> {
+        let epochs = &self.groups.get(group)?.epochs;
+        let recent = epochs.iter().enumerate().rev().take(MAX_RECENT_EPOCHS);
+        let mut recent = recent.filter(|(_, epoch)| epoch.number == number);
+        let at = match recent.next() {
+            Some((at, _)) => at,
+            None => {
+                let entry = self.groups.get_mut(group)?;
+                let before = entry.epochs.last().map_or(&[][..], |last| &last.members);
+                let last_seen_before = before
+                    .iter()
+                    .filter_map(|&member| Some((member, entry.members.get(member)?.last)))
+                    .collect();
+                entry.epochs.push(Epoch {
+                    number,
+                    start: time,
+                    n,
+                    last_seen_before,
+                    ..Epoch::default()
+                });
+                let epoch = entry.epochs.len() - 1;
+                self.event(group, (time, n), None, GroupEventKind::Began { epoch });
+                epoch
+            }
+        };
+        let epoch = self.groups.get_mut(group)?.epochs.get_mut(at)?;
+        let is_new = |member: &usize| self.enrolled.insert((group, epoch.n, *member));
+        epoch.members.extend(members.into_iter().filter(is_new));
+        Some(epoch)
+    }
+
+    /// The most recent member with this group instance id.
+    pub(super) fn instance(&self, group: usize, instance_id: &str) -> Option<usize> {
+        let members = &self.groups.get(group)?.members;
+        let has = |member: &Member| member.instance_id.as_deref() == Some(instance_id);
+        members.iter().rposition(has)
+    }
+
+    /// Records a group's coordinator from a FindCoordinator response.
+    pub(super) fn add_coordinator(&mut self, group: &str, node: i32, host: &str, port: u16) {
+        let known = self.nodes.entry(group.into()).or_default();
+        let location = (node, host.into(), port);
+        if !known.contains(&location) {
+            known.push(location);
+        }
+    }
+}
+
+/// Finds a coordinator's node id by address and port. A host name matches any address, since the
+/// capture does not resolve names.
+fn node(coordinator: &Coordinator, nodes: &[(i32, Box<str>, u16)]) -> Option<i32> {
+    let endpoint = coordinator.endpoint;
+    let matches_endpoint = |(_, host, port): &&(i32, Box<str>, u16)| {
+        *port == endpoint.port
+            && host.parse().map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
+    };
+    nodes.iter().rev().find(matches_endpoint).map(|(node, ..)| *node)
+}

@@ -1,0 +1,358 @@
+//! Builds a timeline for each group: joins, leaves, rebalances, assignments and errors.
+//!
+//! [`Epoch`] represents both the generations of classic groups and the epochs of consumer
+//! (KIP-848), share (KIP-932) and streams (KIP-1071) groups. A timeline covers only the connections
+//! that were captured.
+
+mod analysis;
+mod assignment;
+mod builder;
+mod classic;
+mod expiry;
+mod fetch_pauses;
+mod heartbeats;
+mod jobs;
+mod loops;
+mod ownership;
+mod poll_timeouts;
+mod rebalance;
+mod triggers;
+mod waits;
+
+use std::{collections::BTreeMap, collections::HashMap, net::IpAddr, ops::Range};
+
+use super::{ExchangeFilter, failure::Failure, topology::Topology, usable::usable_exchange};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Endpoint, Index, Session};
+
+pub(crate) use analysis::GroupAnalysis;
+pub use assignment::{Assigned, AssignmentTarget, Task};
+pub(crate) use ownership::{Tenure, rosters, tenures};
+pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
+pub(crate) use rebalance::{Rebalance, Trigger};
+pub(crate) use waits::{Holdup, MemberWait};
+
+/// The group protocol, as determined from the members' requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GroupKind {
+    /// JoinGroup, SyncGroup, Heartbeat.
+    Classic,
+    /// ConsumerGroupHeartbeat (KIP-848).
+    Consumer,
+    /// ShareGroupHeartbeat (KIP-932).
+    Share,
+    /// StreamsGroupHeartbeat (KIP-1071).
+    Streams,
+}
+
+impl GroupKind {
+    /// The name used in text and JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            GroupKind::Classic => "classic",
+            GroupKind::Consumer => "consumer",
+            GroupKind::Share => "share",
+            GroupKind::Streams => "streams",
+        }
+    }
+}
+
+/// The timeline of one group.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Group {
+    pub id: Box<str>,
+    /// `None` if no member was seen, since offset commits do not require membership. For a group
+    /// that was converted, the latest kind.
+    pub kind: Option<GroupKind>,
+    /// The protocol type of a classic group, such as `consumer`.
+    pub protocol_type: Option<Box<str>>,
+    /// The brokers that received requests for the group, in order of first appearance.
+    pub coordinators: Vec<Coordinator>,
+    pub members: Vec<Member>,
+    pub epochs: Vec<Epoch>,
+    /// Sorted by time.
+    pub events: Vec<Event>,
+    pub heartbeats: u64,
+    pub commits: u64,
+    pub offset_fetches: u64,
+}
+
+/// A broker that coordinates a group.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Coordinator {
+    pub endpoint: Endpoint,
+    /// The node id, if a FindCoordinator response gave it.
+    pub node: Option<i32>,
+}
+
+/// A group member, identified by its member id.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Member {
+    pub id: Box<str>,
+    pub client_id: Option<Box<str>>,
+    /// The group instance id of a static member (KIP-345).
+    pub instance_id: Option<Box<str>>,
+    /// The source address of its last request; `None` if only other members' messages mention it.
+    pub host: Option<IpAddr>,
+    pub session_timeout_ms: Option<i64>,
+    /// The topic names in its latest subscription.
+    pub topics: Vec<Box<str>>,
+    /// The regular expressions in its latest subscription.
+    pub(crate) topic_patterns: Vec<Box<str>>,
+    /// When it was first seen, in nanoseconds since 1970.
+    pub first: i64,
+    /// When it was last seen.
+    pub last: i64,
+    /// When it left.
+    pub left: Option<i64>,
+    /// Its last connection has uncaptured bytes, so missing heartbeats prove nothing.
+    pub(super) has_gaps: bool,
+    /// Its current member epoch.
+    pub(super) epoch: Option<i64>,
+    /// Index of its last event, into which a repeated error is merged.
+    pub(super) last_event: Option<usize>,
+    /// The rebalance timeout that it announced, which is a consumer's `max.poll.interval.ms`.
+    pub(crate) rebalance_timeout_ms: Option<i64>,
+    /// The connection and the exchange of its last request.
+    pub(crate) last_request: Option<(u32, u32)>,
+    /// The first request that found it evicted, and the time since the response before that.
+    pub(crate) silence_before_eviction: Option<(u32, Range<i64>)>,
+    /// In time order.
+    joins: Vec<JoinRequest>,
+    /// When it committed offsets that differ from its previous commit.
+    progress: Vec<i64>,
+    /// The wrapping sum of the offsets in its last commit.
+    committed: Option<i64>,
+    /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
+    fetch_pauses: Vec<Range<i64>>,
+    /// The exchange of its last commit.
+    last_commit: Option<u32>,
+    /// It read to the end and committed before it left.
+    has_finished: bool,
+    /// The time and exchange of each heartbeat that lists the partitions or tasks it owns.
+    ownership_reports: Vec<(i64, u32)>,
+    /// The periods in which a Streams coordinator told it that the topics do not fit the topology.
+    withheld: Vec<MemberWait>,
+}
+
+impl Member {
+    /// The client id or, if none of its requests has one, the member id.
+    pub(crate) fn client(&self) -> &str {
+        let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
+        client_id.unwrap_or(&self.id)
+    }
+
+    /// When the coordinator last heard from it as a member; `None` if that was not captured.
+    fn last_accepted(&self) -> Option<i64> {
+        self.last_request?;
+        match &self.silence_before_eviction {
+            Some((_, silence)) => (silence.start > self.first).then_some(silence.start),
+            None => Some(self.last),
+        }
+    }
+
+    /// The sorted topics and patterns that it subscribed to at `time`.
+    pub(crate) fn subscription_at(&self, time: i64) -> Option<&[Box<str>]> {
+        let join = self.join_at(time).filter(|_| !self.has_gaps)?;
+        join.subscription.as_deref()
+    }
+
+    /// Its last join request at or before `time`.
+    fn join_at(&self, time: i64) -> Option<&JoinRequest> {
+        let n_earlier = self.joins.partition_point(|join| join.time <= time);
+        self.joins.get(n_earlier.checked_sub(1)?)
+    }
+}
+
+/// A JoinGroup request, or a heartbeat that joins a group or changes a subscription.
+#[derive(Clone, Debug, PartialEq)]
+struct JoinRequest {
+    time: i64,
+    n: u32,
+    connection: u32,
+    /// Whether the sender is not a member yet: it has no member id, or member epoch 0.
+    is_new: bool,
+    reason: Option<Box<str>>,
+    /// The sorted topics and patterns; `None` if the request does not show them.
+    subscription: Option<Vec<Box<str>>>,
+}
+
+impl JoinRequest {
+    /// Whether both requests show a subscription, and they differ.
+    fn changes_subscription(&self, before: &JoinRequest) -> bool {
+        let both = self.subscription.as_ref().zip(before.subscription.as_ref());
+        both.is_some_and(|(now, before)| now != before)
+    }
+}
+
+/// A generation of a classic group, or an epoch of any other group.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Epoch {
+    pub number: i64,
+    /// When the first member received it, in nanoseconds since 1970.
+    pub start: i64,
+    /// The exchange in which the first member received it.
+    pub n: u32,
+    /// Index into [`Group::members`] of the leader named in a JoinGroup response.
+    pub leader: Option<usize>,
+    /// The selected protocol; for consumers, the assignor.
+    pub protocol: Option<Box<str>>,
+    /// Indexes into [`Group::members`].
+    pub members: Vec<usize>,
+    /// Whether `members` is complete, which requires the leader's JoinGroup response.
+    pub is_complete: bool,
+    /// Time of the earliest JoinGroup request of this generation.
+    pub asked: Option<i64>,
+    /// When the last member received its assignment or this epoch.
+    pub settled: Option<i64>,
+    /// When each member of the previous epoch was last seen before this one began.
+    pub(super) last_seen_before: HashMap<usize, i64>,
+}
+
+impl Epoch {
+    /// The rebalance time in nanoseconds, from the first JoinGroup request to the last assignment;
+    /// `None` unless both were captured.
+    pub fn took(&self) -> Option<i64> {
+        Some(self.settled? - self.asked?)
+    }
+}
+
+/// An event on a group's timeline.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Event {
+    /// Nanoseconds since 1970.
+    pub time: i64,
+    /// The exchange number.
+    pub n: u32,
+    /// Index into [`Group::members`].
+    pub member: Option<usize>,
+    pub what: GroupEventKind,
+}
+
+impl Event {
+    /// The assignment that the member received in this event.
+    pub(crate) fn assignment(&self) -> Option<&[Assigned]> {
+        match &self.what {
+            GroupEventKind::Joined { assignment, .. }
+            | GroupEventKind::Assigned { assignment, .. }
+            | GroupEventKind::Moved { assignment, .. } => assignment.as_deref(),
+            GroupEventKind::AssignedNothing { .. } => Some(&[]),
+            _ => None,
+        }
+    }
+}
+
+/// The kind of a group event, with its details.
+#[derive(Clone, Debug, PartialEq)]
+pub enum GroupEventKind {
+    /// The coordinator assigned a member id, with which the member must rejoin (KIP-394).
+    Named,
+    /// A join request whose response is not in the capture.
+    Asked { reason: Option<Box<str>> },
+    /// A join was accepted without an epoch. The member retries until other members have revoked
+    /// the partitions it is to receive.
+    Waits,
+    /// The member joined the group.
+    Joined {
+        epoch: i64,
+        is_leader: bool,
+        /// Latency of the response in nanoseconds.
+        waited: i64,
+        reason: Option<Box<str>>,
+        /// Set for heartbeat-based groups, whose join response can carry an assignment.
+        assignment: Option<Vec<Assigned>>,
+    },
+    /// The first member received a new epoch; `epoch` is an index into [`Group::epochs`].
+    Began { epoch: usize },
+    /// A member of a classic group received its assignment.
+    Assigned {
+        epoch: i64,
+        /// `None` if the assignment does not use the consumer protocol.
+        assignment: Option<Vec<Assigned>>,
+    },
+    /// A member of a classic group received a zero-length assignment.
+    AssignedNothing { epoch: i64 },
+    /// A heartbeat response changed the member's epoch or assignment.
+    Moved {
+        from: Option<i64>,
+        to: i64,
+        /// `None` if unchanged.
+        assignment: Option<Vec<Assigned>>,
+    },
+    /// The member left, or an administrator removed it.
+    Left {
+        reason: Option<Box<str>>,
+        /// Whether this is a temporary leave by a static member.
+        comes_back: bool,
+    },
+    /// The group continued without the member, which never sent a leave request.
+    Gone {
+        /// When the member was last seen.
+        since: i64,
+        /// The session timeout, if known.
+        timeout_ms: Option<i64>,
+    },
+    /// Consecutive responses to the member with the same API and error code.
+    Failed(Failure),
+}
+
+impl Group {
+    /// The total rebalance time of a classic group in nanoseconds; see [`Epoch::took`].
+    pub fn rebalancing(&self) -> i64 {
+        self.epochs.iter().filter_map(Epoch::took).sum()
+    }
+
+    /// The index of each epoch, its events, and when the next one begins.
+    pub(crate) fn epoch_events(&self) -> impl Iterator<Item = (usize, &[Event], i64)> {
+        let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
+        let periods = self.events.chunk_by(move |_, next| !is_start(next));
+        let starts = periods.clone().skip(1).filter_map(<[Event]>::first);
+        let ends = starts.map(|event| event.time).chain([i64::MAX]);
+        periods.zip(ends).filter_map(|(events, end)| match events.first()?.what {
+            GroupEventKind::Began { epoch } => Some((epoch, events, end)),
+            _ => None,
+        })
+    }
+}
+
+/// Builds the timelines of all groups, by cluster and then in order of first appearance. Two
+/// clusters can each have a group with the same id.
+pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Group> {
+    groups_in(session, index, &Topology::of_brokers(session, index), keep)
+}
+
+pub(super) fn groups_in(
+    session: &Session,
+    index: &Index,
+    topology: &Topology,
+    keep: ExchangeFilter<'_>,
+) -> Vec<Group> {
+    let mut builders = BTreeMap::new();
+    let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
+    for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
+        let builder = builders.entry(topology.cluster_of(&exchange));
+        let builder = builder.or_insert_with(|| builder::GroupsBuilder::new(session, index));
+        match exchange.api_key() {
+            ApiKey::FETCH => builder.fetch_pauses.fetch(index, &exchange),
+            ApiKey::OFFSET_COMMIT => classic::offset_commit(builder, &exchange),
+            ApiKey::OFFSET_FETCH => classic::offset_fetch(builder, &exchange),
+            ApiKey::FIND_COORDINATOR => classic::find_coordinator(builder, &exchange),
+            ApiKey::JOIN_GROUP => classic::join(builder, &exchange),
+            ApiKey::SYNC_GROUP => classic::sync(builder, &exchange),
+            ApiKey::HEARTBEAT => classic::heartbeat(builder, &exchange),
+            ApiKey::LEAVE_GROUP => classic::leave(builder, &exchange),
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Consumer);
+            }
+            ApiKey::SHARE_GROUP_HEARTBEAT => {
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Share);
+            }
+            ApiKey::STREAMS_GROUP_HEARTBEAT => {
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Streams);
+            }
+            _ => {}
+        }
+    }
+    let builders = builders.into_values();
+    builders.flat_map(builder::GroupsBuilder::finish).collect()
+}

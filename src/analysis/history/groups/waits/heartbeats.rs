@@ -1,0 +1,143 @@
+//! The waits of a consumer, share or Streams group. Its coordinator moves a partition only when the
+//! owner has acknowledged its loss, left or timed out; the other partitions are not held up.
+
+use std::collections::{HashMap, HashSet};
+
+use super::{HEARTBEAT_INTERVAL, Holdup, MIN_WAIT, MemberWait};
+use crate::analysis::history::groups::{
+    Assigned, AssignmentTarget, Event, Group, GroupEventKind, GroupKind, Member, Task,
+};
+use crate::protocol::event::SECOND;
+use crate::source::session::Index;
+
+/// `group.consumer.max.heartbeat.interval.ms`: a shorter silence may be between two heartbeats.
+const MAX_HEARTBEAT_INTERVAL: i64 = 15 * SECOND;
+
+/// `group.consumer.max.session.timeout.ms`, and the heartbeat that delivers the partitions.
+const MAX_TAKEOVER: i64 = 60 * SECOND + MAX_HEARTBEAT_INTERVAL;
+
+/// A topic or subtopology, and a partition.
+type Partition<'g> = (&'g str, i32);
+
+pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
+    let mut waits = Vec::new();
+    let mut moves = Moves::default();
+    for event in &group.events {
+        let (Some(at), Some(assignment)) = (event.member, event.assignment()) else {
+            continue;
+        };
+        let has_lost = moves.assign(at, assignment, event);
+        let member = group.members.get(at).filter(|member| !member.has_gaps);
+        if group.kind != Some(GroupKind::Share) {
+            waits.extend(member.and_then(|member| revocation(member, event, has_lost)));
+        }
+    }
+    let end = index.times().map_or(i64::MIN, |(_, end)| end);
+    for (at, member) in group.members.iter().enumerate() {
+        waits.extend(moves.takeover(group, at, end));
+        let withheld = member.withheld.iter();
+        waits.extend(withheld.filter(|wait| wait.duration() >= MIN_WAIT).cloned());
+    }
+    waits
+}
+
+/// The wait for a member to acknowledge an assignment that left its epoch unchanged. `has_lost`
+/// says whether that took partitions from it, if its previous one was captured.
+fn revocation(member: &Member, event: &Event, has_lost: Option<bool>) -> Option<MemberWait> {
+    let GroupEventKind::Moved { from, to, .. } = event.what else {
+        return None;
+    };
+    let reports = &member.ownership_reports;
+    let n_earlier = reports.partition_point(|&(time, _)| time < event.time);
+    let acknowledged = reports.get(n_earlier).map(|&(time, _)| time);
+    // A request with all its fields has the unchanged assignment repeated.
+    let is_repeated = (n_earlier.checked_sub(1).and_then(|at| reports.get(at)))
+        .is_some_and(|&(_, n)| n == event.n);
+    let is_revocation = has_lost.unwrap_or(acknowledged.is_some() && !is_repeated);
+    let last = member.last_accepted()?;
+    let wait = MemberWait {
+        period: event.time..acknowledged.map_or(last, |time| time.min(last)),
+        is_over: acknowledged.is_some() || member.left.is_some() || last < member.last,
+        n: event.n,
+        member: event.member,
+        holdup: Holdup::Revocation,
+    };
+    (from == Some(to) && is_revocation && wait.duration() >= MIN_WAIT).then_some(wait)
+}
+
+/// How partitions moved between members.
+#[derive(Default)]
+struct Moves<'g> {
+    /// The last assignment of each member.
+    owned: HashMap<usize, HashSet<Partition<'g>>>,
+    /// The events that gave each partition to a member, in time order.
+    gains: HashMap<Partition<'g>, Vec<&'g Event>>,
+    /// The events that gave a member any partition.
+    all_gains: Vec<&'g Event>,
+}
+
+impl<'g> Moves<'g> {
+    /// Returns whether the member lost a partition; `None` for its first captured assignment.
+    fn assign(&mut self, at: usize, assignment: &'g [Assigned], event: &'g Event) -> Option<bool> {
+        let now: HashSet<Partition<'g>> = assignment.iter().flat_map(partitions).collect();
+        let before = self.owned.get(&at);
+        let gained = (now.iter()).filter(|it| before.is_none_or(|before| !before.contains(*it)));
+        let mut gained = gained.peekable();
+        self.all_gains.extend(gained.peek().map(|_| event));
+        for &partition in gained {
+            self.gains.entry(partition).or_default().push(event);
+        }
+        let has_lost = before.map(|before| !before.is_subset(&now));
+        self.owned.insert(at, now);
+        has_lost
+    }
+
+    /// The wait from when a member fell silent until one that was present got its partitions.
+    fn takeover(&self, group: &Group, at: usize, capture_end: i64) -> Option<MemberWait> {
+        let member = group.members.get(at)?;
+        let last = member.last_accepted()?;
+        if member.left.is_some() || member.has_gaps || capture_end - last <= MAX_HEARTBEAT_INTERVAL
+        {
+            return None;
+        }
+        let gainer = |event: &Event| group.members.get(event.member?);
+        let is_share = group.kind == Some(GroupKind::Share);
+        let next_gain = |partition: &Partition<'g>| {
+            let gains = self.gains.get(partition)?;
+            let (earlier, later) = gains.split_at_checked(count_until(gains, last))?;
+            let other = earlier.iter().rfind(|event| event.member != Some(at));
+            let is_shared =
+                is_share && other.and_then(|it| gainer(it)).is_some_and(|it| it.last > last);
+            later.first().filter(|_| !is_shared)
+        };
+        let gain = match self.owned.get(&at) {
+            Some(owned) => owned.iter().filter_map(next_gain).min_by_key(|it| (it.time, it.n)),
+            None if is_share => None,
+            None => (self.all_gains).get(count_until(&self.all_gains, last + MIN_WAIT)),
+        }?;
+        let was_waiting =
+            gain.member != Some(at) && gain.time - gainer(gain)?.first > HEARTBEAT_INTERVAL;
+        (was_waiting && (MIN_WAIT..=MAX_TAKEOVER).contains(&(gain.time - last))).then_some(
+            MemberWait {
+                period: last..gain.time,
+                is_over: true,
+                n: gain.n,
+                member: Some(at),
+                holdup: Holdup::Takeover,
+            },
+        )
+    }
+}
+
+fn count_until(events: &[&Event], time: i64) -> usize {
+    events.partition_point(|event| event.time <= time)
+}
+
+/// The partitions that a member is to process.
+fn partitions(assigned: &Assigned) -> impl Iterator<Item = Partition<'_>> {
+    let name = match &assigned.of {
+        AssignmentTarget::Topic(topic) => Some(&**topic),
+        AssignmentTarget::Subtopology { id, task } => (*task == Task::Active).then_some(&**id),
+    };
+    (assigned.partitions.iter()).filter_map(move |&partition| Some((name?, partition)))
+}

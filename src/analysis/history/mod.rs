@@ -1,0 +1,106 @@
+//! What a capture says about the world over time, and where it was blind. Every finding of `check`
+//! is derived from this one history, and each of its parts is built once, on first use.
+
+mod blind;
+mod changes;
+mod declarations;
+mod duties;
+pub(crate) mod endings;
+pub(crate) mod failure;
+pub(crate) mod fields;
+pub(crate) mod groups;
+pub(crate) mod offsets;
+mod ownership;
+pub(crate) mod periods;
+pub(crate) mod topology;
+pub(crate) mod transactions;
+pub(crate) mod usable;
+pub(crate) mod waits;
+
+use std::sync::OnceLock;
+
+pub(crate) use blind::*;
+pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
+pub(crate) use declarations::*;
+pub(crate) use duties::{Duties, Duty, DutyState};
+pub(crate) use ownership::Ownership;
+
+use self::{
+    endings::Endings,
+    groups::{Group, groups_in},
+    offsets::{Detail, Offsets},
+    topology::Topology,
+    transactions::{Transactions, transactions},
+};
+use crate::source::session::{Exchange, Index, Session};
+
+/// A predicate that selects the exchanges to include.
+pub type ExchangeFilter<'k> = &'k dyn Fn(&Exchange) -> bool;
+
+/// The history of the clusters in a capture, and of their clients.
+pub(crate) struct History<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) index: &'a Index,
+    pub(crate) endings: &'a Endings<'a>,
+    pub(crate) topology: Topology,
+    offsets: OnceLock<Offsets<'a>>,
+    groups: OnceLock<Vec<Group>>,
+    transactions: OnceLock<Transactions>,
+    ownership: OnceLock<Ownership<'a>>,
+    declarations: OnceLock<Declarations>,
+    blind: OnceLock<Blind>,
+    changes: OnceLock<Changes>,
+}
+
+impl<'a> History<'a> {
+    pub(crate) fn new(session: &'a Session, index: &'a Index, endings: &'a Endings<'a>) -> Self {
+        History {
+            session,
+            index,
+            endings,
+            topology: Topology::of(session, index),
+            offsets: OnceLock::new(),
+            groups: OnceLock::new(),
+            transactions: OnceLock::new(),
+            ownership: OnceLock::new(),
+            declarations: OnceLock::new(),
+            blind: OnceLock::new(),
+            changes: OnceLock::new(),
+        }
+    }
+
+    /// The range of each log, and the positions of those who write and read it.
+    pub(crate) fn offsets(&self) -> &Offsets<'a> {
+        self.offsets.get_or_init(|| {
+            let (session, index) = (self.session, self.index);
+            Offsets::collect(session, index, &self.topology, &|_| true, Detail::Findings)
+        })
+    }
+
+    /// The timelines of all groups.
+    pub(crate) fn groups(&self) -> &[Group] {
+        let build = || groups_in(self.session, self.index, &self.topology, &|_| true);
+        self.groups.get_or_init(build)
+    }
+
+    /// The transactions. Building them decodes every Produce request.
+    pub(crate) fn transactions(&self) -> &Transactions {
+        (self.transactions).get_or_init(|| transactions(self.session, self.index, &|_| true))
+    }
+
+    pub(crate) fn ownership(&self) -> &Ownership<'a> {
+        self.ownership.get_or_init(|| Ownership::new(&self.topology, self.offsets()))
+    }
+
+    pub(crate) fn declarations(&self) -> &Declarations {
+        self.declarations.get_or_init(|| Declarations::of(self))
+    }
+
+    pub(crate) fn blind(&self) -> &Blind {
+        self.blind.get_or_init(|| Blind::of(self.session, self.index, self.endings))
+    }
+
+    pub(crate) fn changes(&self) -> &Changes {
+        (self.changes).get_or_init(|| Changes::of(&self.topology, self.groups(), self.offsets()))
+    }
+}

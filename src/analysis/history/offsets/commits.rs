@@ -1,0 +1,221 @@
+//! Reads what a group's coordinator stored: commits, the offsets that members resume from, and who
+//! sends heartbeats.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+};
+
+use foldhash::{HashMap, HashSet};
+
+use super::{client::ClientKey, collect::Offsets, flow::Stored, log::Position};
+use crate::analysis::history::fields::fields;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{Exchange, Index, Partition, PartitionRow, Session};
+
+/// The requests of a group to its coordinator.
+#[derive(Default)]
+pub(crate) struct Coordination<'a> {
+    /// The connections on which each client sent heartbeats.
+    pub(crate) members: BTreeMap<ClientKey<'a>, BTreeSet<u32>>,
+    /// Whether it tried to commit anything.
+    pub(crate) has_commits: bool,
+    /// Whether a commit was captured only in part, so that it may have had further partitions.
+    pub(crate) has_truncated_commits: bool,
+    pub(crate) stored: HashMap<Partition, Stored>,
+    pub(crate) clients: BTreeMap<ClientKey<'a>, Contact>,
+}
+
+/// The requests of one client for a group.
+pub(crate) struct Contact {
+    /// From the first, unless the client was in the group before it, until the connection of the last
+    /// is closed.
+    pub(crate) period: Range<i64>,
+    /// The partitions that it committed or asked for the offset of, with the first such exchange.
+    pub(crate) partitions: HashMap<Partition, u32>,
+    pub(crate) has_commits: bool,
+    /// Whether it is a producer that commits for a consumer with another client id.
+    pub(crate) is_transactional: bool,
+}
+
+impl<'a> Coordination<'a> {
+    fn contact(&mut self, index: &'a Index, exchange: &Exchange) -> &mut Contact {
+        let contact = self.clients.entry(ClientKey::of(index, exchange));
+        let contact = contact.or_insert_with(|| {
+            let is_new = (index.connection(exchange.connection)).is_some_and(|it| it.from_start)
+                && !matches!(
+                    exchange.api_key(),
+                    ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT
+                );
+            Contact {
+                period: if is_new { exchange.time() } else { i64::MIN }..i64::MAX,
+                partitions: HashMap::default(),
+                has_commits: false,
+                is_transactional: false,
+            }
+        });
+        let close = (index.timeline(exchange.connection)).and_then(|tcp| tcp.close);
+        contact.period.end = close.map_or(i64::MAX, |(time, ..)| time);
+        contact
+    }
+}
+
+impl Contact {
+    fn add_partitions(&mut self, rows: &[PartitionRow], n: u32) {
+        for row in rows {
+            self.partitions.entry(row.partition).or_insert(n);
+        }
+    }
+}
+
+/// An offset that the coordinator accepted, with its group.
+type Commit = (String, Partition, Position);
+
+impl<'a> Offsets<'a> {
+    /// The accepted commits of a group to a partition, in time order.
+    pub(crate) fn commits(&self, group: &str, partition: Partition) -> &[Position] {
+        let commits = self.committed.get(group).and_then(|all| all.get(&partition));
+        commits.map_or(&[], Vec::as_slice)
+    }
+
+    /// Reads the requests to coordinators among `exchanges`, which are in time order.
+    pub(super) fn coordinate(
+        &mut self,
+        (session, index): (&Session, &'a Index),
+        exchanges: impl Iterator<Item = Exchange>,
+    ) {
+        self.groups.clear();
+        self.committed.clear();
+        let mut commits = Vec::new();
+        // The offsets of a transaction take effect only if it commits (KIP-98).
+        let mut open: HashMap<String, Vec<Commit>> = HashMap::default();
+        for exchange in exchanges {
+            match exchange.api_key() {
+                ApiKey::HEARTBEAT
+                | ApiKey::SYNC_GROUP
+                | ApiKey::CONSUMER_GROUP_HEARTBEAT
+                | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, &exchange),
+                ApiKey::OFFSET_FETCH => self.resume(index, &exchange),
+                ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
+                    match self.commit(index, &exchange) {
+                        (Some(id), accepted) => open.entry(id).or_default().extend(accepted),
+                        (None, accepted) => commits.extend(accepted),
+                    }
+                }
+                ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID if !open.is_empty() => {
+                    if let Some((id, is_committed)) = transaction_end(session, index, &exchange) {
+                        commits
+                            .extend(open.remove(&id).filter(|_| is_committed).unwrap_or_default());
+                    }
+                }
+                _ => {}
+            }
+        }
+        // The transaction coordinator may be a broker that was not captured.
+        for (group, partition, at) in commits.into_iter().chain(open.into_values().flatten()) {
+            let partitions = self.committed.entry(group).or_default();
+            partitions.entry(partition).or_default().push(at);
+        }
+        for commits in self.committed.values_mut().flat_map(HashMap::values_mut) {
+            commits.sort_by_key(|commit| commit.time);
+        }
+        for stored in (self.groups.values_mut()).flat_map(|group| group.stored.values_mut()) {
+            stored.resumes.sort_by_key(|resume| resume.time);
+            stored.outside.sort_unstable();
+        }
+    }
+
+    fn heartbeat(&mut self, index: &'a Index, exchange: &Exchange) {
+        let body = self.reader.read(exchange, Direction::Request);
+        if !body.group.is_empty() {
+            let group = self.groups.entry(body.group.clone()).or_default();
+            group.contact(index, exchange);
+            let connections = group.members.entry(ClientKey::of(index, exchange));
+            connections.or_default().insert(exchange.connection);
+        }
+    }
+
+    fn resume(&mut self, index: &'a Index, exchange: &Exchange) {
+        let body = self.reader.read(exchange, Direction::Request);
+        if body.group.is_empty() {
+            return;
+        }
+        let group = self.groups.entry(body.group.clone()).or_default();
+        let Some(response) = exchange.response.filter(|_| is_accepted(index, exchange)) else {
+            return;
+        };
+        let (n, time) = (exchange.n, response.time);
+        let rows = &self.reader.read(exchange, Direction::Response).rows;
+        group.contact(index, exchange).add_partitions(rows, n);
+        for row in rows {
+            let offset = row.committed_offset.unwrap_or(-1);
+            let stored = group.stored.entry(row.partition).or_default();
+            stored.resumes.push(Position { n, time, offset });
+        }
+    }
+
+    /// Returns the transactional id, if there is one, and the offsets that were accepted.
+    fn commit(&mut self, index: &'a Index, exchange: &Exchange) -> (Option<String>, Vec<Commit>) {
+        let is_accepted = is_accepted(index, exchange);
+        // Each partition has its own error code.
+        let mut succeeded = HashSet::default();
+        if !is_accepted {
+            let rows = self.reader.read(exchange, Direction::Response).rows.iter();
+            succeeded.extend(rows.filter(|row| row.error == Some(0)).map(|row| row.partition));
+        }
+        let body = self.reader.read(exchange, Direction::Request);
+        let mut accepted = Vec::new();
+        if body.group.is_empty() {
+            return (None, accepted);
+        }
+        let group = self.groups.entry(body.group.clone()).or_default();
+        group.has_commits = true;
+        group.has_truncated_commits |= exchange.request.is_some_and(|it| !it.is_fully_captured());
+        self.committed.entry(body.group.clone()).or_default();
+        let (n, time) = (exchange.n, exchange.time());
+        let contact = group.contact(index, exchange);
+        contact.add_partitions(&body.rows, n);
+        contact.has_commits = true;
+        contact.is_transactional |= body.transactional_id.is_some();
+        for row in &body.rows {
+            let Some(offset) = row.committed_offset else {
+                continue;
+            };
+            let stored = group.stored.entry(row.partition).or_default();
+            stored.attempted = stored.attempted.max(Some(offset));
+            if is_accepted || succeeded.contains(&row.partition) {
+                let at = Position { n, time, offset };
+                accepted.push((body.group.clone(), row.partition, at));
+                if exchange.api_key() == ApiKey::OFFSET_COMMIT && body.lacks_generation {
+                    stored.outside.push(n);
+                }
+            }
+        }
+        (body.transactional_id.as_deref().map(str::to_owned), accepted)
+    }
+}
+
+/// The transactional id whose transaction an EndTxn or InitProducerId ends, and whether it commits.
+fn transaction_end(
+    session: &Session,
+    index: &Index,
+    exchange: &Exchange,
+) -> Option<(String, bool)> {
+    exchange.response?;
+    let request = fields(session, exchange, Direction::Request)?;
+    let errors = index.errors(exchange);
+    let is_retried = |&code: &i16| ErrorCode(code).is_retriable() == Some(true);
+    let is_committed = match exchange.api_key() {
+        _ if errors.iter().any(is_retried) => return None,
+        ApiKey::END_TXN => request.flag("Committed")? && errors.is_empty(),
+        _ => false,
+    };
+    Some((request.text("TransactionalId")?.to_owned(), is_committed))
+}
+
+/// Whether the whole response was captured and has no error.
+pub(super) fn is_accepted(index: &Index, exchange: &Exchange) -> bool {
+    exchange.response.is_some_and(|got| got.is_fully_captured())
+        && index.errors(exchange).is_empty()
+}

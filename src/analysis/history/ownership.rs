@@ -1,0 +1,257 @@
+//! To which group each fetch belongs, and the way of each consumer through each partition.
+//!
+//! A Fetch request names no group. It belongs to the groups for which the same client id on the same
+//! host commits or resumes the partition, or else of which that client is a member. If there are
+//! several, those count that the client was in when it began to fetch.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    ops::Range,
+};
+
+use foldhash::HashMap;
+
+use super::{
+    offsets::{ClientKey, Consumer, Fetcher, Flow, Offsets, Pass, Starts, Stored},
+    topology::Topology,
+};
+use crate::source::session::Partition;
+
+/// A partition that gets its first record when another of its topic has this many is taken to be
+/// new. Fewer would not tell it from a topic that is new as a whole.
+const MIN_HEAD_START: i64 = 10;
+
+/// The consumers of each partition.
+pub(crate) struct Ownership<'a> {
+    pub(crate) flows: BTreeMap<(Consumer<'a>, Partition), Flow>,
+    /// By connection and partition. Fetches that may belong to several groups are absent.
+    pub(crate) consumers: HashMap<(u32, Partition), Consumer<'a>>,
+    /// The connections that fetch for each group, or may do so.
+    pub(crate) fetches: BTreeMap<String, Starts>,
+    /// The connections that fetch for no known group.
+    pub(crate) fetches_without_group: Starts,
+    /// The exchange and time that first show a partition which was added to an existing topic.
+    pub(crate) added: HashMap<Partition, (u32, i64)>,
+}
+
+/// The groups that a client may fetch for and when it is in each, in the order that it enters them.
+type Claims<'o> = Vec<(Range<i64>, &'o String)>;
+
+/// What ties a fetch to a group, from the strongest tie to the weakest.
+#[derive(PartialEq, Eq, Hash)]
+enum Tie<'a> {
+    Partition(ClientKey<'a>, Partition),
+    Member(ClientKey<'a>),
+    /// A transactional producer on the host commits the partition.
+    Transaction(Option<IpAddr>, Partition),
+}
+
+impl<'a> Ownership<'a> {
+    pub(crate) fn new(topology: &Topology, offsets: &Offsets<'a>) -> Ownership<'a> {
+        let mut ownership = Ownership {
+            flows: BTreeMap::new(),
+            consumers: HashMap::default(),
+            fetches: BTreeMap::new(),
+            fetches_without_group: Starts::new(),
+            added: added_partitions(topology, offsets),
+        };
+        ownership.attribute(offsets);
+        ownership.follow(offsets);
+        ownership.follow_recreations(offsets);
+        ownership
+    }
+
+    /// The connections that fetch a partition for a group, and when each began, in time order.
+    pub(crate) fn fetches_of(&self, group: &str, partition: Partition) -> &[(i64, u32)] {
+        let starts = self.fetches.get(group).and_then(|all| all.get(&partition));
+        starts.map_or(&[], Vec::as_slice)
+    }
+
+    /// The connection that fetched what a group commits at `time`.
+    pub(crate) fn fetcher<'o>(
+        &self,
+        offsets: &'o Offsets<'a>,
+        (group, partition): (&str, Partition),
+        time: i64,
+    ) -> Option<&'o Fetcher<'a>> {
+        let starts = self.fetches_of(group, partition);
+        // A consumer with a backlog can commit several times before it fetches again.
+        let n_begun = starts.partition_point(|&(start, _)| start <= time);
+        let (_, connection) = starts.get(n_begun.saturating_sub(1))?;
+        offsets.fetchers.get(connection)
+    }
+
+    fn attribute(&mut self, offsets: &Offsets<'a>) {
+        let claims = claims(offsets);
+        let mut starts: BTreeMap<(ClientKey<'a>, Partition), Vec<(i64, u32)>> = BTreeMap::new();
+        for (&(connection, partition), reading) in &offsets.readings {
+            if let Some((fetcher, time)) = offsets.fetchers.get(&connection).zip(reading.start()) {
+                let of_client = starts.entry((fetcher.client, partition)).or_default();
+                of_client.push((time, connection));
+            }
+        }
+        for ((client, partition), mut starts) in starts {
+            starts.sort_unstable();
+            let ties = [
+                Tie::Partition(client, partition),
+                Tie::Member(client),
+                Tie::Transaction(client.address, partition),
+            ];
+            let claims = ties.iter().find_map(|tie| claims.get(tie));
+            let mut later = claims.into_iter().flatten().peekable();
+            // Before its first group or after its last, a client is taken to be in that one, unless
+            // the connection is done before the client enters it.
+            let (mut nearest, mut current) = (later.peek().copied(), Vec::new());
+            for (time, connection) in starts {
+                while let Some(claim) = later.next_if(|(period, _)| period.start <= time) {
+                    current.push(claim);
+                    nearest = Some(claim);
+                }
+                current.retain(|(period, _)| time < period.end);
+                let fetcher = offsets.fetchers.get(&connection);
+                let fallback = nearest.filter(|(period, _)| {
+                    current.is_empty() && fetcher.is_some_and(|it| !it.has_ended_by(period.start))
+                });
+                let candidates = current.iter().copied().chain(fallback);
+                let groups = BTreeSet::from_iter(candidates.map(|&(_, group)| group));
+                self.add_fetch((client, partition), (time, connection), &groups);
+            }
+        }
+        let all = (self.fetches.values_mut()).chain([&mut self.fetches_without_group]);
+        for starts in all.flat_map(Starts::values_mut) {
+            starts.sort_unstable();
+        }
+    }
+
+    fn add_fetch(
+        &mut self,
+        (client, partition): (ClientKey<'a>, Partition),
+        (time, connection): (i64, u32),
+        groups: &BTreeSet<&String>,
+    ) {
+        for &group in groups {
+            let starts = self.fetches.entry(group.clone()).or_default();
+            (starts.entry(partition).or_default()).push((time, connection));
+        }
+        let consumer = match groups.first() {
+            None => {
+                let starts = self.fetches_without_group.entry(partition).or_default();
+                starts.push((time, connection));
+                Consumer::Client(client)
+            }
+            Some(&group) if groups.len() == 1 => Consumer::Group(group.clone()),
+            Some(_) => return,
+        };
+        self.consumers.insert((connection, partition), consumer);
+    }
+
+    fn follow(&mut self, offsets: &Offsets<'a>) {
+        let mut passes: BTreeMap<(Consumer<'a>, Partition), Vec<Pass>> = BTreeMap::new();
+        for (id, partitions) in &offsets.committed {
+            let keys = (partitions.keys()).map(|&at| (Consumer::Group(id.clone()), at));
+            passes.extend(keys.map(|key| (key, Vec::new())));
+        }
+        for (&(connection, partition), reading) in &offsets.readings {
+            let fetcher = offsets.fetchers.get(&connection);
+            if let Some(fetcher) = fetcher.filter(|_| !reading.passes.0.is_empty()) {
+                let consumer = self.consumers.get(&(connection, partition)).cloned();
+                let consumer = consumer.unwrap_or(Consumer::Client(fetcher.client));
+                let of_consumer = passes.entry((consumer, partition)).or_default();
+                of_consumer.extend_from_slice(&reading.passes.0);
+            }
+        }
+        let (nothing, established) = (Stored::default(), first_offsets(offsets));
+        for ((consumer, partition), passes) in passes {
+            let group = consumer.group();
+            let stored = group.and_then(|id| offsets.groups.get(id)?.stored.get(&partition));
+            let stored = stored.unwrap_or(&nothing);
+            let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
+            let mut flow = Flow::new(passes, stored, commits);
+            if let Some(&first_sign) = self.added.get(&partition)
+                && let Some(&since) = group.and_then(|id| established.get(&(id, partition.topic)))
+                && (flow.passes.first()).is_some_and(|pass| since < pass.start.time)
+            {
+                flow.start_on_new_partition(first_sign, stored);
+            }
+            self.flows.insert((consumer, partition), flow);
+        }
+    }
+
+    fn follow_recreations(&mut self, offsets: &Offsets<'a>) {
+        let jumps = self.flows.iter().filter_map(|((consumer, partition), flow)| {
+            let mut instance = offsets.reader.instance(partition.topic);
+            instance.generation = instance.generation.checked_sub(1)?;
+            let topic = (offsets.reader).number(offsets.reader.topic(*partition), instance)?;
+            let old = (consumer.clone(), Partition { topic, ..*partition });
+            let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
+            Some(((consumer.clone(), *partition), jump))
+        });
+        for (key, jump) in Vec::from_iter(jumps) {
+            if let Some(flow) = self.flows.get_mut(&key) {
+                flow.jumps.insert(0, jump);
+            }
+        }
+    }
+}
+
+fn claims<'o, 'a>(offsets: &'o Offsets<'a>) -> HashMap<Tie<'a>, Claims<'o>> {
+    let mut claims: HashMap<Tie<'a>, Claims<'o>> = HashMap::default();
+    for (id, group) in &offsets.groups {
+        for (&client, contact) in &group.clients {
+            let ties = (contact.partitions.keys()).map(|&at| match contact.is_transactional {
+                true => Tie::Transaction(client.address, at),
+                false => Tie::Partition(client, at),
+            });
+            let membership = group.members.contains_key(&client);
+            for tie in ties.chain(membership.then_some(Tie::Member(client))) {
+                (claims.entry(tie).or_default()).push((contact.period.clone(), id));
+            }
+        }
+    }
+    for claims in claims.values_mut() {
+        claims.sort_by_key(|&(ref period, id)| (period.start, id));
+    }
+    claims
+}
+
+/// By group and topic, when the group is first known to have a committed offset in the topic.
+fn first_offsets<'o>(offsets: &'o Offsets<'_>) -> HashMap<(&'o str, usize), i64> {
+    let mut times: HashMap<(&str, usize), i64> = HashMap::default();
+    for (id, group) in &offsets.groups {
+        for (&partition, stored) in &group.stored {
+            let resume = stored.resumes.iter().find(|resume| resume.offset >= 0);
+            for known in resume.into_iter().chain(offsets.commits(id, partition).first()) {
+                let first = times.entry((id, partition.topic)).or_insert(known.time);
+                *first = known.time.min(*first);
+            }
+        }
+    }
+    times
+}
+
+/// The partitions that Metadata lists later than the first of their topic. Without Metadata, those
+/// whose log is empty while all with a lower index have a head start.
+fn added_partitions(topology: &Topology, offsets: &Offsets<'_>) -> HashMap<Partition, (u32, i64)> {
+    let mut added = HashMap::default();
+    let growth = Vec::from_iter(offsets.growth());
+    for logs in growth.chunk_by(|a, b| a.0.topic == b.0.topic) {
+        let listed = |at: Partition| topology.partitions.get(&offsets.identity(at))?.first();
+        let oldest = (logs.first()).and_then(|&(at, _)| listed(Partition { index: 0, ..at }));
+        let starts = logs.iter().map(|(_, (low, _))| low.offset);
+        let n_old = starts.clone().take_while(|&at| at >= MIN_HEAD_START).count();
+        let has_new_tail = n_old > 0 && starts.skip(n_old).all(|offset| offset == 0);
+        for (log_idx, &(partition, (low, _))) in logs.iter().enumerate() {
+            match listed(partition).zip(oldest) {
+                Some((first, oldest)) if oldest.time < first.time => {
+                    added.insert(partition, (first.n, first.time));
+                }
+                _ if has_new_tail && log_idx >= n_old => {
+                    added.insert(partition, (low.n, low.time));
+                }
+                _ => {}
+            }
+        }
+    }
+    added
+}

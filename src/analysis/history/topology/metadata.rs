@@ -1,0 +1,251 @@
+//! Reads the Metadata responses, and finds the cluster of each server. Responses with the same body
+//! are decoded once, which bounds the cost of a metadata storm.
+
+use std::{fmt, hash::BuildHasher, net::IpAddr, sync::Arc};
+
+use foldhash::{HashMap, HashSet, fast::FixedState};
+use uuid::Uuid;
+
+use crate::analysis::history::{
+    fields::{Fields, fields},
+    usable::usable_exchange,
+};
+use crate::protocol::event::SECOND;
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{
+    Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
+};
+
+/// A connection's repeats of one response update the partitions only this often.
+const REPEAT_INTERVAL: i64 = SECOND;
+
+/// The size prefix and the correlation id.
+const BODY_AT: usize = 8;
+
+/// The first version with a cluster id (KIP-78).
+const CLUSTER_ID_VERSION: i16 = 2;
+
+/// A broker: the number of its cluster within the capture, and its node id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Node {
+    pub(crate) cluster: usize,
+    pub(crate) id: i64,
+}
+
+/// One Metadata response.
+pub(crate) struct View {
+    pub(crate) exchange: Exchange,
+    pub(crate) time: i64,
+    /// The [`canonical`] address that received it.
+    pub(crate) client: IpAddr,
+    /// Whether its connection received the same body just before.
+    pub(super) is_repeat: bool,
+    body: Arc<Body>,
+}
+
+/// The content of a response, in wire order.
+struct Body {
+    cluster: usize,
+    listeners: Vec<Listener>,
+    topics: Vec<TopicRow>,
+}
+
+/// An advertised address.
+pub(crate) struct Listener {
+    pub(crate) node: Node,
+    pub(crate) host: String,
+    pub(crate) port: u16,
+    /// `None` for a host name, which a capture cannot resolve.
+    pub(crate) address: Option<IpAddr>,
+}
+
+pub(crate) struct TopicRow {
+    pub(crate) name: Arc<str>,
+    pub(crate) id: Option<Uuid>,
+    pub(crate) partitions: Vec<PartitionRow>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct PartitionRow {
+    pub(crate) index: i32,
+    /// Negative if there is none.
+    pub(crate) leader: i64,
+    pub(crate) epoch: Option<i64>,
+    pub(crate) replicas: Arc<[i64]>,
+    /// Sorted.
+    pub(crate) isr: Arc<[i64]>,
+}
+
+/// Returns the cluster ids and the views in time order, and adds the servers to `instances`.
+pub(super) fn views(
+    session: &Session,
+    index: &Index,
+    instances: &mut TopicInstances,
+) -> (Vec<String>, Vec<View>) {
+    let answered = index
+        .exchanges()
+        .filter(|exchange| exchange.api_key() == ApiKey::METADATA && exchange.response.is_some());
+    let mut exchanges = Vec::from_iter(answered.map(|exchange| {
+        // A response without a cluster id belongs to the cluster that the others show.
+        let lacks_id = exchange.api < Some((ApiKey::METADATA.0, CLUSTER_ID_VERSION));
+        (lacks_id, exchange.response.map(|got| got.time), exchange.n)
+    }));
+    exchanges.sort_unstable();
+    let mut reader = Reader {
+        session,
+        instances,
+        cluster_ids: Vec::new(),
+        bodies: HashMap::default(),
+        last_new: HashMap::default(),
+        node_lists: HashSet::default(),
+    };
+    let exchanges = exchanges.into_iter();
+    let exchanges = exchanges.filter_map(|(.., n)| index.exchange(n as usize));
+    let mut views = Vec::from_iter(exchanges.filter_map(|exchange| reader.view(exchange)));
+    views.sort_by_key(|view| view.time);
+    (reader.cluster_ids, views)
+}
+
+struct Reader<'r> {
+    session: &'r Session,
+    instances: &'r mut TopicInstances,
+    cluster_ids: Vec<String>,
+    /// By the hash of their version and bytes.
+    bodies: HashMap<u64, Arc<Body>>,
+    /// The hash and time of each connection's last view that is not a repeat.
+    last_new: HashMap<u32, (u64, i64)>,
+    node_lists: HashSet<Arc<[i64]>>,
+}
+
+impl Reader<'_> {
+    fn view(&mut self, exchange: Exchange) -> Option<View> {
+        let response = usable_exchange(self.session, &exchange)?.response?;
+        let (time, frame) = (response.time, self.session.frame(&response));
+        let hash = FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..)));
+        let last = self.last_new.get(&exchange.connection);
+        let is_repeat = last
+            .is_some_and(|&(last, at)| last == hash && time.saturating_sub(at) < REPEAT_INTERVAL);
+        if !is_repeat {
+            self.last_new.insert(exchange.connection, (hash, time));
+        }
+        if !self.bodies.contains_key(&hash) {
+            let fields = fields(self.session, &exchange, Direction::Response)?;
+            let cluster = match fields.text("ClusterId").filter(|id| !id.is_empty()) {
+                Some(id) => self.number_of(id),
+                None => self.instances.cluster_of(response.source, time),
+            };
+            let body = self.body(cluster, &fields);
+            self.bodies.insert(hash, Arc::new(body));
+        }
+        let body = Arc::clone(self.bodies.get(&hash)?);
+        let listed = body.listeners.iter().filter_map(|listener| {
+            let (addr, port) = (listener.address?, listener.port);
+            Some(Endpoint { addr, port })
+        });
+        for server in listed.chain([response.source]) {
+            let periods = self.instances.servers.entry(server).or_default();
+            let last = periods.last();
+            if last.is_none_or(|&(since, cluster)| cluster != body.cluster && since <= time) {
+                periods.push((time, body.cluster));
+            }
+        }
+        Some(View { exchange, time, client: canonical(response.destination.addr), is_repeat, body })
+    }
+
+    fn number_of(&mut self, id: &str) -> usize {
+        if let Some(number) = self.cluster_ids.iter().position(|known| known == id) {
+            return number;
+        }
+        let number = self.cluster_ids.len();
+        self.cluster_ids.push(id.to_owned());
+        // Among several clusters, a server that none of them lists is not assumed to be in any.
+        self.instances.other_cluster = if number == 0 { 0 } else { usize::MAX };
+        number
+    }
+
+    fn body(&mut self, cluster: usize, response: &Fields) -> Body {
+        let listeners = response.rows("Brokers");
+        let topics = response.rows("Topics").map(|topic| TopicRow {
+            name: topic.text("Name").unwrap_or_default().into(),
+            id: topic.id("TopicId").filter(|id| !id.is_nil()),
+            partitions: (topic.rows("Partitions")).filter_map(|row| self.partition(row)).collect(),
+        });
+        Body {
+            cluster,
+            topics: topics.collect(),
+            listeners: listeners.filter_map(|row| Listener::of(cluster, row)).collect(),
+        }
+    }
+
+    fn partition(&mut self, row: &Fields) -> Option<PartitionRow> {
+        let mut isr = Vec::from_iter(row.ints("IsrNodes"));
+        isr.sort_unstable();
+        Some(PartitionRow {
+            index: row.int("PartitionIndex")?.try_into().ok()?,
+            leader: row.int("LeaderId")?,
+            epoch: row.int("LeaderEpoch").filter(|&epoch| epoch >= 0),
+            replicas: self.shared(row.ints("ReplicaNodes").collect()),
+            isr: self.shared(isr),
+        })
+    }
+
+    fn shared(&mut self, nodes: Vec<i64>) -> Arc<[i64]> {
+        if let Some(known) = self.node_lists.get(nodes.as_slice()) {
+            return Arc::clone(known);
+        }
+        let nodes = Arc::<[i64]>::from(nodes);
+        self.node_lists.insert(Arc::clone(&nodes));
+        nodes
+    }
+}
+
+impl View {
+    pub(crate) fn cluster(&self) -> usize {
+        self.body.cluster
+    }
+
+    pub(crate) fn listeners(&self) -> &[Listener] {
+        &self.body.listeners
+    }
+
+    pub(crate) fn topics(&self) -> &[TopicRow] {
+        &self.body.topics
+    }
+
+    /// Whether the view is of the cluster of `node` and does not list it.
+    pub(crate) fn omits(&self, node: Node) -> bool {
+        let mut nodes = self.listeners().iter().map(|listener| listener.node);
+        !self.listeners().is_empty()
+            && self.cluster() == node.cluster
+            && nodes.all(|other| other != node)
+    }
+
+    /// The listeners that `server` may be: those with its address, or else the host names with its
+    /// port.
+    pub(crate) fn listeners_at(&self, server: Endpoint) -> Vec<&Listener> {
+        let with = |address: Option<IpAddr>| -> Vec<&Listener> {
+            let listeners = self.listeners().iter();
+            listeners.filter(|at| (at.address, at.port) == (address, server.port)).collect()
+        };
+        let exact = with(Some(server.addr));
+        if exact.is_empty() { with(None) } else { exact }
+    }
+}
+
+impl Listener {
+    fn of(cluster: usize, row: &Fields) -> Option<Listener> {
+        let (id, host) = (row.int("NodeId")?, row.text("Host")?);
+        Some(Listener {
+            node: Node { cluster, id },
+            host: host.to_owned(),
+            port: row.int("Port")?.try_into().ok()?,
+            address: host_address(host),
+        })
+    }
+}
+
+impl fmt::Display for Listener {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.host, self.port)
+    }
+}

@@ -1,0 +1,220 @@
+//! Builds a timeline for each transactional id and tracks producer sequence numbers (KIP-98,
+//! KIP-890).
+//!
+//! A producer id is linked to a transactional id by any captured request that names both. As on a
+//! broker, a partition's sequence numbers must be contiguous within a producer epoch. The first
+//! captured number is accepted as is, and rejected batches are not counted.
+
+mod builder;
+mod gaps;
+mod markers;
+mod produce;
+mod requests;
+mod sequences;
+
+use std::collections::BTreeSet;
+
+use super::{ExchangeFilter, failure::Failure, usable::usable_exchange};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Index, Session};
+
+pub use sequences::{Fault, FaultKind, Sequence};
+
+/// The transactions and producers in a capture.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Transactions {
+    /// In order of first appearance.
+    pub ids: Vec<Transactional>,
+    /// All producers, including the transactional ones.
+    pub producers: Vec<Producer>,
+}
+
+/// The timeline of one transactional id.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Transactional {
+    pub id: Box<str>,
+    /// Client ids that used it.
+    pub clients: BTreeSet<Box<str>>,
+    pub timeout_ms: Option<i64>,
+    pub transactions: Vec<Transaction>,
+    /// Sorted by time.
+    pub events: Vec<Event>,
+    /// Index of the open transaction.
+    pub(super) open: Option<usize>,
+    /// The connection of the latest request to its coordinator.
+    pub(super) coordinator: Option<u32>,
+    /// Its producer uses transaction version 2, in which every end bumps the epoch (KIP-890).
+    pub(super) bumps_epoch: bool,
+}
+
+/// A transaction.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Transaction {
+    pub producer_id: i64,
+    pub epoch: i64,
+    /// When its first partition or group was added, in nanoseconds since 1970; `None` if that was
+    /// not captured.
+    pub begun: Option<i64>,
+    /// Time of the response that ended it, normally to EndTxn.
+    pub ended: Option<i64>,
+    /// Number of its first exchange.
+    pub first: u32,
+    /// Number of its last exchange.
+    pub last: u32,
+    pub partitions: BTreeSet<(Box<str>, i32)>,
+    /// Groups whose offsets it commits.
+    pub groups: BTreeSet<Box<str>>,
+    pub batches: u64,
+    pub records: u64,
+    pub outcome: Outcome,
+}
+
+/// How a transaction ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Outcome {
+    /// Still open at the end of the capture.
+    #[default]
+    Open,
+    /// EndTxn was sent, but the capture has no response.
+    Ending,
+    Committed,
+    Aborted,
+    /// A coordinator rejected the epoch of its producer, which cannot continue.
+    Fenced,
+    /// The transactional id was initialised again, which aborts the open transaction.
+    Replaced,
+    /// Its end may be in uncaptured data. Later activity counts as a new transaction.
+    Unknown,
+}
+
+impl Outcome {
+    /// The name used in text and JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            Outcome::Open => "open",
+            Outcome::Ending => "ending",
+            Outcome::Committed => "committed",
+            Outcome::Aborted => "aborted",
+            Outcome::Fenced => "fenced",
+            Outcome::Replaced => "replaced",
+            Outcome::Unknown => "unknown",
+        }
+    }
+}
+
+impl Transactional {
+    /// Whether the capture separates its transactions, by their EndTxn requests or their epochs.
+    pub(crate) fn shows_ends(&self) -> bool {
+        self.coordinator.is_some() || self.bumps_epoch
+    }
+
+    /// Closes the open transaction with an unknown outcome, because its end was not captured.
+    fn abandon_open(&mut self) {
+        let open = self.open.take().and_then(|open| self.transactions.get_mut(open));
+        if let Some(transaction) = open.filter(|open| open.outcome == Outcome::Open) {
+            transaction.outcome = Outcome::Unknown;
+        }
+    }
+
+    /// Calls [`Self::abandon_open`] if the open transaction has an earlier epoch. With KIP-890, each
+    /// transaction has its own epoch.
+    fn reach_epoch(&mut self, (producer_id, epoch): builder::ProducerIdAndEpoch) {
+        let open = self.open.and_then(|open| self.transactions.get(open));
+        if open.is_some_and(|open| open.producer_id == producer_id && open.epoch < epoch) {
+            self.abandon_open();
+        }
+    }
+}
+
+impl Transaction {
+    /// Duration in nanoseconds, if both the start and the end were captured.
+    pub fn duration(&self) -> Option<i64> {
+        Some(self.ended? - self.begun?)
+    }
+}
+
+/// An event on a transactional id's timeline.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Event {
+    /// Nanoseconds since 1970.
+    pub time: i64,
+    /// The exchange number.
+    pub n: u32,
+    /// Index into [`Transactional::transactions`].
+    pub transaction: Option<usize>,
+    pub what: TransactionEventKind,
+}
+
+/// The kind of a transaction event, with its details.
+#[derive(Clone, Debug, PartialEq)]
+pub enum TransactionEventKind {
+    /// InitProducerId returned a producer id and epoch.
+    Initialised { producer_id: i64, epoch: i64 },
+    /// Partitions were added.
+    Partitions(BTreeSet<(Box<str>, i32)>),
+    /// AddOffsetsToTxn added a group.
+    Group(Box<str>),
+    /// TxnOffsetCommit wrote offsets for a group.
+    Offsets { group: Box<str>, partitions: BTreeSet<(Box<str>, i32)> },
+    /// One or more consecutive Produce requests wrote batches.
+    Produced {
+        partitions: BTreeSet<(Box<str>, i32)>,
+        batches: u64,
+        records: u64,
+        requests: u64,
+        last_time: i64,
+    },
+    /// EndTxn succeeded, or has no response in the capture.
+    Ended { commits: bool, is_answered: bool },
+    /// The coordinator sent WriteTxnMarkers.
+    MarkersWritten { commits: bool, partitions: BTreeSet<(Box<str>, i32)> },
+    /// A consumer fetched the marker of a partition.
+    MarkerFetched { commits: bool, topic: Box<str>, partition: i32, offset: i64 },
+    /// Consecutive responses with the same API and error code.
+    Failed(Failure),
+}
+
+/// The activity of one producer id.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Producer {
+    pub producer_id: i64,
+    /// Known if any request names both ids.
+    pub transactional_id: Option<Box<str>>,
+    pub clients: BTreeSet<Box<str>>,
+    /// Sequences by partition and epoch.
+    pub sequences: Vec<Sequence>,
+    /// Sequence anomalies, sorted by time.
+    pub faults: Vec<Fault>,
+    /// Number of its transaction markers that consumers fetched.
+    pub markers: u64,
+}
+
+/// Builds the timelines of all transactional ids and producers.
+pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Transactions {
+    let mut builder = builder::TransactionsBuilder::new(session, index);
+    let mut gaps = gaps::GapDetector::default();
+    for exchange in index.exchanges_by_time() {
+        let api = exchange.api_key();
+        let usable = usable_exchange(session, &exchange);
+        if gaps.may_hide_end(&exchange)
+            || usable.is_none() && matches!(api, ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID)
+        {
+            builder.abandon_open_on(exchange.connection);
+        }
+        let Some(exchange) = usable.filter(|_| keep(&exchange)) else {
+            continue;
+        };
+        match api {
+            ApiKey::PRODUCE => produce::produce(&mut builder, &exchange),
+            ApiKey::INIT_PRODUCER_ID => requests::init_producer_id(&mut builder, &exchange),
+            ApiKey::ADD_PARTITIONS_TO_TXN => requests::add_partitions(&mut builder, &exchange),
+            ApiKey::ADD_OFFSETS_TO_TXN => requests::add_offsets(&mut builder, &exchange),
+            ApiKey::TXN_OFFSET_COMMIT => requests::offset_commit(&mut builder, &exchange),
+            ApiKey::END_TXN => requests::end_txn(&mut builder, &exchange),
+            ApiKey::WRITE_TXN_MARKERS => markers::write_txn_markers(&mut builder, &exchange),
+            ApiKey::FETCH if exchange.records > 0 => markers::fetch(&mut builder, &exchange),
+            _ => {}
+        }
+    }
+    builder.finish()
+}
