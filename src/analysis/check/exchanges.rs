@@ -11,8 +11,8 @@ use super::{
     findings::Kind,
 };
 use crate::analysis::history::{
-    Blind, ExchangeFilter,
-    endings::{Endings, Link, Outcome, Reason},
+    CaptureGaps, ExchangeFilter,
+    endings::{Endings, Outcome, Reason, TcpConnection},
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -30,7 +30,7 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     let activity = Activity::of(index);
-    let blind = LazyCell::new(|| Blind::of(session, index, endings));
+    let blind = LazyCell::new(|| CaptureGaps::of(session, index, endings));
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -40,10 +40,10 @@ pub(super) fn check(
         }
         check_api_known(&exchange, findings);
         if let Some(due) = due
-            && let Some(link) = endings.link(exchange.connection)
+            && let Some(connection) = endings.connection(exchange.connection)
         {
-            let watched_until = || blind.watched_until(link);
-            report_unanswered(link, &activity, &exchange, due, watched_until, findings);
+            let watched_until = || blind.watched_until(connection);
+            report_unanswered(connection, &activity, &exchange, due, watched_until, findings);
         }
         let anomaly = match exchange.status {
             Status::Duplicate => Some("duplicate response to a request that was already answered"),
@@ -159,7 +159,7 @@ fn api(exchange: &Exchange) -> String {
 }
 
 fn report_unanswered(
-    link: &Link<'_>,
+    connection: &TcpConnection<'_>,
     activity: &Activity,
     exchange: &Exchange,
     due: i64,
@@ -167,10 +167,10 @@ fn report_unanswered(
     findings: &mut Findings,
 ) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
-    let (index, ending) = (link.index, link.ending);
-    let has_gaps = link.connection.counts.b.lost > 0;
+    let (index, ending) = (connection.index, connection.ending);
+    let has_gaps = connection.info.counts.b.lost > 0;
     let is_sent_after_close =
-        link.server_close().is_some_and(|(time, _)| sent - time >= GRACE_NANOS);
+        connection.server_close().is_some_and(|(time, _)| sent - time >= GRACE_NANOS);
     let is_api_versions = exchange.api.is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
     let seen = activity.by_connection.get(&exchange.connection).copied();
     let seen = seen.unwrap_or_default();
@@ -201,15 +201,15 @@ fn report_unanswered(
         let detail = "no response: the connection was reset at its first use in the capture, and \
                       may have been closed before it began";
         (Severity::Note, detail)
-    } else if ending.reason == Some(Reason::Idle) && !link.connection.is_closed_by_client()
+    } else if ending.reason == Some(Reason::Idle) && !connection.info.is_closed_by_client()
         || is_sent_after_close
     {
         let detail = "no response: the broker had already closed the connection";
         (Severity::Note, detail)
-    } else if link.connection.is_closed_by_client() {
+    } else if connection.info.is_closed_by_client() {
         let detail = "no response: the client closed the connection after the request";
         (Severity::Note, detail)
-    } else if is_interrupted_poll(link, exchange, due) {
+    } else if is_interrupted_poll(connection, exchange, due) {
         let detail = "no response: the broker closed the connection during a long poll";
         (Severity::Note, detail)
     } else if matches!(ending.outcome, Outcome::Server(_)) {
@@ -241,23 +241,24 @@ fn report_unanswered(
         _ => FieldRef::request(&["correlation_id"]),
     };
     let mut evidence = Evidence::field(exchange, field, String::new());
-    let is_cut_off =
-        severity > Severity::Note && link.is_pending(exchange) && link.server_close().is_some();
+    let is_cut_off = severity > Severity::Note
+        && connection.is_pending(exchange)
+        && connection.server_close().is_some();
     if is_cut_off && ending.reason != Some(Reason::UnofferedVersion) {
-        evidence = evidence.shown_by(SegmentRef::close(link.n));
+        evidence = evidence.shown_by(SegmentRef::close(connection.n));
     }
     findings.add_with_cause(severity, Kind::Unanswered, api(exchange), evidence, detail);
 }
 
 /// Whether the broker closed a connection in an orderly way while it held a fetch like those that it
 /// had answered. The consumer fetches again, so nothing is lost.
-fn is_interrupted_poll(link: &Link<'_>, exchange: &Exchange, due: i64) -> bool {
+fn is_interrupted_poll(connection: &TcpConnection<'_>, exchange: &Exchange, due: i64) -> bool {
     let is_in_time =
         |(closed, how): (i64, Close)| how == Close::Fin && closed < due.saturating_add(GRACE_NANOS);
     let is_precedent = |other: Exchange| other.api == exchange.api && other.response.is_some();
     matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH)
-        && link.server_close().is_some_and(is_in_time)
-        && link.exchanges().any(is_precedent)
+        && connection.server_close().is_some_and(is_in_time)
+        && connection.exchanges().any(is_precedent)
 }
 
 /// Whether this is a Produce request truncated before its first topic, so that `acks`, which

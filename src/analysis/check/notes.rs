@@ -76,7 +76,7 @@ fn segment(index: &Index, note: &Note) -> Option<SegmentRef> {
     let (sign, sender) = match &note.subject {
         Subject::Conflict { packet, .. } => return numbered(*packet),
         Subject::Disorder(disorder) => return numbered(disorder.packet),
-        Subject::Unread(link) => return numbered(link.packet),
+        Subject::Unread(connection) => return numbered(connection.packet),
         Subject::Translated(first) => return numbered(first.packet),
         Subject::TlsAlert { from, .. } => {
             let sender = sender(from).unwrap_or(Direction::Response);

@@ -94,9 +94,9 @@ impl Entry {
     }
 
     /// The index of the evidence that the summary names.
-    pub(crate) fn most_telling(&self) -> usize {
+    pub(crate) fn primary_idx(&self) -> usize {
         match &self.root {
-            Root::Incident(incident) => incident.most_telling(),
+            Root::Incident(incident) => incident.primary_idx(),
             Root::Finding(_) => 0,
         }
     }

@@ -134,18 +134,19 @@ impl Changes {
 
     fn add_brokers(&mut self, topology: &Topology) {
         let mut clusters: HashMap<usize, BTreeSet<Node>> = HashMap::default();
-        for view in &topology.views {
-            let now = BTreeSet::from_iter(view.listeners().iter().map(|listener| listener.node));
+        for snapshot in &topology.snapshots {
+            let now =
+                BTreeSet::from_iter(snapshot.listeners().iter().map(|listener| listener.node));
             if now.is_empty() {
                 continue;
             }
-            let before = clusters.insert(view.cluster(), now.clone());
+            let before = clusters.insert(snapshot.cluster(), now.clone());
             for &node in before.iter().flat_map(|before| before.symmetric_difference(&now)) {
                 let kind = match now.contains(&node) {
                     true => ChangeKind::BrokerJoined,
                     false => ChangeKind::BrokerLeft,
                 };
-                let (at, field) = ((view.time, view.exchange.n), "Brokers".to_owned());
+                let (at, field) = ((snapshot.time, snapshot.exchange.n), "Brokers".to_owned());
                 self.add(at, Some(field), Subject::Broker(node), kind);
             }
         }

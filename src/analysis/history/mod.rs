@@ -1,16 +1,16 @@
 //! What a capture says about the world over time, and where it was blind. Every finding of `check`
 //! is derived from this one history, and each of its parts is built once, on first use.
 
-mod blind;
+mod capture_gaps;
 mod changes;
 mod declarations;
-mod duties;
 pub(crate) mod endings;
 pub(crate) mod failure;
+mod fetch_attribution;
 pub(crate) mod fields;
 pub(crate) mod groups;
 pub(crate) mod offsets;
-mod ownership;
+mod partition_owners;
 pub(crate) mod periods;
 pub(crate) mod topology;
 pub(crate) mod transactions;
@@ -19,11 +19,11 @@ pub(crate) mod waits;
 
 use std::sync::OnceLock;
 
-pub(crate) use blind::*;
+pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
-pub(crate) use duties::{Duties, Duty, DutyState};
-pub(crate) use ownership::Ownership;
+pub(crate) use fetch_attribution::FetchAttribution;
+pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
 
 use self::{
     endings::Endings,
@@ -46,9 +46,9 @@ pub(crate) struct History<'a> {
     offsets: OnceLock<Offsets<'a>>,
     groups: OnceLock<Vec<Group>>,
     transactions: OnceLock<Transactions>,
-    ownership: OnceLock<Ownership<'a>>,
+    fetch_attribution: OnceLock<FetchAttribution<'a>>,
     declarations: OnceLock<Declarations>,
-    blind: OnceLock<Blind>,
+    capture_gaps: OnceLock<CaptureGaps>,
     changes: OnceLock<Changes>,
 }
 
@@ -62,9 +62,9 @@ impl<'a> History<'a> {
             offsets: OnceLock::new(),
             groups: OnceLock::new(),
             transactions: OnceLock::new(),
-            ownership: OnceLock::new(),
+            fetch_attribution: OnceLock::new(),
             declarations: OnceLock::new(),
-            blind: OnceLock::new(),
+            capture_gaps: OnceLock::new(),
             changes: OnceLock::new(),
         }
     }
@@ -88,16 +88,16 @@ impl<'a> History<'a> {
         (self.transactions).get_or_init(|| transactions(self.session, self.index, &|_| true))
     }
 
-    pub(crate) fn ownership(&self) -> &Ownership<'a> {
-        self.ownership.get_or_init(|| Ownership::new(&self.topology, self.offsets()))
+    pub(crate) fn fetch_attribution(&self) -> &FetchAttribution<'a> {
+        self.fetch_attribution.get_or_init(|| FetchAttribution::new(&self.topology, self.offsets()))
     }
 
     pub(crate) fn declarations(&self) -> &Declarations {
         self.declarations.get_or_init(|| Declarations::of(self))
     }
 
-    pub(crate) fn blind(&self) -> &Blind {
-        self.blind.get_or_init(|| Blind::of(self.session, self.index, self.endings))
+    pub(crate) fn capture_gaps(&self) -> &CaptureGaps {
+        self.capture_gaps.get_or_init(|| CaptureGaps::of(self.session, self.index, self.endings))
     }
 
     pub(crate) fn changes(&self) -> &Changes {

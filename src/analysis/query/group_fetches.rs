@@ -1,11 +1,11 @@
 //! Filter conditions for the fetches of each group. A Fetch request names no group, so they select
-//! the clients that [`Ownership`] attributes to it.
+//! the clients that [`FetchAttribution`] attributes to it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::filter::text_literal;
 use crate::analysis::history::{
-    ExchangeFilter, Ownership,
+    ExchangeFilter, FetchAttribution,
     offsets::{Detail, Offsets},
     topology::Topology,
 };
@@ -23,7 +23,7 @@ pub(super) fn conditions(
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Findings);
     let all = by_client_id(&offsets, offsets.fetchers.keys().copied());
-    let groups = Ownership::new(&topology, &offsets).fetches.into_iter();
+    let groups = FetchAttribution::new(&topology, &offsets).fetches.into_iter();
     groups
         .map(|(group, starts)| {
             let connections = starts.values().flatten().map(|&(_, connection)| connection);

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::history::{
-    Duties, DutyState, History, Ownership,
-    groups::{Group, GroupAnalysis, GroupKind, tenures},
+    FetchAttribution, History, OwnershipState, PartitionOwners,
+    groups::{Group, GroupAnalysis, GroupKind, assignment_periods},
     offsets::{Consumer, Detail, Ends, Offsets, Position, Progress},
     topology::{Topic, TopicPartition, Topology},
 };
@@ -38,7 +38,7 @@ pub(crate) enum Owner {
     #[default]
     Unknown,
     /// The name of a member, which is the last owner or a subscriber if the state has no owner.
-    Current(String, DutyState),
+    Current(String, OwnershipState),
     /// The last known owner. Its successor may not have been captured.
     Former(String),
 }
@@ -63,7 +63,7 @@ pub(crate) fn group_offsets(history: &History<'_>) -> Vec<GroupOffsets> {
     let (index, topology, groups) = (history.index, &history.topology, history.groups());
     // The end of a log is after the last batch written, which the history's offsets do not measure.
     let offsets = Offsets::collect(history.session, index, topology, &|_| true, Detail::Writes);
-    let ownership = Ownership::new(topology, &offsets);
+    let ownership = FetchAttribution::new(topology, &offsets);
     let mut listed: BTreeMap<&Topic, Vec<i32>> = BTreeMap::new();
     for at in topology.partitions.keys() {
         listed.entry(&at.topic).or_default().push(at.index);
@@ -77,7 +77,7 @@ pub(crate) fn group_offsets(history: &History<'_>) -> Vec<GroupOffsets> {
         ends: Ends::new(&offsets),
         end: index.times().map_or(0, |(_, last)| last),
     };
-    let duties = Duties::of_groups(index, groups, (&offsets, &ownership));
+    let duties = PartitionOwners::of_groups(index, groups, (&offsets, &ownership));
     let mut duties = duties.iter().peekable();
     let described = groups.iter().map(|group| {
         let own = duties.next_if(|duties| std::ptr::eq(duties.group(), group));
@@ -89,7 +89,7 @@ pub(crate) fn group_offsets(history: &History<'_>) -> Vec<GroupOffsets> {
 struct Reader<'r, 'a> {
     topology: &'r Topology,
     offsets: &'r Offsets<'a>,
-    ownership: &'r Ownership<'a>,
+    ownership: &'r FetchAttribution<'a>,
     /// The partitions that Metadata lists for each topic.
     listed: BTreeMap<&'r Topic, Vec<i32>>,
     growth: BTreeMap<Partition, (Position, Position)>,
@@ -99,7 +99,7 @@ struct Reader<'r, 'a> {
 }
 
 impl Reader<'_, '_> {
-    fn describe(&mut self, group: &Group, duties: Option<&Duties<'_>>) -> GroupOffsets {
+    fn describe(&mut self, group: &Group, duties: Option<&PartitionOwners<'_>>) -> GroupOffsets {
         let analysis = GroupAnalysis::of(group);
         let coordinators = Vec::from_iter(group.coordinators.iter().map(|it| it.endpoint));
         let coordinator = coordinators.last().copied().unwrap_or_default();
@@ -148,10 +148,10 @@ impl Reader<'_, '_> {
         let read = flows.map(|((_, at), _)| self.offsets.identity(*at));
         let read = read.filter(|at| at.topic == current(&at.topic.name));
         let mut all = BTreeMap::from_iter(read.map(|at| (at, Owner::Unknown)));
-        for tenure in tenures(group).iter().filter(|it| it.period.end == i64::MAX) {
+        for tenure in assignment_periods(group).iter().filter(|it| it.period.end == i64::MAX) {
             for (name, index) in tenure.partitions() {
                 let (topic, member) = (current(name), analysis.member_name(tenure.member));
-                let owner = Owner::Current(member.to_owned(), DutyState::Assigned);
+                let owner = Owner::Current(member.to_owned(), OwnershipState::Assigned);
                 all.insert(TopicPartition { topic, index }, owner);
             }
         }
@@ -182,14 +182,14 @@ impl Reader<'_, '_> {
     fn owner(
         &self,
         analysis: &GroupAnalysis<'_>,
-        duties: Option<&Duties<'_>>,
+        duties: Option<&PartitionOwners<'_>>,
         partition: Partition,
     ) -> Option<Owner> {
         let last = duties?.of(partition, self.ownership).pop()?;
         let name = analysis.member_name(last.member).to_owned();
         match last.state {
             state if last.period.end > self.end => Some(Owner::Current(name, state)),
-            DutyState::Unassigned => None,
+            OwnershipState::Unassigned => None,
             _ => Some(Owner::Former(name)),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::software::{Software, software};
 use crate::analysis::history::{
-    ExchangeFilter, Ownership,
+    ExchangeFilter, FetchAttribution,
     offsets::{ClientKey, Detail, Offsets, batches, count_records},
     topology::Topology,
 };
@@ -45,9 +45,9 @@ pub(crate) fn topic_clients<'a>(
     let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);
     let software = software(session, index, &|_| true);
     let mut groups = BTreeMap::new();
-    let ownership = Ownership::new(&topology, &offsets);
+    let ownership = FetchAttribution::new(&topology, &offsets);
     for ((consumer, partition), flow) in &ownership.flows {
-        let connections = flow.passes.iter().map(|pass| pass.connection);
+        let connections = flow.fetch_runs.iter().map(|pass| pass.connection);
         groups.extend(connections.map(|at| ((at, partition.topic), consumer.group())));
     }
     let mut clients: BTreeMap<TopicClient<'a>, Usage> = BTreeMap::new();

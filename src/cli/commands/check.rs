@@ -128,11 +128,11 @@ fn extent(args: &CheckArgs) -> Extent {
     }
 }
 
-/// The evidence whose place is printed. Text gives only the most telling piece of an incident.
+/// The evidence whose place is printed. Text gives only the primary piece of an incident.
 fn printed_evidence<'e>(args: &CheckArgs, entries: &'e [Entry]) -> Vec<&'e Evidence> {
     let of_entry = |entry: &'e Entry| match entry.root {
         _ if args.json => entry.listed_evidence(extent(args)),
-        Root::Incident(_) => Vec::from_iter(entry.evidence().get(entry.most_telling())),
+        Root::Incident(_) => Vec::from_iter(entry.evidence().get(entry.primary_idx())),
         Root::Finding(_) => Vec::new(),
     };
     entries.iter().flat_map(of_entry).collect()

@@ -228,7 +228,7 @@ impl App {
                 return Effect::None;
             }
             Some(RowTarget::Evidence(list)) => {
-                let row = list.most_telling;
+                let row = list.primary_idx;
                 self.open_evidence(list, row);
                 return Effect::None;
             }

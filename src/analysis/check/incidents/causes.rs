@@ -96,12 +96,12 @@ impl Incident {
 struct Candidates<'i> {
     all: Vec<(&'i Incident, Option<(i64, i64)>)>,
     /// Ascending indices into `all`.
-    by_link: HashMap<(IncidentKind, Link<'i>), Vec<usize>>,
+    by_subject: HashMap<(IncidentKind, SharedSubject<'i>), Vec<usize>>,
 }
 
 /// What a cause and its effect can have in common.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Link<'i> {
+enum SharedSubject<'i> {
     Exchange(u32),
     Connection(u32),
     Client(&'i str),
@@ -117,9 +117,11 @@ impl<'i> Candidates<'i> {
             let cited = cause.evidence.iter().filter_map(|seen| seen.n);
             let exchanges = cited.chain(cause.explained_exchanges.iter().copied());
             let connections = cause.explained_connections.iter().copied();
-            let links = exchanges.map(Link::Exchange).chain(connections.map(Link::Connection));
-            for link in links.chain(parties(cause)) {
-                let linked = self.by_link.entry((cause.kind, link)).or_default();
+            let subjects = exchanges
+                .map(SharedSubject::Exchange)
+                .chain(connections.map(SharedSubject::Connection));
+            for subject in subjects.chain(parties(cause)) {
+                let linked = self.by_subject.entry((cause.kind, subject)).or_default();
                 if linked.last() != Some(&self.all.len()) {
                     linked.push(self.all.len());
                 }
@@ -133,11 +135,15 @@ impl<'i> Candidates<'i> {
         // Candidates are sorted by kind.
         let mut kinds = kinds.iter().filter(|kind| kind.can_cause(effect.kind));
         kinds.find_map(|&kind| {
-            let linked = |link| self.by_link.get(&(kind, link)).into_iter().flatten().copied();
+            let linked =
+                |subject| self.by_subject.get(&(kind, subject)).into_iter().flatten().copied();
             let mut explained: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
             for (evidence_idx, seen) in effect.evidence.iter().enumerate() {
-                let links = [seen.n.map(Link::Exchange), seen.connection.map(Link::Connection)];
-                for cause_idx in links.into_iter().flatten().flat_map(linked) {
+                let subjects = [
+                    seen.n.map(SharedSubject::Exchange),
+                    seen.connection.map(SharedSubject::Connection),
+                ];
+                for cause_idx in subjects.into_iter().flatten().flat_map(linked) {
                     explained.entry(cause_idx).or_default().insert(evidence_idx);
                 }
             }
@@ -195,12 +201,12 @@ impl<'i> Candidates<'i> {
     }
 }
 
-fn parties(incident: &Incident) -> impl Iterator<Item = Link<'_>> {
+fn parties(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
     let scope = &incident.scope;
-    (scope.client_ids.iter().map(|id| Link::Client(id)))
-        .chain(scope.topics.iter().map(|name| Link::Topic(name)))
-        .chain(scope.groups.iter().map(|id| Link::Group(id)))
-        .chain(scope.transactional_ids.iter().map(|id| Link::TransactionalId(id)))
+    (scope.client_ids.iter().map(|id| SharedSubject::Client(id)))
+        .chain(scope.topics.iter().map(|name| SharedSubject::Topic(name)))
+        .chain(scope.groups.iter().map(|id| SharedSubject::Group(id)))
+        .chain(scope.transactional_ids.iter().map(|id| SharedSubject::TransactionalId(id)))
 }
 
 /// The incident that accounts for each exchange and connection, as an index and its severity.

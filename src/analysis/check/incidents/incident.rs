@@ -25,7 +25,7 @@ pub(crate) struct Incident {
     /// The fields and segments that prove it, in time order; never empty.
     pub(crate) evidence: Vec<Evidence>,
     /// The index of the evidence that the summary names; `None` for the earliest.
-    pub(super) telling: Option<usize>,
+    pub(super) primary: Option<usize>,
     /// When it did harm, if its detector knows more than the times of the evidence.
     pub(super) periods: Vec<(i64, i64)>,
     /// When it ended, if that was after its last evidence began.
@@ -76,7 +76,7 @@ impl Incident {
             scope: Scope::default(),
             figures: Vec::new(),
             evidence,
-            telling: None,
+            primary: None,
             periods: Vec::new(),
             end: None,
             impact: kind.impact(),
@@ -93,12 +93,12 @@ impl Incident {
         }
     }
 
-    /// Makes `piece` the most telling evidence. It takes the place of any other in its exchange.
+    /// Makes `piece` the primary evidence. It takes the place of any other in its exchange.
     pub(super) fn naming(mut self, piece: Evidence) -> Incident {
         let is_same_exchange = |other: &Evidence| other.n.is_some() && other.n == piece.n;
         let idx = (self.evidence.iter().position(|other| *other == piece))
             .or_else(|| self.evidence.iter().position(is_same_exchange));
-        self.telling = idx.or(Some(self.evidence.len()));
+        self.primary = idx.or(Some(self.evidence.len()));
         match idx.and_then(|idx| self.evidence.get_mut(idx)) {
             Some(other) => *other = piece,
             None => self.evidence.push(piece),
@@ -106,16 +106,16 @@ impl Incident {
         self
     }
 
-    /// Makes the evidence in exchange `n` the most telling.
+    /// Makes the evidence in exchange `n` the primary.
     pub(super) fn naming_exchange(self, n: u32) -> Incident {
-        let telling = self.evidence.iter().position(|piece| piece.n == Some(n));
-        Incident { telling, ..self }
+        let primary = self.evidence.iter().position(|piece| piece.n == Some(n));
+        Incident { primary, ..self }
     }
 
     pub(super) fn sort_evidence(&mut self) {
-        let named = self.telling.and_then(|idx| self.evidence.get(idx)).cloned();
+        let named = self.primary.and_then(|idx| self.evidence.get(idx)).cloned();
         self.evidence.sort_by_key(|piece| (piece.time, piece.n));
-        self.telling =
+        self.primary =
             named.and_then(|named| self.evidence.iter().position(|piece| *piece == named));
     }
 
@@ -124,15 +124,15 @@ impl Incident {
     }
 
     /// The index of the evidence that the summary names.
-    pub(crate) fn most_telling(&self) -> usize {
-        self.telling.unwrap_or(0)
+    pub(crate) fn primary_idx(&self) -> usize {
+        self.primary.unwrap_or(0)
     }
 
-    /// The first pieces and the most telling one, with the index of that among them.
+    /// The first pieces and the primary one, with the index of that among them.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> (Vec<&Evidence>, usize) {
-        let (limit, telling) = (extent.limit(), self.most_telling());
-        let beyond = self.evidence.get(telling).filter(|_| telling >= limit);
-        (self.evidence.iter().take(limit).chain(beyond).collect(), telling.min(limit))
+        let (limit, primary) = (extent.limit(), self.primary_idx());
+        let beyond = self.evidence.get(primary).filter(|_| primary >= limit);
+        (self.evidence.iter().take(limit).chain(beyond).collect(), primary.min(limit))
     }
 
     /// The separate times at which it happened, in time order.

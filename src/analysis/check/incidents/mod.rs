@@ -6,13 +6,13 @@
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
 mod causes;
+mod connections;
 mod context;
 mod endings;
 mod groups;
 mod incident;
 mod kind;
 mod libraries;
-mod links;
 mod network;
 mod partitions;
 mod persistent_error;
@@ -62,7 +62,7 @@ pub(super) fn detect<'a>(
             .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
             .collect()
     });
-    incidents.retain(|incident| !rests_on_blindness(incident, &traffic));
+    incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
     for incident in &mut incidents {
         incident.mark_inferred_names(&traffic);
     }
@@ -70,10 +70,10 @@ pub(super) fn detect<'a>(
 }
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
-fn rests_on_blindness(incident: &Incident, traffic: &Traffic<'_>) -> bool {
+fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
     let is_hidden = |absence| match incident.kind.is_lasting() {
-        true => traffic.history.blind().hides_most_of(absence),
-        false => traffic.history.blind().hides(absence),
+        true => traffic.history.capture_gaps().hides_most_of(absence),
+        false => traffic.history.capture_gaps().hides(absence),
     };
     let mut absences = incident.absences.iter();
     match incident.kind.is_recurring() {

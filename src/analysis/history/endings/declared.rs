@@ -3,7 +3,7 @@
 
 use std::{cell::LazyCell, collections::BTreeSet};
 
-use super::{Link, MAX_REACTION, Reason};
+use super::{MAX_REACTION, Reason, TcpConnection};
 use crate::analysis::history::{
     fields::{Fields, fields},
     usable::usable_exchange,
@@ -25,14 +25,14 @@ struct SaslSession {
 }
 
 /// Marks such endings among the connections to one server.
-pub(super) fn explain(session: &Session, links: &mut [Link<'_>]) {
-    if links.iter().all(|link| refusal_time(link).is_none()) {
+pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) {
+    if connections.iter().all(|connection| refusal_time(connection).is_none()) {
         return;
     }
-    let expiries = expiries(session, links);
-    let unoffered = unoffered_versions(session, links);
-    for ((link, expiry), unoffered) in links.iter_mut().zip(expiries).zip(unoffered) {
-        link.ending.reason = link.ending.reason.or(expiry).or(unoffered);
+    let expiries = expiries(session, connections);
+    let unoffered = unoffered_versions(session, connections);
+    for ((connection, expiry), unoffered) in connections.iter_mut().zip(expiries).zip(unoffered) {
+        connection.ending.reason = connection.ending.reason.or(expiry).or(unoffered);
     }
 }
 
@@ -48,11 +48,11 @@ pub(super) fn offers(response: &Fields, (key, version): (i16, i16)) -> Option<bo
 }
 
 /// When the server turned to a request on which it closed the connection.
-fn refusal_time(link: &Link<'_>) -> Option<i64> {
-    let (closed, _) = link.server_close()?;
-    let sent = link.ending.sent.filter(|&sent| sent <= closed);
-    let sent = sent.or_else(|| Some(link.last_unacknowledged()?.time()))?;
-    let due = sent.max(link.last_heard().unwrap_or(sent));
+fn refusal_time(connection: &TcpConnection<'_>) -> Option<i64> {
+    let (closed, _) = connection.server_close()?;
+    let sent = connection.ending.sent.filter(|&sent| sent <= closed);
+    let sent = sent.or_else(|| Some(connection.last_unacknowledged()?.time()))?;
+    let due = sent.max(connection.last_heard().unwrap_or(sent));
     (closed.saturating_sub(due) <= MAX_REACTION).then_some(due)
 }
 
@@ -61,8 +61,8 @@ fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {
     fields(session, &usable, Direction::Response)
 }
 
-fn expiries(session: &Session, links: &[Link<'_>]) -> Vec<Option<Reason>> {
-    let sessions = Vec::from_iter(links.iter().map(SaslSession::of));
+fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
+    let sessions = Vec::from_iter(connections.iter().map(SaslSession::of));
     // SaslAuthenticate 0 has no field for the lifetime, which applies nevertheless.
     let declared = |sasl: &SaslSession| {
         let ms = response(session, &sasl.login)?.int("SessionLifetimeMs")?;
@@ -92,41 +92,43 @@ fn expiries(session: &Session, links: &[Link<'_>]) -> Vec<Option<Reason>> {
 }
 
 impl SaslSession {
-    fn of(link: &Link<'_>) -> Option<SaslSession> {
-        let login = link.exchanges().rfind(|exchange| {
+    fn of(connection: &TcpConnection<'_>) -> Option<SaslSession> {
+        let login = connection.exchanges().rfind(|exchange| {
             let api = exchange.api_key();
             exchange.kind == Kind::SaslToken
                 || matches!(api, ApiKey::SASL_AUTHENTICATE | ApiKey::SASL_HANDSHAKE)
         })?;
         // The session began between the request and its response.
-        let accepted = login.response.filter(|_| link.index.errors(&login).is_empty())?;
-        let answered = link.exchanges().rfind(|it| it.request.is_some() && it.response.is_some());
+        let accepted = login.response.filter(|_| connection.index.errors(&login).is_empty())?;
+        let answered =
+            connection.exchanges().rfind(|it| it.request.is_some() && it.response.is_some());
         Some(SaslSession {
             login,
             served: answered.map_or(0, |it| it.time().saturating_sub(accepted.time)),
-            refused: refusal_time(link).map(|time| (time.saturating_sub(login.time()), time)),
+            refused: refusal_time(connection).map(|time| (time.saturating_sub(login.time()), time)),
         })
     }
 }
 
-fn unoffered_versions(session: &Session, links: &[Link<'_>]) -> Vec<Option<Reason>> {
-    let handshake = |link: &Link<'_>| {
-        let opening = link.exchanges().take(2);
+fn unoffered_versions(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
+    let handshake = |connection: &TcpConnection<'_>| {
+        let opening = connection.exchanges().take(2);
         opening
             .filter(|it| it.api_key() == ApiKey::API_VERSIONS)
-            .find(|it| it.response.is_some() && link.index.errors(it).is_empty())
+            .find(|it| it.response.is_some() && connection.index.errors(it).is_empty())
     };
     // Some clients never ask, but every connection to a listener gets the same answer.
-    let of_listener = LazyCell::new(|| response(session, &links.iter().rev().find_map(handshake)?));
-    let reason = |link: &Link<'_>| {
-        refusal_time(link)?;
-        let api = link.ending.pending.and(link.last_exchange())?.api?;
-        let own = handshake(link).and_then(|it| response(session, &it));
+    let of_listener =
+        LazyCell::new(|| response(session, &connections.iter().rev().find_map(handshake)?));
+    let reason = |connection: &TcpConnection<'_>| {
+        refusal_time(connection)?;
+        let api = connection.ending.pending.and(connection.last_exchange())?.api?;
+        let own = handshake(connection).and_then(|it| response(session, &it));
         let is_offered = offers(own.as_ref().or_else(|| of_listener.as_ref())?, api)?;
         (!is_offered).then_some(match super::is_removed(api) {
             true => Reason::RemovedVersion,
             false => Reason::UnofferedVersion,
         })
     };
-    links.iter().map(reason).collect()
+    connections.iter().map(reason).collect()
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Link, Reason, declared::offers};
+use super::{Reason, TcpConnection, declared::offers};
 use crate::analysis::history::{fields::fields, usable::usable_exchange};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
 use crate::source::session::{Exchange, Protocol, Session};
@@ -33,22 +33,23 @@ struct Listener {
 }
 
 /// Marks the mismatches among the connections to one server.
-pub(super) fn explain(session: &Session, links: &mut [Link<'_>]) {
-    let listener = Listener::of(links);
-    for link in links.iter_mut().filter(|link| link.ending.reason.is_none()) {
-        let found =
-            tls_rejection(link, &listener).or_else(|| sasl_rejection(session, link, &listener));
-        link.ending.reason =
+pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) {
+    let listener = Listener::of(connections);
+    for connection in connections.iter_mut().filter(|connection| connection.ending.reason.is_none())
+    {
+        let found = tls_rejection(connection, &listener)
+            .or_else(|| sasl_rejection(session, connection, &listener));
+        connection.ending.reason =
             found.map(|(kind, is_conclusive)| Reason::Mismatch(kind, is_conclusive));
     }
 }
 
 impl Mismatch {
     /// The exchange that the listener rejected.
-    pub(crate) fn rejected(self, link: &Link<'_>) -> Option<Exchange> {
+    pub(crate) fn rejected(self, connection: &TcpConnection<'_>) -> Option<Exchange> {
         match self {
-            Mismatch::PlaintextToTls | Mismatch::TlsToPlaintext => link.exchanges().next(),
-            Mismatch::MissingSasl | Mismatch::UnexpectedSasl => first_request(link),
+            Mismatch::PlaintextToTls | Mismatch::TlsToPlaintext => connection.exchanges().next(),
+            Mismatch::MissingSasl | Mismatch::UnexpectedSasl => first_request(connection),
         }
     }
 }
@@ -65,18 +66,18 @@ impl fmt::Display for Mismatch {
 }
 
 impl Listener {
-    fn of(links: &[Link<'_>]) -> Listener {
+    fn of(connections: &[TcpConnection<'_>]) -> Listener {
         let mut listener = Listener::default();
-        for link in links {
-            listener.serves_tls |= link.has_tls_session();
-            listener.serves_plaintext |= link.connection.tls.is_none()
-                && link.exchanges().any(|exchange| exchange.response.is_some());
+        for connection in connections {
+            listener.serves_tls |= connection.has_tls_session();
+            listener.serves_plaintext |= connection.info.tls.is_none()
+                && connection.exchanges().any(|exchange| exchange.response.is_some());
             // Only the requests need to be complete, since authentication comes first.
-            if let Some(first) = first_request(link)
-                && link.connection.from_start
-                && link.connection.counts.a.lost == 0
-                && link.exchanges().any(|it| it.n >= first.n && it.response.is_some())
-                && !link.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
+            if let Some(first) = first_request(connection)
+                && connection.info.from_start
+                && connection.info.counts.a.lost == 0
+                && connection.exchanges().any(|it| it.n >= first.n && it.response.is_some())
+                && !connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
             {
                 listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
                 listener.serves_without_sasl |= !is_api(&first, ApiKey::SASL_HANDSHAKE);
@@ -91,53 +92,52 @@ fn is_api(exchange: &Exchange, api: ApiKey) -> bool {
 }
 
 /// The first exchange after ApiVersions, which every listener answers before authentication.
-fn first_request(link: &Link<'_>) -> Option<Exchange> {
-    link.exchanges().find(|exchange| !is_api(exchange, ApiKey::API_VERSIONS))
+fn first_request(connection: &TcpConnection<'_>) -> Option<Exchange> {
+    connection.exchanges().find(|exchange| !is_api(exchange, ApiKey::API_VERSIONS))
 }
 
-fn tls_rejection(link: &Link<'_>, listener: &Listener) -> Option<(Mismatch, bool)> {
-    let (connection, client) = (link.connection, link.connection.client_end());
-    let (sent, received) = (*link.tcp.head.of(client), *link.tcp.head.of(client.other()));
-    let is_dropped = link.is_server_silent() && link.server_close().is_some();
+fn tls_rejection(connection: &TcpConnection<'_>, listener: &Listener) -> Option<(Mismatch, bool)> {
+    let (info, client) = (connection.info, connection.info.client_end());
+    let (sent, received) =
+        (*connection.tcp.head.of(client), *connection.tcp.head.of(client.other()));
+    let is_dropped = connection.is_server_silent() && connection.server_close().is_some();
     Some(if matches!(sent?, [TLS_HANDSHAKE, 3, _]) {
         // A broker reads the record header as a size above socket.request.max.bytes.
-        let may_be_broker =
-            listener.serves_plaintext || connection.server.port > MAX_WELL_KNOWN_PORT;
+        let may_be_broker = listener.serves_plaintext || info.server.port > MAX_WELL_KNOWN_PORT;
         (is_dropped && may_be_broker && !listener.serves_tls).then_some(())?;
         (Mismatch::TlsToPlaintext, listener.serves_plaintext)
     } else if matches!(received, Some([TLS_ALERT, 3, _])) {
         // The alert can arrive before the request is recognised; a size prefix starts with zero.
-        let is_frame =
-            connection.protocol == Some(Protocol::TlsAlert) && matches!(sent?, [0, 0, _]);
-        (connection.n_exchanges > 0 || is_frame).then_some(())?;
+        let is_frame = info.protocol == Some(Protocol::TlsAlert) && matches!(sent?, [0, 0, _]);
+        (info.n_exchanges > 0 || is_frame).then_some(())?;
         (Mismatch::PlaintextToTls, true)
     } else {
         let is_tls_only = listener.serves_tls && !listener.serves_plaintext;
-        (is_dropped && is_tls_only && connection.n_exchanges > 0).then_some(())?;
+        (is_dropped && is_tls_only && info.n_exchanges > 0).then_some(())?;
         (Mismatch::PlaintextToTls, true)
     })
 }
 
 fn sasl_rejection(
     session: &Session,
-    link: &Link<'_>,
+    connection: &TcpConnection<'_>,
     listener: &Listener,
 ) -> Option<(Mismatch, bool)> {
-    let first = first_request(link).filter(|_| link.connection.from_start)?;
-    let is_illegal = link.index.errors(&first).contains(&ILLEGAL_SASL_STATE);
+    let first = first_request(connection).filter(|_| connection.info.from_start)?;
+    let is_illegal = connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE);
     Some(if is_api(&first, ApiKey::SASL_HANDSHAKE) {
         is_illegal.then_some(())?;
         (Mismatch::UnexpectedSasl, true)
     } else {
         // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
-        let is_dropped = link.is_fully_captured()
-            && link.server_close().is_some()
-            && link.exchanges().all(|it| it.n < first.n || it.response.is_none())
+        let is_dropped = connection.is_fully_captured()
+            && connection.server_close().is_some()
+            && connection.exchanges().all(|it| it.n < first.n || it.response.is_none())
             && (first.answered || listener.serves_sasl);
         let is_suspect = (is_dropped || is_illegal)
             && !listener.serves_without_sasl
             && !is_api(&first, ApiKey::SASL_AUTHENTICATE)
-            && is_supported(session, link, &first, listener);
+            && is_supported(session, connection, &first, listener);
         is_suspect.then_some(())?;
         (Mismatch::MissingSasl, listener.serves_sasl || is_illegal)
     })
@@ -147,7 +147,7 @@ fn sasl_rejection(
 /// that is malformed or has an unsupported version.
 fn is_supported(
     session: &Session,
-    link: &Link<'_>,
+    connection: &TcpConnection<'_>,
     exchange: &Exchange,
     listener: &Listener,
 ) -> bool {
@@ -156,7 +156,8 @@ fn is_supported(
     let Some((key, version)) = exchange.api.filter(|_| is_valid) else {
         return false;
     };
-    let Some(handshake) = link.exchanges().take_while(|earlier| earlier.n < exchange.n).last()
+    let Some(handshake) =
+        connection.exchanges().take_while(|earlier| earlier.n < exchange.n).last()
     else {
         // Some clients skip ApiVersions, and start with Metadata.
         return listener.serves_sasl || ApiKey(key) == ApiKey::METADATA;

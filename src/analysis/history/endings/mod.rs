@@ -3,14 +3,14 @@
 //!
 //! Invariant: a [`Reason`] needs evidence; a close that several causes could explain has none.
 
+mod connection;
 mod declared;
-mod link;
 mod mismatch;
 mod reasons;
 mod restarts;
 mod tls;
 
-pub(crate) use link::Link;
+pub(crate) use connection::TcpConnection;
 pub(crate) use mismatch::Mismatch;
 pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::HANDOVER_ERRORS;
@@ -28,7 +28,7 @@ const MAX_REACTION: i64 = SECOND;
 pub(crate) struct Endings<'a> {
     index: &'a Index,
     /// In the order of their numbers.
-    pub(crate) links: Vec<Link<'a>>,
+    pub(crate) connections: Vec<TcpConnection<'a>>,
     /// The periods in which leaders move because of a controlled restart; sorted and disjoint.
     restarts: Vec<RangeInclusive<i64>>,
 }
@@ -65,16 +65,16 @@ pub(crate) enum Outcome {
 
 impl<'a> Endings<'a> {
     pub(crate) fn of(session: &Session, index: &'a Index) -> Endings<'a> {
-        let mut links = Link::all(session, index);
+        let mut connections = TcpConnection::all(session, index);
         let mut restarts: Vec<RangeInclusive<i64>> = Vec::new();
-        links.sort_by_key(|link| (link.connection.server, link.tcp.start));
-        for links in links.chunk_by_mut(|a, b| a.connection.server == b.connection.server) {
-            restarts.extend(restarts::explain(links));
-            declared::explain(session, links);
-            mismatch::explain(session, links);
-            reasons::explain(links);
+        connections.sort_by_key(|connection| (connection.info.server, connection.tcp.start));
+        for connections in connections.chunk_by_mut(|a, b| a.info.server == b.info.server) {
+            restarts.extend(restarts::explain(connections));
+            declared::explain(session, connections);
+            mismatch::explain(session, connections);
+            reasons::explain(connections);
         }
-        links.sort_by_key(|link| link.n);
+        connections.sort_by_key(|connection| connection.n);
         restarts.sort_by_key(|period| *period.start());
         restarts.dedup_by(|later, earlier| {
             let overlaps = later.start() <= earlier.end();
@@ -83,19 +83,20 @@ impl<'a> Endings<'a> {
             }
             overlaps
         });
-        Endings { index, links, restarts }
+        Endings { index, connections, restarts }
     }
 
     /// Connection `n`, counting from 1.
-    pub(crate) fn link(&self, n: u32) -> Option<&Link<'a>> {
-        self.links.get(n.checked_sub(1)? as usize)
+    pub(crate) fn connection(&self, n: u32) -> Option<&TcpConnection<'a>> {
+        self.connections.get(n.checked_sub(1)? as usize)
     }
 
     /// Whether a controlled restart accounts for the missing response or the errors of an exchange.
     pub(crate) fn is_restart(&self, exchange: &Exchange) -> bool {
         let Some(response) = exchange.response else {
-            return self.link(exchange.connection).is_some_and(|link| {
-                link.ending.reason == Some(Reason::Shutdown) && link.is_pending(exchange)
+            return self.connection(exchange.connection).is_some_and(|connection| {
+                connection.ending.reason == Some(Reason::Shutdown)
+                    && connection.is_pending(exchange)
             });
         };
         let errors = self.index.errors(exchange);

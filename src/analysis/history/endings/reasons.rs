@@ -2,7 +2,7 @@
 
 use std::{cell::LazyCell, collections::HashMap, fmt};
 
-use super::{Link, MAX_REACTION, Mismatch, Outcome, TlsFailure};
+use super::{MAX_REACTION, Mismatch, Outcome, TcpConnection, TlsFailure};
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Close, FailureKind, Message};
@@ -46,46 +46,51 @@ pub(crate) enum Reason {
 }
 
 /// Explains the remaining endings among the connections to one server, which are in time order.
-pub(super) fn explain(links: &mut [Link<'_>]) {
-    let reasons = find(links);
-    for (link, reason) in links.iter_mut().zip(reasons) {
-        link.ending.reason = reason;
+pub(super) fn explain(connections: &mut [TcpConnection<'_>]) {
+    let reasons = find(connections);
+    for (connection, reason) in connections.iter_mut().zip(reasons) {
+        connection.ending.reason = reason;
     }
 }
 
-fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
+fn find(connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
     let largest = LazyCell::new(|| {
-        let answered = links.iter().flat_map(Link::exchanges).filter(|it| it.response.is_some());
+        let answered = connections
+            .iter()
+            .flat_map(TcpConnection::exchanges)
+            .filter(|it| it.response.is_some());
         answered.filter_map(|it| Some(it.request?.size)).max().unwrap_or(0)
     });
     // Per client, because those that send TCP keep-alives survive any idle time.
-    let client = |link: &Link<'_>| {
-        let id = link.last_exchange().and_then(|it| it.client_id);
-        (link.connection.client.addr, id)
+    let client = |connection: &TcpConnection<'_>| {
+        let id = connection.last_exchange().and_then(|it| it.client_id);
+        (connection.info.client.addr, id)
     };
     let survived = LazyCell::new(|| {
         let mut survived = HashMap::new();
-        for link in links {
-            let longest = survived.entry(client(link)).or_insert(0);
-            *longest = longest_idle(link).max(*longest);
+        for connection in connections {
+            let longest = survived.entry(client(connection)).or_insert(0);
+            *longest = longest_idle(connection).max(*longest);
         }
         survived
     });
-    let last_heard = links.iter().filter_map(Link::last_heard).max();
+    let last_heard = connections.iter().filter_map(TcpConnection::last_heard).max();
     // A server that is down, or unreachable, also fails the next connection.
-    let next = |time: i64| links.get(links.partition_point(|it| it.tcp.start <= time));
-    let is_delayed = |link: &Link<'_>| link.tcp.stalls.iter().any(|it| it.start == link.tcp.start);
+    let next = |time: i64| connections.get(connections.partition_point(|it| it.tcp.start <= time));
+    let is_delayed = |connection: &TcpConnection<'_>| {
+        connection.tcp.stalls.iter().any(|it| it.start == connection.tcp.start)
+    };
     let is_down = |time| next(time).is_some_and(|next| next.has_failed() || is_delayed(next));
     let is_serving = |time| {
         let is_heard = next(time).is_some_and(|next| next.last_heard().is_some());
         !is_down(time) && (is_heard || last_heard > Some(time + MAX_REACTION))
     };
-    let reason = |link: &Link<'_>| {
-        let (ending, exchange) = (link.ending, link.last_exchange());
-        let closed = link.server_close().map(|(time, _)| time);
+    let reason = |connection: &TcpConnection<'_>| {
+        let (ending, exchange) = (connection.ending, connection.last_exchange());
+        let closed = connection.server_close().map(|(time, _)| time);
         let idle = ending.idle.filter(|&idle| idle >= MIN_IDLE);
         let is_abandoned = ending.outcome == Outcome::Abandoned;
-        if let Some((write, closed)) = link.last_unacknowledged().zip(closed)
+        if let Some((write, closed)) = connection.last_unacknowledged().zip(closed)
             && write.request.is_some_and(|sent| {
                 sent.is_fully_captured() && closed.saturating_sub(sent.last_time) <= MAX_REACTION
             })
@@ -97,13 +102,14 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
         }
         let Some(sent) = ending.sent.filter(|&sent| is_abandoned || closed >= Some(sent)) else {
             let is_closed = matches!(ending.outcome, Outcome::Server(_))
-                || ending.pending.is_none() && link.client_close().is_some();
+                || ending.pending.is_none() && connection.client_close().is_some();
             return (is_closed && idle.is_some() && closed.is_none_or(is_serving))
                 .then_some(Reason::Idle);
         };
         let request = ending.pending.and(exchange).and_then(|it| it.request);
-        let due = request.map(|it| it.last_time).max(link.last_heard()).unwrap_or(sent).max(sent);
-        if !link.is_kafka || closed.is_some_and(|closed| closed - due > MAX_REACTION) {
+        let due =
+            request.map(|it| it.last_time).max(connection.last_heard()).unwrap_or(sent).max(sent);
+        if !connection.is_kafka || closed.is_some_and(|closed| closed - due > MAX_REACTION) {
             return None;
         }
         let is_reset = ending.outcome == Outcome::Server(Close::Reset);
@@ -119,32 +125,37 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
         }
         // A server's FIN also answers a client's encrypted close_notify.
         let is_lost = request.is_some() || is_reset || is_abandoned;
-        let survived = || survived.get(&client(link)).copied().unwrap_or(0);
+        let survived = || survived.get(&client(connection)).copied().unwrap_or(0);
         // The margin keeps the jitter of a periodic sender from being taken for a limit.
         let is_longest = || idle.is_some_and(|idle| idle - idle / 10 > survived());
-        let is_forgotten = is_abandoned && link.connection.counts.b.packets == 0;
+        let is_forgotten = is_abandoned && connection.info.counts.b.packets == 0;
         let idle_timeout = (is_lost && is_serving(sent) && (is_forgotten || is_longest()))
             .then(|| Reason::IdleTimeout(survived()));
         let is_rejected =
             !is_abandoned && request.is_some_and(|it| it.size > MIN_TOO_LARGE && is_too_large(it));
         is_rejected.then(|| Reason::TooLarge(*largest)).or(idle_timeout)
     };
-    let known = |link: &Link<'_>| {
-        let cause = link.tcp.reset_cause.as_ref();
+    let known = |connection: &TcpConnection<'_>| {
+        let cause = connection.tcp.reset_cause.as_ref();
         let recorded = cause.map(|cause| Reason::NotForwarded(cause.failure.kind));
-        link.ending
+        connection
+            .ending
             .reason
-            .filter(|&reason| cause.is_none() || reason == Reason::Shutdown && link.has_failed())
+            .filter(|&reason| {
+                cause.is_none() || reason == Reason::Shutdown && connection.has_failed()
+            })
             .or(recorded)
-            .or_else(|| TlsFailure::of(link).map(Reason::Tls))
+            .or_else(|| TlsFailure::of(connection).map(Reason::Tls))
     };
-    Vec::from_iter(links.iter().map(|link| known(link).or_else(|| reason(link))))
+    Vec::from_iter(
+        connections.iter().map(|connection| known(connection).or_else(|| reason(connection))),
+    )
 }
 
 /// The longest silence after which a request was still answered.
-fn longest_idle(link: &Link<'_>) -> i64 {
-    let (mut longest, mut active) = (0, link.tcp.start);
-    for exchange in link.exchanges() {
+fn longest_idle(connection: &TcpConnection<'_>) -> i64 {
+    let (mut longest, mut active) = (0, connection.tcp.start);
+    for exchange in connection.exchanges() {
         if exchange.response.is_some() {
             longest = longest.max(exchange.time() - active);
         }

@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
-use super::{Link, Reason};
+use super::{Reason, TcpConnection};
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 
@@ -37,16 +37,16 @@ fn is_among(code: i16, names: &[&str]) -> bool {
 
 /// Marks the connections to one server, in time order, that its shutdowns closed or refused.
 /// Returns the periods of its restarts.
-pub(super) fn explain(links: &mut [Link<'_>]) -> Vec<RangeInclusive<i64>> {
-    let stops = stops(links);
+pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<RangeInclusive<i64>> {
+    let stops = stops(connections);
     if stops.is_empty() {
         return Vec::new();
     }
     // The times of its handover errors (`true`) and of the records that it served.
     let mut acts = Vec::new();
-    for link in &*links {
-        acts.extend(link.exchanges().filter_map(|exchange| {
-            let mut errors = link.index.errors(&exchange).iter();
+    for connection in &*connections {
+        acts.extend(connection.exchanges().filter_map(|exchange| {
+            let mut errors = connection.index.errors(&exchange).iter();
             let is_handover = errors.any(|&code| is_among(code, HANDOVER_ERRORS));
             (is_handover || exchange.records > 0).then_some((exchange.response?.time, is_handover))
         }));
@@ -65,15 +65,15 @@ pub(super) fn explain(links: &mut [Link<'_>]) -> Vec<RangeInclusive<i64>> {
         recent.any(|act| act.1)
     };
     let shutdowns = Vec::from_iter(stops.into_iter().filter(is_controlled));
-    for link in links {
-        let failed = link.has_failed().then_some(link.tcp.start);
-        let time = link.server_close().map(|(time, _)| time).or(failed);
+    for connection in connections {
+        let failed = connection.has_failed().then_some(connection.tcp.start);
+        let time = connection.server_close().map(|(time, _)| time).or(failed);
         let earlier = shutdowns.partition_point(|&(stop, _)| Some(stop) <= time);
         // A connection whose FIN the capture lacks is reset later, when it is used.
         if let Some(&(_, back)) = earlier.checked_sub(1).and_then(|at| shutdowns.get(at))
-            && back.is_none_or(|back| link.tcp.start < back)
+            && back.is_none_or(|back| connection.tcp.start < back)
         {
-            link.ending.reason = Some(Reason::Shutdown);
+            connection.ending.reason = Some(Reason::Shutdown);
         }
     }
     let period = |&(stop, back): &(i64, Option<i64>)| {
@@ -83,11 +83,11 @@ pub(super) fn explain(links: &mut [Link<'_>]) -> Vec<RangeInclusive<i64>> {
 }
 
 /// When the server closed a connection and fell silent on all, and when it served a new one again.
-fn stops(links: &[Link<'_>]) -> Vec<(i64, Option<i64>)> {
+fn stops(connections: &[TcpConnection<'_>]) -> Vec<(i64, Option<i64>)> {
     let (mut stops, mut closes, mut last_heard) = (Vec::new(), BTreeSet::<i64>::new(), i64::MIN);
-    let served = links.iter().filter(|link| link.last_heard().is_some());
-    for link in served.map(Some).chain([None]) {
-        let back = link.map(|link| link.tcp.start);
+    let served = connections.iter().filter(|connection| connection.last_heard().is_some());
+    for connection in served.map(Some).chain([None]) {
+        let back = connection.map(|connection| connection.tcp.start);
         let is_past = |time: i64| back.is_none_or(|back| time <= back);
         let mut stop = None;
         while let Some(time) = closes.first().copied().filter(|&time| is_past(time)) {
@@ -95,8 +95,9 @@ fn stops(links: &[Link<'_>]) -> Vec<(i64, Option<i64>)> {
             stop = stop.or((time + SPREAD >= last_heard && is_past(time + SPREAD)).then_some(time));
         }
         stops.extend(stop.map(|stop| (stop, back)));
-        closes.extend(link.and_then(Link::server_close).map(|(time, _)| time));
-        last_heard = last_heard.max(link.and_then(Link::last_heard).unwrap_or(i64::MIN));
+        closes.extend(connection.and_then(TcpConnection::server_close).map(|(time, _)| time));
+        last_heard =
+            last_heard.max(connection.and_then(TcpConnection::last_heard).unwrap_or(i64::MIN));
     }
     stops
 }

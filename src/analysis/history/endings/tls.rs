@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Link, MAX_REACTION};
+use super::{MAX_REACTION, TcpConnection};
 use crate::source::session::{Alert, Peer, Version};
 
 /// The sizes of an encrypted TLS 1.3 alert: 2 bytes, the content type and the tag, and the same
@@ -39,9 +39,9 @@ pub(crate) enum TlsCause {
 }
 
 impl TlsFailure {
-    pub(super) fn of(link: &Link<'_>) -> Option<TlsFailure> {
-        let outline = link.index.tls_outline(link.n)?;
-        let facts = link.connection.tls.unwrap_or_default();
+    pub(super) fn of(connection: &TcpConnection<'_>) -> Option<TlsFailure> {
+        let outline = connection.index.tls_outline(connection.n)?;
+        let facts = connection.info.tls.unwrap_or_default();
         let is_tls13 = facts.chosen.is_some_and(|(version, _)| version == Version::TLS13);
         let is_client = |record: &(Peer, u16)| record.0 == Peer::Client;
         let sent = Vec::from_iter(outline.encrypted().filter(is_client).map(|it| it.1));
@@ -76,9 +76,10 @@ impl TlsFailure {
             };
             return Some(failure(from == Peer::Client, true, cause));
         }
-        let (closed, ..) = link.tcp.close?;
-        let is_whole = link.is_fully_captured() && !outline.is_partial && link.has_tls_session();
-        if !is_whole || !link.is_kafka || link.connection.n_exchanges > 0 {
+        let (closed, ..) = connection.tcp.close?;
+        let is_whole =
+            connection.is_fully_captured() && !outline.is_partial && connection.has_tls_session();
+        if !is_whole || !connection.is_kafka || connection.info.n_exchanges > 0 {
             return None;
         }
         let is_alert = |len: &u16| is_tls13 && !facts.is_decrypted && ALERT_LENS.contains(len);
@@ -95,8 +96,8 @@ impl TlsFailure {
         // Node.js verifies the certificate after the handshake, and closes without an alert.
         let has_certificate = !is_tls13 || outline.encrypted().any(|it| !is_client(&it));
         let is_unused = sent.iter().filter(|len| !is_alert(len)).count() <= usize::from(is_tls13);
-        let is_prompt = link.last_heard().is_some_and(|heard| closed - heard <= MAX_REACTION);
-        (has_certificate && is_unused && is_prompt && link.client_close().is_some())
+        let is_prompt = connection.last_heard().is_some_and(|heard| closed - heard <= MAX_REACTION);
+        (has_certificate && is_unused && is_prompt && connection.client_close().is_some())
             .then(|| failure(true, false, TlsCause::BrokerCertificate))
     }
 }

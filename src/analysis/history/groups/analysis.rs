@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::HashMap, ops::Range};
 
 use super::{
-    Group, loops, ownership,
+    Group, assignment_periods, loops,
     poll_timeouts::{PollTimeout, poll_timeouts},
     rebalance::{Rebalance, Trigger},
     triggers,
@@ -28,7 +28,7 @@ impl<'g> GroupAnalysis<'g> {
     pub(crate) fn of(group: &'g Group) -> GroupAnalysis<'g> {
         let poll_timeouts = poll_timeouts(group);
         let mut rebalances = triggers::rebalances(group, &poll_timeouts);
-        ownership::add_unowned(group, &mut rebalances);
+        assignment_periods::add_unowned(group, &mut rebalances);
         triggers::mark_second_rounds(group, &mut rebalances);
         GroupAnalysis {
             group,

@@ -6,6 +6,7 @@
 
 mod analysis;
 mod assignment;
+mod assignment_periods;
 mod builder;
 mod classic;
 mod expiry;
@@ -13,7 +14,6 @@ mod fetch_pauses;
 mod heartbeats;
 mod jobs;
 mod loops;
-mod ownership;
 mod poll_timeouts;
 mod rebalance;
 mod triggers;
@@ -27,7 +27,7 @@ use crate::source::session::{Endpoint, Index, Session};
 
 pub(crate) use analysis::GroupAnalysis;
 pub use assignment::{Assigned, AssignmentTarget, Task};
-pub(crate) use ownership::{Tenure, rosters, tenures};
+pub(crate) use assignment_periods::{AssignmentPeriod, assignment_periods, generation_assignments};
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 pub(crate) use waits::{Holdup, MemberWait};

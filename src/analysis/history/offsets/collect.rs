@@ -117,12 +117,12 @@ impl<'a> Offsets<'a> {
         }
         let others = || others.iter().copied().filter_map(exchange);
         offsets.coordinate((session, index), others());
-        let links = offsets.link_topic_ids();
+        let connections = offsets.link_topic_ids();
         let linked = |at: Partition| {
-            let topic = links.get(&at.topic);
+            let topic = connections.get(&at.topic);
             topic.map_or(at, |&topic| Partition { topic, ..at })
         };
-        if !links.is_empty() {
+        if !connections.is_empty() {
             offsets.renumber(linked);
         }
         let mut stored = (offsets.groups.values()).flat_map(|group| group.stored.keys());

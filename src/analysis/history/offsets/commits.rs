@@ -8,7 +8,7 @@ use std::{
 
 use foldhash::{HashMap, HashSet};
 
-use super::{client::ClientKey, collect::Offsets, flow::Stored, log::Position};
+use super::{client::ClientKey, collect::Offsets, consumer_progress::Stored, log::Position};
 use crate::analysis::history::fields::fields;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Direction};

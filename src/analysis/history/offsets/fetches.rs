@@ -7,8 +7,8 @@ use super::{
     collect::Offsets,
     commits::is_accepted,
     duplicates::Retries,
+    fetch_run::MAX_PAUSE,
     log::{Position, Watermarks},
-    pass::MAX_PAUSE,
 };
 use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index, Partition};
@@ -119,7 +119,7 @@ impl<'a> Offsets<'a> {
                 continue;
             };
             let at = Position { n, time, offset };
-            reading.passes.request(key.0, at, gap);
+            reading.fetch_runs.request(key.0, at, gap);
             let positions = self.fetched.entry(key).or_default();
             if positions.last().is_none_or(|last| last.offset != offset) {
                 positions.push(at);

@@ -48,7 +48,7 @@ impl Offsets<'_> {
     /// Gives each topic whose name can be inferred the number of that name, and returns the new
     /// numbers by the old.
     pub(super) fn link_topic_ids(&mut self) -> BTreeMap<usize, usize> {
-        let mut links = BTreeMap::new();
+        let mut connections = BTreeMap::new();
         let mut taken = self.reader.topics_with_ids();
         let partitions = self.readings.keys();
         let fetched = HashSet::from_iter(partitions.map(|(_, partition)| partition.topic));
@@ -68,18 +68,18 @@ impl Offsets<'_> {
             for (name, id) in unique(pairs) {
                 let firsts = commits_of(name).iter().filter_map(|(_, all)| all.first());
                 if let Some(&proof) = firsts.min_by_key(|commit| commit.n)
-                    && !links.contains_key(&id)
+                    && !connections.contains_key(&id)
                     && taken.insert(name)
                 {
-                    links.insert(id, name);
+                    connections.insert(id, name);
                     let (topic, id) = (name, self.topic(id).name);
                     inferred.push(InferredName { topic, id, proof });
                 }
             }
         }
         self.inferred = inferred;
-        self.reader.merge_topics(&links);
-        links
+        self.reader.merge_topics(&connections);
+        connections
     }
 
     /// The groups whose clients fetch a topic without a name.

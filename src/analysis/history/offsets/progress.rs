@@ -1,6 +1,6 @@
 //! How far a consumer has come in a partition by the end of the capture.
 
-use super::{collect::Offsets, flow::Flow, log::Position};
+use super::{collect::Offsets, consumer_progress::ConsumerProgress, log::Position};
 use crate::source::session::Partition;
 
 /// Each range is the first position in the capture and the last. `None` is unknown.
@@ -18,7 +18,7 @@ impl Progress {
         offsets: &Offsets<'_>,
         (partition, seen_end): (Partition, Option<i64>),
         group: Option<&str>,
-        flow: &Flow,
+        flow: &ConsumerProgress,
     ) -> Progress {
         let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
         let writes = offsets.writes.get(&partition);
@@ -27,7 +27,7 @@ impl Progress {
         let appended = acks.first().zip(acks.last());
         let appended =
             appended.map(|(first, (at, n))| (first.0, after(at, at.offset.saturating_add(*n))));
-        let accepted = || flow.passes.iter().filter(|pass| pass.bounds.is_some());
+        let accepted = || flow.fetch_runs.iter().filter(|pass| pass.bounds.is_some());
         let fetched = accepted().next().zip(accepted().next_back());
         Progress {
             appended,

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use super::{
     batches::{batches, marker_type},
+    fetch_run::Passes,
     log::Position,
-    pass::Passes,
 };
 use crate::protocol::records::ControlType;
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
@@ -19,7 +19,7 @@ const MAX_OPEN_TRANSACTIONS: usize = 256;
 /// The fetches of a partition on one connection. Each list is in time order.
 #[derive(Default)]
 pub(crate) struct Reading {
-    pub(crate) passes: Passes,
+    pub(crate) fetch_runs: Passes,
     pub(crate) deliveries: Vec<Delivery>,
     /// The responses that had an error or never reached the client, with their times.
     pub(crate) failures: Vec<(i64, u32)>,
@@ -100,21 +100,21 @@ impl Reading {
         row: &PartitionRow,
         records: &[u8],
     ) {
-        if self.passes.0.is_empty() && row.error == Some(OFFSET_OUT_OF_RANGE) {
+        if self.fetch_runs.0.is_empty() && row.error == Some(OFFSET_OUT_OF_RANGE) {
             let offset = -1;
-            (self.passes).request(connection, Position { n, time, offset }, time);
+            (self.fetch_runs).request(connection, Position { n, time, offset }, time);
         }
         if row.has_error() {
             self.failures.push((time, n));
         }
         let delivery = self.delivery((n, time), records);
         let end = delivery.map(|delivery| delivery.end.offset);
-        self.passes.response((n, time), row, end);
+        self.fetch_runs.response((n, time), row, end);
         self.deliveries.extend(delivery);
     }
 
     fn delivery(&mut self, (n, time): (u32, i64), records: &[u8]) -> Option<Delivery> {
-        let wanted = self.passes.0.last().map(|pass| pass.position.offset);
+        let wanted = self.fetch_runs.0.last().map(|pass| pass.position.offset);
         let (mut first, mut last, mut last_record) = (None, None, None);
         for (batch, bytes) in batches(records) {
             first = first.or(batch.base_offset);

@@ -7,7 +7,7 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::metadata::{Node, View};
+use super::metadata::{MetadataSnapshot, Node};
 use crate::source::session::Endpoint;
 
 /// An index of the brokers in all views.
@@ -22,23 +22,24 @@ pub(crate) struct Brokers {
 }
 
 impl Brokers {
-    pub(super) fn of(views: &[View]) -> Brokers {
+    pub(super) fn of(snapshots: &[MetadataSnapshot]) -> Brokers {
         let mut brokers = Brokers::default();
-        for (view_idx, view) in views.iter().enumerate() {
-            for listener in view.listeners() {
+        for (snapshot_idx, snapshot) in snapshots.iter().enumerate() {
+            for listener in snapshot.listeners() {
                 let address = (listener.address, listener.port);
                 let addresses = brokers.addresses.entry(listener.node).or_default();
                 addresses.insert(address);
-                brokers.listings.entry(address).or_insert(view_idx);
+                brokers.listings.entry(address).or_insert(snapshot_idx);
             }
         }
-        for view in views.iter().filter(|view| !view.listeners().is_empty()) {
-            let cluster = view.cluster();
+        for snapshot in snapshots.iter().filter(|snapshot| !snapshot.listeners().is_empty()) {
+            let cluster = snapshot.cluster();
             let nodes = Node { cluster, id: 0 }..=Node { cluster, id: i64::MAX };
-            let listed = BTreeSet::from_iter(view.listeners().iter().map(|listener| listener.node));
+            let listed =
+                BTreeSet::from_iter(snapshot.listeners().iter().map(|listener| listener.node));
             for (&node, _) in brokers.addresses.range(nodes) {
                 if !listed.contains(&node) {
-                    brokers.omissions.entry(node).or_default().push(view.time);
+                    brokers.omissions.entry(node).or_default().push(snapshot.time);
                 }
             }
         }

@@ -33,7 +33,7 @@ pub(crate) struct Node {
 }
 
 /// One Metadata response.
-pub(crate) struct View {
+pub(crate) struct MetadataSnapshot {
     pub(crate) exchange: Exchange,
     pub(crate) time: i64,
     /// The [`canonical`] address that received it.
@@ -77,11 +77,11 @@ pub(crate) struct PartitionRow {
 }
 
 /// Returns the cluster ids and the views in time order, and adds the servers to `instances`.
-pub(super) fn views(
+pub(super) fn snapshots(
     session: &Session,
     index: &Index,
     instances: &mut TopicInstances,
-) -> (Vec<String>, Vec<View>) {
+) -> (Vec<String>, Vec<MetadataSnapshot>) {
     let answered = index
         .exchanges()
         .filter(|exchange| exchange.api_key() == ApiKey::METADATA && exchange.response.is_some());
@@ -101,9 +101,9 @@ pub(super) fn views(
     };
     let exchanges = exchanges.into_iter();
     let exchanges = exchanges.filter_map(|(.., n)| index.exchange(n as usize));
-    let mut views = Vec::from_iter(exchanges.filter_map(|exchange| reader.view(exchange)));
-    views.sort_by_key(|view| view.time);
-    (reader.cluster_ids, views)
+    let mut snapshots = Vec::from_iter(exchanges.filter_map(|exchange| reader.snapshot(exchange)));
+    snapshots.sort_by_key(|snapshot| snapshot.time);
+    (reader.cluster_ids, snapshots)
 }
 
 struct Reader<'r> {
@@ -118,7 +118,7 @@ struct Reader<'r> {
 }
 
 impl Reader<'_> {
-    fn view(&mut self, exchange: Exchange) -> Option<View> {
+    fn snapshot(&mut self, exchange: Exchange) -> Option<MetadataSnapshot> {
         let response = usable_exchange(self.session, &exchange)?.response?;
         let (time, frame) = (response.time, self.session.frame(&response));
         let hash = FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..)));
@@ -149,7 +149,13 @@ impl Reader<'_> {
                 periods.push((time, body.cluster));
             }
         }
-        Some(View { exchange, time, client: canonical(response.destination.addr), is_repeat, body })
+        Some(MetadataSnapshot {
+            exchange,
+            time,
+            client: canonical(response.destination.addr),
+            is_repeat,
+            body,
+        })
     }
 
     fn number_of(&mut self, id: &str) -> usize {
@@ -199,7 +205,7 @@ impl Reader<'_> {
     }
 }
 
-impl View {
+impl MetadataSnapshot {
     pub(crate) fn cluster(&self) -> usize {
         self.body.cluster
     }

@@ -16,7 +16,7 @@ use foldhash::HashMap;
 pub(crate) use crate::source::session::canonical;
 pub(crate) use admin::{AdminAction, AdminOperation};
 pub(crate) use brokers::Brokers;
-pub(crate) use metadata::{Listener, Node, View};
+pub(crate) use metadata::{Listener, MetadataSnapshot, Node};
 pub(crate) use topics::{LeaderMove, PartitionState, Topic, TopicPartition};
 
 use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};
@@ -27,7 +27,7 @@ pub(crate) struct Topology {
     /// The id of each cluster that has one, by its number.
     pub(crate) cluster_ids: Vec<String>,
     /// In time order.
-    pub(crate) views: Vec<View>,
+    pub(crate) snapshots: Vec<MetadataSnapshot>,
     pub(crate) brokers: Brokers,
     /// The successive states of each partition.
     pub(crate) partitions: HashMap<TopicPartition, Vec<PartitionState>>,
@@ -41,14 +41,14 @@ pub(crate) struct Topology {
 impl Topology {
     pub(crate) fn of(session: &Session, index: &Index) -> Topology {
         let mut instances = TopicInstances::default();
-        let (cluster_ids, views) = metadata::views(session, index, &mut instances);
+        let (cluster_ids, snapshots) = metadata::snapshots(session, index, &mut instances);
         let actions = admin::actions(session, index, &instances);
-        topics::add_generations(&views, &actions, &mut instances);
-        let (partitions, moves) = topics::partitions(&views, &instances);
+        topics::add_generations(&snapshots, &actions, &mut instances);
+        let (partitions, moves) = topics::partitions(&snapshots, &instances);
         Topology {
             cluster_ids,
-            brokers: Brokers::of(&views),
-            views,
+            brokers: Brokers::of(&snapshots),
+            snapshots,
             partitions,
             moves,
             actions,
@@ -59,11 +59,11 @@ impl Topology {
     /// Only the clusters and their brokers, which take much less to read.
     pub(crate) fn of_brokers(session: &Session, index: &Index) -> Topology {
         let mut instances = TopicInstances::default();
-        let (cluster_ids, views) = metadata::views(session, index, &mut instances);
+        let (cluster_ids, snapshots) = metadata::snapshots(session, index, &mut instances);
         Topology {
             cluster_ids,
-            brokers: Brokers::of(&views),
-            views,
+            brokers: Brokers::of(&snapshots),
+            snapshots,
             instances: Arc::new(instances),
             ..Topology::default()
         }
@@ -83,9 +83,9 @@ impl Topology {
     }
 
     /// The views from `time` on.
-    pub(crate) fn views_from(&self, time: i64) -> &[View] {
-        let first = self.views.partition_point(|view| view.time < time);
-        self.views.get(first..).unwrap_or_default()
+    pub(crate) fn snapshots_from(&self, time: i64) -> &[MetadataSnapshot] {
+        let first = self.snapshots.partition_point(|snapshot| snapshot.time < time);
+        self.snapshots.get(first..).unwrap_or_default()
     }
 
     /// The leader moves from `time` on.
@@ -102,17 +102,20 @@ impl Topology {
     }
 
     /// The first view that lists a broker at `server`.
-    pub(crate) fn first_listing(&self, server: Endpoint) -> Option<&View> {
-        self.views.get(self.brokers.first_listing(server)?)
+    pub(crate) fn first_listing(&self, server: Endpoint) -> Option<&MetadataSnapshot> {
+        self.snapshots.get(self.brokers.first_listing(server)?)
     }
 
     /// The listeners at `server` and their view, if several brokers advertise that one address.
-    pub(crate) fn shared_listeners(&self, server: Endpoint) -> Option<(&View, Vec<&Listener>)> {
-        let view = self.first_listing(server)?;
-        let mut listeners = view.listeners_at(server);
+    pub(crate) fn shared_listeners(
+        &self,
+        server: Endpoint,
+    ) -> Option<(&MetadataSnapshot, Vec<&Listener>)> {
+        let snapshot = self.first_listing(server)?;
+        let mut listeners = snapshot.listeners_at(server);
         listeners.sort_by_key(|listener| &listener.host);
         let mut by_host = listeners.chunk_by(|a, b| a.host == b.host);
-        Some((view, by_host.find(|same| same.len() > 1)?.to_vec()))
+        Some((snapshot, by_host.find(|same| same.len() > 1)?.to_vec()))
     }
 
     /// The broker at `server`. Among several that Metadata lists with its port, it is the one that

@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use super::{
     admin::{AdminAction, AdminOperation},
-    metadata::{Node, PartitionRow, TopicRow, View},
+    metadata::{MetadataSnapshot, Node, PartitionRow, TopicRow},
 };
 use crate::source::session::{TopicInstance, TopicInstances};
 
@@ -98,22 +98,22 @@ impl Life {
 
 /// Finds where a name begins to stand for another topic: at a deletion, a creation or a new id.
 pub(super) fn add_generations(
-    views: &[View],
+    snapshots: &[MetadataSnapshot],
     actions: &[AdminAction],
     instances: &mut TopicInstances,
 ) {
     let mut lives: HashMap<(usize, Arc<str>), Life> = HashMap::default();
     let mut actions = actions.iter().peekable();
-    let views = views.iter().filter(|view| !view.is_repeat);
-    for view in views.map(Some).chain([None]) {
-        let time = view.map_or(i64::MAX, |view| view.time);
+    let snapshots = snapshots.iter().filter(|snapshot| !snapshot.is_repeat);
+    for snapshot in snapshots.map(Some).chain([None]) {
+        let time = snapshot.map_or(i64::MAX, |snapshot| snapshot.time);
         while let Some(action) = actions.next_if(|action| action.time <= time) {
             let key = (action.cluster, Arc::clone(&action.name));
             lives.entry(key).or_default().apply(action);
         }
-        let Some(view) = view else { break };
-        let cluster = view.cluster();
-        for topic in view.topics().iter().filter(|row| !row.partitions.is_empty()) {
+        let Some(snapshot) = snapshot else { break };
+        let cluster = snapshot.cluster();
+        for topic in snapshot.topics().iter().filter(|row| !row.partitions.is_empty()) {
             let life = lives.entry((cluster, Arc::clone(&topic.name))).or_default();
             if let Some(id) = topic.id.filter(|&id| !instances.by_id.contains_key(&(cluster, id))) {
                 if life.id.is_some() {
@@ -133,15 +133,15 @@ pub(super) fn add_generations(
 
 /// The states of all partitions, and the leader moves in time order.
 pub(super) fn partitions(
-    views: &[View],
+    snapshots: &[MetadataSnapshot],
     instances: &TopicInstances,
 ) -> (HashMap<TopicPartition, Vec<PartitionState>>, Vec<LeaderMove>) {
     let mut partitions: HashMap<_, Vec<PartitionState>> = HashMap::default();
     let mut moves = Vec::new();
-    for view in views.iter().filter(|view| !view.is_repeat) {
-        let (n, time, cluster) = (view.exchange.n, view.time, view.cluster());
-        for (topic_idx, of_topic) in view.topics().iter().enumerate() {
-            let topic = view.topic(of_topic, instances);
+    for snapshot in snapshots.iter().filter(|snapshot| !snapshot.is_repeat) {
+        let (n, time, cluster) = (snapshot.exchange.n, snapshot.time, snapshot.cluster());
+        for (topic_idx, of_topic) in snapshot.topics().iter().enumerate() {
+            let topic = snapshot.topic(of_topic, instances);
             for (partition_idx, row) in of_topic.partitions.iter().enumerate() {
                 let (topic, index) = (topic.clone(), row.index);
                 let partition = TopicPartition { topic, index };
@@ -180,7 +180,7 @@ pub(super) fn partitions(
     (partitions, moves)
 }
 
-impl View {
+impl MetadataSnapshot {
     /// The topic that one of its rows describes.
     pub(crate) fn topic(&self, row: &TopicRow, instances: &TopicInstances) -> Topic {
         let by_id = row.id.and_then(|id| instances.by_id.get(&(self.cluster(), id))).copied();

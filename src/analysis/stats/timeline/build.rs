@@ -16,7 +16,7 @@ use super::{
 };
 use crate::analysis::history::{
     Absence, Change, ChangeKind, ExchangeFilter, History, Subject,
-    endings::{Link, Outcome},
+    endings::{Outcome, TcpConnection},
     groups::Group,
     periods::{Period, Periods},
 };
@@ -35,9 +35,9 @@ impl Timeline {
         keep: ExchangeFilter<'_>,
         mut spans: Vec<Span>,
     ) -> Option<Timeline> {
-        let links = broker_links(history);
-        let period = period(history, &links, keep)?;
-        let n_brokers = BTreeSet::from_iter(links.iter().map(|(id, _)| id)).len();
+        let connections = broker_connections(history);
+        let period = period(history, &connections, keep)?;
+        let n_brokers = BTreeSet::from_iter(connections.iter().map(|(id, _)| id)).len();
         let n_lanes = 1 + n_brokers + history.groups().len();
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
         let slots = Axis::covering(&period, n_slots);
@@ -51,8 +51,8 @@ impl Timeline {
             });
         }
         let mut builder = Builder { history, keep, period, slots, spans, drafts: BTreeMap::new() };
-        for (id, link) in links {
-            builder.add_link(id, link);
+        for (id, connection) in connections {
+            builder.add_connection(id, connection);
         }
         builder.add_groups();
         for change in &history.changes().all {
@@ -63,34 +63,34 @@ impl Timeline {
 }
 
 /// The connections to brokers, each with its lane.
-fn broker_links<'a>(history: &History<'a>) -> Vec<(LaneId, &'a Link<'a>)> {
+fn broker_connections<'a>(history: &History<'a>) -> Vec<(LaneId, &'a TcpConnection<'a>)> {
     let mut nodes = BTreeMap::new();
-    let links = history.endings.links.iter().filter_map(|link| {
-        let server = link.connection.server;
+    let connections = history.endings.connections.iter().filter_map(|connection| {
+        let server = connection.info.server;
         let node = nodes.entry(server);
         let id = match *node.or_insert_with(|| history.topology.broker_at(server, i64::MIN)) {
             Some(node) => LaneId::Broker(node),
-            None if link.is_kafka || history.session.ports().contains(&server.port) => {
+            None if connection.is_kafka || history.session.ports().contains(&server.port) => {
                 LaneId::Server(server)
             }
             None => return None,
         };
-        Some((id, link))
+        Some((id, connection))
     });
-    links.collect()
+    connections.collect()
 }
 
 /// From the start of the first selected exchange to the end of the last. Without a filter, it
 /// includes the connections that have no exchanges.
 fn period(
     history: &History<'_>,
-    links: &[(LaneId, &Link<'_>)],
+    connections: &[(LaneId, &TcpConnection<'_>)],
     keep: ExchangeFilter<'_>,
 ) -> Option<Period> {
     let (mut first, mut last, mut is_filtered) = (i64::MAX, i64::MIN, false);
-    for (_, link) in links {
-        let given_up = waits::given_up(history, link);
-        for exchange in link.exchanges() {
+    for (_, connection) in connections {
+        let given_up = waits::given_up(history, connection);
+        for exchange in connection.exchanges() {
             if keep(&exchange) {
                 first = first.min(exchange.time());
                 last = last.max(waits::end_of(&exchange, given_up));
@@ -99,9 +99,9 @@ fn period(
             }
         }
     }
-    for (_, link) in links {
-        if link.is_finished() && !is_filtered {
-            (first, last) = (first.min(link.tcp.start), last.max(link.tcp.end));
+    for (_, connection) in connections {
+        if connection.is_finished() && !is_filtered {
+            (first, last) = (first.min(connection.tcp.start), last.max(connection.tcp.end));
         }
     }
     // A corrupt timestamp can make the length overflow.
@@ -129,12 +129,12 @@ struct Draft {
 }
 
 impl Builder<'_, '_> {
-    fn add_link(&mut self, id: LaneId, link: &Link<'_>) {
+    fn add_connection(&mut self, id: LaneId, connection: &TcpConnection<'_>) {
         let (history, keep, slots) = (self.history, self.keep, self.slots);
         let draft = self.drafts.entry(id.clone()).or_default();
-        draft.servers.insert(link.connection.server);
-        (draft.connections).insert(link.n, waits::given_up(history, link));
-        waits::measure(history, link, |exchange, sample| {
+        draft.servers.insert(connection.info.server);
+        (draft.connections).insert(connection.n, waits::given_up(history, connection));
+        waits::measure(history, connection, |exchange, sample| {
             if keep(exchange) {
                 let key = (slots.cell_at(sample.start), sample.height > 0);
                 let highest = draft.samples.entry(key).or_insert(sample);
@@ -143,12 +143,12 @@ impl Builder<'_, '_> {
                 }
             }
         });
-        let text = match link.ending.outcome {
+        let text = match connection.ending.outcome {
             Outcome::Refused => "refused a connection",
             Outcome::TimedOut => "did not answer a connection attempt",
             _ => return,
         };
-        let period = link.tcp.start..=link.tcp.end.max(link.tcp.start);
+        let period = connection.tcp.start..=connection.tcp.end.max(connection.tcp.start);
         self.mark(id, (period, None), MarkKind::Unreachable, || text.to_owned());
     }
 
@@ -168,11 +168,11 @@ impl Builder<'_, '_> {
                     draft.samples.insert((slot, true), sample);
                 }
             }
-            let fetches = history.ownership().fetches.get(id).into_iter();
+            let fetches = history.fetch_attribution().fetches.get(id).into_iter();
             let starts = fetches.flat_map(BTreeMap::values).flatten();
-            for link in starts.filter_map(|&(_, n)| history.endings.link(n)) {
-                draft.servers.insert(link.connection.server);
-                (draft.connections).insert(link.n, waits::given_up(history, link));
+            for connection in starts.filter_map(|&(_, n)| history.endings.connection(n)) {
+                draft.servers.insert(connection.info.server);
+                (draft.connections).insert(connection.n, waits::given_up(history, connection));
             }
             self.drafts.insert(LaneId::Group(id.to_owned()), draft);
         }
@@ -254,9 +254,9 @@ impl Builder<'_, '_> {
                 client: None,
                 server: Some(server),
             };
-            Vec::from_iter(self.history.blind().hidden(&absence))
+            Vec::from_iter(self.history.capture_gaps().hidden(&absence))
         });
-        let blind = Periods::from_iter(hidden);
+        let capture_gaps = Periods::from_iter(hidden);
         let addresses = Vec::from_iter(draft.servers.iter().map(Endpoint::to_string));
         let is_named = |span: &Span| match &id {
             LaneId::Group(id) => span.groups.contains(id),
@@ -271,11 +271,11 @@ impl Builder<'_, '_> {
             peak: draft.samples.values().copied().max_by_key(Sample::rank),
             samples: draft.samples.into_values().collect(),
             marks: draft.marks.into_values().collect(),
-            blind,
+            capture_gaps,
             connections: draft.connections,
         };
-        let is_blind = lane.blind.within(self.period.clone()).next().is_some();
+        let is_capture_gap = lane.capture_gaps.within(self.period.clone()).next().is_some();
         let has_content = lane.peak.is_some() || !lane.marks.is_empty() || !lane.spans.is_empty();
-        (has_content || is_blind).then_some(lane)
+        (has_content || is_capture_gap).then_some(lane)
     }
 }

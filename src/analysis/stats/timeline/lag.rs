@@ -48,7 +48,7 @@ impl<'h, 'a> Lags<'h, 'a> {
     /// its lag stops growing at its last position, unless the group is known to be `troubled_until`
     /// later.
     pub(super) fn of(&mut self, group: &str, troubled_until: Option<i64>) -> Vec<Sample> {
-        let (offsets, ownership) = (self.history.offsets(), self.history.ownership());
+        let (offsets, ownership) = (self.history.offsets(), self.history.fetch_attribution());
         let mut partitions = BTreeSet::new();
         if let Some(committed) = offsets.committed.get(group) {
             partitions.extend(committed.keys().copied());
@@ -89,7 +89,7 @@ impl<'h, 'a> Lags<'h, 'a> {
 
     /// The positions of a group in a partition in time order, and when it last showed interest in it.
     fn positions(&self, group: &str, partition: Partition) -> (Vec<Position>, i64) {
-        let (offsets, ownership) = (self.history.offsets(), self.history.ownership());
+        let (offsets, ownership) = (self.history.offsets(), self.history.fetch_attribution());
         let connections = ownership.fetches_of(group, partition).iter();
         let fetched = connections.filter_map(|&(_, n)| offsets.fetched.get(&(n, partition)));
         let mut positions = Vec::from_iter(fetched.flatten().copied());

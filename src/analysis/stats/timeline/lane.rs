@@ -31,7 +31,7 @@ pub(crate) struct Lane {
     /// By their start.
     pub(crate) marks: Vec<Mark>,
     /// When the capture may have missed its traffic.
-    pub(crate) blind: Periods,
+    pub(crate) capture_gaps: Periods,
     /// The ascending indexes of the spans that name it, apart from notes.
     pub(crate) spans: Vec<usize>,
     /// The connections to a broker, or those on which a group fetches. Each has the time until
@@ -89,7 +89,7 @@ pub(crate) struct Reading<'l> {
     pub(crate) mark: Option<&'l Mark>,
     /// A mark that began in an earlier cell.
     pub(crate) ongoing: Option<&'l Mark>,
-    pub(crate) is_blind: bool,
+    pub(crate) is_capture_gap: bool,
 }
 
 impl Lane {
@@ -117,9 +117,9 @@ impl Lane {
                 }
             }
         }
-        for period in self.blind.within(axis.period_of(0..axis.n_cells)) {
+        for period in self.capture_gaps.within(axis.period_of(0..axis.n_cells)) {
             for reading in (readings.get_mut(axis.cells_of(&period))).unwrap_or_default() {
-                reading.is_blind = true;
+                reading.is_capture_gap = true;
             }
         }
         readings

@@ -3,7 +3,7 @@
 use super::lane::Sample;
 use crate::analysis::history::{
     History,
-    endings::Link,
+    endings::TcpConnection,
     waits::{RequestClass, allowed_wait},
 };
 use crate::protocol::event::MILLISECOND;
@@ -13,9 +13,9 @@ use crate::source::session::{Exchange, Status};
 const MIN_CLASSIFIED_WAIT: i64 = 50 * MILLISECOND;
 
 /// The time until which the unanswered requests of a connection are known to have waited.
-pub(super) fn given_up(history: &History<'_>, link: &Link<'_>) -> i64 {
-    let closed = link.tcp.close.map(|(time, ..)| time);
-    closed.unwrap_or_else(|| history.blind().watched_until(link))
+pub(super) fn given_up(history: &History<'_>, connection: &TcpConnection<'_>) -> i64 {
+    let closed = connection.tcp.close.map(|(time, ..)| time);
+    closed.unwrap_or_else(|| history.capture_gaps().watched_until(connection))
 }
 
 /// When an exchange ended. One without a response lasts until its connection was `given_up`.
@@ -32,15 +32,15 @@ pub(super) fn end_of(exchange: &Exchange, given_up: i64) -> i64 {
 /// holds it, or a request ahead of it, on purpose. A wait that the capture does not prove is 0.
 pub(super) fn measure(
     history: &History<'_>,
-    link: &Link<'_>,
+    connection: &TcpConnection<'_>,
     mut add: impl FnMut(&Exchange, Sample),
 ) {
-    let given_up = given_up(history, link);
-    let mut latest_first = link.exchanges().rev();
+    let given_up = given_up(history, connection);
+    let mut latest_first = connection.exchanges().rev();
     let last_answered = latest_first.find(|exchange| exchange.response.is_some());
     // A broker serves a connection one request at a time.
     let (mut busy_until, mut held_until) = (i64::MIN, i64::MIN);
-    for exchange in link.exchanges() {
+    for exchange in connection.exchanges() {
         let sent = exchange.time();
         let is_answered = exchange.response.is_some();
         // A broker responds in order, so a later response shows that this one is merely missing.
@@ -57,7 +57,7 @@ pub(super) fn measure(
         }
         busy_until = busy_until.max(end);
         // It may have queued behind a request that was dropped, or been answered unseen.
-        let is_doubtful = link.has_dropped(sent..=if is_answered { sent } else { end });
+        let is_doubtful = connection.has_dropped(sent..=if is_answered { sent } else { end });
         let wait = match is_doubtful {
             true => 0,
             false => end.saturating_sub(sent.max(held_until)).max(0),

@@ -22,7 +22,7 @@ const LISTED_EVIDENCE: usize = 5;
 const LISTED_PERIODS: usize = 3;
 
 /// Writes the entries. Incidents are wrapped to `width`, if there is one, and name the place of
-/// their most telling evidence if `places` has it.
+/// their primary evidence if `places` has it.
 pub(crate) fn entries_text<'e>(
     out: &mut impl Write,
     entries: &'e [Entry],
@@ -52,8 +52,8 @@ pub(crate) fn entries_text<'e>(
             }
         }
         let dim = palette.dim();
-        let telling = entry.evidence().get(entry.most_telling());
-        let place = telling.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
+        let primary = entry.evidence().get(entry.primary_idx());
+        let place = primary.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
         for (label, text) in entry_details(entry) {
             let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
             for (name, text) in
@@ -216,7 +216,7 @@ pub(crate) fn entry_json<'e>(entry: &'e Entry, places: &Places<'e>, extent: Exte
 fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent) -> Json {
     let evidence = incident.evidence.as_slice();
     let kept = Vec::from_iter(evidence.iter().take(extent.limit()).map(Occurrence::from));
-    let (listed, most_telling) = incident.listed_evidence(extent);
+    let (listed, primary_idx) = incident.listed_evidence(extent);
     let mut line = occurrences_json(
         (incident.kind.severity(), incident.kind.name()),
         &incident.subject,
@@ -236,7 +236,7 @@ fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent
         .map(|(start, end)| [start, end].map(|time| format!("{:.6}", timestamp(time))));
     let more = json!({
         "evidence": evidence_json(listed, places),
-        "most_telling": most_telling,
+        "most_telling": primary_idx,
         "periods": Vec::from_iter(periods),
         "end_time": incident.period().map(|(_, end)| format!("{:.6}", timestamp(end))),
         "advice": incident.advice,

@@ -7,7 +7,7 @@ use super::{
     cells::{self, count, details, list, number, number_column, text, text_column},
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::analysis::history::endings::{Endings, Link};
+use crate::analysis::history::endings::{Endings, TcpConnection};
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::is_unanswered;
 use crate::output::render::{ending_cells, ending_text, wording};
@@ -36,19 +36,20 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
         own.n_unanswered += u64::from(is_unanswered(&exchange));
         own.client_ids.extend(exchange.client_id);
     }
-    let links = Endings::of(input.session, index).links;
+    let connections = Endings::of(input.session, index).connections;
     // A filter on exchanges says nothing about a connection that has none.
-    let all = links.iter().zip(&traffic);
-    let shown =
-        all.filter(|(link, traffic)| link.connection.n_exchanges == 0 || traffic.n_exchanges > 0);
-    let rows = Vec::from_iter(shown.map(|(link, traffic)| row(link, traffic)));
+    let all = connections.iter().zip(&traffic);
+    let shown = all.filter(|(connection, traffic)| {
+        connection.info.n_exchanges == 0 || traffic.n_exchanges > 0
+    });
+    let rows = Vec::from_iter(shown.map(|(connection, traffic)| row(connection, traffic)));
     let is_lossy = |row: &TableRow| {
         let connection = row.connection.and_then(|n| index.connection(n));
         let mut counts = connection.iter().flat_map(|it| [it.counts.a, it.counts.b]);
         counts.any(|it| it.retransmits > 0 || it.lost > 0)
     };
     let mut title = counted(rows.len(), "connection");
-    if let n @ 1.. = links.iter().filter(|link| link.has_failed()).count() {
+    if let n @ 1.. = connections.iter().filter(|connection| connection.has_failed()).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }
     TableData {
@@ -76,21 +77,21 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     }
 }
 
-fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
-    let (index, n, connection) = (link.index, link.n, link.connection);
-    let timeline = link.is_finished().then_some(link.tcp);
-    let (sent, received) = (connection.counts.a, connection.counts.b);
+fn row(connection: &TcpConnection<'_>, traffic: &Traffic) -> TableRow {
+    let (index, n, info) = (connection.index, connection.n, connection.info);
+    let timeline = connection.is_finished().then_some(connection.tcp);
+    let (sent, received) = (info.counts.a, info.counts.b);
     let size = |n| timeline.map_or_else(TableCell::missing, |_| cells::bytes(n));
     let client_ids = traffic.client_ids.iter().map(|&id| escape_str(index.name(id)));
     let client_ids = list(BTreeSet::from_iter(client_ids), ", ");
-    let client = match (&connection.protocol, connection.tls) {
-        _ if connection.n_exchanges > 0 => text(&client_ids),
+    let client = match (&info.protocol, info.tls) {
+        _ if info.n_exchanges > 0 => text(&client_ids),
         (Some(protocol), _) => text(format!("({protocol})")).toned(Tone::Dim),
         (None, Some(_)) => text("(TLS)").toned(Tone::Dim),
         (None, None) => TableCell::missing(),
     };
     let n_retransmits = u64::from(sent.retransmits) + u64::from(received.retransmits);
-    let stalls = link.tcp.stalls.iter();
+    let stalls = connection.tcp.stalls.iter();
     let zero_windows = stalls.filter(|it| it.cause == StallCause::ZeroWindow);
     let tcp = [
         (n_retransmits, "retransmission"),
@@ -99,8 +100,8 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
     ];
     let tcp = tcp.into_iter().filter(|&(n, _)| n > 0);
     let tcp = list(tcp.map(|(n, noun)| counted(n, noun)), ", ");
-    let [ending, reason] = ending_cells(link);
-    let mut ends = format!("{} to {}", connection.client, connection.server);
+    let [ending, reason] = ending_cells(connection);
+    let mut ends = format!("{} to {}", info.client, info.server);
     if let Some(client) = index.proxied_client(n) {
         ends.push_str(&format!(", proxied for {client}"));
     }
@@ -121,8 +122,8 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
         cells: vec![
             number(n),
             client,
-            text(connection.client.to_string()),
-            text(connection.server.to_string()),
+            text(info.client.to_string()),
+            text(info.server.to_string()),
             number(traffic.n_exchanges),
             cells::errors(traffic.n_errors),
             count(traffic.n_unanswered),
@@ -135,11 +136,11 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
             size(received.bytes),
         ],
         details: details([
-            ("ended", ending_text(link)),
+            ("ended", ending_text(connection)),
             ("TCP", tcp),
             ("from", ends),
             ("client id", client_ids),
-            ("protocol", protocol(connection)),
+            ("protocol", protocol(info)),
             ("traffic", lifetime.unwrap_or_default()),
         ]),
         target: Some(match traffic.n_exchanges {

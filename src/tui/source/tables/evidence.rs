@@ -22,7 +22,7 @@ pub(crate) struct EvidenceList {
     pub headline: String,
     pub pieces: Vec<Piece>,
     /// An index into `pieces`.
-    pub most_telling: usize,
+    pub primary_idx: usize,
     n_omitted: usize,
 }
 
@@ -37,7 +37,7 @@ pub(crate) struct Piece {
 }
 
 impl EvidenceList {
-    /// The evidence of `entries`, with the most telling piece of the first; `None` if there is none.
+    /// The evidence of `entries`, with the primary piece of the first; `None` if there is none.
     pub(super) fn of<'e>(
         finding: &str,
         headline: &str,
@@ -48,11 +48,11 @@ impl EvidenceList {
             finding: finding.to_owned(),
             headline: headline.to_owned(),
             pieces: Vec::new(),
-            most_telling: 0,
+            primary_idx: 0,
             n_omitted: 0,
         };
         for entry in entries {
-            list.add(entry.kind(), entry.evidence(), entry.most_telling(), index);
+            list.add(entry.kind(), entry.evidence(), entry.primary_idx(), index);
             if let Root::Incident(incident) = &entry.root {
                 list.add_symptoms(incident, index);
             }
@@ -65,7 +65,7 @@ impl EvidenceList {
 
     fn add_symptoms(&mut self, cause: &Incident, index: Option<&Index>) {
         for it in &cause.symptoms {
-            self.add(it.kind.name(), it.evidence(), it.most_telling(), index);
+            self.add(it.kind.name(), it.evidence(), it.primary_idx(), index);
             self.add_symptoms(it, index);
         }
     }
@@ -75,13 +75,13 @@ impl EvidenceList {
         &mut self,
         kind: &'static str,
         evidence: &[Evidence],
-        most_telling: usize,
+        primary_idx: usize,
         index: Option<&Index>,
     ) {
         let n_omitted = evidence.len().saturating_sub(MAX_LISTED);
-        let first = most_telling.saturating_sub(MAX_LISTED / 2).min(n_omitted);
+        let first = primary_idx.saturating_sub(MAX_LISTED / 2).min(n_omitted);
         if self.pieces.is_empty() {
-            self.most_telling = most_telling - first;
+            self.primary_idx = primary_idx - first;
         }
         let listed = evidence.iter().skip(first).take(MAX_LISTED);
         (self.pieces).extend(listed.map(|evidence| Piece::new(kind, evidence, index)));

@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::model::{Detail, SortKey, TableCell, Tone};
-use crate::analysis::history::DutyState;
+use crate::analysis::history::OwnershipState;
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
 use crate::output::render::cut_to_width;
@@ -81,11 +81,11 @@ fn member(owner: &Owner) -> (String, Tone) {
         Owner::Unknown => (UNKNOWN.to_owned(), Tone::Normal),
         Owner::Former(name) => (format!("was {}", shown(name)), Tone::Normal),
         Owner::Current(name, state) => match state {
-            DutyState::Assigned => (shown(name), Tone::Normal),
-            DutyState::Rebalancing => (format!("{} (rejoining)", shown(name)), Tone::Normal),
-            DutyState::Silent => (format!("{} (silent)", shown(name)), Tone::Warning),
-            DutyState::Unassigned => ("(unassigned)".to_owned(), Tone::Warning),
-            DutyState::NoMembers => ("(members left)".to_owned(), Tone::Normal),
+            OwnershipState::Assigned => (shown(name), Tone::Normal),
+            OwnershipState::Rebalancing => (format!("{} (rejoining)", shown(name)), Tone::Normal),
+            OwnershipState::Silent => (format!("{} (silent)", shown(name)), Tone::Warning),
+            OwnershipState::Unassigned => ("(unassigned)".to_owned(), Tone::Warning),
+            OwnershipState::NoMembers => ("(members left)".to_owned(), Tone::Normal),
         },
     }
 }

@@ -68,7 +68,7 @@ fn link(target: &RowTarget) -> Option<Link> {
             let side = set.problem_side;
             side.map_or(Link::Exchange(idx), |side| Link::Trouble(idx, side))
         }
-        RowTarget::Evidence(list) => match list.pieces.get(list.most_telling)?.message() {
+        RowTarget::Evidence(list) => match list.pieces.get(list.primary_idx)?.message() {
             Some((idx, side)) => Link::Trouble(idx, side),
             None => Link::View(View::Connections),
         },

@@ -10,51 +10,55 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence,
-    endings::{Link, Outcome, Reason},
+    endings::{Outcome, Reason, TcpConnection},
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::schema::Direction;
 use crate::source::session::Close;
 
-pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
-    let by_host = group(links, |link| {
-        let is_suspect = link.ending.reason == Some(Reason::Stale)
-            || link.ending.reason.is_none() && link.ending.outcome == Outcome::Abandoned;
-        (is_suspect || survived(link).is_some()).then(|| link.client(traffic).address)
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
+    let by_host = group(connections, |connection| {
+        let is_suspect = connection.ending.reason == Some(Reason::Stale)
+            || connection.ending.reason.is_none()
+                && connection.ending.outcome == Outcome::Abandoned;
+        (is_suspect || survived(connection).is_some()).then(|| connection.client(traffic).address)
     });
     let hosts = by_host.values();
-    hosts.filter_map(|links| of_host(traffic, links)).collect()
+    hosts.filter_map(|connections| of_host(traffic, connections)).collect()
 }
 
-fn survived(link: &Link<'_>) -> Option<i64> {
-    match link.ending.reason? {
+fn survived(connection: &TcpConnection<'_>) -> Option<i64> {
+    match connection.ending.reason? {
         Reason::IdleTimeout(survived) => Some(survived),
         _ => None,
     }
 }
 
 /// The silence that preceded the lost request.
-fn idleness(link: &Link<'_>) -> Option<Absence> {
-    let (sent, idle) = link.ending.sent.zip(link.ending.idle)?;
+fn idleness(connection: &TcpConnection<'_>) -> Option<Absence> {
+    let (sent, idle) = connection.ending.sent.zip(connection.ending.idle)?;
     Some(Absence {
         period: sent.saturating_sub(idle)..sent,
         // A host that was idle from the start has not been seen before.
-        client: (!link.ending.is_idle_partial).then_some(link.connection.client.addr),
-        server: Some(link.connection.server),
+        client: (!connection.ending.is_idle_partial).then_some(connection.info.client.addr),
+        server: Some(connection.info.server),
     })
 }
 
 /// `suspects` include connections that failed alike, but prove nothing.
-fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
-    let links = Vec::from_iter(suspects.iter().copied().filter(|link| survived(link).is_some()));
+fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Incident> {
+    let connections = Vec::from_iter(
+        suspects.iter().copied().filter(|connection| survived(connection).is_some()),
+    );
     // A broker's own FIN can cross a request, and encrypted data may not be one.
-    let is_proof = |link: &&Link<'_>| {
-        link.ending.pending.is_some() && link.ending.outcome != Outcome::Server(Close::Fin)
+    let is_proof = |connection: &&TcpConnection<'_>| {
+        connection.ending.pending.is_some()
+            && connection.ending.outcome != Outcome::Server(Close::Fin)
     };
-    (links.len() > 1 || links.iter().any(is_proof)).then_some(())?;
-    let exact = links.iter().filter(|link| !link.ending.is_idle_partial);
-    let upper = exact.filter_map(|link| link.ending.idle).min();
-    let lower = links.iter().filter_map(|link| survived(link));
+    (connections.len() > 1 || connections.iter().any(is_proof)).then_some(())?;
+    let exact = connections.iter().filter(|connection| !connection.ending.is_idle_partial);
+    let upper = exact.filter_map(|connection| connection.ending.idle).min();
+    let lower = connections.iter().filter_map(|connection| survived(connection));
     let lower = lower.filter(|&lower| upper.is_none_or(|upper| lower < upper)).max().unwrap_or(0);
     let bounds = match upper.map(duration) {
         Some(upper) if lower >= SECOND => {
@@ -63,20 +67,20 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
         Some(upper) => format!("; the idle limit is below {upper}"),
         None => "; they were idle when the capture began, so the limit is unknown".to_owned(),
     };
-    let effect = |link: &Link<'_>| match link.ending.outcome {
+    let effect = |connection: &TcpConnection<'_>| match connection.ending.outcome {
         Outcome::Abandoned => "was retransmitted and never acknowledged",
         Outcome::Server(Close::Reset) => "got a reset",
         _ => "got a FIN",
     };
     let mut figures =
-        vec![("connections", links.len() as i64), ("survived_idle_ms", lower / MILLISECOND)];
+        vec![("connections", connections.len() as i64), ("survived_idle_ms", lower / MILLISECOND)];
     figures.extend(upper.map(|upper| ("failed_idle_ms", upper / MILLISECOND)));
-    let library = traffic.library(links.iter().map(|link| link.n));
+    let library = traffic.library(connections.iter().map(|connection| connection.n));
     Some(Incident {
         summary: format!(
             "lost {} that had been idle: the next request {}, while the broker served other connections{bounds}",
-            counted(links.len(), "connection"),
-            effect(links.first()?),
+            counted(connections.len(), "connection"),
+            effect(connections.first()?),
         ),
         advice: format!(
             "raise the idle timeout of the load balancer, firewall or NAT on the path, or send TCP \
@@ -84,17 +88,18 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
             library.mention(", or close idle connections sooner with ", Setting::IdleTimeout),
         ),
         figures,
-        absences: links.iter().filter_map(|link| idleness(link)).collect(),
-        explained_connections: suspects.iter().map(|link| link.n).collect(),
-        ..incident(traffic, IncidentKind::IdleTimeout, &links, |link| {
-            let segment = match (link.ending.outcome, link.ending.sent) {
+        absences: connections.iter().filter_map(|connection| idleness(connection)).collect(),
+        explained_connections: suspects.iter().map(|connection| connection.n).collect(),
+        ..incident(traffic, IncidentKind::IdleTimeout, &connections, |connection| {
+            let segment = match (connection.ending.outcome, connection.ending.sent) {
                 (Outcome::Abandoned, Some(sent)) => {
-                    SegmentRef::next(link.n, Sign::Retransmission, Direction::Request, sent)
+                    SegmentRef::next(connection.n, Sign::Retransmission, Direction::Request, sent)
                 }
-                _ => link.failure(),
+                _ => connection.failure(),
             };
-            let idle = link.ending.idle.map(|idle| format!("after {} idle, ", duration(idle)));
-            (segment, format!("{}the request {}", idle.unwrap_or_default(), effect(link)))
+            let idle =
+                connection.ending.idle.map(|idle| format!("after {} idle, ", duration(idle)));
+            (segment, format!("{}the request {}", idle.unwrap_or_default(), effect(connection)))
         })
     })
 }

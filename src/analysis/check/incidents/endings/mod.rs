@@ -9,33 +9,33 @@ mod tls;
 use std::collections::BTreeMap;
 
 use super::{
-    Detector, incident::Incident, kind::IncidentKind, links::scope_of, requests::wording::clients,
-    traffic::Traffic,
+    Detector, connections::scope_of, incident::Incident, kind::IncidentKind,
+    requests::wording::clients, traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, SegmentRef};
-use crate::analysis::history::endings::Link;
+use crate::analysis::history::endings::TcpConnection;
 
 pub(super) const DETECTORS: &[Detector] = &[detect];
 
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let links = &traffic.endings.links;
-    let mut incidents = tls::detect(traffic, links);
-    incidents.extend(request_too_large::detect(traffic, links));
-    incidents.extend(idle_timeout::detect(traffic, links));
-    incidents.extend(sasl_session_expiry::detect(traffic, links));
-    incidents.extend(refused_writes::detect(traffic, links));
+    let connections = &traffic.endings.connections;
+    let mut incidents = tls::detect(traffic, connections);
+    incidents.extend(request_too_large::detect(traffic, connections));
+    incidents.extend(idle_timeout::detect(traffic, connections));
+    incidents.extend(sasl_session_expiry::detect(traffic, connections));
+    incidents.extend(refused_writes::detect(traffic, connections));
     incidents
 }
 
 /// Groups the connections that have a `key`.
 fn group<'l, K: Ord>(
-    links: impl IntoIterator<Item = &'l Link<'l>>,
-    key: impl Fn(&Link<'_>) -> Option<K>,
-) -> BTreeMap<K, Vec<&'l Link<'l>>> {
+    connections: impl IntoIterator<Item = &'l TcpConnection<'l>>,
+    key: impl Fn(&TcpConnection<'_>) -> Option<K>,
+) -> BTreeMap<K, Vec<&'l TcpConnection<'l>>> {
     let mut groups: BTreeMap<K, Vec<_>> = BTreeMap::new();
-    for link in links {
-        if let Some(key) = key(link) {
-            groups.entry(key).or_default().push(link);
+    for connection in connections {
+        if let Some(key) = key(connection) {
+            groups.entry(key).or_default().push(connection);
         }
     }
     groups
@@ -45,18 +45,18 @@ fn group<'l, K: Ord>(
 fn incident(
     traffic: &Traffic<'_>,
     kind: IncidentKind,
-    links: &[&Link<'_>],
-    cite: impl Fn(&Link<'_>) -> (SegmentRef, String),
+    connections: &[&TcpConnection<'_>],
+    cite: impl Fn(&TcpConnection<'_>) -> (SegmentRef, String),
 ) -> Incident {
-    let subject = clients(links.iter().map(|link| link.client(traffic)));
-    let evidence = links.iter().map(|link| {
-        let (segment, detail) = cite(link);
-        let time = link.ending.sent.unwrap_or(link.tcp.start);
-        Evidence { n: link.ending.pending, ..Evidence::segment(segment, Some(time), detail) }
+    let subject = clients(connections.iter().map(|connection| connection.client(traffic)));
+    let evidence = connections.iter().map(|connection| {
+        let (segment, detail) = cite(connection);
+        let time = connection.ending.sent.unwrap_or(connection.tcp.start);
+        Evidence { n: connection.ending.pending, ..Evidence::segment(segment, Some(time), detail) }
     });
     Incident {
-        scope: scope_of(traffic, links),
-        explained_connections: links.iter().map(|link| link.n).collect(),
+        scope: scope_of(traffic, connections),
+        explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..Incident::new(kind, subject, evidence.collect())
     }
 }

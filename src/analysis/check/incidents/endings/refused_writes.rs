@@ -12,42 +12,45 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Subject,
-    endings::{Link, Reason},
+    endings::{Reason, TcpConnection},
 };
 use crate::protocol::event::counted;
 use crate::source::session::Exchange;
 
 /// Reports one incident per client.
-pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
-    if !links.iter().any(is_refused) {
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
+    if !connections.iter().any(is_refused) {
         return Vec::new();
     }
-    let by_client = group(links, |link| {
-        let has_such_writes = link.exchanges().any(|exchange| is_unacknowledged(&exchange));
-        has_such_writes.then(|| link.client(traffic))
+    let by_client = group(connections, |connection| {
+        let has_such_writes = connection.exchanges().any(|exchange| is_unacknowledged(&exchange));
+        has_such_writes.then(|| connection.client(traffic))
     });
     let clients = by_client.values();
-    clients.filter_map(|links| of_client(traffic, links)).collect()
+    clients.filter_map(|connections| of_client(traffic, connections)).collect()
 }
 
-fn is_refused(link: &Link<'_>) -> bool {
-    link.ending.reason == Some(Reason::RefusedWrite)
+fn is_refused(connection: &TcpConnection<'_>) -> bool {
+    connection.ending.reason == Some(Reason::RefusedWrite)
 }
 
 fn is_unacknowledged(exchange: &Exchange) -> bool {
     !exchange.answered && exchange.records > 0
 }
 
-fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
-    let links = Vec::from_iter(all.iter().copied().filter(|link| is_refused(link)));
+fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incident> {
+    let connections =
+        Vec::from_iter(all.iter().copied().filter(|connection| is_refused(connection)));
     let (mut refused, mut unread, mut accepted_bytes) = (Vec::new(), Vec::new(), 0);
     let size = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.size);
-    for link in all {
-        let last = link.last_unacknowledged();
-        refused.extend(last.filter(|_| is_refused(link)));
-        for exchange in link.exchanges().filter(is_unacknowledged) {
+    for connection in all {
+        let last = connection.last_unacknowledged();
+        refused.extend(last.filter(|_| is_refused(connection)));
+        for exchange in connection.exchanges().filter(is_unacknowledged) {
             match last {
-                Some(last) if exchange.n > last.n && is_refused(link) => unread.push(exchange),
+                Some(last) if exchange.n > last.n && is_refused(connection) => {
+                    unread.push(exchange)
+                }
                 Some(last) if exchange.n >= last.n => {}
                 _ => accepted_bytes = accepted_bytes.max(size(&exchange)),
             }
@@ -65,7 +68,7 @@ fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
         list(&scope.topics),
         times(refused.len()),
     );
-    let library = traffic.library(links.iter().map(|link| link.n));
+    let library = traffic.library(connections.iter().map(|connection| connection.n));
     let mut advice = format!(
         "ask for acknowledgements{}, so that the producer learns of the error",
         library.mention(" with ", Setting::AcksAll),
@@ -105,9 +108,9 @@ fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
         advice,
         scope,
         evidence,
-        figures: vec![("records", records), ("connections", links.len() as i64)],
-        ..incident(traffic, IncidentKind::LostRecords, &links, |link| {
-            (link.failure(), String::new())
+        figures: vec![("records", records), ("connections", connections.len() as i64)],
+        ..incident(traffic, IncidentKind::LostRecords, &connections, |connection| {
+            (connection.failure(), String::new())
         })
     };
     Some(incident.after_last_change(traffic, &subjects, onset))

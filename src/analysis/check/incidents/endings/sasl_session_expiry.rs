@@ -8,13 +8,13 @@ use crate::analysis::check::incidents::{
     phrases::duration,
     traffic::Traffic,
 };
-use crate::analysis::history::endings::{Link, Reason};
+use crate::analysis::history::endings::{Reason, TcpConnection};
 use crate::protocol::event::{MILLISECOND, counted};
 
 /// Reports one incident, since the limit is the listener's.
-pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incident> {
-    let links = group(links, |link| lifetime(link).map(drop)).remove(&())?;
-    let lifetimes = links.iter().filter_map(|link| lifetime(link));
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Option<Incident> {
+    let connections = group(connections, |connection| lifetime(connection).map(drop)).remove(&())?;
+    let lifetimes = connections.iter().filter_map(|connection| lifetime(connection));
     let (lifetime, is_declared) = lifetimes.min_by_key(|&(nanos, known)| (!known, nanos))?;
     let cause = match is_declared {
         true => format!("their SASL sessions expired after {}", duration(lifetime)),
@@ -24,7 +24,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incide
             duration(lifetime)
         ),
     };
-    let has_unacknowledged = links.iter().any(|link| link.last_unacknowledged().is_some());
+    let has_unacknowledged =
+        connections.iter().any(|connection| connection.last_unacknowledged().is_some());
     let (records, consequence) = match has_unacknowledged {
         true => (RecordHarm::Lost, ", and records sent with acks=0 were lost"),
         false => (RecordHarm::Intact, ""),
@@ -33,25 +34,28 @@ pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incide
         summary: format!(
             "brokers closed {} because {cause}; the client did not authenticate again, so its \
              next request failed each time{consequence}",
-            counted(links.len(), "connection"),
+            counted(connections.len(), "connection"),
         ),
         advice: "use a client library that re-authenticates (KIP-368), or replace connections \
                  before their session ends; sessions last for the listener's \
                  connections.max.reauth.ms, or until the token expires"
             .to_owned(),
         figures: vec![
-            ("connections", links.len() as i64),
+            ("connections", connections.len() as i64),
             ("session_lifetime_ms", lifetime / MILLISECOND),
         ],
         records,
-        ..incident(traffic, IncidentKind::SaslSessionExpiry, &links, |link| {
-            (link.failure(), "closed on the first request after the session expired".to_owned())
+        ..incident(traffic, IncidentKind::SaslSessionExpiry, &connections, |connection| {
+            (
+                connection.failure(),
+                "closed on the first request after the session expired".to_owned(),
+            )
         })
     })
 }
 
-fn lifetime(link: &Link<'_>) -> Option<(i64, bool)> {
-    match link.ending.reason? {
+fn lifetime(connection: &TcpConnection<'_>) -> Option<(i64, bool)> {
+    match connection.ending.reason? {
         Reason::SessionExpired { lifetime, is_declared } => Some((lifetime, is_declared)),
         _ => None,
     }

@@ -5,28 +5,28 @@ use crate::analysis::check::{
     evidence::SegmentRef,
     incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
-use crate::analysis::history::endings::{Link, Reason, TlsCause, TlsFailure};
+use crate::analysis::history::endings::{Reason, TcpConnection, TlsCause, TlsFailure};
 use crate::protocol::event::{SECOND, counted};
 use crate::protocol::schema::Direction;
 
 /// The ports of other services, whose alerts are only listed.
 const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
-pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
-    let by_host = group(links, |link| {
-        let is_broker = link.is_kafka || link.connection.server.port > MAX_WELL_KNOWN_PORT;
-        let cause = failure(link).filter(|_| is_broker)?.cause;
-        Some((cause, link.client(traffic).address))
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
+    let by_host = group(connections, |connection| {
+        let is_broker = connection.is_kafka || connection.info.server.port > MAX_WELL_KNOWN_PORT;
+        let cause = failure(connection).filter(|_| is_broker)?.cause;
+        Some((cause, connection.client(traffic).address))
     });
     // Clients that fail alike are one incident.
-    let proven = by_host.into_values().filter(|links| is_proven(links)).flatten();
-    let by_cause = group(proven, |link| Some(failure(link)?.cause));
+    let proven = by_host.into_values().filter(|connections| is_proven(connections)).flatten();
+    let by_cause = group(proven, |connection| Some(failure(connection)?.cause));
     let causes = by_cause.values();
-    causes.filter_map(|links| of_cause(traffic, links)).collect()
+    causes.filter_map(|connections| of_cause(traffic, connections)).collect()
 }
 
-fn failure(link: &Link<'_>) -> Option<TlsFailure> {
-    match link.ending.reason? {
+fn failure(connection: &TcpConnection<'_>) -> Option<TlsFailure> {
+    match connection.ending.reason? {
         Reason::Tls(failure) => Some(failure),
         _ => None,
     }
@@ -34,22 +34,24 @@ fn failure(link: &Link<'_>) -> Option<TlsFailure> {
 
 /// An encrypted alert must repeat, because a client that stops sends one of the same size. A close
 /// without an alert must also differ from a health check, which has a fixed period of seconds.
-fn is_proven(links: &[&Link<'_>]) -> bool {
-    let failures = || links.iter().filter_map(|link| failure(link));
-    let is_retried = |links: Vec<&Link<'_>>| {
-        let gaps =
-            || (links.iter().zip(links.iter().skip(1))).map(|(a, b)| b.tcp.start - a.tcp.start);
+fn is_proven(connections: &[&TcpConnection<'_>]) -> bool {
+    let failures = || connections.iter().filter_map(|connection| failure(connection));
+    let is_retried = |connections: Vec<&TcpConnection<'_>>| {
+        let gaps = || {
+            (connections.iter().zip(connections.iter().skip(1)))
+                .map(|(a, b)| b.tcp.start - a.tcp.start)
+        };
         (gaps().min().zip(gaps().max()))
             .is_some_and(|(min, max)| min < SECOND / 2 || max > min + min / 2)
     };
-    let by_server = group(links.iter().copied(), |link| Some(link.connection.server));
+    let by_server = group(connections.iter().copied(), |connection| Some(connection.info.server));
     failures().any(|it| it.alert.is_some() || it.has_alert && !it.is_from_client)
         || failures().filter(|it| it.has_alert).count() > 1
-        || links.len() > 2 && by_server.into_values().any(is_retried)
+        || connections.len() > 2 && by_server.into_values().any(is_retried)
 }
 
-fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
-    let failures = links.iter().filter_map(|link| failure(link));
+fn of_cause(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option<Incident> {
+    let failures = connections.iter().filter_map(|connection| failure(connection));
     let clearest = failures.max_by_key(|it| (it.alert.is_some(), it.has_alert))?;
     let (cause, advice) = match clearest.cause {
         TlsCause::UnknownCa => (
@@ -89,16 +91,20 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
             "look for the TLS error in the log of the side that sent the alert",
         ),
     };
-    let incident = incident(traffic, IncidentKind::Tls, links, |link| {
-        let failure = failure(link).unwrap_or(clearest);
+    let incident = incident(traffic, IncidentKind::Tls, connections, |connection| {
+        let failure = failure(connection).unwrap_or(clearest);
         let segment = match (failure.has_alert, failure.is_from_client) {
-            (true, true) => SegmentRef::last_data(link.index, link.n, Direction::Request),
-            (true, false) => SegmentRef::last_data(link.index, link.n, Direction::Response),
-            (false, _) => SegmentRef::close(link.n),
+            (true, true) => {
+                SegmentRef::last_data(connection.index, connection.n, Direction::Request)
+            }
+            (true, false) => {
+                SegmentRef::last_data(connection.index, connection.n, Direction::Response)
+            }
+            (false, _) => SegmentRef::close(connection.n),
         };
         (segment, failure.to_string())
     });
-    let mut figures = vec![("connections", links.len() as i64)];
+    let mut figures = vec![("connections", connections.len() as i64)];
     figures.extend(clearest.alert.map(|it| ("alert", it.description.into())));
     let basis = match clearest.alert {
         Some(_) => "",
@@ -107,12 +113,12 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
     Some(Incident {
         summary: format!(
             "{} to {} failed, probably because {cause}: {clearest}{basis}",
-            counted(links.len(), "TLS connection"),
+            counted(connections.len(), "TLS connection"),
             list(&incident.scope.brokers),
         ),
         advice: advice.to_owned(),
         figures,
-        telling: links.iter().position(|link| failure(link) == Some(clearest)),
+        primary: connections.iter().position(|connection| failure(connection) == Some(clearest)),
         ..incident
     })
 }

@@ -179,7 +179,7 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
         Vec::from_iter(clients.iter().flat_map(|commits| commits.evidence.iter().cloned()));
     let example = clients.iter().find_map(|commits| commits.example);
     Some(Incident {
-        telling: evidence.iter().position(|piece| piece.n == example),
+        primary: evidence.iter().position(|piece| piece.n == example),
         summary: format!(
             "{who} sent {} in {} to advance by {}",
             counted(n_commits, "offset commit"),

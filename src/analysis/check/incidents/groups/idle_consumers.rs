@@ -74,7 +74,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         }
         .to_owned(),
         scope: scope(group, members()),
-        telling: idle.iter().position(|&(.., time)| time == longest),
+        primary: idle.iter().position(|&(.., time)| time == longest),
         figures: vec![
             ("idle_members", idle.len() as i64),
             ("members", owned.len() as i64),

@@ -88,7 +88,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 times(exchanges.len()),
             ),
             advice: advice.to_owned(),
-            telling: exchanges.iter().position(|exchange| is_unsupported(&exchange)),
+            primary: exchanges.iter().position(|exchange| is_unsupported(&exchange)),
             scope,
             figures: vec![("failed_requests", exchanges.len() as i64)],
             ..Incident::new(

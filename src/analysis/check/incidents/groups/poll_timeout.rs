@@ -71,7 +71,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         scope: scope(group, members),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        telling: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
+        primary: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
         periods: Vec::from_iter(
             timeouts.iter().map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0)))),
         ),

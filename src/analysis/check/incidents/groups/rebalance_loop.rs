@@ -52,7 +52,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         summary,
         advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
         scope: scope(group, &group.members),
-        telling: rebalances.iter().position(has_main_cause),
+        primary: rebalances.iter().position(has_main_cause),
         figures: vec![
             ("rebalances", rebalances.len() as i64),
             ("duration_ms", span / MILLISECOND),

@@ -40,10 +40,10 @@ pub(super) fn evictions<'g>(
             return None;
         };
         let (connection, n) = group.members.get(event.member?)?.last_request?;
-        let link = traffic.endings.link(connection)?;
-        let close = link.client_close().or(link.server_close().map(|(time, _)| time));
+        let connection = traffic.endings.connection(connection)?;
+        let close = connection.client_close().or(connection.server_close().map(|(time, _)| time));
         // In a crash loop, the connections of dead members can stay open.
-        let is_used_again = link.last_exchange().is_some_and(|it| it.time() > event.time);
+        let is_used_again = connection.last_exchange().is_some_and(|it| it.time() > event.time);
         let is_open = close.is_none_or(|time| time > event.time);
         let is_running = (is_used_again || is_open && analysis.loops.is_empty())
             && traffic.index.exchange(n as usize)?.response.is_some();
@@ -111,7 +111,7 @@ pub(super) fn incident(
         scope: scope(group, members()),
         figures: (figures.into_iter()).filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        telling: evictions.values().position(|eviction| eviction.silence() == longest),
+        primary: evictions.values().position(|eviction| eviction.silence() == longest),
         periods: Vec::from_iter(
             evictions.values().map(|eviction| (eviction.silent_since, eviction.time)),
         ),

@@ -6,7 +6,7 @@ use std::{
     net::IpAddr,
 };
 
-use super::connections::{Connections, Link, is_broker, scope_of};
+use super::connections::{Connections, TcpConnection, is_broker, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
@@ -27,14 +27,14 @@ const MIN_STALL: i64 = SECOND;
 
 /// One direction of a connection.
 #[derive(Clone, Copy)]
-struct Flow<'c> {
-    link: &'c Link<'c>,
+struct HalfConnection<'c> {
+    connection: &'c TcpConnection<'c>,
     sender: End,
 }
 
 /// A flow that ended with a segment of `len` bytes unacknowledged.
 struct Stuck<'c> {
-    flow: Flow<'c>,
+    flow: HalfConnection<'c>,
     len: u32,
     stall: Stall,
 }
@@ -42,13 +42,13 @@ struct Stuck<'c> {
 /// Returns one incident for the responses that are lost, and one for the requests.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let of_direction = |is_request: bool| {
-        let mut by_path: BTreeMap<(IpAddr, IpAddr), Vec<Flow<'_>>> = BTreeMap::new();
+        let mut by_path: BTreeMap<(IpAddr, IpAddr), Vec<HalfConnection<'_>>> = BTreeMap::new();
         let brokers = connections.by_server.values().filter(|it| is_broker(it));
-        for link in brokers.flatten() {
-            let (connection, client) = (link.connection, link.connection.client_end());
+        for connection in brokers.flatten() {
+            let (info, client) = (connection.info, connection.info.client_end());
             let sender = if is_request { client } else { client.other() };
-            let path = by_path.entry((connection.client.addr, connection.server.addr));
-            path.or_default().push(Flow { link, sender });
+            let path = by_path.entry((info.client.addr, info.server.addr));
+            path.or_default().push(HalfConnection { connection, sender });
         }
         let paths = by_path.values().filter_map(|flows| black_hole(flows));
         let (stuck, passed): (Vec<_>, Vec<_>) = paths.unzip();
@@ -59,11 +59,11 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 }
 
 /// The stuck flows of a path and the largest segment that passed it, if size alone decides.
-fn black_hole<'c>(flows: &[Flow<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
+fn black_hole<'c>(flows: &[HalfConnection<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
     let stuck = Vec::from_iter(flows.iter().filter_map(|flow| flow.stuck()));
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
     let onset = stuck.iter().map(|stuck| stuck.stall.start).min()?;
-    let later = flows.iter().filter(|it| it.passes_after(onset + MIN_STALL));
+    let later = flows.iter().filter(|it| it.runs_after(onset + MIN_STALL));
     let passed = later.map(|flow| flow.largest_acked()).max()?;
     // A firewall that has forgotten one connection drops it in both directions.
     let is_alive = |stuck: &Stuck<'_>| stuck.flow.is_heard_after(stuck.stall.start + MIN_STALL);
@@ -71,23 +71,23 @@ fn black_hole<'c>(flows: &[Flow<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
         .then_some((stuck, passed))
 }
 
-impl<'c> Flow<'c> {
+impl<'c> HalfConnection<'c> {
     fn stuck(self) -> Option<Stuck<'c>> {
-        let len = self.link.tcp.sizes.of(self.sender).never_acked()?;
+        let len = self.connection.tcp.sizes.of(self.sender).never_acked()?;
         let is_own = |stall: &&Stall| {
             (stall.cause, stall.sender) == (StallCause::Retransmission, self.sender)
         };
-        let stall = *self.link.tcp.stalls.iter().rfind(is_own)?;
+        let stall = *self.connection.tcp.stalls.iter().rfind(is_own)?;
         (stall.end - stall.start >= MIN_STALL).then_some(Stuck { flow: self, len, stall })
     }
 
     fn largest_acked(self) -> u32 {
-        self.link.tcp.sizes.of(self.sender).largest_acked
+        self.connection.tcp.sizes.of(self.sender).largest_acked
     }
 
     /// Whether a handshake or data got through after `time`.
-    fn passes_after(self, time: i64) -> bool {
-        let tcp = self.link.tcp;
+    fn runs_after(self, time: i64) -> bool {
+        let tcp = self.connection.tcp;
         let unacked = tcp.acks.of(self.sender).outstanding_since;
         tcp.handshake == Handshake::Completed && tcp.start > time
             || unacked.or(*tcp.last_data.of(self.sender)) > Some(time) && self.largest_acked() > 0
@@ -95,7 +95,7 @@ impl<'c> Flow<'c> {
 
     /// Whether the receiver sent data or closed the connection after `time`.
     fn is_heard_after(self, time: i64) -> bool {
-        let (tcp, receiver) = (self.link.tcp, self.sender.other());
+        let (tcp, receiver) = (self.connection.tcp, self.sender.other());
         let closed = tcp.close.filter(|&(_, end, _)| end == receiver);
         closed.map(|(at, ..)| at).max(*tcp.last_data.of(receiver)) > Some(time)
     }
@@ -107,12 +107,13 @@ fn incident(
     passed: u32,
     is_request: bool,
 ) -> Option<Incident> {
-    let links = Vec::from_iter(stuck.iter().map(|stuck| stuck.flow.link));
+    let connections = Vec::from_iter(stuck.iter().map(|stuck| stuck.flow.connection));
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
     let lengths = || stuck.iter().map(|it| it.stall.end - it.stall.start);
     let (total, longest) = (lengths().fold(0, i64::saturating_add), lengths().max()?);
-    let scope = scope_of(traffic, &links);
-    let hosts = BTreeSet::from_iter(links.iter().map(|link| link.connection.client.addr));
+    let scope = scope_of(traffic, &connections);
+    let hosts =
+        BTreeSet::from_iter(connections.iter().map(|connection| connection.info.client.addr));
     let (clients, brokers) = (list(hosts), list(&scope.brokers));
     let (subject, messages) = match is_request {
         true => (format!("path from {clients} to {brokers}"), "requests"),
@@ -121,9 +122,10 @@ fn incident(
     let evidence = stuck.iter().map(|Stuck { flow, len, stall }| {
         let stuck_for = duration(stall.end - stall.start);
         let detail = format!("a segment of {len} bytes was still unacknowledged after {stuck_for}");
-        let begun = flow.link.exchanges().take_while(|it| it.time() <= stall.start);
-        let sender = flow.link.side(flow.sender);
-        let segment = SegmentRef::next(flow.link.n, Sign::Retransmission, sender, stall.start);
+        let begun = flow.connection.exchanges().take_while(|it| it.time() <= stall.start);
+        let sender = flow.connection.side(flow.sender);
+        let segment =
+            SegmentRef::next(flow.connection.n, Sign::Retransmission, sender, stall.start);
         Evidence {
             n: begun.last().map(|exchange| exchange.n),
             ..Evidence::segment(segment, Some(stall.start), detail)
@@ -134,7 +136,7 @@ fn incident(
         summary: format!(
             "large {messages} never arrive: segments of {smallest} bytes go unacknowledged while \
              smaller ones pass, which blocked {} for up to {}",
-            counted(links.len(), "connection"),
+            counted(connections.len(), "connection"),
             duration(longest),
         ),
         advice: format!(
@@ -145,17 +147,17 @@ fn incident(
         scope,
         figures: vec![
             ("stalls", stuck.len() as i64),
-            ("connections", links.len() as i64),
+            ("connections", connections.len() as i64),
             ("lost_ms", total / MILLISECOND),
             ("longest_ms", longest / MILLISECOND),
             ("lost_segment_bytes", smallest.into()),
             ("passed_segment_bytes", passed.into()),
         ],
         impact: Impact::Outage,
-        telling: stuck.iter().position(|stuck| stuck.len == smallest),
+        primary: stuck.iter().position(|stuck| stuck.len == smallest),
         periods: Vec::from_iter(stuck.iter().map(|stuck| (stuck.stall.start, stuck.stall.end))),
         end: stuck.iter().map(|stuck| stuck.stall.end).max(),
-        explained_connections: links.iter().map(|link| link.n).collect(),
+        explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..incident
     })
 }

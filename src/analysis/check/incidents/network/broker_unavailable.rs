@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, net::IpAddr, ops::RangeInclusive};
 
 use super::{
-    connections::{Connections, Link, canonical, outcome, scope_of},
+    connections::{Connections, TcpConnection, canonical, outcome, scope_of},
     offline_partition,
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
@@ -56,7 +56,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     errors.sort_unstable();
     let shutdowns = shutdown_requests(traffic);
     let closed = connections.all();
-    let mut closed = Vec::from_iter(closed.filter_map(|link| Some((link.client_close()?, link))));
+    let mut closed = Vec::from_iter(
+        closed.filter_map(|connection| Some((connection.client_close()?, connection))),
+    );
     closed.sort_by_key(|&(time, _)| time);
     let mut incidents = Vec::new();
     for outage in outages {
@@ -148,7 +150,7 @@ impl<'c> Failover<'c> {
 
 /// Whether there is more evidence than connections that a broker may close when they are idle.
 fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
-    let n_failed = outage.attempts.iter().filter(|link| link.has_failed()).count();
+    let n_failed = outage.attempts.iter().filter(|connection| connection.has_failed()).count();
     // Clients absorb an interruption that is over within their reconnect backoff.
     if outage.recovered.is_some_and(|time| time - outage.start < RECONNECT_BACKOFF) {
         return false;
@@ -170,16 +172,17 @@ fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Top
     if outage.interrupted.is_empty() && !failover.stranded.is_empty() {
         return false;
     }
-    let views = topology.views_from(outage.start - REQUEST_TIMEOUT).iter();
-    let latest = views.take_while(|view| view.time <= outage.start + RECONNECT_BACKOFF).last();
-    outage.node.zip(latest).is_some_and(|(node, view)| view.omits(node))
+    let snapshots = topology.snapshots_from(outage.start - REQUEST_TIMEOUT).iter();
+    let latest =
+        snapshots.take_while(|snapshot| snapshot.time <= outage.start + RECONNECT_BACKOFF).last();
+    outage.node.zip(latest).is_some_and(|(node, snapshot)| snapshot.omits(node))
         || failover.n_handed_over > 0 && failover.stranded.is_empty()
 }
 
 /// Whether the broker's last act, before it closed its connections, was to send clients elsewhere.
 fn has_handed_over(outage: &Outage<'_>) -> bool {
-    let mut links = outage.interrupted.iter().chain(&outage.attempts);
-    links.any(|link| link.ending.reason == Some(Reason::Shutdown))
+    let mut connections = outage.interrupted.iter().chain(&outage.attempts);
+    connections.any(|connection| connection.ending.reason == Some(Reason::Shutdown))
 }
 
 /// The node id and the address of a broker that asks the controller for a controlled shutdown.
@@ -222,10 +225,10 @@ pub(super) fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
 }
 
 /// The requests that the broker left open on its own connections to other nodes.
-fn own_requests(closed: &[(i64, &Link<'_>)], outage: &Outage<'_>) -> Vec<u32> {
+fn own_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) -> Vec<u32> {
     let period = outage.start - RECONNECT_BACKOFF..=outage.start + RECONNECT_BACKOFF;
-    let own = during(closed, period).copied().filter(|link| {
-        let client = canonical(link.connection.client.addr);
+    let own = during(closed, period).copied().filter(|connection| {
+        let client = canonical(connection.info.client.addr);
         outage.servers.iter().any(|server| server.addr == client)
     });
     own.flat_map(unanswered).map(|exchange| exchange.n).collect()
@@ -255,8 +258,9 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         None => format!("went down and was not seen again: {}", list(symptoms)),
     };
 
-    let interrupted = outage.interrupted.iter().map(|link| interruption(link, outage.start));
-    let attempts = outage.attempts.iter().map(|link| link.failed_attempt());
+    let interrupted =
+        outage.interrupted.iter().map(|connection| interruption(connection, outage.start));
+    let attempts = outage.attempts.iter().map(|connection| connection.failed_attempt());
     let mut evidence: Vec<Evidence> = interrupted.chain(attempts).collect();
     let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
     if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
@@ -290,24 +294,26 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         summary += &format!("; {partitions} had no leader meanwhile, because {reason}");
         advice += &format!("; {remedy}");
     }
-    let links = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
-    let mut scope = scope_of(traffic, &links);
+    let connections = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
+    let mut scope = scope_of(traffic, &connections);
     scope.topics.extend(failover.stranded.keys().map(|at| at.topic.name.to_string()));
-    let open_requests = outage.interrupted.iter().flat_map(|link| unanswered(link));
+    let open_requests = outage.interrupted.iter().flat_map(|connection| unanswered(connection));
     Incident {
         summary,
         advice,
         scope,
         figures,
         explained_exchanges: open_requests.map(|exchange| exchange.n).collect(),
-        explained_connections: outage.attempts.iter().map(|link| link.n).collect(),
+        explained_connections: outage.attempts.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::BrokerUnavailable, subject, evidence)
     }
 }
 
 /// A host that refuses connections is running, but the broker's process is not.
 fn advice(outage: &Outage<'_>) -> &'static str {
-    let has = |handshake| (outage.attempts.iter()).any(|link| link.tcp.handshake == handshake);
+    let has = |handshake| {
+        (outage.attempts.iter()).any(|connection| connection.tcp.handshake == handshake)
+    };
     match (has(Handshake::Refused), has(Handshake::TimedOut)) {
         (false, true) => "its host does not answer, so check that host and the network path to it",
         (false, false) => {
@@ -322,15 +328,15 @@ fn advice(outage: &Outage<'_>) -> &'static str {
 }
 
 /// Evidence of an interrupted connection, at the first request that it left unanswered.
-fn interruption(link: &Link<'_>, start: i64) -> Evidence {
-    let (time, action) = match link.server_close() {
+fn interruption(connection: &TcpConnection<'_>, start: i64) -> Evidence {
+    let (time, action) = match connection.server_close() {
         Some((time, Close::Fin)) => (time, "closed"),
         Some((time, Close::Reset)) => (time, "reset"),
         None => (start, "stopped responding on"),
     };
-    let detail = format!("{} {action} the connection", link.connection.server);
+    let detail = format!("{} {action} the connection", connection.info.server);
     Evidence {
-        n: unanswered(link).last().map(|exchange| exchange.n),
-        ..Evidence::segment(link.failure(), Some(time), detail)
+        n: unanswered(connection).last().map(|exchange| exchange.n),
+        ..Evidence::segment(connection.failure(), Some(time), detail)
     }
 }

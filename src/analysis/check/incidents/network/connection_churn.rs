@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::connections::{Connections, Link, scope_of};
+use super::connections::{Connections, TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef},
     incidents::{
@@ -28,32 +28,34 @@ const WINDOW: i64 = 60 * SECOND;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     // Each client's short-lived connections, and the number of its exchanges on any connection.
-    let mut by_client: BTreeMap<ClientKey<'_>, (Vec<&Link<'_>>, usize)> = BTreeMap::new();
-    for link in connections.all() {
-        let mut client = link.client(traffic);
+    let mut by_client: BTreeMap<ClientKey<'_>, (Vec<&TcpConnection<'_>>, usize)> = BTreeMap::new();
+    for connection in connections.all() {
+        let mut client = connection.client(traffic);
         client.id = without_instance_number(client.id);
         let (short_lived, n_exchanges) = by_client.entry(client).or_default();
-        short_lived.extend(is_short_lived(link).then_some(link));
-        *n_exchanges += link.exchange_numbers.len();
+        short_lived.extend(is_short_lived(connection).then_some(connection));
+        *n_exchanges += connection.exchange_numbers.len();
     }
-    let churning = by_client.iter().filter(|(_, (links, _))| {
-        let mut by_server = links.chunk_by(|a, b| a.connection.server == b.connection.server);
+    let churning = by_client.iter().filter(|(_, (connections, _))| {
+        let mut by_server = connections.chunk_by(|a, b| a.info.server == b.info.server);
         by_server.any(reconnects_often)
     });
     churning
-        .map(|(client, (links, n_exchanges))| incident(traffic, *client, links, *n_exchanges))
+        .map(|(client, (connections, n_exchanges))| {
+            incident(traffic, *client, connections, *n_exchanges)
+        })
         .collect()
 }
 
-fn lifetime(link: &Link<'_>) -> Option<i64> {
-    Some(link.client_close()? - link.tcp.start)
+fn lifetime(connection: &TcpConnection<'_>) -> Option<i64> {
+    Some(connection.client_close()? - connection.tcp.start)
 }
 
 /// Whether the client closed a working connection soon after opening it.
-fn is_short_lived(link: &Link<'_>) -> bool {
-    link.connection.from_start
-        && lifetime(link).is_some_and(|lifetime| lifetime <= MAX_LIFETIME)
-        && link
+fn is_short_lived(connection: &TcpConnection<'_>) -> bool {
+    connection.info.from_start
+        && lifetime(connection).is_some_and(|lifetime| lifetime <= MAX_LIFETIME)
+        && connection
             .exchanges()
             .any(|exchange| exchange.request.is_some() && exchange.response.is_some())
 }
@@ -67,13 +69,13 @@ fn without_instance_number(id: &str) -> &str {
 }
 
 /// Whether enough connections to one broker follow each other; concurrent ones are separate clients.
-fn reconnects_often(links: &[&Link<'_>]) -> bool {
+fn reconnects_often(connections: &[&TcpConnection<'_>]) -> bool {
     let mut starts = Vec::new();
     let mut closed = None;
-    for link in links {
-        if Some(link.tcp.start) >= closed {
-            starts.push(link.tcp.start);
-            closed = link.client_close();
+    for connection in connections {
+        if Some(connection.tcp.start) >= closed {
+            starts.push(connection.tcp.start);
+            closed = connection.client_close();
         }
     }
     let mut windows = starts.iter().zip(starts.iter().skip(MIN_RECONNECTS - 1));
@@ -83,41 +85,45 @@ fn reconnects_often(links: &[&Link<'_>]) -> bool {
 fn incident(
     traffic: &Traffic<'_>,
     client: ClientKey<'_>,
-    links: &[&Link<'_>],
+    connections: &[&TcpConnection<'_>],
     n_exchanges: usize,
 ) -> Incident {
-    let mut lifetimes: Vec<i64> = links.iter().filter_map(|link| lifetime(link)).collect();
+    let mut lifetimes: Vec<i64> =
+        connections.iter().filter_map(|connection| lifetime(connection)).collect();
     lifetimes.sort_unstable();
     let median = lifetimes.get(lifetimes.len() / 2).copied().unwrap_or_default();
-    let start = links.iter().map(|link| link.tcp.start).min();
-    let end = links.iter().filter_map(|link| link.client_close()).max();
+    let start = connections.iter().map(|connection| connection.tcp.start).min();
+    let end = connections.iter().filter_map(|connection| connection.client_close()).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
-    let n_requests: usize = links.iter().map(|link| link.exchange_numbers.len()).sum();
-    let evidence = links.iter().map(|link| {
-        let requests = counted(link.exchange_numbers.len(), "request");
-        let detail =
-            format!("closed after {requests} in {}", duration(lifetime(link).unwrap_or_default()));
+    let n_requests: usize =
+        connections.iter().map(|connection| connection.exchange_numbers.len()).sum();
+    let evidence = connections.iter().map(|connection| {
+        let requests = counted(connection.exchange_numbers.len(), "request");
+        let detail = format!(
+            "closed after {requests} in {}",
+            duration(lifetime(connection).unwrap_or_default())
+        );
         Evidence {
-            n: link.exchanges().find_map(|seen| link.number_if_successful(&seen)),
-            ..Evidence::segment(SegmentRef::close(link.n), Some(link.tcp.start), detail)
+            n: connection.exchanges().find_map(|seen| connection.number_if_successful(&seen)),
+            ..Evidence::segment(SegmentRef::close(connection.n), Some(connection.tcp.start), detail)
         }
     });
     Incident {
         summary: format!(
             "opened and closed {} in {} for {}; the median connection lasted {}",
-            counted(links.len(), "connection"),
+            counted(connections.len(), "connection"),
             duration(elapsed),
             counted(n_requests, "request"),
             duration(median),
         ),
         advice: format!(
             "create one producer, consumer or admin client and reuse it{}",
-            (traffic.library(links.iter().map(|link| link.n)))
+            (traffic.library(connections.iter().map(|connection| connection.n)))
                 .mention("; if it is already reused, raise ", Setting::IdleTimeout),
         ),
-        scope: scope_of(traffic, links),
+        scope: scope_of(traffic, connections),
         figures: vec![
-            ("connections", links.len() as i64),
+            ("connections", connections.len() as i64),
             ("requests", n_requests as i64),
             ("duration_ms", elapsed / MILLISECOND),
             ("median_lifetime_ms", median / MILLISECOND),

@@ -2,56 +2,60 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-pub(super) use crate::analysis::check::incidents::links::scope_of;
+pub(super) use crate::analysis::check::incidents::connections::scope_of;
 use crate::analysis::check::incidents::traffic::Traffic;
-pub(super) use crate::analysis::history::endings::Link;
+pub(super) use crate::analysis::history::endings::TcpConnection;
 pub(super) use crate::analysis::history::topology::canonical;
 use crate::source::session::{Endpoint, Handshake};
 
 /// All connections of a capture.
 pub(super) struct Connections<'a> {
     /// In the order in which they were opened. The keys are [`canonical`].
-    pub(super) by_server: BTreeMap<Endpoint, Vec<Link<'a>>>,
+    pub(super) by_server: BTreeMap<Endpoint, Vec<TcpConnection<'a>>>,
 }
 
 impl<'a> Connections<'a> {
     pub(super) fn of(traffic: &Traffic<'a>) -> Connections<'a> {
-        let mut links = traffic.endings.links.clone();
-        links.retain(|link| link.is_like_direct() || link.last_heard().is_some());
+        let mut connections = traffic.endings.connections.clone();
+        connections
+            .retain(|connection| connection.is_like_direct() || connection.last_heard().is_some());
         // A client tries every address of a name such as `localhost`, although the broker may
         // listen on only one address family.
-        let family =
-            |link: &Link<'_>| (link.connection.server.port, link.connection.server.addr.is_ipv6());
-        let reached = links.iter().filter(|link| link.is_established());
+        let family = |connection: &TcpConnection<'_>| {
+            (connection.info.server.port, connection.info.server.addr.is_ipv6())
+        };
+        let reached = connections.iter().filter(|connection| connection.is_established());
         let reached: HashSet<(u16, bool)> = reached.map(family).collect();
-        links.retain(|link| {
-            let (port, is_ipv6) = family(link);
+        connections.retain(|connection| {
+            let (port, is_ipv6) = family(connection);
             reached.contains(&(port, is_ipv6)) || !reached.contains(&(port, !is_ipv6))
         });
-        links.sort_by_key(|link| link.tcp.start);
-        let mut by_server: BTreeMap<Endpoint, Vec<Link<'a>>> = BTreeMap::new();
-        for link in links {
-            let mut server = link.connection.server;
+        connections.sort_by_key(|connection| connection.tcp.start);
+        let mut by_server: BTreeMap<Endpoint, Vec<TcpConnection<'a>>> = BTreeMap::new();
+        for connection in connections {
+            let mut server = connection.info.server;
             server.addr = canonical(server.addr);
-            by_server.entry(server).or_default().push(link);
+            by_server.entry(server).or_default().push(connection);
         }
         Connections { by_server }
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = &Link<'a>> {
+    pub(super) fn all(&self) -> impl Iterator<Item = &TcpConnection<'a>> {
         self.by_server.values().flatten()
     }
 }
 
 /// Whether the connections to one server show that it is a broker.
-pub(super) fn is_broker(links: &[Link<'_>]) -> bool {
-    let mut served = links.iter().filter(|link| link.last_heard().is_some());
-    links.iter().any(|link| link.connection.n_exchanges > 0) || served.any(|link| link.is_kafka)
+pub(super) fn is_broker(connections: &[TcpConnection<'_>]) -> bool {
+    let mut served = connections.iter().filter(|connection| connection.last_heard().is_some());
+    connections.iter().any(|connection| connection.info.n_exchanges > 0)
+        || served.any(|connection| connection.is_kafka)
 }
 
 /// What became of some failed attempts, as a verb phrase.
-pub(super) fn outcome(attempts: &[&Link<'_>]) -> &'static str {
-    let are_all = |handshake| attempts.iter().all(|link| link.tcp.handshake == handshake);
+pub(super) fn outcome(attempts: &[&TcpConnection<'_>]) -> &'static str {
+    let are_all =
+        |handshake| attempts.iter().all(|connection| connection.tcp.handshake == handshake);
     if are_all(Handshake::Refused) {
         "refused"
     } else if are_all(Handshake::TimedOut) {

@@ -37,9 +37,9 @@ pub(super) struct Delay {
 
 pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Delay> {
     let (mut delays, mut runs) = (Vec::new(), Vec::new());
-    for link in connections.all() {
+    for connection in connections.all() {
         let mut slow: HashMap<ApiKey, Vec<Delay>> = HashMap::default();
-        for exchange in link.exchanges().filter(|it| it.status == Status::Answered) {
+        for exchange in connection.exchanges().filter(|it| it.status == Status::Answered) {
             let end = exchange.response.map(|response| response.time);
             let run = slow.entry(exchange.api_key()).or_default();
             match end.and_then(|end| delay(traffic, exchange, end)) {
@@ -50,9 +50,10 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
             }
         }
         runs.extend(slow.into_values().filter(|it| it.len() >= MIN_RUN).flatten());
-        let closed = link.tcp.close.map(|(time, ..)| time);
-        let end = || closed.unwrap_or_else(|| traffic.history.blind().watched_until(link));
-        let open = unanswered(link).filter_map(|exchange| delay(traffic, exchange, end()));
+        let closed = connection.tcp.close.map(|(time, ..)| time);
+        let end =
+            || closed.unwrap_or_else(|| traffic.history.capture_gaps().watched_until(connection));
+        let open = unanswered(connection).filter_map(|exchange| delay(traffic, exchange, end()));
         delays.extend(open.filter(|delay| delay.nanos >= MIN_DELAY));
     }
     let key = |delay: &Delay| (delay.exchange.api_key(), delay.class);
@@ -66,10 +67,10 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
 
 /// Whether a request may have queued behind one that the capture dropped, or been answered unseen.
 fn follows_drop(traffic: &Traffic<'_>, delay: &Delay) -> bool {
-    let link = traffic.endings.link(delay.exchange.connection);
+    let connection = traffic.endings.connection(delay.exchange.connection);
     let sent = delay.exchange.time();
     let end = delay.exchange.response.map_or(delay.end, |_| sent);
-    link.is_some_and(|link| link.has_dropped(sent..=end))
+    connection.is_some_and(|connection| connection.has_dropped(sent..=end))
 }
 
 fn first_fast_run(traffic: &Traffic<'_>, (api, class): (ApiKey, RequestClass)) -> Option<i64> {

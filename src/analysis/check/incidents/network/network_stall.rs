@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     black_hole,
-    connections::{Connections, Link, is_broker, scope_of},
+    connections::{Connections, TcpConnection, is_broker, scope_of},
 };
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
@@ -39,7 +39,7 @@ const MAX_SHARE_DIVISOR: i64 = 100;
 
 /// A stall and the exchange that it delayed, if that is known.
 struct Delay<'c> {
-    link: &'c Link<'c>,
+    connection: &'c TcpConnection<'c>,
     stall: Stall,
     n: Option<u32>,
 }
@@ -58,7 +58,7 @@ impl Delay<'_> {
             StallCause::ZeroWindow => (Sign::ZeroWindow, sender.other(), start),
             StallCause::DelayedAck => (Sign::Any, sender.other(), halfway),
         };
-        SegmentRef::next(self.link.n, sign, self.link.side(from), since)
+        SegmentRef::next(self.connection.n, sign, self.connection.side(from), since)
     }
 }
 
@@ -66,15 +66,17 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     let mut incidents = black_hole::detect(traffic, connections);
     let explained = incidents.iter().flat_map(|it| &it.explained_connections);
     let explained = BTreeSet::from_iter(explained.copied());
-    let is_stalled = |link: &&Link<'_>| !link.tcp.stalls.is_empty() && !explained.contains(&link.n);
+    let is_stalled = |connection: &&TcpConnection<'_>| {
+        !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
+    };
     let mut by_cause: BTreeMap<(StallCause, bool), Vec<Delay<'_>>> = BTreeMap::new();
-    let brokers = connections.by_server.values().filter(|links| is_broker(links));
-    for link in brokers.flatten().filter(is_stalled) {
+    let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
+    for connection in brokers.flatten().filter(is_stalled) {
         let exchanges: Vec<Exchange> =
-            link.exchanges().filter(|seen| seen.request.is_some()).collect();
-        for &stall in &link.tcp.stalls {
-            let is_request = stall.sender == link.connection.client_end();
-            if let Some(delay) = delay(link, &exchanges, stall, is_request) {
+            connection.exchanges().filter(|seen| seen.request.is_some()).collect();
+        for &stall in &connection.tcp.stalls {
+            let is_request = stall.sender == connection.info.client_end();
+            if let Some(delay) = delay(connection, &exchanges, stall, is_request) {
                 // Packet loss is a property of the path, whichever direction it hits.
                 let is_request = is_request && stall.cause != StallCause::Retransmission;
                 by_cause.entry((stall.cause, is_request)).or_default().push(delay);
@@ -89,7 +91,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 
 /// Matches a stall with its exchange; `None` if it cost no time that the network is to blame for.
 fn delay<'c>(
-    link: &'c Link<'c>,
+    connection: &'c TcpConnection<'c>,
     exchanges: &[Exchange],
     stall: Stall,
     is_request: bool,
@@ -125,8 +127,9 @@ fn delay<'c>(
             stall.end - stall.start >= MIN_ZERO_WINDOW && !is_broker_busy
         }
     };
-    let n = interrupted.or(begun.last()).and_then(|exchange| link.number_if_successful(exchange));
-    is_lost_time.then_some(Delay { link, stall, n })
+    let n =
+        interrupted.or(begun.last()).and_then(|exchange| connection.number_if_successful(exchange));
+    is_lost_time.then_some(Delay { connection, stall, n })
 }
 
 fn incident(
@@ -135,11 +138,12 @@ fn incident(
     is_request: bool,
     delays: &[Delay<'_>],
 ) -> Option<Incident> {
-    let mut links: Vec<&Link<'_>> = delays.iter().map(|delay| delay.link).collect();
-    links.dedup_by_key(|link| link.n);
+    let mut connections: Vec<&TcpConnection<'_>> =
+        delays.iter().map(|delay| delay.connection).collect();
+    connections.dedup_by_key(|connection| connection.n);
     let total = delays.iter().map(Delay::nanos).fold(0, i64::saturating_add);
     let longest = delays.iter().map(Delay::nanos).max()?;
-    let lifetimes = links.iter().map(|link| link.tcp.end - link.tcp.start);
+    let lifetimes = connections.iter().map(|connection| connection.tcp.end - connection.tcp.start);
     let lifetime = lifetimes.fold(0, i64::saturating_add);
     let min_total = match cause {
         StallCause::DelayedAck => LONG_STALL,
@@ -154,7 +158,7 @@ fn incident(
         false => ("response", "broker", "client"),
     };
     let occasions = occasions(&Vec::from_iter(delays.iter().map(Delay::nanos)));
-    let library = traffic.library(links.iter().map(|link| link.n));
+    let library = traffic.library(connections.iter().map(|connection| connection.n));
     let (what, detail, advice) = match cause {
         StallCause::Retransmission => (
             format!("packet loss held up data {occasions} (TCP retransmission timeout)"),
@@ -197,7 +201,7 @@ fn incident(
             },
         ),
     };
-    let is_capped = links.iter().any(|link| link.tcp.stalls.len() == MAX_STALLS);
+    let is_capped = connections.iter().any(|connection| connection.tcp.stalls.len() == MAX_STALLS);
     let at_least = if is_capped { "at least " } else { "" };
     let evidence = delays.iter().map(|delay| Evidence {
         n: delay.n,
@@ -207,32 +211,35 @@ fn incident(
             format!("{} {detail}", duration(delay.nanos())),
         )
     });
-    let scope = scope_of(traffic, &links);
+    let scope = scope_of(traffic, &connections);
     let is_client_at_fault = matches!(
         (cause, is_request),
         (StallCause::DelayedAck, true) | (StallCause::ZeroWindow, false)
     );
     let subject = match is_client_at_fault {
-        true => {
-            list(links.iter().map(|link| link.client(traffic).to_string()).collect::<BTreeSet<_>>())
-        }
+        true => list(
+            connections
+                .iter()
+                .map(|connection| connection.client(traffic).to_string())
+                .collect::<BTreeSet<_>>(),
+        ),
         false => format!("broker at {}", list(&scope.brokers)),
     };
     Some(Incident {
         summary: format!(
             "{what}; {at_least}{} lost on {}",
             duration(total),
-            counted(links.len(), "connection")
+            counted(connections.len(), "connection")
         ),
         advice,
         scope,
         figures: vec![
             ("stalls", n as i64),
-            ("connections", links.len() as i64),
+            ("connections", connections.len() as i64),
             ("lost_ms", total / MILLISECOND),
             ("longest_ms", longest / MILLISECOND),
         ],
-        telling: delays.iter().position(|delay| delay.nanos() == longest),
+        primary: delays.iter().position(|delay| delay.nanos() == longest),
         periods: Vec::from_iter(delays.iter().map(|delay| (delay.stall.start, delay.stall.end))),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {

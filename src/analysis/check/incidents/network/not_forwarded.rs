@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::connections::{Link, scope_of};
+use super::connections::{TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
@@ -20,7 +20,7 @@ use crate::source::session::{FailureKind, ResetCause};
 /// The clients' shortest pause between attempts (`retry.backoff.ms`).
 const MIN_NOTICEABLE_WAIT: i64 = 100 * MILLISECOND;
 
-type Failed<'l> = (&'l Link<'l>, &'l ResetCause);
+type Failed<'l> = (&'l TcpConnection<'l>, &'l ResetCause);
 
 /// Reports the failures that none of `others` accounts for.
 pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident> {
@@ -30,23 +30,23 @@ pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident
     let explained = outages.flat_map(|outage| &outage.explained_connections);
     let explained: HashSet<u32> = explained.copied().collect();
     let mut groups: BTreeMap<_, Vec<Failed<'_>>> = BTreeMap::new();
-    for link in &traffic.endings.links {
-        let Some(cause) = link.tcp.reset_cause.as_deref() else {
+    for connection in &traffic.endings.connections {
+        let Some(cause) = connection.tcp.reset_cause.as_deref() else {
             continue;
         };
-        if !(link.is_like_direct() && explained.contains(&link.n)) {
-            let (kind, server) = (kind_of(link, cause), link.connection.server);
+        if !(connection.is_like_direct() && explained.contains(&connection.n)) {
+            let (kind, server) = (kind_of(connection, cause), connection.info.server);
             let key = (kind, server, cause.failure.kind, &cause.broker);
-            groups.entry(key).or_default().push((link, cause));
+            groups.entry(key).or_default().push((connection, cause));
         }
     }
     let groups = groups.into_iter();
     groups.filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed)).collect()
 }
 
-fn kind_of(link: &Link<'_>, cause: &ResetCause) -> IncidentKind {
+fn kind_of(connection: &TcpConnection<'_>, cause: &ResetCause) -> IncidentKind {
     match cause.failure.kind {
-        _ if cause.is_skipped || link.ending.reason == Some(Reason::Shutdown) => {
+        _ if cause.is_skipped || connection.ending.reason == Some(Reason::Shutdown) => {
             IncidentKind::SkippedBroker
         }
         FailureKind::Tls => IncidentKind::Tls,
@@ -57,15 +57,16 @@ fn kind_of(link: &Link<'_>, cause: &ResetCause) -> IncidentKind {
 
 fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) -> Option<Incident> {
     let &(first, cause) = failed.first()?;
-    let server = first.connection.server;
+    let server = first.info.server;
     let broker = match cause.broker.as_str() {
         "" => server.to_string(),
         named => named.to_owned(),
     };
     let wait = |cause: &ResetCause| cause.wait.as_nanos() as i64;
     let starts = failed.iter();
-    let start = (starts.map(|(link, cause)| link.tcp.end.saturating_sub(wait(cause)))).min()?;
-    let end = failed.iter().map(|(link, _)| link.tcp.end).max()?;
+    let start =
+        (starts.map(|(connection, cause)| connection.tcp.end.saturating_sub(wait(cause)))).min()?;
+    let end = failed.iter().map(|(connection, _)| connection.tcp.end).max()?;
     let longest_wait = failed.iter().map(|(_, cause)| wait(cause)).max()?;
     let causes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.cause()));
     let fixes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.fix()));
@@ -89,16 +90,17 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
         summary += &format!("; a client waited up to {}", duration(longest_wait));
     }
 
-    let links = Vec::from_iter(failed.iter().map(|&(link, _)| link));
-    let mut scope = scope_of(traffic, &links);
+    let connections = Vec::from_iter(failed.iter().map(|&(connection, _)| connection));
+    let mut scope = scope_of(traffic, &connections);
     // A connection that carried nothing has no client id, but Metadata shows who was sent there.
-    let views = traffic.history.topology.views.iter();
-    let sent_there = views.filter(|view| view.time <= end && !view.listeners_at(server).is_empty());
-    let sent_there = traffic.scope_without_topics(sent_there.map(|view| &view.exchange));
+    let snapshots = traffic.history.topology.snapshots.iter();
+    let sent_there = snapshots
+        .filter(|snapshot| snapshot.time <= end && !snapshot.listeners_at(server).is_empty());
+    let sent_there = traffic.scope_without_topics(sent_there.map(|snapshot| &snapshot.exchange));
     scope.client_ids.extend(sent_there.client_ids);
-    let evidence = failed.iter().map(|(link, cause)| {
-        let reset = SegmentRef::next(link.n, Sign::Close, None, link.tcp.end);
-        Evidence::segment(reset, Some(link.tcp.end), cause.failure.cause().to_owned())
+    let evidence = failed.iter().map(|(connection, cause)| {
+        let reset = SegmentRef::next(connection.n, Sign::Close, None, connection.tcp.end);
+        Evidence::segment(reset, Some(connection.tcp.end), cause.failure.cause().to_owned())
     });
     Some(Incident {
         summary,
@@ -110,7 +112,7 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
             ("longest_wait_ms", longest_wait / MILLISECOND),
         ],
         periods: vec![(start, end)],
-        explained_connections: links.iter().map(|link| link.n).collect(),
+        explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..Incident::new(kind, format!("listener {server}"), evidence.collect())
     })
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::connections::{Connections, Link, is_broker};
+use super::connections::{Connections, TcpConnection, is_broker};
 use crate::analysis::history::topology::{Node, Topology};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
@@ -27,29 +27,29 @@ pub(super) struct Outage<'c> {
     /// When the broker served a new connection again.
     pub(super) recovered: Option<i64>,
     /// The connections that it interrupted.
-    pub(super) interrupted: Vec<&'c Link<'c>>,
+    pub(super) interrupted: Vec<&'c TcpConnection<'c>>,
     /// The attempts that failed during it.
-    pub(super) attempts: Vec<&'c Link<'c>>,
+    pub(super) attempts: Vec<&'c TcpConnection<'c>>,
 }
 
 /// Returns the outages. Those without failed attempts need further evidence.
 pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) -> Vec<Outage<'c>> {
     let mut of_ports = Vec::new();
-    for (&server, links) in &connections.by_server {
+    for (&server, connections) in &connections.by_server {
         let mut port = Port { server, open: Vec::new(), last_heard: None, was_up: false };
-        let is_broker = is_broker(links);
+        let is_broker = is_broker(connections);
         let mut attempts = Vec::new();
-        for link in links {
-            if link.has_failed() || is_broker && is_unserved(link) {
-                attempts.push(link);
-            } else if link.last_heard().is_some() {
+        for connection in connections {
+            if connection.has_failed() || is_broker && is_unserved(connection) {
+                attempts.push(connection);
+            } else if connection.last_heard().is_some() {
                 if !attempts.is_empty() {
                     let attempts = std::mem::take(&mut attempts);
-                    of_ports.extend(port.outage(attempts, Some(link.tcp.start), topology));
+                    of_ports.extend(port.outage(attempts, Some(connection.tcp.start), topology));
                 }
                 port.was_up = is_broker;
-                port.last_heard = port.last_heard.max(link.last_heard());
-                port.open.push(link);
+                port.last_heard = port.last_heard.max(connection.last_heard());
+                port.open.push(connection);
             }
         }
         of_ports.extend(port.outage(attempts, None, topology));
@@ -76,34 +76,35 @@ pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) ->
 
 /// Whether a connection was accepted but not served, as by a proxy in front of a dead broker or by
 /// the kernel of a frozen one.
-fn is_unserved(link: &Link<'_>) -> bool {
-    let has_waited = link.tcp.end - link.tcp.start >= MAX_FIRST_RESPONSE_DELAY;
-    let expects_response = link.exchanges().any(|exchange| exchange.answered);
-    link.is_server_silent() && (link.server_close().is_some() || has_waited && expects_response)
+fn is_unserved(connection: &TcpConnection<'_>) -> bool {
+    let has_waited = connection.tcp.end - connection.tcp.start >= MAX_FIRST_RESPONSE_DELAY;
+    let expects_response = connection.exchanges().any(|exchange| exchange.answered);
+    connection.is_server_silent()
+        && (connection.server_close().is_some() || has_waited && expects_response)
 }
 
 /// The requests at the end of a connection that have no response.
-pub(super) fn unanswered(link: &Link<'_>) -> impl Iterator<Item = Exchange> {
-    let latest = link.exchanges().rev();
+pub(super) fn unanswered(connection: &TcpConnection<'_>) -> impl Iterator<Item = Exchange> {
+    let latest = connection.exchanges().rev();
     let open = latest.take_while(|exchange| exchange.response.is_none());
     open.filter(|exchange| exchange.status == Status::Unanswered)
 }
 
 /// When a server that has sent nothing since `silent_since` closed a connection or left it waiting.
-fn interruption(link: &Link<'_>, silent_since: i64) -> Option<i64> {
-    if let Some((time, _)) = link.server_close() {
+fn interruption(connection: &TcpConnection<'_>, silent_since: i64) -> Option<i64> {
+    if let Some((time, _)) = connection.server_close() {
         return Some(time);
     }
-    let waiting_since = unanswered(link).last()?.time().max(silent_since);
+    let waiting_since = unanswered(connection).last()?.time().max(silent_since);
     let has_waited = |closed: i64| closed - waiting_since >= MAX_FIRST_RESPONSE_DELAY;
-    link.client_close().is_none_or(has_waited).then_some(waiting_since)
+    connection.client_close().is_none_or(has_waited).then_some(waiting_since)
 }
 
 /// One port of a server, as its connections are visited in time order.
 struct Port<'c> {
     server: Endpoint,
     /// The served connections that no outage has ended.
-    open: Vec<&'c Link<'c>>,
+    open: Vec<&'c TcpConnection<'c>>,
     /// When it last sent data on any of them.
     last_heard: Option<i64>,
     /// It has served a connection as a broker.
@@ -114,46 +115,49 @@ impl<'c> Port<'c> {
     /// The outage that consecutive failed `attempts` show, or without any, the end of the capture.
     fn outage(
         &mut self,
-        mut attempts: Vec<&'c Link<'c>>,
+        mut attempts: Vec<&'c TcpConnection<'c>>,
         recovered: Option<i64>,
         topology: &Topology,
     ) -> Option<Outage<'c>> {
         let last_heard = self.last_heard;
-        let last_accepted = self.open.last().map(|link| link.tcp.start);
+        let last_accepted = self.open.last().map(|connection| connection.tcp.start);
         // A broker that goes on serving other connections has closed these for another reason.
-        attempts.retain(|link| link.has_failed() || Some(link.tcp.start) >= last_heard);
+        attempts.retain(|connection| {
+            connection.has_failed() || Some(connection.tcp.start) >= last_heard
+        });
         if attempts.is_empty() && recovered.is_some() {
             return None;
         }
-        let first_attempt = attempts.first().map(|link| link.tcp.start);
+        let first_attempt = attempts.first().map(|connection| connection.tcp.start);
         let noticed = first_attempt.or(last_heard)?;
         let open = std::mem::take(&mut self.open).into_iter();
         let (open, ended): (Vec<_>, Vec<_>) =
-            open.partition(|link| link.last_heard() > Some(noticed));
+            open.partition(|connection| connection.last_heard() > Some(noticed));
         self.open = open;
         self.last_heard = last_heard.filter(|&time| time > noticed);
         let silent_since = last_heard.map_or(noticed, |time| time.min(noticed));
         // Sockets close one after another while the process still answers on others.
         let earliest = (silent_since - RECONNECT_BACKOFF).max(noticed - 2 * REQUEST_TIMEOUT);
-        let signs = ended.into_iter().filter_map(|link| {
-            let time = interruption(link, silent_since)?;
+        let signs = ended.into_iter().filter_map(|connection| {
+            let time = interruption(connection, silent_since)?;
             // A close that a successful reconnection follows is an idle timeout.
-            let is_replaced = link.server_close().is_some() && Some(time) <= last_accepted;
-            (time >= earliest && !is_replaced).then_some((time, link))
+            let is_replaced = connection.server_close().is_some() && Some(time) <= last_accepted;
+            (time >= earliest && !is_replaced).then_some((time, connection))
         });
-        let (mut times, interrupted): (Vec<i64>, Vec<&Link<'_>>) = signs.unzip();
+        let (mut times, interrupted): (Vec<i64>, Vec<&TcpConnection<'_>>) = signs.unzip();
         times.extend(first_attempt);
         let start = times.into_iter().min()?;
-        let has_open_request = |link: &&Link<'_>| unanswered(link).next().is_some();
+        let has_open_request =
+            |connection: &&TcpConnection<'_>| unanswered(connection).next().is_some();
         if attempts.is_empty() && !(self.was_up && interrupted.iter().any(has_open_request)) {
             return None;
         }
         let node = topology.broker_at(self.server, start);
         // Without an earlier connection, only Metadata shows that this is a broker that was up.
         let is_confirmed = |node: Node| {
-            let last_attempt = attempts.last().map_or(start, |link| link.tcp.start);
+            let last_attempt = attempts.last().map_or(start, |connection| connection.tcp.start);
             let listing = topology.first_listing(self.server);
-            listing.is_some_and(|view| view.time < last_attempt)
+            listing.is_some_and(|snapshot| snapshot.time < last_attempt)
                 && (recovered.is_some() || topology.brokers.first_omission(node, start).is_some())
         };
         (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {
@@ -170,7 +174,7 @@ impl<'c> Port<'c> {
 impl<'c> Outage<'c> {
     /// The last time at which the broker is known to have been out of service.
     pub(super) fn end(&self) -> i64 {
-        let attempts = self.attempts.iter().map(|link| link.tcp.end);
+        let attempts = self.attempts.iter().map(|connection| connection.tcp.end);
         self.recovered.or(attempts.max()).unwrap_or(self.start)
     }
 

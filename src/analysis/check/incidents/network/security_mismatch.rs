@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::connections::{Connections, Link, scope_of};
+use super::connections::{Connections, TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef, SegmentRef, Sign},
     incidents::{
@@ -18,29 +18,33 @@ const MIN_CLOSES: usize = 2;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     // A client that is misconfigured fails alike on every bootstrap server.
-    let mut by_client: BTreeMap<_, (Vec<&Link<'_>>, bool)> = BTreeMap::new();
-    for link in connections.all() {
-        if let Some(Reason::Mismatch(mismatch, is_conclusive)) = link.ending.reason {
-            let key = (mismatch, link.client(traffic).address);
-            let (links, is_proven) = by_client.entry(key).or_default();
-            links.push(link);
+    let mut by_client: BTreeMap<_, (Vec<&TcpConnection<'_>>, bool)> = BTreeMap::new();
+    for connection in connections.all() {
+        if let Some(Reason::Mismatch(mismatch, is_conclusive)) = connection.ending.reason {
+            let key = (mismatch, connection.client(traffic).address);
+            let (connections, is_proven) = by_client.entry(key).or_default();
+            connections.push(connection);
             *is_proven |= is_conclusive;
         }
     }
-    let mut by_mismatch: BTreeMap<Mismatch, Vec<&Link<'_>>> = BTreeMap::new();
-    for ((mismatch, _), (links, is_proven)) in by_client {
-        if links.len() >= MIN_CLOSES || is_proven {
-            by_mismatch.entry(mismatch).or_default().extend(links);
+    let mut by_mismatch: BTreeMap<Mismatch, Vec<&TcpConnection<'_>>> = BTreeMap::new();
+    for ((mismatch, _), (connections, is_proven)) in by_client {
+        if connections.len() >= MIN_CLOSES || is_proven {
+            by_mismatch.entry(mismatch).or_default().extend(connections);
         }
     }
     let groups = by_mismatch.into_iter();
-    groups.map(|(mismatch, links)| incident(traffic, mismatch, &links)).collect()
+    groups.map(|(mismatch, connections)| incident(traffic, mismatch, &connections)).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> Incident {
+fn incident(
+    traffic: &Traffic<'_>,
+    mismatch: Mismatch,
+    connections: &[&TcpConnection<'_>],
+) -> Incident {
     let clients: BTreeSet<String> =
-        links.iter().map(|link| link.client(traffic).to_string()).collect();
-    let is_encrypted = links.iter().any(|link| link.has_tls_session());
+        connections.iter().map(|connection| connection.client(traffic).to_string()).collect();
+    let is_encrypted = connections.iter().any(|connection| connection.has_tls_session());
     let (effect, protocol) = match mismatch {
         Mismatch::PlaintextToTls => {
             ("rejected by TLS", "SSL (SASL_SSL if the listener also needs SASL)")
@@ -60,40 +64,40 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> I
             ("rejected with ILLEGAL_SASL_STATE", if is_encrypted { "SSL" } else { "PLAINTEXT" })
         }
     };
-    let evidence = links.iter().map(|link| {
-        let exchange = mismatch.rejected(link);
-        let time = exchange.map_or(link.tcp.start, |seen| seen.time());
-        if let Some(exchange) = exchange.filter(|seen| !link.index.errors(seen).is_empty()) {
+    let evidence = connections.iter().map(|connection| {
+        let exchange = mismatch.rejected(connection);
+        let time = exchange.map_or(connection.tcp.start, |seen| seen.time());
+        if let Some(exchange) = exchange.filter(|seen| !connection.index.errors(seen).is_empty()) {
             return Evidence::field(&exchange, FieldRef::error(None), effect.to_owned());
         }
-        let segment = match (mismatch, link.last_heard()) {
+        let segment = match (mismatch, connection.last_heard()) {
             (Mismatch::PlaintextToTls, Some(_)) => {
-                SegmentRef::first(link.n, Sign::Data, Direction::Response)
+                SegmentRef::first(connection.n, Sign::Data, Direction::Response)
             }
-            _ => link.failure(),
+            _ => connection.failure(),
         };
         Evidence {
             n: exchange.map(|exchange| exchange.n),
             ..Evidence::segment(segment, Some(time), effect.to_owned())
         }
     });
-    let scope = scope_of(traffic, links);
+    let scope = scope_of(traffic, connections);
     let subject = format!("listener {}", list(&scope.brokers));
     Incident {
         summary: format!(
             "{} cannot connect, with {mismatch}: {} {effect}",
             list(&clients),
-            counted(links.len(), "connection"),
+            counted(connections.len(), "connection"),
         ),
         advice: format!(
             "make the client use {protocol}{}, or use the port of a listener that has the client's \
              protocol",
-            (traffic.library(links.iter().map(|link| link.n)))
+            (traffic.library(connections.iter().map(|connection| connection.n)))
                 .mention(", by setting ", Setting::Security),
         ),
         scope,
-        figures: vec![("connections", links.len() as i64)],
-        explained_connections: links.iter().map(|link| link.n).collect(),
+        figures: vec![("connections", connections.len() as i64)],
+        explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::SecurityMismatch, subject, evidence.collect())
     }
 }

@@ -14,7 +14,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     endings::HANDOVER_ERRORS,
-    topology::{Listener, View},
+    topology::{Listener, MetadataSnapshot},
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::Exchange;
@@ -28,19 +28,20 @@ const MIN_REJECTIONS: usize = 3;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let topology = &traffic.history.topology;
-    let mut shared: BTreeMap<String, (&View, Vec<&Listener>, Vec<Exchange>)> = BTreeMap::new();
-    for (&server, links) in &connections.by_server {
-        let Some((view, listeners)) = topology.shared_listeners(server) else {
+    let mut shared: BTreeMap<String, (&MetadataSnapshot, Vec<&Listener>, Vec<Exchange>)> =
+        BTreeMap::new();
+    for (&server, connections) in &connections.by_server {
+        let Some((snapshot, listeners)) = topology.shared_listeners(server) else {
             continue;
         };
         let address = list(BTreeSet::from_iter(listeners.iter().map(ToString::to_string)));
-        let (.., rejected) = (shared.entry(address)).or_insert((view, listeners, Vec::new()));
-        let exchanges = links.iter().flat_map(|link| link.exchanges());
+        let (.., rejected) = (shared.entry(address)).or_insert((snapshot, listeners, Vec::new()));
+        let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
         rejected.extend(exchanges.filter(|exchange| has_error(traffic, exchange, HANDOVER_ERRORS)));
     }
     let incidents = shared.into_iter().filter_map(|(address, found)| {
-        let (view, listeners, rejected) = found;
-        incident(traffic, &address, (view, &listeners), &rejected)
+        let (snapshot, listeners, rejected) = found;
+        incident(traffic, &address, (snapshot, &listeners), &rejected)
     });
     incidents.collect()
 }
@@ -48,7 +49,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 fn incident(
     traffic: &Traffic<'_>,
     address: &str,
-    (view, listeners): (&View, &[&Listener]),
+    (snapshot, listeners): (&MetadataSnapshot, &[&Listener]),
     rejected: &[Exchange],
 ) -> Option<Incident> {
     let times = || rejected.iter().map(Exchange::time);
@@ -63,11 +64,11 @@ fn incident(
         Evidence::field(exchange, FieldRef::error(None), detail.to_owned())
     });
     let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listeners.last()?.node.id);
-    let listing = traffic.cite_response(view.exchange.n, host, listing);
-    let telling = listing.is_some().then_some(0);
+    let listing = traffic.cite_response(snapshot.exchange.n, host, listing);
+    let primary = listing.is_some().then_some(0);
     let evidence = listing.into_iter().chain(rejections).collect();
     Some(Incident {
-        telling,
+        primary,
         summary: format!(
             "brokers {ids} advertise the same address, so {} reached the wrong one in {}",
             counted(rejected.len(), "request"),

@@ -143,16 +143,20 @@ impl<'c, 'a> Context<'c, 'a> {
         let moves = topology.moves.iter().filter(|moved| moved.from.id >= 0);
         let mut handovers = BTreeSet::from_iter(moves.map(|moved| moved.time));
         let mut servers: BTreeMap<_, (BTreeSet<_>, Vec<_>)> = BTreeMap::new();
-        for link in connections.all() {
-            let (times, served) = servers.entry(link.connection.server).or_default();
-            let mut since = (link.tcp.handshake == Handshake::NotCaptured).then_some(i64::MIN);
-            for (it, time) in link.exchanges().filter_map(|it| Some((it, it.response?.time))) {
+        for connection in connections.all() {
+            let (times, served) = servers.entry(connection.info.server).or_default();
+            let mut since =
+                (connection.tcp.handshake == Handshake::NotCaptured).then_some(i64::MIN);
+            for (it, time) in connection.exchanges().filter_map(|it| Some((it, it.response?.time)))
+            {
                 since.get_or_insert(time);
                 // Rounding bounds the size of the set.
                 times.insert(time - time % (10 * MILLISECOND));
                 handovers.extend(has_error(traffic, &it, HANDOVER_ERRORS).then_some(time));
             }
-            served.extend(since.map(|since| since..=link.tcp.close.map_or(i64::MAX, |it| it.0)));
+            served.extend(
+                since.map(|since| since..=connection.tcp.close.map_or(i64::MAX, |it| it.0)),
+            );
         }
         let servers = servers.into_iter();
         let servers =
@@ -188,7 +192,7 @@ impl<'c, 'a> Context<'c, 'a> {
         let is_write = |it: &&Delay| it.class == RequestClass::Replicated;
         (delays.iter()).find(|it| is_write(it) && self.is_responsive(it))?;
         // The capture may have dropped the requests that show a stalled broker.
-        (!self.traffic.history.blind().has_dropped(*start..=*end)).then_some(())?;
+        (!self.traffic.history.capture_gaps().has_dropped(*start..=*end)).then_some(())?;
         delays.retain(is_write);
         Some(SlowReplication)
     }
@@ -202,10 +206,10 @@ impl<'c, 'a> Context<'c, 'a> {
     /// Whether a broker left Metadata, or lost its partitions, while these requests waited for it.
     fn is_fenced(&self, server: Endpoint, own: &[&Delay]) -> Option<bool> {
         let (start, end) = (own.first()?.start, own.iter().map(|it| it.end).max()?);
-        let later = self.topology.views_from(start).iter();
-        let mut during = later.take_while(|view| view.time <= end + MIN_DELAY);
+        let later = self.topology.snapshots_from(start).iter();
+        let mut during = later.take_while(|snapshot| snapshot.time <= end + MIN_DELAY);
         let node = self.topology.broker_at(server, start);
-        let is_omitted = node.is_some_and(|node| during.any(|view| view.omits(node)));
+        let is_omitted = node.is_some_and(|node| during.any(|snapshot| snapshot.omits(node)));
         let is_rejected = |it: &&Delay| has_error(self.traffic, &it.exchange, HANDOVER_ERRORS);
         Some(match end - start {
             MIN_FAILOVER.. => is_omitted || own.iter().any(is_rejected),
@@ -262,7 +266,7 @@ impl<'c, 'a> Context<'c, 'a> {
                 ("longest_ms", worst.nanos / MILLISECOND),
             ],
             end: delays.iter().map(|it| it.end).max(),
-            telling: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),
+            primary: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),
             periods: Vec::from_iter(episodes.iter().map(|&(_, start, end)| (start, end))),
             ..Incident::new(kind, subject, evidence)
         };

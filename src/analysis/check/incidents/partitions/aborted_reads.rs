@@ -12,7 +12,7 @@ use crate::analysis::check::{
 use crate::analysis::history::offsets::{Consumer, Offsets};
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let ownership = traffic.history.ownership();
+    let ownership = traffic.history.fetch_attribution();
     let readings = offsets.readings.iter();
     let mut readings = Vec::from_iter(readings.filter(|(_, it)| !it.aborts.is_empty()));
     readings.sort_by_key(|&(key, _)| key);

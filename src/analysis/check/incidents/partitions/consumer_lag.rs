@@ -17,7 +17,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    Absence, Ownership,
+    Absence, FetchAttribution,
     offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -54,7 +54,7 @@ pub(super) struct Lag {
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut ends = Ends::new(offsets);
     let mut consumers: BTreeMap<Consumer<'_>, BTreeMap<Partition, Progress>> = BTreeMap::new();
-    let ownership = traffic.history.ownership();
+    let ownership = traffic.history.fetch_attribution();
     for (group, partitions) in &offsets.committed {
         for (&partition, commits) in partitions {
             let samples = commits.iter().filter_map(|&at| {
@@ -100,7 +100,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
 /// A group's progress in the topics that it commits, over the partitions of the members that do so.
 fn total(
     ends: &mut Ends<'_, '_>,
-    (offsets, ownership): (&Offsets<'_>, &Ownership<'_>),
+    (offsets, ownership): (&Offsets<'_>, &FetchAttribution<'_>),
     group: &str,
 ) -> Option<(Vec<Partition>, Progress)> {
     let coordination = offsets.groups.get(group);
@@ -260,7 +260,7 @@ fn cite(
     (partitions, progress): (&[Partition], &Progress),
     sample: &Sample,
 ) -> Option<(i64, Evidence)> {
-    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.ownership());
+    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.fetch_attribution());
     let (field, verb) = match progress.is_committed {
         true => (FieldRef::request(&["CommittedOffset"]), "committed"),
         false => (FieldRef::request(&["FetchOffset"]), "fetches from"),
@@ -295,7 +295,7 @@ fn advice(
     consumer: &Consumer<'_>,
     partitions: &[Partition],
 ) -> &'static str {
-    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.ownership());
+    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.fetch_attribution());
     let Some(group) = consumer.group() else {
         return "process records faster, or divide the partitions among more consumers";
     };

@@ -12,7 +12,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence,
-    offsets::{Consumer, Flow, Jump, JumpCause, Offsets, Position},
+    offsets::{Consumer, ConsumerProgress, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
@@ -22,7 +22,7 @@ use crate::source::session::Partition;
 #[derive(Default)]
 pub(in crate::analysis::check::incidents) struct Citations {
     by_exchange: BTreeMap<u32, (Partition, Shown, String)>,
-    most_telling: Option<u32>,
+    primary_idx: Option<u32>,
 }
 
 /// What an exchange shows of a partition.
@@ -69,7 +69,7 @@ impl Citations {
         self.by_exchange.entry(n).or_insert((partition, shown, detail));
     }
 
-    /// Adds the most telling evidence, in place of any other in its exchange.
+    /// Adds the primary evidence, in place of any other in its exchange.
     pub(in crate::analysis::check::incidents) fn name(
         &mut self,
         n: u32,
@@ -78,10 +78,10 @@ impl Citations {
         detail: String,
     ) {
         self.by_exchange.insert(n, (partition, shown, detail));
-        self.most_telling = Some(n);
+        self.primary_idx = Some(n);
     }
 
-    /// Makes the end of a jump the most telling evidence.
+    /// Makes the end of a jump the primary evidence.
     pub(super) fn name_jump(&mut self, partition: Partition, jump: &Jump) {
         self.name(jump.to.n, partition, Shown::Position, landing(jump));
     }
@@ -125,7 +125,7 @@ impl Citations {
         scope.groups.extend(group.map(str::to_owned));
         Incident {
             scope,
-            telling: evidence.iter().position(|piece| piece.n == self.most_telling),
+            primary: evidence.iter().position(|piece| piece.n == self.primary_idx),
             ..Incident::new(kind, subject, evidence)
         }
     }
@@ -142,9 +142,9 @@ fn landing(Jump { from, to, cause }: &Jump) -> String {
 /// The flows of each consumer.
 pub(super) fn by_consumer<'t>(
     traffic: &'t Traffic<'_>,
-) -> BTreeMap<&'t Consumer<'t>, Vec<(Partition, &'t Flow)>> {
+) -> BTreeMap<&'t Consumer<'t>, Vec<(Partition, &'t ConsumerProgress)>> {
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for ((consumer, partition), flow) in &traffic.history.ownership().flows {
+    for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
         (consumers.entry(consumer).or_default()).push((*partition, flow));
     }
     consumers

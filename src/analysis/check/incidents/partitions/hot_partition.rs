@@ -42,8 +42,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag])
     if lagging.is_empty() {
         return Vec::new();
     }
-    let flows = traffic.history.ownership().flows.iter();
-    let flows = flows.filter_map(|((_, partition), flow)| Some((*partition, flow.passes.last()?)));
+    let flows = traffic.history.fetch_attribution().flows.iter();
+    let flows =
+        flows.filter_map(|((_, partition), flow)| Some((*partition, flow.fetch_runs.last()?)));
     let waiting = flows.filter(|(_, pass)| pass.position.offset == pass.end);
     let waiting = BTreeSet::from_iter(waiting.map(|(partition, _)| partition));
     let growth = Vec::from_iter(offsets.growth());
@@ -138,7 +139,7 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
     let subject = format!("topic {}", offsets.reader.topic(skew.partition));
     let incident = Incident {
         summary,
-        telling: lag.telling,
+        primary: lag.primary,
         advice: "spread the records with a more varied key, or none, which gives up their order; \
                  more consumers or partitions do not help, since one consumer reads each partition"
             .to_owned(),

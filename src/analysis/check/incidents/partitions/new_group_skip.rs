@@ -13,7 +13,9 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::{ClientKey, Traffic},
 };
-use crate::analysis::history::offsets::{Flow, Jump, JumpCause, Offsets, Position, latest};
+use crate::analysis::history::offsets::{
+    ConsumerProgress, Jump, JumpCause, Offsets, Position, latest,
+};
 use crate::source::session::Partition;
 
 /// What the runs of an application have in common. Java derives the default client id from the group
@@ -37,7 +39,7 @@ struct Run<'o> {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let flows = traffic.history.ownership().flows.iter();
+    let flows = traffic.history.fetch_attribution().flows.iter();
     let runs = flows.filter_map(|((by, at), flow)| Run::of(offsets, (by.group()?, *at), flow));
     let mut runs = Vec::from_iter(runs);
     runs.sort_by_key(|run| run.start.time);
@@ -67,9 +69,9 @@ impl<'o> Run<'o> {
     fn of(
         offsets: &Offsets<'o>,
         (group, partition): (&'o str, Partition),
-        flow: &Flow,
+        flow: &ConsumerProgress,
     ) -> Option<Run<'o>> {
-        let (first, last) = flow.passes.first().zip(flow.passes.last())?;
+        let (first, last) = flow.fetch_runs.first().zip(flow.fetch_runs.last())?;
         let stored = offsets.groups.get(group)?.stored.get(&partition)?;
         let resume = latest(&stored.resumes, first.start.time);
         let commit = offsets.commits(group, partition).last();

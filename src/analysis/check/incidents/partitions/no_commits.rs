@@ -9,7 +9,7 @@ use crate::analysis::check::incidents::{
     phrases::duration,
     traffic::Traffic,
 };
-use crate::analysis::history::offsets::{COMMIT_INTERVAL, JumpCause, Offsets, Pass};
+use crate::analysis::history::offsets::{COMMIT_INTERVAL, FetchRun, JumpCause, Offsets};
 use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// A group that has lost its position must also have missed an automatic commit, by half an interval.
@@ -27,7 +27,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             |&n: &u32| traffic.index.connection(n).is_some_and(|it| it.counts.a.lost == 0);
         let watched = group.members.iter().filter(|(_, all)| all.iter().all(is_whole));
         let watched = BTreeSet::from_iter(watched.map(|(client, _)| client));
-        let is_watched = |pass: &Pass| {
+        let is_watched = |pass: &FetchRun| {
             (offsets.fetchers.get(&pass.connection)).is_some_and(|it| watched.contains(&it.client))
         };
         let mut evidence = Citations::default();
@@ -45,8 +45,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 }
             }
             // Up to a restart, OffsetFetch proves that nothing was committed.
-            let is_proven = |pass: &&Pass| Some(pass.start.time) < restarted || is_watched(pass);
-            for pass in flow.passes.iter().filter(is_proven) {
+            let is_proven =
+                |pass: &&FetchRun| Some(pass.start.time) < restarted || is_watched(pass);
+            for pass in flow.fetch_runs.iter().filter(is_proven) {
                 passes.push(pass);
                 for at in [pass.start, pass.position] {
                     evidence.add(

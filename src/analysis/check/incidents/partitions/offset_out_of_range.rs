@@ -19,7 +19,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Subject,
-    offsets::{Flow, Jump, JumpCause, Offsets, Position},
+    offsets::{ConsumerProgress, Jump, JumpCause, Offsets, Position},
 };
 use crate::protocol::event::{SECOND, counted};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
@@ -43,7 +43,7 @@ struct Topic {
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Topic> = BTreeMap::new();
-    for ((consumer, partition), flow) in &traffic.history.ownership().flows {
+    for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
         let topic = topics.entry(partition.topic).or_default();
         let before = topic.positions.len();
         topic.add(offsets, *partition, flow);
@@ -55,9 +55,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
 }
 
 impl Topic {
-    fn add(&mut self, offsets: &Offsets<'_>, partition: Partition, flow: &Flow) {
-        for (at, pass) in flow.passes.iter().enumerate() {
-            let next = flow.passes.get(at + 1);
+    fn add(&mut self, offsets: &Offsets<'_>, partition: Partition, flow: &ConsumerProgress) {
+        for (at, pass) in flow.fetch_runs.iter().enumerate() {
+            let next = flow.fetch_runs.get(at + 1);
             let fetcher = offsets.fetchers.get(&pass.connection);
             let is_final = match next {
                 Some(next) => next.start.offset != pass.position.offset || next.bounds.is_none(),

@@ -84,6 +84,6 @@ fn is_skip(traffic: &Traffic<'_>, jump: &Jump) -> bool {
         JumpCause::Rejected | JumpCause::OutOfRange => false,
         // OffsetFetch proves that the group had read nothing.
         JumpCause::NewPartition => true,
-        _ => !(traffic.history.blind()).hides(&nothing_between(traffic, jump.from, jump.to)),
+        _ => !(traffic.history.capture_gaps()).hides(&nothing_between(traffic, jump.from, jump.to)),
     }
 }

@@ -101,16 +101,16 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
     }
     histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
     let clients: BTreeSet<_> = histories.keys().map(|(client, _)| *client).collect();
-    for view in &topology.views {
-        let client = traffic.client(&view.exchange);
-        for of_topic in view.topics().iter().filter(|_| clients.contains(&client)) {
-            let topic = view.topic(of_topic, &topology.instances);
+    for snapshot in &topology.snapshots {
+        let client = traffic.client(&snapshot.exchange);
+        for of_topic in snapshot.topics().iter().filter(|_| clients.contains(&client)) {
+            let topic = snapshot.topic(of_topic, &topology.instances);
             for row in &of_topic.partitions {
                 let (topic, index) = (topic.clone(), row.index);
                 if let Some(history) = histories.get_mut(&(client, TopicPartition { topic, index }))
                 {
                     let leader = (Some(row.leader).filter(|&id| id >= 0), row.epoch);
-                    (history.notices).extend(Notice::of(&view.exchange, leader, false));
+                    (history.notices).extend(Notice::of(&snapshot.exchange, leader, false));
                 }
             }
         }
@@ -148,7 +148,8 @@ fn episodes(
         if topology.shared_listeners(server).is_some() {
             continue;
         }
-        let listeners = topology.first_listing(server).map(|view| view.listeners_at(server));
+        let listeners =
+            topology.first_listing(server).map(|snapshot| snapshot.listeners_at(server));
         let listener = listeners.into_iter().flatten().find(|at| at.address.is_some());
         let node = listener.map(|listener| listener.node.id);
         let mut stale: BTreeMap<usize, (Notice, Vec<Exchange>)> = BTreeMap::new();

@@ -11,7 +11,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     groups::{Group, GroupAnalysis, GroupEventKind},
-    offsets::{Consumer, Offsets, Pass, batches, partition_of, visit_records},
+    offsets::{Consumer, FetchRun, Offsets, batches, partition_of, visit_records},
 };
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::payload::guess;
@@ -61,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             // Tools read from the beginning each time.
             Consumer::Client(_) => {
                 let is_inside =
-                    |it: &Pass| it.bounds.is_none_or(|(start, _)| start < it.start.offset);
+                    |it: &FetchRun| it.bounds.is_none_or(|(start, _)| start < it.start.offset);
                 passes.len() >= MIN_ATTEMPTS_WITHOUT_GROUP && passes.iter().all(is_inside)
             }
         }));
@@ -92,11 +92,11 @@ fn incident(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
     consumer: &Consumer<'_>,
-    stalls: &[(Partition, &[Pass])],
+    stalls: &[(Partition, &[FetchRun])],
 ) -> Option<Incident> {
     let mut evidence = Citations::default();
     for (partition, passes) in stalls {
-        for Pass { start, .. } in *passes {
+        for FetchRun { start, .. } in *passes {
             evidence.add(
                 start.n,
                 *partition,
@@ -163,7 +163,7 @@ fn suspect(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
     partition: Partition,
-    passes: &[Pass],
+    passes: &[FetchRun],
 ) -> Option<Suspect> {
     let mut deliveries = passes.iter().filter_map(|pass| pass.delivery);
     // The last delivery has the same records, and more to compare them with.

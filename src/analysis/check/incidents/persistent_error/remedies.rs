@@ -69,8 +69,8 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) ->
             ApiKey::END_TXN,
         ),
     };
-    let views = topology.views.iter().filter(|it| it.cluster() == cluster);
-    let n_brokers = views.map(|view| view.listeners().len()).max()?;
+    let snapshots = topology.snapshots.iter().filter(|it| it.cluster() == cluster);
+    let n_brokers = snapshots.map(|snapshot| snapshot.listeners().len()).max()?;
     let is_written = traffic.of_api(api).any(|it| {
         let is_accepted = it.response.is_some() && traffic.index.errors(&it).is_empty();
         is_accepted && it.time() < failed.time() && topology.cluster_of(&it) == cluster

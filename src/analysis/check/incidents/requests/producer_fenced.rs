@@ -220,7 +220,7 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
             ("failed_requests", history.rejections.len() as i64),
             ("takeovers", rivals.len() as i64),
         ],
-        telling: (history.rejections.iter()).position(|rejection| {
+        primary: (history.rejections.iter()).position(|rejection| {
             history.rival(rejection).is_some() || history.is_fatal(rejection)
         }),
         explained_exchanges: history.verifications.clone(),

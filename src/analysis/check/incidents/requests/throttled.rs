@@ -104,7 +104,7 @@ fn report(
             duration(longest),
         ),
         advice: advice.to_owned(),
-        telling: throttles.iter().position(|throttle| throttle.nanos == longest),
+        primary: throttles.iter().position(|throttle| throttle.nanos == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),

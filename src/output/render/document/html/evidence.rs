@@ -34,15 +34,15 @@ pub(crate) fn message_anchor(n: u32, side: Direction) -> String {
     }
 }
 
-/// The evidence that is listed for a finding: the most telling piece, and then the first ones.
+/// The evidence that is listed for a finding: the primary piece, and then the first ones.
 pub(crate) fn listed_evidence(entry: &Entry) -> impl Iterator<Item = &Evidence> {
-    let (all, most_telling) = (entry.evidence(), entry.most_telling());
-    let others = (0..all.len()).filter(move |&idx| idx != most_telling);
-    let order = iter::once(most_telling).chain(others);
+    let (all, primary_idx) = (entry.evidence(), entry.primary_idx());
+    let others = (0..all.len()).filter(move |&idx| idx != primary_idx);
+    let order = iter::once(primary_idx).chain(others);
     order.filter_map(|idx| all.get(idx)).take(LISTED_EVIDENCE)
 }
 
-/// The exchanges of the listed evidence, starting with the most telling one of each finding.
+/// The exchanges of the listed evidence, starting with the primary one of each finding.
 pub(crate) fn listed_exchanges(entries: &[Entry]) -> impl Iterator<Item = u32> {
     (0..LISTED_EVIDENCE).flat_map(move |rank| {
         let entries = entries.iter();

@@ -85,8 +85,8 @@ impl Figures<'_> {
         let (readings, scale) = (lane.readings(&self.axis), timeline.scale(lane));
         let worst = (lane.spans.first()).and_then(|&span_idx| timeline.spans.get(span_idx));
         let class = worst.map_or("value", |span| span.severity.name());
-        for (cells, reading) in runs(&readings, |reading| reading.is_blind) {
-            if reading.is_blind {
+        for (cells, reading) in runs(&readings, |reading| reading.is_capture_gap) {
+            if reading.is_capture_gap {
                 self.bar(cells, 1.0, "blind", wording::BLIND, None)?;
             }
         }

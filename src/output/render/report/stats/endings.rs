@@ -9,7 +9,7 @@ use super::{
 };
 use crate::analysis::history::{
     ExchangeFilter,
-    endings::{Endings, Link, Outcome, Reason},
+    endings::{Endings, Outcome, Reason, TcpConnection},
 };
 use crate::analysis::model::escape_str;
 use crate::source::session::{Index, Session};
@@ -20,10 +20,12 @@ pub(crate) fn endings_table(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
-    let mut links = Endings::of(session, index).links;
+    let mut connections = Endings::of(session, index).connections;
     // A filter on exchanges says nothing about a connection that has none.
-    links.retain(|link| link.exchange_numbers.is_empty() || link.exchanges().any(|it| keep(&it)));
-    links.sort_by_key(|link| match ending_cells(link).map(|cell| cell.tone) {
+    connections.retain(|connection| {
+        connection.exchange_numbers.is_empty() || connection.exchanges().any(|it| keep(&it))
+    });
+    connections.sort_by_key(|connection| match ending_cells(connection).map(|cell| cell.tone) {
         [_, Tone::Error] => 0,
         [Tone::Error | Tone::Warning, _] => 1,
         [Tone::Normal, _] => 2,
@@ -41,7 +43,7 @@ pub(crate) fn endings_table(
             text_column("last request", 12, 5),
             text_column("reason", 19, 2),
         ],
-        rows: links.iter().map(row).collect(),
+        rows: connections.iter().map(row).collect(),
         note: Some(
             "idle is the silence before the close, or before a request that got no response"
                 .to_owned(),
@@ -50,14 +52,14 @@ pub(crate) fn endings_table(
 }
 
 /// How a connection ended, and why.
-pub(crate) fn ending_cells(link: &Link<'_>) -> [TableCell; 2] {
-    let outcome = text(link.ending.outcome.name()).toned(match link.ending.outcome {
+pub(crate) fn ending_cells(connection: &TcpConnection<'_>) -> [TableCell; 2] {
+    let outcome = text(connection.ending.outcome.name()).toned(match connection.ending.outcome {
         Outcome::Refused | Outcome::TimedOut | Outcome::Abandoned => Tone::Error,
         Outcome::Server(_) => Tone::Warning,
         Outcome::Connecting | Outcome::Client(_) => Tone::Normal,
         Outcome::Open => Tone::Dim,
     });
-    let reason = link.ending.reason.map(|reason| {
+    let reason = connection.ending.reason.map(|reason| {
         text(reason.to_string()).toned(match reason {
             Reason::Shutdown | Reason::Stale | Reason::Idle => Tone::Normal,
             _ => Tone::Error,
@@ -67,38 +69,39 @@ pub(crate) fn ending_cells(link: &Link<'_>) -> [TableCell; 2] {
 }
 
 /// The ending with all that preceded it; empty while the connection is open.
-pub(crate) fn ending_text(link: &Link<'_>) -> String {
-    let request = link.last_exchange().filter(|it| it.api.is_some()).map(|it| {
-        let label = if link.is_pending(&it) { "no response to" } else { "last request" };
+pub(crate) fn ending_text(connection: &TcpConnection<'_>) -> String {
+    let request = connection.last_exchange().filter(|it| it.api.is_some()).map(|it| {
+        let label = if connection.is_pending(&it) { "no response to" } else { "last request" };
         format!("{label} {} (exchange {})", it.api_key(), it.n)
     });
-    let idle = link.ending.idle.map(|_| format!("idle for {}", idle_cell(link).text));
-    let reason = link.ending.reason.map(|reason| reason.to_string());
+    let idle = connection.ending.idle.map(|_| format!("idle for {}", idle_cell(connection).text));
+    let reason = connection.ending.reason.map(|reason| reason.to_string());
     let parts = [reason, idle, request].into_iter().flatten();
-    Vec::from_iter(parts.filter(|_| link.ending.outcome != Outcome::Open)).join("; ")
+    Vec::from_iter(parts.filter(|_| connection.ending.outcome != Outcome::Open)).join("; ")
 }
 
-fn idle_cell(link: &Link<'_>) -> TableCell {
-    let over = if link.ending.is_idle_partial { ">" } else { "" };
+fn idle_cell(connection: &TcpConnection<'_>) -> TableCell {
+    let over = if connection.ending.is_idle_partial { ">" } else { "" };
     let cell = |idle| TableCell::number(format!("{over}{}", duration(idle)), idle);
-    link.ending.idle.map_or_else(TableCell::missing, cell)
+    connection.ending.idle.map_or_else(TableCell::missing, cell)
 }
 
-fn row(link: &Link<'_>) -> AccountRow {
-    let (connection, ending, last) = (link.connection, link.ending, link.last_exchange());
-    let client_id = link.exchanges().find_map(|it| it.client_id).map(|id| link.index.name(id));
+fn row(connection: &TcpConnection<'_>) -> AccountRow {
+    let (info, ending, last) = (connection.info, connection.ending, connection.last_exchange());
+    let client_id =
+        connection.exchanges().find_map(|it| it.client_id).map(|id| connection.index.name(id));
     let api = last.filter(|it| it.api.is_some()).map(|it| it.api_key().to_string());
-    let [outcome, reason] = ending_cells(link);
+    let [outcome, reason] = ending_cells(connection);
     AccountRow {
-        id: link.n.to_string(),
+        id: connection.n.to_string(),
         json: json!({
             "type": "ending",
-            "connection": link.n,
+            "connection": connection.n,
             "client_id": client_id,
-            "client": connection.client.to_string(),
-            "server": connection.server.to_string(),
+            "client": info.client.to_string(),
+            "server": info.server.to_string(),
             "ended": outcome.text.replace(' ', "-"),
-            "time": link.tcp.close.map(|(time, ..)| rfc3339(time)),
+            "time": connection.tcp.close.map(|(time, ..)| rfc3339(time)),
             "idle_ms": ending.idle.map(ms),
             "idle_partial": ending.idle.is_some() && ending.is_idle_partial,
             "n": last.map(|it| it.n),
@@ -108,16 +111,16 @@ fn row(link: &Link<'_>) -> AccountRow {
             "message": ending.reason.map(|reason| reason.to_string()),
         }),
         cells: vec![
-            number(link.n),
+            number(connection.n),
             text(client_id.map(escape_str).unwrap_or_default()),
-            text(connection.client.to_string()),
-            text(connection.server.to_string()),
+            text(info.client.to_string()),
+            text(info.server.to_string()),
             outcome,
-            idle_cell(link),
+            idle_cell(connection),
             text(api.unwrap_or_default()),
             reason,
         ],
-        details: vec![("ended", ending_text(link))],
-        exchanges: link.exchange_numbers.clone(),
+        details: vec![("ended", ending_text(connection))],
+        exchanges: connection.exchange_numbers.clone(),
     }
 }

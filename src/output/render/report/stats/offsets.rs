@@ -10,8 +10,8 @@ use super::{
     rfc3339,
 };
 use crate::analysis::history::{
-    ExchangeFilter, Ownership,
-    offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position, Progress},
+    ExchangeFilter, FetchAttribution,
+    offsets::{Consumer, ConsumerProgress, Detail, Duplicate, Jump, Offsets, Position, Progress},
     topology::Topology,
 };
 use crate::analysis::model::escape_unquoted;
@@ -51,7 +51,7 @@ pub(crate) fn topic_offsets_table(
 ) -> AccountTable {
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
-    let flows = Ownership::new(&topology, &offsets).flows;
+    let flows = FetchAttribution::new(&topology, &offsets).flows;
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
@@ -59,7 +59,7 @@ pub(crate) fn topic_offsets_table(
     }
     let read = BTreeSet::from_iter(flows.keys().map(|(_, partition)| partition));
     let unread = offsets.writes.keys().filter(|at| !read.contains(at));
-    let nothing = Flow::default();
+    let nothing = ConsumerProgress::default();
     let flows = flows.iter().map(|((by, at), flow)| (*at, Some(by), flow));
     let mut entries = Vec::from_iter(flows.chain(unread.map(|&at| (at, None, &nothing))));
     entries.retain(|&(at, ..)| topic.is_none_or(|name| offsets.reader.topic(at) == name));
@@ -90,7 +90,7 @@ fn row(
     (offsets, topology): (&Offsets<'_>, &Topology),
     (partition, end, duplicates): (Partition, Option<i64>, &[&Duplicate]),
     consumer: Option<&Consumer<'_>>,
-    flow: &Flow,
+    flow: &ConsumerProgress,
 ) -> AccountRow {
     let group = consumer.and_then(Consumer::group);
     let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
@@ -143,7 +143,7 @@ fn row(
         let (n, again) = (it.first.n, retry.offset);
         ("duplicate", format!("exchange {n} at offset {offset}, exchange {} at {again}", retry.n))
     });
-    let passes = flow.passes.iter();
+    let passes = flow.fetch_runs.iter();
     let fetches = BTreeSet::from_iter(passes.map(|pass| pass.connection)).into_iter();
     let fetches = fetches.filter_map(|at| offsets.fetched.get(&(at, partition))).flatten();
     let stated = fetches.chain(commits).chain(acks.iter().map(|(at, _)| at));

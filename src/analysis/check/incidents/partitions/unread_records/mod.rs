@@ -16,7 +16,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::{
-    Absence, Duties, Subject,
+    Absence, PartitionOwners, Subject,
     groups::{Group, GroupAnalysis, Member},
     offsets::{COMMIT_INTERVAL, Offsets},
 };
@@ -27,10 +27,10 @@ use waits::{LogEnds, Obstacle, Search, Wait, length};
 
 /// Reports one incident for each group and obstacle.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let accounts = (offsets, traffic.history.ownership());
+    let accounts = (offsets, traffic.history.fetch_attribution());
     let log_ends = LogEnds::of(offsets);
     let mut incidents = Vec::new();
-    for duties in Duties::of_groups(traffic.index, traffic.groups(), accounts) {
+    for duties in PartitionOwners::of_groups(traffic.index, traffic.groups(), accounts) {
         let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
         for wait in Search::new(traffic.index, accounts, &duties, &log_ends).waits() {
             if has_unseen_ending(traffic, &duties, &wait) {
@@ -45,12 +45,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
 }
 
 /// Whether the capture may have dropped how a member left or came back.
-fn has_unseen_ending(traffic: &Traffic<'_>, duties: &Duties<'_>, wait: &Wait) -> bool {
+fn has_unseen_ending(traffic: &Traffic<'_>, duties: &PartitionOwners<'_>, wait: &Wait) -> bool {
     let member = duties.group().members.get(wait.duty.member);
     let request = member.and_then(|member| exchange(traffic, member.last_request?.1));
     let since = wait.duty.period.start;
     matches!(wait.obstacle, Obstacle::SilentOwner | Obstacle::NoMembers)
-        && traffic.history.blind().hides(&Absence {
+        && traffic.history.capture_gaps().hides(&Absence {
             period: since..since.saturating_add(COMMIT_INTERVAL),
             client: member.and_then(|member| member.host),
             server: request.map(|request| request.server()),
@@ -60,7 +60,7 @@ fn has_unseen_ending(traffic: &Traffic<'_>, duties: &Duties<'_>, wait: &Wait) ->
 fn incident(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
-    duties: &Duties<'_>,
+    duties: &PartitionOwners<'_>,
     waits: &[Wait],
 ) -> Option<Incident> {
     let group = duties.group();
@@ -113,7 +113,7 @@ fn incident(
 /// What state the partitions were in.
 fn state(
     traffic: &Traffic<'_>,
-    duties: &Duties<'_>,
+    duties: &PartitionOwners<'_>,
     (wait, n_partitions): (&Wait, usize),
     owners: &str,
 ) -> String {
@@ -169,7 +169,7 @@ fn advice(
     partitions: &BTreeSet<Partition>,
     library: Library,
 ) -> String {
-    let added = &traffic.history.ownership().added;
+    let added = &traffic.history.fetch_attribution().added;
     match wait.obstacle {
         Obstacle::Unassigned if partitions.iter().all(|at| added.contains_key(at)) => {
             let sooner = match library {

@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::progress::{Pause, advances, pauses};
 use crate::analysis::history::{
-    Duties, Duty, DutyState, Ownership,
+    FetchAttribution, OwnershipPeriod, OwnershipState, PartitionOwners,
     groups::Member,
     offsets::{COMMIT_INTERVAL, Log, Offsets, Position, Timeline, latest},
 };
@@ -40,7 +40,7 @@ pub(super) enum Obstacle {
 pub(super) struct Wait {
     pub(super) partition: Partition,
     pub(super) obstacle: Obstacle,
-    pub(super) duty: Duty,
+    pub(super) duty: OwnershipPeriod,
     pub(super) period: Range<i64>,
     /// The first and the last sign of the records.
     pub(super) signs: [Position; 2],
@@ -58,8 +58,8 @@ pub(super) struct LogEnds<'o>(HashMap<Partition, (Vec<&'o Log>, [OnceCell<Timeli
 pub(super) struct Search<'s> {
     index: &'s Index,
     offsets: &'s Offsets<'s>,
-    ownership: &'s Ownership<'s>,
-    duties: &'s Duties<'s>,
+    ownership: &'s FetchAttribution<'s>,
+    duties: &'s PartitionOwners<'s>,
     log_ends: &'s LogEnds<'s>,
     group: &'s str,
     capture: Range<i64>,
@@ -86,8 +86,8 @@ impl<'o> LogEnds<'o> {
 impl<'s> Search<'s> {
     pub(super) fn new(
         index: &'s Index,
-        (offsets, ownership): (&'s Offsets<'_>, &'s Ownership<'_>),
-        duties: &'s Duties<'_>,
+        (offsets, ownership): (&'s Offsets<'_>, &'s FetchAttribution<'_>),
+        duties: &'s PartitionOwners<'_>,
         log_ends: &'s LogEnds<'_>,
     ) -> Search<'s> {
         let (start, end) = index.times().unwrap_or_default();
@@ -162,7 +162,7 @@ impl<'s> Search<'s> {
         &self,
         (partition, ends): (Partition, &Timeline),
         pause: &Pause,
-        duty: &Duty,
+        duty: &OwnershipPeriod,
     ) -> Option<Wait> {
         let position = pause.position.or(ends.0.first().map(|end| end.offset))?;
         // Otherwise they were read where the capture does not show it, or were skipped.
@@ -170,14 +170,14 @@ impl<'s> Search<'s> {
             return None;
         }
         let mut period = common(&common(&pause.period, &duty.period), &self.capture);
-        if duty.state == DutyState::Assigned {
+        if duty.state == OwnershipState::Assigned {
             period.start = period.start.max(self.busy_until(duty, period.end));
         }
         let signs = growth(ends, pause, &period);
         let (first, last) = (*signs.first()?, *signs.last()?);
         period.start = first.time;
         let is_final = pause.resumed_at.is_none()
-            && (duty.state != DutyState::Assigned || duty.period.end == i64::MAX);
+            && (duty.state != OwnershipState::Assigned || duty.period.end == i64::MAX);
         let min_wait = if is_final { MIN_WAIT } else { MIN_RESOLVED_WAIT };
         // The partition may have moved to a broker that was not captured, and back.
         let middle = period.start.saturating_add(COMMIT_INTERVAL)
@@ -191,17 +191,17 @@ impl<'s> Search<'s> {
         }
         let failure = self.last_failure(partition, pause.period.start..period.end);
         let obstacle = match duty.state {
-            DutyState::Assigned if failure.is_some() => Obstacle::FailedFetches,
+            OwnershipState::Assigned if failure.is_some() => Obstacle::FailedFetches,
             // The broker withholds the records, which are not committed or replicated yet.
             _ if self.is_fetched(partition, &middle) => return None,
-            DutyState::Assigned if self.is_delegated(partition) => return None,
-            DutyState::Assigned => Obstacle::NotFetched,
-            DutyState::Rebalancing => Obstacle::Rebalance,
-            DutyState::Unassigned => Obstacle::Unassigned,
+            OwnershipState::Assigned if self.is_delegated(partition) => return None,
+            OwnershipState::Assigned => Obstacle::NotFetched,
+            OwnershipState::Rebalancing => Obstacle::Rebalance,
+            OwnershipState::Unassigned => Obstacle::Unassigned,
             _ if self.has_unknown_successor(partition, &period) => return None,
-            DutyState::Silent => Obstacle::SilentOwner,
-            DutyState::NoMembers if self.has_finished(duty, (partition, ends)) => return None,
-            DutyState::NoMembers => Obstacle::NoMembers,
+            OwnershipState::Silent => Obstacle::SilentOwner,
+            OwnershipState::NoMembers if self.has_finished(duty, (partition, ends)) => return None,
+            OwnershipState::NoMembers => Obstacle::NoMembers,
         };
         let before = latest(&ends.0, first.time.saturating_sub(1)).unwrap_or(first);
         Some(Wait {
@@ -240,7 +240,7 @@ impl<'s> Search<'s> {
             return None;
         }
         let duty = self.duties.of(partition, self.ownership).pop()?;
-        let is_owner = duty.state == DutyState::Assigned
+        let is_owner = duty.state == OwnershipState::Assigned
             && duty.period.start <= first.time
             && duty.period.end == i64::MAX;
         (is_owner && self.busy_until(&duty, i64::MAX) < first.time).then_some(Wait {
@@ -261,13 +261,13 @@ impl<'s> Search<'s> {
         (self.log_ends).timeline(partition, fetcher.is_none_or(|it| it.is_read_committed))
     }
 
-    fn member(&self, duty: &Duty) -> Option<&Member> {
+    fn member(&self, duty: &OwnershipPeriod) -> Option<&Member> {
         self.duties.group().members.get(duty.member)
     }
 
     /// The last time up to `limit` at which the owner's host was working through a backlog, which it
     /// may do one partition at a time. That is `consumer-lag`.
-    fn busy_until(&self, duty: &Duty, limit: i64) -> i64 {
+    fn busy_until(&self, duty: &OwnershipPeriod, limit: i64) -> i64 {
         let by_host = self.backlog_commits.get_or_init(|| self.backlog_commits());
         let times = self.member(duty).and_then(|member| by_host.get(&member.host));
         let times = times.map_or(&[][..], Vec::as_slice);
@@ -329,7 +329,11 @@ impl<'s> Search<'s> {
     /// Whether the last member may be a job that is done, or somebody looking at some records.
     /// Otherwise it was evicted, or it resumed from a committed offset and left before it had
     /// committed the records that were waiting when it came.
-    fn has_finished(&self, duty: &Duty, (partition, ends): (Partition, &Timeline)) -> bool {
+    fn has_finished(
+        &self,
+        duty: &OwnershipPeriod,
+        (partition, ends): (Partition, &Timeline),
+    ) -> bool {
         let Some(member) = self.member(duty).filter(|member| member.left.is_some()) else {
             return false;
         };

@@ -172,7 +172,7 @@ impl Chart<'_> {
         match (reading.mark, level, reading.ongoing) {
             (None, Some(level @ 1..), _) => (bar(level), Tone::Normal),
             (Some(mark), ..) | (.., Some(mark)) => (mark_names(mark.kind).0, Tone::Normal),
-            _ if reading.is_blind => (self.blind(), Tone::Dim),
+            _ if reading.is_capture_gap => (self.capture_gaps(), Tone::Dim),
             (_, Some(_), _) => (bar(0), Tone::Dim),
             _ => (' ', Tone::Dim),
         }
@@ -185,8 +185,8 @@ impl Chart<'_> {
         let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
         let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
-        if (lanes.iter()).any(|lane| lane.blind.within(period.clone()).next().is_some()) {
-            parts.push(format!("{} {BLIND}", self.blind()));
+        if (lanes.iter()).any(|lane| lane.capture_gaps.within(period.clone()).next().is_some()) {
+            parts.push(format!("{} {BLIND}", self.capture_gaps()));
         }
         let names = kinds.into_iter().rev().map(mark_names);
         parts.extend(names.map(|(symbol, _, meaning)| format!("{symbol} {meaning}")));
@@ -221,7 +221,7 @@ impl Chart<'_> {
         }
     }
 
-    fn blind(&self) -> char {
+    fn capture_gaps(&self) -> char {
         self.symbol('░', '?')
     }
 

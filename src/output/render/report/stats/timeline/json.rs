@@ -59,9 +59,9 @@ fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
             "message": mark.text,
         })
     });
-    let blind = lane.blind.within(period.clone());
-    let blind =
-        blind.map(|blind| json!({"start": rfc3339(*blind.start()), "end": rfc3339(*blind.end())}));
+    let capture_gaps = lane.capture_gaps.within(period.clone());
+    let capture_gaps =
+        capture_gaps.map(|capture_gaps| json!({"start": rfc3339(*capture_gaps.start()), "end": rfc3339(*capture_gaps.end())}));
     json!({
         "type": "lane",
         "kind": kind,
@@ -71,6 +71,6 @@ fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
         "measure": measure,
         "values": Vec::from_iter(values),
         "marks": Vec::from_iter(marks),
-        "blind": Vec::from_iter(blind),
+        "blind": Vec::from_iter(capture_gaps),
     })
 }

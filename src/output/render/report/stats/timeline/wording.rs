@@ -59,7 +59,7 @@ pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
     let parts = [
         reading.sample.map(sample_text),
         reading.mark.or(reading.ongoing).map(mark_text),
-        reading.is_blind.then(|| BLIND.to_owned()),
+        reading.is_capture_gap.then(|| BLIND.to_owned()),
     ];
     let parts = Vec::from_iter(parts.into_iter().flatten());
     match parts.is_empty() {

@@ -17,9 +17,9 @@ static UNFINISHED: LazyLock<Timeline> = LazyLock::new(Timeline::default);
 
 /// A connection or connection attempt, with its TCP events and exchanges.
 #[derive(Clone)]
-pub(crate) struct Link<'a> {
+pub(crate) struct TcpConnection<'a> {
     pub(crate) n: u32,
-    pub(crate) connection: &'a Connection,
+    pub(crate) info: &'a Connection,
     pub(crate) tcp: &'a Timeline,
     pub(crate) index: &'a Index,
     pub(crate) exchange_numbers: Vec<u32>,
@@ -28,41 +28,41 @@ pub(crate) struct Link<'a> {
     pub(crate) ending: Ending,
 }
 
-impl<'a> Link<'a> {
+impl<'a> TcpConnection<'a> {
     /// All connections, without the reasons for their endings.
-    pub(super) fn all(session: &Session, index: &'a Index) -> Vec<Link<'a>> {
-        let link = |(connection, n): (&'a Connection, u32)| Link {
+    pub(super) fn all(session: &Session, index: &'a Index) -> Vec<TcpConnection<'a>> {
+        let connection = |(info, n): (&'a Connection, u32)| TcpConnection {
             n,
-            connection,
+            info,
             tcp: index.timeline(n).unwrap_or(&UNFINISHED),
             index,
-            exchange_numbers: Vec::with_capacity(connection.n_exchanges as usize),
-            is_kafka: connection.n_exchanges > 0
-                || connection.protocol == Some(Protocol::Tls)
-                    && (session.ports().contains(&connection.server.port)
-                        || is_kafka_address(index.server_name(n), connection.server.port)),
+            exchange_numbers: Vec::with_capacity(info.n_exchanges as usize),
+            is_kafka: info.n_exchanges > 0
+                || info.protocol == Some(Protocol::Tls)
+                    && (session.ports().contains(&info.server.port)
+                        || is_kafka_address(index.server_name(n), info.server.port)),
             ending: Ending::default(),
         };
-        let mut links = Vec::from_iter(index.numbered_connections().map(link));
+        let mut connections = Vec::from_iter(index.numbered_connections().map(connection));
         for exchange in index.numbers().filter_map(|n| index.exchange_inlined(n)) {
             let position = index.connection_position(exchange.connection);
-            if let Some(link) = position.and_then(|it| links.get_mut(it)) {
-                link.exchange_numbers.push(exchange.n);
+            if let Some(connection) = position.and_then(|it| connections.get_mut(it)) {
+                connection.exchange_numbers.push(exchange.n);
             }
         }
-        let finished = links.iter().filter(|link| link.is_finished());
-        let capture_start = finished.map(|link| link.tcp.start).min().unwrap_or(0);
-        for link in &mut links {
-            link.ending = link.find_ending(capture_start);
+        let finished = connections.iter().filter(|connection| connection.is_finished());
+        let capture_start = finished.map(|connection| connection.tcp.start).min().unwrap_or(0);
+        for connection in &mut connections {
+            connection.ending = connection.find_ending(capture_start);
         }
-        links
+        connections
     }
 
     fn find_ending(&self, capture_start: i64) -> Ending {
         let open = || self.exchanges().rev().take_while(|it| it.response.is_none());
         let pending = open().filter(|it| it.answered).last();
         let (last_sent, heard) =
-            (*self.tcp.last_data.of(self.connection.client_end()), self.last_heard());
+            (*self.tcp.last_data.of(self.info.client_end()), self.last_heard());
         // Requests with `acks=0` and encrypted ones are not known to await a response.
         let cause = pending.or_else(|| open().next());
         let sent = cause.map(|it| it.time()).or(last_sent.filter(|_| last_sent > heard));
@@ -74,7 +74,7 @@ impl<'a> Link<'a> {
         let end = sent.into_iter().chain(closed).min().filter(|_| self.is_established());
         let earlier = self.exchanges().rev().filter_map(|it| Some(it.request?.last_time));
         let previous = earlier.chain(last_sent).find(|&time| Some(time) < end);
-        let active = previous.max(heard).or(self.connection.from_start.then_some(self.tcp.start));
+        let active = previous.max(heard).or(self.info.from_start.then_some(self.tcp.start));
         Ending {
             outcome: match (self.tcp.handshake, self.server_close(), self.tcp.close) {
                 (Handshake::Refused, ..) => Outcome::Refused,
@@ -83,8 +83,8 @@ impl<'a> Link<'a> {
                 (_, Some((_, how)), _) => Outcome::Server(how),
                 _ if is_abandoned => Outcome::Abandoned,
                 (.., Some((.., how))) => Outcome::Client(how),
-                _ if self.connection.is_closed_by_client() => Outcome::Client(Close::Fin),
-                _ if self.connection.is_closed_by_server() => Outcome::Server(Close::Fin),
+                _ if self.info.is_closed_by_client() => Outcome::Client(Close::Fin),
+                _ if self.info.is_closed_by_server() => Outcome::Server(Close::Fin),
                 _ => Outcome::Open,
             },
             pending: pending.map(|it| it.n),
@@ -99,10 +99,9 @@ impl<'a> Link<'a> {
     /// Whether the client was still retransmitting what it `sent` when the connection or the
     /// capture ended.
     fn is_abandoned(&self, sent: Option<i64>) -> bool {
-        let (client, server) = (self.connection.counts.a, self.connection.counts.b);
+        let (client, server) = (self.info.counts.a, self.info.counts.b);
         let is_last_act = self.tcp.stalls.last().is_some_and(|stall| {
-            (stall.cause, stall.sender)
-                == (StallCause::Retransmission, self.connection.client_end())
+            (stall.cause, stall.sender) == (StallCause::Retransmission, self.info.client_end())
                 && Some(stall.start) >= sent
                 && (stall.end == self.tcp.end || client.close.is_some() && server.close.is_none())
         });
@@ -165,36 +164,36 @@ impl<'a> Link<'a> {
 
     /// Whether the server answered a ClientHello.
     pub(crate) fn has_tls_session(&self) -> bool {
-        self.connection.tls.is_some_and(|tls| tls.chosen.is_some())
+        self.info.tls.is_some_and(|tls| tls.chosen.is_some())
     }
 
     /// Whether both directions were captured from the handshake on, without gaps.
     pub(crate) fn is_fully_captured(&self) -> bool {
-        let counts = [self.connection.counts.a, self.connection.counts.b];
+        let counts = [self.info.counts.a, self.info.counts.b];
         self.tcp.handshake == Handshake::Completed
             && counts.iter().all(|sent| sent.packets > 0 && sent.lost == 0)
     }
 
     /// Whether the server accepted the connection and certainly sent no data on it.
     pub(crate) fn is_server_silent(&self) -> bool {
-        self.is_fully_captured() && self.connection.counts.b.bytes == 0
+        self.is_fully_captured() && self.info.counts.b.bytes == 0
     }
 
     /// When the server last sent data.
     pub(crate) fn last_heard(&self) -> Option<i64> {
-        *self.tcp.last_data.of(self.connection.client_end().other())
+        *self.tcp.last_data.of(self.info.client_end().other())
     }
 
     /// When and how the server ended the connection, if it did so before the client.
     pub(crate) fn server_close(&self) -> Option<(i64, Close)> {
         let (time, end, close) = self.tcp.close?;
-        (end != self.connection.client_end()).then_some((time, close))
+        (end != self.info.client_end()).then_some((time, close))
     }
 
     /// When the client ended the connection, if it did so before the server.
     pub(crate) fn client_close(&self) -> Option<i64> {
         let (time, end, _) = self.tcp.close?;
-        (end == self.connection.client_end()).then_some(time)
+        (end == self.info.client_end()).then_some(time)
     }
 }
 

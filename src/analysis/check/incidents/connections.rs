@@ -7,30 +7,31 @@ use super::{
     traffic::{ClientKey, Traffic},
 };
 use crate::analysis::check::evidence::{Evidence, SegmentRef, Sign};
-use crate::analysis::history::endings::Link;
+use crate::analysis::history::endings::TcpConnection;
 use crate::protocol::schema::Direction;
 use crate::source::session::{End, Endpoint, Exchange, Handshake};
 
 /// The client ids, topics and brokers of some connections.
-pub(super) fn scope_of(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Scope {
+pub(super) fn scope_of(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Scope {
     let mut seen = HashSet::new();
-    let exchanges = links.iter().flat_map(|link| link.exchanges());
+    let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
     let distinct: Vec<Exchange> =
         exchanges.filter(|exchange| seen.insert((exchange.client_id, exchange.topics))).collect();
-    let servers: HashSet<Endpoint> = links.iter().map(|link| link.connection.server).collect();
+    let servers: HashSet<Endpoint> =
+        connections.iter().map(|connection| connection.info.server).collect();
     Scope { brokers: servers.iter().map(Endpoint::to_string).collect(), ..traffic.scope(&distinct) }
 }
 
-impl Link<'_> {
+impl TcpConnection<'_> {
     pub(super) fn client<'t>(&self, traffic: &Traffic<'t>) -> ClientKey<'t> {
         let named = self.exchanges().find(|exchange| exchange.request.is_some());
-        let unnamed = ClientKey { id: "", address: Some(self.connection.client.addr) };
+        let unnamed = ClientKey { id: "", address: Some(self.info.client.addr) };
         named.map_or(unnamed, |exchange| traffic.client(&exchange))
     }
 
     /// The side of one end: the client's is that of requests.
     pub(super) fn side(&self, end: End) -> Direction {
-        match end == self.connection.client_end() {
+        match end == self.info.client_end() {
             true => Direction::Request,
             false => Direction::Response,
         }
@@ -63,7 +64,7 @@ impl Link<'_> {
             }
             _ => ("was accepted but not served", self.failure()),
         };
-        let detail = format!("connection to {} {outcome}", self.connection.server);
+        let detail = format!("connection to {} {outcome}", self.info.server);
         Evidence::segment(segment, Some(self.tcp.start), detail)
     }
 }

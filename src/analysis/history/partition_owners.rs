@@ -11,9 +11,9 @@ use std::{
 use foldhash::{HashMap, HashSet};
 
 use super::{
-    groups::{Group, GroupKind, Tenure, rosters, tenures},
+    fetch_attribution::FetchAttribution,
+    groups::{AssignmentPeriod, Group, GroupKind, assignment_periods, generation_assignments},
     offsets::{ClientKey, Offsets},
-    ownership::Ownership,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::error_codes::{COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR};
@@ -24,17 +24,17 @@ use crate::source::session::{Endpoint, Exchange, Index, Partition};
 const MAX_SILENCE: i64 = 10 * SECOND;
 
 /// The states of the partitions of one group.
-pub(crate) struct Duties<'h> {
+pub(crate) struct PartitionOwners<'h> {
     index: &'h Index,
     group: &'h Group,
-    tenures: Vec<Tenure<'h>>,
+    tenures: Vec<AssignmentPeriod<'h>>,
     /// Indexes into `tenures`, in time order.
     by_partition: HashMap<Partition, Vec<usize>>,
     /// By topic, the periods in which every assignment to a subscriber is known, as the states of a
     /// partition that none of them holds.
-    rosters: HashMap<usize, Vec<Duty>>,
+    rosters: HashMap<usize, Vec<OwnershipPeriod>>,
     /// Likewise for a new partition: the assignments that were made before it existed.
-    outdated: HashMap<usize, Duty>,
+    outdated: HashMap<usize, OwnershipPeriod>,
     /// When each member that sent a request was first seen, and the latest time at which it or an
     /// earlier one was still there.
     presence: Vec<(i64, i64)>,
@@ -47,8 +47,8 @@ pub(crate) struct Duties<'h> {
 
 /// The state of a partition in a period.
 #[derive(Clone)]
-pub(crate) struct Duty {
-    pub(crate) state: DutyState,
+pub(crate) struct OwnershipPeriod {
+    pub(crate) state: OwnershipState,
     pub(crate) period: Range<i64>,
     /// The index of the owner or last owner; of a subscriber if there is neither.
     pub(crate) member: usize,
@@ -57,7 +57,7 @@ pub(crate) struct Duty {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DutyState {
+pub(crate) enum OwnershipState {
     /// The owner sends heartbeats.
     Assigned,
     /// The owner has asked to rejoin, and waits for its new assignment.
@@ -68,13 +68,13 @@ pub(crate) enum DutyState {
     NoMembers,
 }
 
-impl<'h> Duties<'h> {
+impl<'h> PartitionOwners<'h> {
     /// The duties in each of `groups` whose members own partitions.
     pub(crate) fn of_groups(
         index: &'h Index,
         groups: &'h [Group],
-        (offsets, ownership): (&Offsets<'_>, &Ownership<'_>),
-    ) -> Vec<Duties<'h>> {
+        (offsets, ownership): (&Offsets<'_>, &FetchAttribution<'_>),
+    ) -> Vec<PartitionOwners<'h>> {
         let mut logs: BTreeMap<usize, BTreeSet<Partition>> = BTreeMap::new();
         for &(_, partition) in offsets.logs.keys() {
             logs.entry(partition.topic).or_default().insert(partition);
@@ -82,10 +82,10 @@ impl<'h> Duties<'h> {
         let open_servers = open_servers(index);
         let groups = groups.iter().filter(|it| it.kind != Some(GroupKind::Share));
         let duties = groups.map(|group| {
-            let mut duties = Duties {
+            let mut duties = PartitionOwners {
                 index,
                 group,
-                tenures: tenures(group),
+                tenures: assignment_periods(group),
                 by_partition: HashMap::default(),
                 rosters: HashMap::default(),
                 outdated: HashMap::default(),
@@ -116,7 +116,11 @@ impl<'h> Duties<'h> {
     }
 
     /// The known states of a partition, in time order.
-    pub(crate) fn of(&self, partition: Partition, ownership: &Ownership<'_>) -> Vec<Duty> {
+    pub(crate) fn of(
+        &self,
+        partition: Partition,
+        ownership: &FetchAttribution<'_>,
+    ) -> Vec<OwnershipPeriod> {
         let indexes = self.by_partition.get(&partition).into_iter().flatten();
         let tenures = Vec::from_iter(indexes.filter_map(|&idx| self.tenures.get(idx)));
         let is_covered = self.covered.contains(&partition.topic);
@@ -144,7 +148,7 @@ impl<'h> Duties<'h> {
         duties
     }
 
-    fn add_tenures(&mut self, offsets: &Offsets<'_>, ownership: &Ownership<'_>) {
+    fn add_tenures(&mut self, offsets: &Offsets<'_>, ownership: &FetchAttribution<'_>) {
         let mut earlier = HashMap::default();
         for (tenure_idx, tenure) in self.tenures.iter().enumerate() {
             let Some(request) = self.last_request(tenure.member) else {
@@ -176,15 +180,15 @@ impl<'h> Duties<'h> {
                 && let Some(tenure) = self.tenures.get(tenure_idx)
                 && let Some([assigned, ..]) = self.states(tenure, false).as_deref()
             {
-                let state = DutyState::Unassigned;
-                let vacancy = Duty { state, ..assigned.clone() };
+                let state = OwnershipState::Unassigned;
+                let vacancy = OwnershipPeriod { state, ..assigned.clone() };
                 self.outdated.entry(partition.topic).or_insert(vacancy);
             }
         }
     }
 
     fn add_rosters(&mut self, offsets: &Offsets<'_>) {
-        for roster in rosters(self.group) {
+        for roster in generation_assignments(self.group) {
             for (topic, member) in roster.subscribers {
                 let Some(request) = self.last_request(member) else {
                     continue;
@@ -194,8 +198,8 @@ impl<'h> Duties<'h> {
                     continue;
                 };
                 let end = self.silence(&request).unwrap_or(i64::MAX);
-                self.rosters.entry(partition.topic).or_default().push(Duty {
-                    state: DutyState::Unassigned,
+                self.rosters.entry(partition.topic).or_default().push(OwnershipPeriod {
+                    state: OwnershipState::Unassigned,
                     period: roster.period.start..roster.period.end.min(end),
                     member,
                     n: roster.n,
@@ -205,11 +209,15 @@ impl<'h> Duties<'h> {
     }
 
     /// The successive states of the partitions in a tenure, and after it.
-    fn states(&self, tenure: &Tenure<'_>, is_covered: bool) -> Option<Vec<Duty>> {
+    fn states(
+        &self,
+        tenure: &AssignmentPeriod<'_>,
+        is_covered: bool,
+    ) -> Option<Vec<OwnershipPeriod>> {
         let member = self.group.members.get(tenure.member)?;
         let request = self.last_request(tenure.member)?;
         let Range { start, end } = tenure.period;
-        let duty = |state, period, n| Duty { state, period, member: tenure.member, n };
+        let duty = |state, period, n| OwnershipPeriod { state, period, member: tenure.member, n };
         let n = tenure.n.unwrap_or(request.n);
         let mut duties = Vec::new();
         match (tenure.rejoin, self.silence(&request)) {
@@ -217,28 +225,28 @@ impl<'h> Duties<'h> {
                 // A member sends nothing while its request is held.
                 let is_held = request.n == join && !self.has_closed(request.connection);
                 let end = end.min(silence.filter(|_| !is_held).unwrap_or(end));
-                duties.push(duty(DutyState::Assigned, start..asked, n));
-                duties.push(duty(DutyState::Rebalancing, asked..end, join));
+                duties.push(duty(OwnershipState::Assigned, start..asked, n));
+                duties.push(duty(OwnershipState::Rebalancing, asked..end, join));
             }
             (None, Some(since)) if since < end && member.left.is_none() => {
-                duties.push(duty(DutyState::Assigned, start..since, n));
+                duties.push(duty(OwnershipState::Assigned, start..since, n));
                 // Nobody can take over until the session expires, unless it has an instance id.
                 let timeout = member.session_timeout_ms;
                 let timeout = timeout.filter(|_| member.instance_id.is_none());
                 let expiry = since.saturating_add(timeout.unwrap_or(0).saturating_mul(MILLISECOND));
                 let end = if is_covered { end } else { end.min(expiry) };
                 if !self.has_lost_coordinator(&request) {
-                    duties.push(duty(DutyState::Silent, since..end, request.n));
+                    duties.push(duty(OwnershipState::Silent, since..end, request.n));
                 }
             }
-            (None, _) => duties.push(duty(DutyState::Assigned, start..end, n)),
+            (None, _) => duties.push(duty(OwnershipState::Assigned, start..end, n)),
         }
         if let Some(n) = tenure.departure.filter(|_| is_covered) {
             let n_arrived = self.presence.partition_point(|&(first, _)| first <= end);
             let before = self.presence.get(n_arrived.checked_sub(1)?)?;
             let next = self.presence.get(n_arrived).map_or(i64::MAX, |next| next.0);
             if before.1 <= end {
-                duties.push(duty(DutyState::NoMembers, end..next, n));
+                duties.push(duty(OwnershipState::NoMembers, end..next, n));
             }
         }
         Some(duties)
@@ -296,7 +304,7 @@ fn first_uses<'a>(
     index: &Index,
     id: &str,
     offsets: &Offsets<'a>,
-    ownership: &Ownership<'a>,
+    ownership: &FetchAttribution<'a>,
 ) -> HashMap<(ClientKey<'a>, Partition), i64> {
     let mut uses = HashMap::default();
     let mut add = |key, time: i64| {

@@ -13,7 +13,7 @@ use std::{
 use foldhash::HashMap;
 
 use super::{
-    offsets::{ClientKey, Consumer, Fetcher, Flow, Offsets, Pass, Starts, Stored},
+    offsets::{ClientKey, Consumer, ConsumerProgress, FetchRun, Fetcher, Offsets, Starts, Stored},
     topology::Topology,
 };
 use crate::source::session::Partition;
@@ -23,8 +23,8 @@ use crate::source::session::Partition;
 const MIN_HEAD_START: i64 = 10;
 
 /// The consumers of each partition.
-pub(crate) struct Ownership<'a> {
-    pub(crate) flows: BTreeMap<(Consumer<'a>, Partition), Flow>,
+pub(crate) struct FetchAttribution<'a> {
+    pub(crate) flows: BTreeMap<(Consumer<'a>, Partition), ConsumerProgress>,
     /// By connection and partition. Fetches that may belong to several groups are absent.
     pub(crate) consumers: HashMap<(u32, Partition), Consumer<'a>>,
     /// The connections that fetch for each group, or may do so.
@@ -47,9 +47,9 @@ enum Tie<'a> {
     Transaction(Option<IpAddr>, Partition),
 }
 
-impl<'a> Ownership<'a> {
-    pub(crate) fn new(topology: &Topology, offsets: &Offsets<'a>) -> Ownership<'a> {
-        let mut ownership = Ownership {
+impl<'a> FetchAttribution<'a> {
+    pub(crate) fn new(topology: &Topology, offsets: &Offsets<'a>) -> FetchAttribution<'a> {
+        let mut ownership = FetchAttribution {
             flows: BTreeMap::new(),
             consumers: HashMap::default(),
             fetches: BTreeMap::new(),
@@ -147,18 +147,18 @@ impl<'a> Ownership<'a> {
     }
 
     fn follow(&mut self, offsets: &Offsets<'a>) {
-        let mut passes: BTreeMap<(Consumer<'a>, Partition), Vec<Pass>> = BTreeMap::new();
+        let mut passes: BTreeMap<(Consumer<'a>, Partition), Vec<FetchRun>> = BTreeMap::new();
         for (id, partitions) in &offsets.committed {
             let keys = (partitions.keys()).map(|&at| (Consumer::Group(id.clone()), at));
             passes.extend(keys.map(|key| (key, Vec::new())));
         }
         for (&(connection, partition), reading) in &offsets.readings {
             let fetcher = offsets.fetchers.get(&connection);
-            if let Some(fetcher) = fetcher.filter(|_| !reading.passes.0.is_empty()) {
+            if let Some(fetcher) = fetcher.filter(|_| !reading.fetch_runs.0.is_empty()) {
                 let consumer = self.consumers.get(&(connection, partition)).cloned();
                 let consumer = consumer.unwrap_or(Consumer::Client(fetcher.client));
                 let of_consumer = passes.entry((consumer, partition)).or_default();
-                of_consumer.extend_from_slice(&reading.passes.0);
+                of_consumer.extend_from_slice(&reading.fetch_runs.0);
             }
         }
         let (nothing, established) = (Stored::default(), first_offsets(offsets));
@@ -167,10 +167,10 @@ impl<'a> Ownership<'a> {
             let stored = group.and_then(|id| offsets.groups.get(id)?.stored.get(&partition));
             let stored = stored.unwrap_or(&nothing);
             let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
-            let mut flow = Flow::new(passes, stored, commits);
+            let mut flow = ConsumerProgress::new(passes, stored, commits);
             if let Some(&first_sign) = self.added.get(&partition)
                 && let Some(&since) = group.and_then(|id| established.get(&(id, partition.topic)))
-                && (flow.passes.first()).is_some_and(|pass| since < pass.start.time)
+                && (flow.fetch_runs.first()).is_some_and(|pass| since < pass.start.time)
             {
                 flow.start_on_new_partition(first_sign, stored);
             }

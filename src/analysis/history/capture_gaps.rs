@@ -11,7 +11,7 @@ use std::{
 use foldhash::HashMap;
 
 use super::{
-    endings::{Endings, Link, Outcome},
+    endings::{Endings, Outcome, TcpConnection},
     periods::{Period, Periods},
     topology::canonical,
     waits::allowed_wait,
@@ -37,12 +37,12 @@ pub(crate) struct Absence {
     pub(crate) server: Option<Endpoint>,
 }
 
-pub(crate) struct Blind {
+pub(crate) struct CaptureGaps {
     /// From the first to the last packet.
     capture: Period,
     /// When the capture dropped packets, which can hit any connection.
     drops: Periods,
-    by_parties: HashMap<Parties, Sight>,
+    by_parties: HashMap<Parties, Visibility>,
     /// When the capture covers each host.
     hosts: HashMap<IpAddr, Period>,
     /// The hosts that take part in every connection, as the one that was captured does.
@@ -53,7 +53,7 @@ pub(crate) struct Blind {
 type Parties = (Option<IpAddr>, Option<Endpoint>);
 
 /// What the capture shows of the connections between some parties.
-struct Sight {
+struct Visibility {
     /// When one of them lost data or could not be read.
     unseen: Periods,
     /// When sequence numbers would reveal a drop on any of them. Earlier, one may have been opened
@@ -61,19 +61,21 @@ struct Sight {
     verified: Period,
 }
 
-impl Blind {
-    pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> Blind {
-        let spans = endings.links.iter().map(span);
+impl CaptureGaps {
+    pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> CaptureGaps {
+        let spans = endings.connections.iter().map(span);
         let capture = spans.reduce(|a, b| *a.start().min(b.start())..=*a.end().max(b.end()));
         let capture = capture.unwrap_or(0..=0);
-        let is_relevant = |link: &&Link<'_>| link.is_kafka || link.connection.protocol.is_none();
-        let links = Vec::from_iter(endings.links.iter().filter(is_relevant));
-        let hosts = covered_hosts(session, &links, &capture);
+        let is_relevant = |connection: &&TcpConnection<'_>| {
+            connection.is_kafka || connection.info.protocol.is_none()
+        };
+        let connections = Vec::from_iter(endings.connections.iter().filter(is_relevant));
+        let hosts = covered_hosts(session, &connections, &capture);
         let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
-        for link in &links {
-            let [client, server] = ends(link);
-            let server = Endpoint { addr: server, ..link.connection.server };
-            let (own_unseen, own_verified) = (unseen(link, &hosts), verified(link));
+        for connection in &connections {
+            let [client, server] = ends(connection);
+            let server = Endpoint { addr: server, ..connection.info.server };
+            let (own_unseen, own_verified) = (unseen(connection, &hosts), verified(connection));
             for client in [Some(client), None] {
                 for server in [Some(server), None] {
                     let entry = by_parties.entry((client, server));
@@ -85,13 +87,15 @@ impl Blind {
         }
         let sights = by_parties.into_iter().map(|(parties, (unseen, verified))| {
             let unseen = Periods::from_iter(unseen);
-            (parties, Sight { unseen, verified })
+            (parties, Visibility { unseen, verified })
         });
-        let mut vantage_points = Vec::from_iter(links.iter().take(1).flat_map(|link| ends(link)));
-        vantage_points.retain(|host| links.iter().all(|link| ends(link).contains(host)));
-        Blind {
+        let mut vantage_points =
+            Vec::from_iter(connections.iter().take(1).flat_map(|connection| ends(connection)));
+        vantage_points
+            .retain(|host| connections.iter().all(|connection| ends(connection).contains(host)));
+        CaptureGaps {
             capture,
-            drops: drops(index, &endings.links),
+            drops: drops(index, &endings.connections),
             by_parties: sights.collect(),
             hosts,
             vantage_points,
@@ -117,13 +121,14 @@ impl Blind {
     }
 
     /// Until when a connection is known to have stayed open and silent after its last packet.
-    pub(crate) fn watched_until(&self, link: &Link<'_>) -> i64 {
-        let last = *span(link).end();
-        if lacks_acknowledgment(link) || link.tcp.is_one_sided {
+    pub(crate) fn watched_until(&self, connection: &TcpConnection<'_>) -> i64 {
+        let last = *span(connection).end();
+        if lacks_acknowledgment(connection) || connection.tcp.is_one_sided {
             return last;
         }
         let next_drop = self.drops.within(last..=i64::MAX).next();
-        let hosts = ends(link).map(|host| self.hosts.get(&host).map(|covered| *covered.end()));
+        let hosts =
+            ends(connection).map(|host| self.hosts.get(&host).map(|covered| *covered.end()));
         let limits = hosts.into_iter().flatten();
         let limits = limits.chain(next_drop.map(|drop| *drop.start()));
         limits.fold(*self.capture.end(), i64::min)
@@ -164,7 +169,7 @@ impl Blind {
     }
 }
 
-impl Link<'_> {
+impl TcpConnection<'_> {
     /// Whether the capture may have dropped some of its packets within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
         let jumps = &self.tcp.jumps;
@@ -174,22 +179,22 @@ impl Link<'_> {
 }
 
 /// The client's and the server's host.
-fn ends(link: &Link<'_>) -> [IpAddr; 2] {
-    [link.connection.client, link.connection.server].map(|end| canonical(end.addr))
+fn ends(connection: &TcpConnection<'_>) -> [IpAddr; 2] {
+    [connection.info.client, connection.info.server].map(|end| canonical(end.addr))
 }
 
 /// From the first to the last packet of a connection. One that is still being indexed lasts to the
 /// end of the capture.
-fn span(link: &Link<'_>) -> Period {
-    if link.is_finished() {
-        return link.tcp.start..=link.tcp.end;
+fn span(connection: &TcpConnection<'_>) -> Period {
+    if connection.is_finished() {
+        return connection.tcp.start..=connection.tcp.end;
     }
-    let (start, end) = link.index.times().unwrap_or_default();
-    link.exchanges().next().map_or(start, |first| first.time())..=end
+    let (start, end) = connection.index.times().unwrap_or_default();
+    connection.exchanges().next().map_or(start, |first| first.time())..=end
 }
 
-fn is_open(link: &Link<'_>) -> bool {
-    matches!(link.ending.outcome, Outcome::Open | Outcome::Connecting)
+fn is_open(connection: &TcpConnection<'_>) -> bool {
+    matches!(connection.ending.outcome, Outcome::Open | Outcome::Connecting)
 }
 
 /// When the capture covers each host. One that appears in the middle of its connections may have
@@ -197,22 +202,22 @@ fn is_open(link: &Link<'_>) -> bool {
 /// longer captured.
 fn covered_hosts(
     session: &Session,
-    links: &[&Link<'_>],
+    connections: &[&TcpConnection<'_>],
     capture: &Period,
 ) -> HashMap<IpAddr, Period> {
-    let mut by_host: HashMap<IpAddr, Vec<&Link<'_>>> = HashMap::default();
-    for link in links {
-        let [client, server] = ends(link);
-        by_host.entry(client).or_default().push(link);
+    let mut by_host: HashMap<IpAddr, Vec<&TcpConnection<'_>>> = HashMap::default();
+    for connection in connections {
+        let [client, server] = ends(connection);
+        by_host.entry(client).or_default().push(connection);
         if server != client {
-            by_host.entry(server).or_default().push(link);
+            by_host.entry(server).or_default().push(connection);
         }
     }
-    let covered = |links: &[&Link<'_>]| {
-        let first = links.iter().min_by_key(|link| *span(link).start())?;
-        let last = links.iter().map(|link| *span(link).end()).max()?;
-        let heard = links.iter().filter_map(|link| link.last_heard()).max();
-        let open = || links.iter().filter(|link| is_open(link));
+    let covered = |connections: &[&TcpConnection<'_>]| {
+        let first = connections.iter().min_by_key(|connection| *span(connection).start())?;
+        let last = connections.iter().map(|connection| *span(connection).end()).max()?;
+        let heard = connections.iter().filter_map(|connection| connection.last_heard()).max();
+        let open = || connections.iter().filter(|connection| is_open(connection));
         let is_overdue = |request: Exchange| {
             let due = allowed_wait(session, first.index, &request).saturating_add(MAX_REACTION);
             last.saturating_add(due) < *capture.end()
@@ -220,7 +225,7 @@ fn covered_hosts(
         let has_vanished = open().count() > 1
             && heard >= Some(last.saturating_sub(MAX_REACTION))
             && open()
-                .filter_map(|link| link.ending.pending.and(link.last_exchange()))
+                .filter_map(|connection| connection.ending.pending.and(connection.last_exchange()))
                 .any(is_overdue);
         let since = Some(*span(first).start()).filter(|since| {
             first.tcp.handshake == Handshake::NotCaptured
@@ -229,42 +234,42 @@ fn covered_hosts(
         Some(since.unwrap_or(i64::MIN)..=if has_vanished { last } else { i64::MAX })
     };
     let hosts = by_host.into_iter();
-    hosts.filter_map(|(host, links)| Some((host, covered(&links)?))).collect()
+    hosts.filter_map(|(host, connections)| Some((host, covered(&connections)?))).collect()
 }
 
 /// When the capture is known to lack the messages of a connection.
-fn unseen(link: &Link<'_>, hosts: &HashMap<IpAddr, Period>) -> Vec<Period> {
-    let mut unseen = link.tcp.jumps.clone();
-    let is_encrypted = link.is_kafka && link.connection.n_exchanges == 0;
-    if is_encrypted || link.tcp.is_one_sided {
-        let (first, last) = span(link).into_inner();
+fn unseen(connection: &TcpConnection<'_>, hosts: &HashMap<IpAddr, Period>) -> Vec<Period> {
+    let mut unseen = connection.tcp.jumps.clone();
+    let is_encrypted = connection.is_kafka && connection.info.n_exchanges == 0;
+    if is_encrypted || connection.tcp.is_one_sided {
+        let (first, last) = span(connection).into_inner();
         unseen.push(first..=last);
     }
-    if link.connection.counts.a.lost > 0 {
+    if connection.info.counts.a.lost > 0 {
         // Truncated records hide nothing that a Produce request does not show by being there.
-        let requests = link.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
+        let requests = connection.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
         let requests = requests.filter_map(|exchange| exchange.request);
         let truncated = requests.filter(|request| !request.is_fully_captured());
         unseen.extend(truncated.map(|request| request.time..=request.last_time));
     }
-    let covered = ends(link).into_iter().filter_map(|host| hosts.get(&host));
+    let covered = ends(connection).into_iter().filter_map(|host| hosts.get(&host));
     let vanished = covered.map(|covered| *covered.end());
     unseen.extend((vanished.filter(|&last| last < i64::MAX)).map(|last| last + 1..=i64::MAX));
     unseen
 }
 
-/// See [`Sight::verified`].
-fn verified(link: &Link<'_>) -> Period {
-    let (first, last) = span(link).into_inner();
-    let start = (link.tcp.handshake == Handshake::NotCaptured).then_some(first);
-    start.unwrap_or(i64::MIN)..=if is_open(link) { last } else { i64::MAX }
+/// See [`Visibility::verified`].
+fn verified(connection: &TcpConnection<'_>) -> Period {
+    let (first, last) = span(connection).into_inner();
+    let start = (connection.tcp.handshake == Handshake::NotCaptured).then_some(first);
+    start.unwrap_or(i64::MIN)..=if is_open(connection) { last } else { i64::MAX }
 }
 
 /// When packets were dropped. Each connection that lost some bounds the time between two of its
 /// packets, and a busy one bounds it more tightly than the idle ones around it.
-fn drops(index: &Index, links: &[Link<'_>]) -> Periods {
-    let jumps = links.iter().flat_map(|link| link.tcp.jumps.iter().cloned());
-    let mut bounds = Vec::from_iter(jumps.chain(missed_handshakes(index, links)));
+fn drops(index: &Index, connections: &[TcpConnection<'_>]) -> Periods {
+    let jumps = connections.iter().flat_map(|connection| connection.tcp.jumps.iter().cloned());
+    let mut bounds = Vec::from_iter(jumps.chain(missed_handshakes(index, connections)));
     bounds.sort_by_key(|bound| (*bound.end(), std::cmp::Reverse(*bound.start())));
     let mut latest_start = None;
     bounds.retain(|bound| {
@@ -277,24 +282,26 @@ fn drops(index: &Index, links: &[Link<'_>]) -> Periods {
 
 /// The pauses before connections that begin with a SYN-ACK or with their first request, or that
 /// appear only to be closed by their client, as one does that was opened a moment earlier.
-fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
-    let has_handshake = |link: &&Link<'_>| link.tcp.handshake == Handshake::Completed;
-    let Some(first_seen) = links.iter().filter(has_handshake).map(|it| it.tcp.start).min() else {
+fn missed_handshakes(index: &Index, connections: &[TcpConnection<'_>]) -> Vec<Period> {
+    let has_handshake =
+        |connection: &&TcpConnection<'_>| connection.tcp.handshake == Handshake::Completed;
+    let Some(first_seen) = connections.iter().filter(has_handshake).map(|it| it.tcp.start).min()
+    else {
         return Vec::new();
     };
-    let missed = links.iter().filter(|link| {
-        let first = link.exchanges().next().map(|first| first.api_key());
-        let is_brief = |closed: i64| closed.saturating_sub(link.tcp.start) <= MAX_REACTION;
-        let lacks_syn = match link.tcp.handshake {
+    let missed = connections.iter().filter(|connection| {
+        let first = connection.exchanges().next().map(|first| first.api_key());
+        let is_brief = |closed: i64| closed.saturating_sub(connection.tcp.start) <= MAX_REACTION;
+        let lacks_syn = match connection.tcp.handshake {
             Handshake::NotCaptured => {
                 first == Some(ApiKey::API_VERSIONS)
-                    || first.is_some() && link.client_close().is_some_and(is_brief)
+                    || first.is_some() && connection.client_close().is_some_and(is_brief)
             }
-            _ => link.tcp.lacks_syn && link.connection.counts.a.packets > 0,
+            _ => connection.tcp.lacks_syn && connection.info.counts.a.packets > 0,
         };
-        lacks_syn && link.tcp.start > first_seen
+        lacks_syn && connection.tcp.start > first_seen
     });
-    let starts = Vec::from_iter(missed.map(|link| link.tcp.start));
+    let starts = Vec::from_iter(missed.map(|connection| connection.tcp.start));
     if starts.is_empty() {
         return Vec::new();
     }
@@ -307,8 +314,8 @@ fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
 }
 
 /// Whether the client's last data was neither acknowledged nor sent again, which TCP never allows.
-fn lacks_acknowledgment(link: &Link<'_>) -> bool {
-    let acks = link.tcp.acks.of(link.connection.client_end());
+fn lacks_acknowledgment(connection: &TcpConnection<'_>) -> bool {
+    let acks = connection.tcp.acks.of(connection.info.client_end());
     let is_unexplained =
         acks.outstanding_since.is_some() && acks.late.last().is_some_and(|late| !late.is_proven);
     is_unexplained && (acks.is_measured || acks.has_bare)

@@ -24,7 +24,7 @@ const MAX_INITIAL_EPOCH: i64 = 2;
 const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID];
 
 /// The period in which a member holds one assignment.
-pub(crate) struct Tenure<'g> {
+pub(crate) struct AssignmentPeriod<'g> {
     /// Index into [`Group::members`].
     pub(crate) member: usize,
     pub(crate) period: Range<i64>,
@@ -38,7 +38,7 @@ pub(crate) struct Tenure<'g> {
 }
 
 /// A generation of a classic group in which the capture shows every member's assignment.
-pub(crate) struct Roster<'g> {
+pub(crate) struct GenerationAssignments<'g> {
     pub(crate) period: Range<i64>,
     /// The exchange that begins it.
     pub(crate) n: u32,
@@ -47,12 +47,13 @@ pub(crate) struct Roster<'g> {
 }
 
 /// The tenures of all members, in the order of their start.
-pub(crate) fn tenures(group: &Group) -> Vec<Tenure<'_>> {
+pub(crate) fn assignment_periods(group: &Group) -> Vec<AssignmentPeriod<'_>> {
     let earlier = group.members.iter().enumerate().filter(|(_, member)| {
         member.last_request.is_some()
             && (member.joins.first()).is_none_or(|join| !join.is_new && member.first < join.time)
     });
-    let mut tenures = Vec::from_iter(earlier.map(|(member, _)| Tenure::new(member, None)));
+    let mut tenures =
+        Vec::from_iter(earlier.map(|(member, _)| AssignmentPeriod::new(member, None)));
     let mut latest: HashMap<usize, usize> =
         (tenures.iter().map(|tenure| tenure.member).zip(0..)).collect();
     let is_classic = group.kind == Some(GroupKind::Classic);
@@ -74,7 +75,7 @@ pub(crate) fn tenures(group: &Group) -> Vec<Tenure<'_>> {
         }
         if event.assignment().is_some() {
             latest.insert(member, tenures.len());
-            tenures.push(Tenure::new(member, Some(event)));
+            tenures.push(AssignmentPeriod::new(member, Some(event)));
         }
     }
     for tenure in tenures.iter_mut().filter(|_| is_classic) {
@@ -84,9 +85,9 @@ pub(crate) fn tenures(group: &Group) -> Vec<Tenure<'_>> {
     tenures
 }
 
-impl<'g> Tenure<'g> {
-    fn new(member: usize, event: Option<&'g Event>) -> Tenure<'g> {
-        Tenure {
+impl<'g> AssignmentPeriod<'g> {
+    fn new(member: usize, event: Option<&'g Event>) -> AssignmentPeriod<'g> {
+        AssignmentPeriod {
             member,
             period: event.map_or(i64::MIN, |event| event.time)..i64::MAX,
             assignment: event.and_then(Event::assignment),
@@ -130,7 +131,7 @@ fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
 }
 
 /// The rosters of a classic group, in time order.
-pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
+pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments<'_>> {
     let epochs = group.epoch_events().filter(|_| group.kind == Some(GroupKind::Classic));
     let rosters = epochs.filter_map(|(epoch_idx, events, end)| {
         let epoch = group.epochs.get(epoch_idx)?;
@@ -149,7 +150,7 @@ pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
         }
         let has_left = |event: &&Event| matches!(event.what, GroupEventKind::Left { .. });
         let end = events.iter().find(has_left).map_or(end, |left| left.time);
-        Some(Roster { period: epoch.settled?..end, n: epoch.n, subscribers })
+        Some(GenerationAssignments { period: epoch.settled?..end, n: epoch.n, subscribers })
     });
     rosters.collect()
 }

@@ -13,7 +13,7 @@ pub(super) const MIN_RESOLVED: i64 = 30 * SECOND;
 
 /// Consecutive fetches, each of which continues where the previous one ended.
 #[derive(Clone)]
-pub(crate) struct Pass {
+pub(crate) struct FetchRun {
     pub(crate) connection: u32,
     /// The first fetch offset; -1 if a fetch session was given it before the capture began.
     pub(crate) start: Position,
@@ -37,7 +37,7 @@ pub(crate) struct Pass {
 
 /// The passes of one connection over one partition.
 #[derive(Default)]
-pub(crate) struct Passes(pub(crate) Vec<Pass>);
+pub(crate) struct Passes(pub(crate) Vec<FetchRun>);
 
 impl Passes {
     pub(super) fn request(&mut self, connection: u32, at: Position, last_gap: i64) {
@@ -59,7 +59,7 @@ impl Passes {
             }
             is_seek = is_complete && pause.is_some_and(|pause| pause <= MAX_PAUSE);
         }
-        self.0.push(Pass {
+        self.0.push(FetchRun {
             connection,
             start: at,
             position: at,
@@ -99,7 +99,7 @@ impl Passes {
     }
 }
 
-impl Pass {
+impl FetchRun {
     /// For how long the fetch offset kept advancing.
     pub(crate) fn duration(&self) -> i64 {
         self.position.time.saturating_sub(self.start.time)

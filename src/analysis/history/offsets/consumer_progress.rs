@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use super::{
+    fetch_run::{FetchRun, MIN_RESOLVED},
     log::{Position, latest},
-    pass::{MIN_RESOLVED, Pass},
 };
 use crate::protocol::event::SECOND;
 
@@ -17,14 +17,14 @@ const MIN_UNRESOLVED: i64 = 3 * SECOND;
 
 /// A consumer's way through a partition.
 #[derive(Default)]
-pub(crate) struct Flow {
+pub(crate) struct ConsumerProgress {
     /// In time order.
-    pub(crate) passes: Vec<Pass>,
+    pub(crate) fetch_runs: Vec<FetchRun>,
     /// Where it did not continue at the offset that it had reached.
     pub(crate) jumps: Vec<Jump>,
     /// The number of offsets that it received again.
     pub(crate) refetched: i64,
-    /// The last passes, if they all start at one offset and soon give up.
+    /// The last fetch_runs, if they all start at one offset and soon give up.
     stall: Range<usize>,
 }
 
@@ -90,13 +90,17 @@ impl Jump {
     }
 }
 
-impl Flow {
-    pub(crate) fn new(mut passes: Vec<Pass>, stored: &Stored, commits: &[Position]) -> Flow {
-        passes.sort_by_key(|pass| (pass.start.time, pass.start.n));
-        let mut flow = Flow::default();
-        let (mut previous, mut reached): (Option<&Pass>, Option<Position>) = (None, None);
+impl ConsumerProgress {
+    pub(crate) fn new(
+        mut fetch_runs: Vec<FetchRun>,
+        stored: &Stored,
+        commits: &[Position],
+    ) -> ConsumerProgress {
+        fetch_runs.sort_by_key(|pass| (pass.start.time, pass.start.n));
+        let mut flow = ConsumerProgress::default();
+        let (mut previous, mut reached): (Option<&FetchRun>, Option<Position>) = (None, None);
         let mut lowest = i64::MAX;
-        for pass in &passes {
+        for pass in &fetch_runs {
             // A later fetch or commit supersedes the offset that OffsetFetch gave.
             let resume = latest(&stored.resumes, pass.start.time).filter(|resume| {
                 previous.is_none_or(|previous| previous.position.time < resume.time)
@@ -127,14 +131,14 @@ impl Flow {
                 flow.jumps.push(Jump { from, to, cause });
             }
         }
-        flow.stall = stall(&passes, stored.attempted).unwrap_or_default();
-        Flow { passes, ..flow }
+        flow.stall = stall(&fetch_runs, stored.attempted).unwrap_or_default();
+        ConsumerProgress { fetch_runs, ..flow }
     }
 
     /// Records the offsets that a group skipped at the start of a partition that was added while
     /// it read the topic. `first_sign` is the exchange and time that first show the partition.
     pub(crate) fn start_on_new_partition(&mut self, (n, time): (u32, i64), stored: &Stored) {
-        let Some(pass) = self.passes.first() else {
+        let Some(pass) = self.fetch_runs.first() else {
             return;
         };
         let resume = latest(&stored.resumes, pass.start.time);
@@ -150,8 +154,8 @@ impl Flow {
 
     /// The jump over the start of a recreated topic, if it went on where its flow through the `old`
     /// topic ended.
-    pub(crate) fn jump_after_recreation(&self, old: &Flow) -> Option<Jump> {
-        let (last, first) = (old.passes.last()?, self.passes.first()?);
+    pub(crate) fn jump_after_recreation(&self, old: &ConsumerProgress) -> Option<Jump> {
+        let (last, first) = (old.fetch_runs.last()?, self.fetch_runs.first()?);
         let ((offset, _), to) = (first.bounds?, first.start);
         let from = Position { offset, ..last.position };
         let cause = JumpCause::Recreated;
@@ -166,15 +170,15 @@ impl Flow {
     }
 
     /// The attempts to read on from an offset that it does not get past; empty if there is none.
-    pub(crate) fn stall(&self) -> &[Pass] {
-        self.passes.get(self.stall.clone()).unwrap_or_default()
+    pub(crate) fn stall(&self) -> &[FetchRun] {
+        self.fetch_runs.get(self.stall.clone()).unwrap_or_default()
     }
 }
 
 /// Compares the start of `pass` with the furthest offset `reached` and with the committed one.
 fn jump(
-    pass: &Pass,
-    previous: Option<&Pass>,
+    pass: &FetchRun,
+    previous: Option<&FetchRun>,
     reached: Option<Position>,
     resume: Option<Position>,
 ) -> Option<Jump> {
@@ -206,19 +210,19 @@ fn jump(
     (is_known && from.offset != to.offset).then_some(Jump { from, to, cause })
 }
 
-/// The last run of passes that start at one offset, receive it and mostly stop before a commit is
+/// The last run of fetch_runs that start at one offset, receive it and mostly stop before a commit is
 /// due. A consumer that reads on for longer has passed the offset, whether or not it commits.
-fn stall(passes: &[Pass], attempted: Option<i64>) -> Option<Range<usize>> {
-    let mut end = passes.len();
-    for run in passes.chunk_by(|a, b| a.start.offset == b.start.offset).rev() {
+fn stall(fetch_runs: &[FetchRun], attempted: Option<i64>) -> Option<Range<usize>> {
+    let mut end = fetch_runs.len();
+    for run in fetch_runs.chunk_by(|a, b| a.start.offset == b.start.offset).rev() {
         let range = end - run.len()..end;
         end = range.start;
         let (first, last) = run.first().zip(run.last())?;
-        let is_brief = |pass: &Pass| pass.duration() < COMMIT_INTERVAL;
+        let is_brief = |pass: &FetchRun| pass.duration() < COMMIT_INTERVAL;
         let attempts = run.iter().filter(|it| it.delivery.is_some() && is_brief(it));
         let attempts = attempts.count();
         let is_resolved =
-            range.end < passes.len() || !is_brief(last) || attempted > Some(first.start.offset);
+            range.end < fetch_runs.len() || !is_brief(last) || attempted > Some(first.start.offset);
         let min_duration = match is_resolved {
             true => MIN_RESOLVED,
             false => MIN_UNRESOLVED,
