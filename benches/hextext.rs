@@ -78,7 +78,8 @@ const FRAGMENTS: &[&str] = &[
 ];
 
 fn main() {
-    let mut ratios: Vec<(f64, &str)> = (FRAGMENTS.iter())
+    let mut ratios: Vec<(f64, &str)> = FRAGMENTS
+        .iter()
         .map(|&fragment| {
             let time = |len: usize| {
                 let text = fragment.repeat(len / fragment.len());

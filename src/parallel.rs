@@ -60,8 +60,7 @@ pub(crate) fn map_in_order<T: Sync, R: Send>(
         };
         let mut pending = window.iter().flatten();
         let write = |results: &mut Vec<R>| {
-            (results.drain(..).zip(&mut pending))
-                .try_for_each(|(result, item)| consume(item, result))
+            results.drain(..).zip(&mut pending).try_for_each(|(result, item)| consume(item, result))
         };
         write_in_order_on(MAX_MAPPING_THREADS, n_chunks, || (), Vec::new, fill, write)?;
     }

@@ -121,7 +121,7 @@ impl Pending {
     }
 
     fn keep_access(&self, file: &File) -> io::Result<()> {
-        (self.old.as_ref()).map_or(Ok(()), |old| platform::keep_access(file, old))
+        self.old.as_ref().map_or(Ok(()), |old| platform::keep_access(file, old))
     }
 }
 

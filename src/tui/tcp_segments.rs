@@ -60,7 +60,7 @@ impl SegmentLink {
 
 /// The parts of message `id` that the segment in `row` carries.
 fn carried(row: &TableRow, id: MessageId) -> impl Iterator<Item = &CarriedBytes> {
-    (row.carried.iter()).filter(move |it| (it.exchange, it.side) == id)
+    row.carried.iter().filter(move |it| (it.exchange, it.side) == id)
 }
 
 fn mark<'a>(message: &mut OpenMessage, carried: impl Iterator<Item = &'a CarriedBytes>) {

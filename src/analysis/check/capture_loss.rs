@@ -15,7 +15,7 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
         return;
     };
     let merged = entries.extract_if(first_idx.., |entry| loss(entry).is_some());
-    let parts = Vec::from_iter(merged.filter_map(|entry| loss(&entry).cloned()));
+    let parts: Vec<_> = merged.filter_map(|entry| loss(&entry).cloned()).collect();
     let causes = || parts.iter().filter(|part| is_cause(part));
     let limit = extent.limit();
     let occurrences = causes().flat_map(|part| part.occurrences.iter().cloned());

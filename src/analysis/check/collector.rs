@@ -203,10 +203,10 @@ impl Findings {
         let incidents = self.incidents.as_ref()?;
         let defect = match kind {
             Kind::LostFraming if severity == Severity::Error => {
-                (seen.connection).and_then(|connection| self.first_defects.get(&connection))
+                seen.connection.and_then(|connection| self.first_defects.get(&connection))
             }
             Kind::Unanswered | Kind::UnexpectedResponse => {
-                (self.nearby_bad_request(seen)).or_else(|| self.lost_framing.get(&seen.connection?))
+                self.nearby_bad_request(seen).or_else(|| self.lost_framing.get(&seen.connection?))
             }
             Kind::GivenUp | Kind::NotKafka | Kind::Tls | Kind::Incomplete | Kind::ErrorResponse => {
                 None
@@ -214,7 +214,8 @@ impl Findings {
             // Defects of messages and captures are never the result of an incident.
             _ => return None,
         };
-        (defect.map(|&at| Cause::Finding(at)))
+        defect
+            .map(|&at| Cause::Finding(at))
             .or_else(|| incidents.cause(seen, severity).map(Cause::Incident))
     }
 
@@ -232,7 +233,7 @@ impl Findings {
         Sighting { occurrence, pointer }: Sighting,
         detail: impl FnOnce() -> String,
     ) -> usize {
-        let at = *(self.by_key.entry((key, cause))).or_insert_with_key(|(key, _)| {
+        let at = *self.by_key.entry((key, cause)).or_insert_with_key(|(key, _)| {
             let finding = Finding {
                 severity: key.0,
                 kind: key.1,
@@ -298,7 +299,7 @@ impl Findings {
 
     /// Returns the findings in the order of [`by_impact`].
     pub(super) fn finish(self) -> Vec<Cited> {
-        let mut findings = Vec::from_iter(self.findings.into_iter().map(|(finding, _)| finding));
+        let mut findings: Vec<_> = self.findings.into_iter().map(|(finding, _)| finding).collect();
         findings.sort_by(by_impact);
         findings
     }

@@ -87,19 +87,23 @@ impl Coverage {
         let all = servers.iter().copied().chain(hidden.map(|it| (it.server.addr, it.server.port)));
         let all = BTreeSet::from_iter(all);
         let topology = Topology::of_brokers(session, index);
-        let seen = BTreeSet::from_iter(all.iter().filter_map(|&(addr, port)| {
-            Some(Node {
-                cluster: (topology.instances).cluster_of(Endpoint { addr, port }, i64::MAX),
-                id: cluster.node(addr, port)?.into(),
+        let seen: BTreeSet<_> = all
+            .iter()
+            .filter_map(|&(addr, port)| {
+                Some(Node {
+                    cluster: topology.instances.cluster_of(Endpoint { addr, port }, i64::MAX),
+                    id: cluster.node(addr, port)?.into(),
+                })
             })
-        }));
+            .collect();
         let listed = topology.brokers.addresses.keys();
-        let mut unseen_brokers = Vec::from_iter(
-            (listed.clone().filter(|node| !seen.contains(node)))
-                .filter_map(|node| i32::try_from(node.id).ok()),
-        );
+        let mut unseen_brokers: Vec<_> = listed
+            .clone()
+            .filter(|node| !seen.contains(node))
+            .filter_map(|node| i32::try_from(node.id).ok())
+            .collect();
         // Responses other than Metadata name brokers too.
-        let known = BTreeSet::from_iter(listed.chain(&seen).map(|node| node.id));
+        let known: BTreeSet<_> = listed.chain(&seen).map(|node| node.id).collect();
         unseen_brokers.extend(cluster.node_ids().filter(|&id| !known.contains(&id.into())));
         unseen_brokers.sort_unstable();
         let n_listed_brokers = seen.len() + unseen_brokers.len();

@@ -28,7 +28,7 @@ pub(super) fn check(
 ) {
     let mut n_diagnoses = 0;
     let mut tolerated = Tolerated::default();
-    let messages = (index.exchanges().filter(|exchange| keep(exchange))).flat_map(|exchange| {
+    let messages = index.exchanges().filter(|exchange| keep(exchange)).flat_map(|exchange| {
         [Direction::Request, Direction::Response]
             .into_iter()
             .filter(move |&direction| exchange.problems > 0 || has_records(&exchange, direction))
@@ -137,7 +137,8 @@ fn move_cause_to_front(problems: &mut [PathProblem]) -> bool {
         _ => 2,
     });
     let through_cause = cause.map(|(at, _)| ..=at);
-    (through_cause.and_then(|range| problems.get_mut(range)))
+    through_cause
+        .and_then(|range| problems.get_mut(range))
         .map(|problems| problems.rotate_right(1))
         .is_some()
 }

@@ -63,7 +63,7 @@ pub(crate) fn check_redacted(
     let numbering = Numbering::new(&session.index(), &index);
     let selected: HashSet<u32> = numbers.iter().map(|&n| n as u32).collect();
     let keep = |exchange: &Exchange| {
-        (numbering.exchanges.get(&exchange.n)).is_some_and(|n| selected.contains(n))
+        numbering.exchanges.get(&exchange.n).is_some_and(|n| selected.contains(n))
     };
     let mut entries = check_with_incidents(&copy.session, &index, &keep, options);
     entries.iter_mut().for_each(|entry| numbering.apply(entry));

@@ -104,7 +104,8 @@ impl Entry {
     /// The evidence of it and of its symptoms that a report of this extent lists.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> Vec<&Evidence> {
         let mut listed = match &self.root {
-            Root::Incident(root) => (std::iter::once(&**root).chain(&root.symptoms))
+            Root::Incident(root) => std::iter::once(&**root)
+                .chain(&root.symptoms)
                 .flat_map(|incident| incident.listed_evidence(extent).0)
                 .collect(),
             Root::Finding(finding) => Vec::from_iter(&finding.evidence),
@@ -174,7 +175,8 @@ pub(super) fn merge(
     incidents: Vec<Incident>,
     findings: Vec<(Cited, About, Option<Cause>)>,
 ) -> Vec<Entry> {
-    let mut entries: Vec<Entry> = (incidents.into_iter())
+    let mut entries: Vec<Entry> = incidents
+        .into_iter()
         .map(|incident| Entry {
             root: Root::Incident(Box::new(incident)),
             about: About::default(),

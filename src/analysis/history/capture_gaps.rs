@@ -69,7 +69,7 @@ impl CaptureGaps {
         let is_relevant = |connection: &&TcpConnection<'_>| {
             connection.is_kafka || connection.info.protocol.is_none()
         };
-        let connections = Vec::from_iter(endings.connections.iter().filter(is_relevant));
+        let connections: Vec<_> = endings.connections.iter().filter(is_relevant).collect();
         let hosts = covered_hosts(session, &connections, &capture);
         let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
         for connection in &connections {
@@ -89,8 +89,8 @@ impl CaptureGaps {
             let unseen = Periods::from_iter(unseen);
             (parties, Visibility { unseen, verified })
         });
-        let mut vantage_points =
-            Vec::from_iter(connections.iter().take(1).flat_map(|connection| ends(connection)));
+        let mut vantage_points: Vec<_> =
+            connections.iter().take(1).flat_map(|connection| ends(connection)).collect();
         vantage_points
             .retain(|host| connections.iter().all(|connection| ends(connection).contains(host)));
         CaptureGaps {
@@ -159,7 +159,7 @@ impl CaptureGaps {
     fn covered(&self, (client, server): Parties) -> Option<Period> {
         self.by_parties.get(&(client, None))?;
         self.by_parties.get(&(None, server))?;
-        let named = Vec::from_iter(client.into_iter().chain(server.map(|server| server.addr)));
+        let named: Vec<_> = client.into_iter().chain(server.map(|server| server.addr)).collect();
         let is_remote = |point: &IpAddr| named.len() == 2 && !named.contains(point);
         if !self.vantage_points.is_empty() && self.vantage_points.iter().all(is_remote) {
             return None;
@@ -254,7 +254,7 @@ fn unseen(connection: &TcpConnection<'_>, hosts: &HashMap<IpAddr, Period>) -> Ve
     }
     let covered = ends(connection).into_iter().filter_map(|host| hosts.get(&host));
     let vanished = covered.map(|covered| *covered.end());
-    unseen.extend((vanished.filter(|&last| last < i64::MAX)).map(|last| last + 1..=i64::MAX));
+    unseen.extend(vanished.filter(|&last| last < i64::MAX).map(|last| last + 1..=i64::MAX));
     unseen
 }
 
@@ -269,7 +269,7 @@ fn verified(connection: &TcpConnection<'_>) -> Period {
 /// packets, and a busy one bounds it more tightly than the idle ones around it.
 fn drops(index: &Index, connections: &[TcpConnection<'_>]) -> Periods {
     let jumps = connections.iter().flat_map(|connection| connection.tcp.jumps.iter().cloned());
-    let mut bounds = Vec::from_iter(jumps.chain(missed_handshakes(index, connections)));
+    let mut bounds: Vec<_> = jumps.chain(missed_handshakes(index, connections)).collect();
     bounds.sort_by_key(|bound| (*bound.end(), std::cmp::Reverse(*bound.start())));
     let mut latest_start = None;
     bounds.retain(|bound| {

@@ -90,7 +90,7 @@ impl Changes {
             let kind = ChangeKind::NameInferred(Arc::clone(&inferred.id));
             changes.add((inferred.proof.time, inferred.proof.n), None, subject, kind);
         }
-        (changes.all).sort_by(|a, b| (a.time, a.n, &a.subject).cmp(&(b.time, b.n, &b.subject)));
+        changes.all.sort_by(|a, b| (a.time, a.n, &a.subject).cmp(&(b.time, b.n, &b.subject)));
         for (change_idx, change) in changes.all.iter().enumerate() {
             if !matches!(change.kind, ChangeKind::NameInferred(_)) {
                 let of_subject = changes.by_subject.entry(change.subject.clone());
@@ -135,8 +135,8 @@ impl Changes {
     fn add_brokers(&mut self, topology: &Topology) {
         let mut clusters: HashMap<usize, BTreeSet<Node>> = HashMap::default();
         for snapshot in &topology.snapshots {
-            let now =
-                BTreeSet::from_iter(snapshot.listeners().iter().map(|listener| listener.node));
+            let now: BTreeSet<_> =
+                snapshot.listeners().iter().map(|listener| listener.node).collect();
             if now.is_empty() {
                 continue;
             }

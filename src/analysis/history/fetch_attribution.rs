@@ -118,7 +118,7 @@ impl<'a> FetchAttribution<'a> {
                 self.add_fetch((client, partition), (time, connection), &groups);
             }
         }
-        let all = (self.fetches.values_mut()).chain([&mut self.fetches_without_group]);
+        let all = self.fetches.values_mut().chain([&mut self.fetches_without_group]);
         for starts in all.flat_map(Starts::values_mut) {
             starts.sort_unstable();
         }
@@ -132,7 +132,7 @@ impl<'a> FetchAttribution<'a> {
     ) {
         for &group in groups {
             let starts = self.fetches.entry(group.clone()).or_default();
-            (starts.entry(partition).or_default()).push((time, connection));
+            starts.entry(partition).or_default().push((time, connection));
         }
         let consumer = match groups.first() {
             None => {
@@ -149,7 +149,7 @@ impl<'a> FetchAttribution<'a> {
     fn follow(&mut self, offsets: &Offsets<'a>) {
         let mut passes: BTreeMap<(Consumer<'a>, Partition), Vec<FetchRun>> = BTreeMap::new();
         for (id, partitions) in &offsets.committed {
-            let keys = (partitions.keys()).map(|&at| (Consumer::Group(id.clone()), at));
+            let keys = partitions.keys().map(|&at| (Consumer::Group(id.clone()), at));
             passes.extend(keys.map(|key| (key, Vec::new())));
         }
         for (&(connection, partition), reading) in &offsets.readings {
@@ -170,7 +170,7 @@ impl<'a> FetchAttribution<'a> {
             let mut flow = ConsumerProgress::new(passes, stored, commits);
             if let Some(&first_sign) = self.added.get(&partition)
                 && let Some(&since) = group.and_then(|id| established.get(&(id, partition.topic)))
-                && (flow.fetch_runs.first()).is_some_and(|pass| since < pass.start.time)
+                && flow.fetch_runs.first().is_some_and(|pass| since < pass.start.time)
             {
                 flow.start_on_new_partition(first_sign, stored);
             }
@@ -182,7 +182,7 @@ impl<'a> FetchAttribution<'a> {
         let jumps = self.flows.iter().filter_map(|((consumer, partition), flow)| {
             let mut instance = offsets.reader.instance(partition.topic);
             instance.generation = instance.generation.checked_sub(1)?;
-            let topic = (offsets.reader).number(offsets.reader.topic(*partition), instance)?;
+            let topic = offsets.reader.number(offsets.reader.topic(*partition), instance)?;
             let old = (consumer.clone(), Partition { topic, ..*partition });
             let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
             Some(((consumer.clone(), *partition), jump))
@@ -199,13 +199,13 @@ fn claims<'o, 'a>(offsets: &'o Offsets<'a>) -> HashMap<Tie<'a>, Claims<'o>> {
     let mut claims: HashMap<Tie<'a>, Claims<'o>> = HashMap::default();
     for (id, group) in &offsets.groups {
         for (&client, contact) in &group.clients {
-            let ties = (contact.partitions.keys()).map(|&at| match contact.is_transactional {
+            let ties = contact.partitions.keys().map(|&at| match contact.is_transactional {
                 true => Tie::Transaction(client.address, at),
                 false => Tie::Partition(client, at),
             });
             let membership = group.members.contains_key(&client);
             for tie in ties.chain(membership.then_some(Tie::Member(client))) {
-                (claims.entry(tie).or_default()).push((contact.period.clone(), id));
+                claims.entry(tie).or_default().push((contact.period.clone(), id));
             }
         }
     }
@@ -237,7 +237,7 @@ fn added_partitions(topology: &Topology, offsets: &Offsets<'_>) -> HashMap<Parti
     let growth = Vec::from_iter(offsets.growth());
     for logs in growth.chunk_by(|a, b| a.0.topic == b.0.topic) {
         let listed = |at: Partition| topology.partitions.get(&offsets.identity(at))?.first();
-        let oldest = (logs.first()).and_then(|&(at, _)| listed(Partition { index: 0, ..at }));
+        let oldest = logs.first().and_then(|&(at, _)| listed(Partition { index: 0, ..at }));
         let starts = logs.iter().map(|(_, (low, _))| low.offset);
         let n_old = starts.clone().take_while(|&at| at >= MIN_HEAD_START).count();
         let has_new_tail = n_old > 0 && starts.skip(n_old).all(|offset| offset == 0);

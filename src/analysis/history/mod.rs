@@ -85,7 +85,7 @@ impl<'a> History<'a> {
 
     /// The transactions. Building them decodes every Produce request.
     pub(crate) fn transactions(&self) -> &Transactions {
-        (self.transactions).get_or_init(|| transactions(self.session, self.index, &|_| true))
+        self.transactions.get_or_init(|| transactions(self.session, self.index, &|_| true))
     }
 
     pub(crate) fn fetch_attribution(&self) -> &FetchAttribution<'a> {
@@ -101,6 +101,6 @@ impl<'a> History<'a> {
     }
 
     pub(crate) fn changes(&self) -> &Changes {
-        (self.changes).get_or_init(|| Changes::of(&self.topology, self.groups(), self.offsets()))
+        self.changes.get_or_init(|| Changes::of(&self.topology, self.groups(), self.offsets()))
     }
 }

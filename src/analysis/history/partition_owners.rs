@@ -95,7 +95,9 @@ impl<'h> PartitionOwners<'h> {
             };
             duties.add_tenures(offsets, ownership);
             duties.add_rosters(offsets);
-            let is_open = (group.coordinators.last())
+            let is_open = group
+                .coordinators
+                .last()
                 .is_some_and(|coordinator| open_servers.contains(&coordinator.endpoint));
             let owned = duties.by_partition.keys().map(|partition| partition.topic);
             for topic in BTreeSet::from_iter(owned.chain(duties.rosters.keys().copied())) {
@@ -122,7 +124,7 @@ impl<'h> PartitionOwners<'h> {
         ownership: &FetchAttribution<'_>,
     ) -> Vec<OwnershipPeriod> {
         let indexes = self.by_partition.get(&partition).into_iter().flatten();
-        let tenures = Vec::from_iter(indexes.filter_map(|&idx| self.tenures.get(idx)));
+        let tenures: Vec<_> = indexes.filter_map(|&idx| self.tenures.get(idx)).collect();
         let is_covered = self.covered.contains(&partition.topic);
         let mut duties = Vec::new();
         for (tenure_idx, tenure) in tenures.iter().enumerate() {
@@ -157,7 +159,7 @@ impl<'h> PartitionOwners<'h> {
             let origin = (request.server(), tenure.period.start);
             for (topic, index) in tenure.partitions() {
                 if let Some(partition) = offsets.reader.partition_at(origin, Some(topic), index) {
-                    (self.by_partition.entry(partition).or_default()).push(tenure_idx);
+                    self.by_partition.entry(partition).or_default().push(tenure_idx);
                 }
             }
             if tenure.assignment.is_none() {
@@ -174,7 +176,7 @@ impl<'h> PartitionOwners<'h> {
             let Some(&(_, tenure_idx)) = tenure else {
                 continue;
             };
-            (self.by_partition.entry(partition).or_default()).insert(0, tenure_idx);
+            self.by_partition.entry(partition).or_default().insert(0, tenure_idx);
             // Only a new generation assigns partitions in a classic group, and all members see it.
             if self.group.kind == Some(GroupKind::Classic)
                 && let Some(tenure) = self.tenures.get(tenure_idx)
@@ -265,14 +267,16 @@ impl<'h> PartitionOwners<'h> {
     }
 
     fn has_closed(&self, connection: u32) -> bool {
-        (self.index.timeline(connection)).is_some_and(|tcp| tcp.close.is_some())
+        self.index.timeline(connection).is_some_and(|tcp| tcp.close.is_some())
     }
 
     /// Whether a member may have gone on to a coordinator that was not captured.
     fn has_lost_coordinator(&self, request: &Exchange) -> bool {
         let is_moved = |code: &i16| [NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE].contains(code);
         self.index.errors(request).iter().any(is_moved)
-            || (self.index.connection(request.connection))
+            || self
+                .index
+                .connection(request.connection)
                 .is_none_or(|connection| connection.is_closed_by_server())
     }
 }

@@ -10,7 +10,7 @@ pub(crate) struct Periods(Vec<Period>);
 
 impl FromIterator<Period> for Periods {
     fn from_iter<I: IntoIterator<Item = Period>>(periods: I) -> Periods {
-        let mut periods = Vec::from_iter(periods.into_iter().filter(|period| !period.is_empty()));
+        let mut periods: Vec<_> = periods.into_iter().filter(|period| !period.is_empty()).collect();
         periods.sort_by_key(|period| *period.start());
         periods.dedup_by(|later, earlier| {
             let overlaps = later.start() <= earlier.end();

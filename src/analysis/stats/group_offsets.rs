@@ -101,7 +101,7 @@ struct Reader<'r, 'a> {
 impl Reader<'_, '_> {
     fn describe(&mut self, group: &Group, duties: Option<&PartitionOwners<'_>>) -> GroupOffsets {
         let analysis = GroupAnalysis::of(group);
-        let coordinators = Vec::from_iter(group.coordinators.iter().map(|it| it.endpoint));
+        let coordinators: Vec<_> = group.coordinators.iter().map(|it| it.endpoint).collect();
         let coordinator = coordinators.last().copied().unwrap_or_default();
         let cluster = match self.topology.cluster_ids.len() {
             0 | 1 => 0,
@@ -114,20 +114,23 @@ impl Reader<'_, '_> {
         if group.kind == Some(GroupKind::Share) {
             owners.clear();
         }
-        let mut partitions = Vec::from_iter(owners.into_iter().map(|(at, owner)| {
-            let topic = self.offsets.reader.number(&at.topic.name, at.topic.instance);
-            let (label, index) = (at.to_string(), at.index);
-            let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
-                return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
-            };
-            let progress = self.progress(&group.id, partition);
-            PartitionOffsets {
-                label,
-                owner: self.owner(&analysis, duties, partition).unwrap_or_default(),
-                trend: self.trend(&group.id, partition, progress),
-                progress,
-            }
-        }));
+        let mut partitions: Vec<_> = owners
+            .into_iter()
+            .map(|(at, owner)| {
+                let topic = self.offsets.reader.number(&at.topic.name, at.topic.instance);
+                let (label, index) = (at.to_string(), at.index);
+                let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
+                    return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
+                };
+                let progress = self.progress(&group.id, partition);
+                PartitionOffsets {
+                    label,
+                    owner: self.owner(&analysis, duties, partition).unwrap_or_default(),
+                    trend: self.trend(&group.id, partition, progress),
+                    progress,
+                }
+            })
+            .collect();
         partitions.sort_by_key(|row| std::cmp::Reverse(row.progress.lag()));
         GroupOffsets { id: group.id.clone(), coordinators, topics, partitions }
     }
@@ -144,7 +147,7 @@ impl Reader<'_, '_> {
             let consumer = Consumer::Group(group.id.to_string());
             (consumer, Partition { topic, index })
         };
-        let flows = (self.ownership.flows).range(key(0, i32::MIN)..=key(usize::MAX, i32::MAX));
+        let flows = self.ownership.flows.range(key(0, i32::MIN)..=key(usize::MAX, i32::MAX));
         let read = flows.map(|((_, at), _)| self.offsets.identity(*at));
         let read = read.filter(|at| at.topic == current(&at.topic.name));
         let mut all = BTreeMap::from_iter(read.map(|at| (at, Owner::Unknown)));
@@ -197,7 +200,7 @@ impl Reader<'_, '_> {
     fn trend(&mut self, group: &str, partition: Partition, of: Progress) -> Option<(i64, i64)> {
         let (first, last) = of.committed.filter(|(first, last)| first.n != last.n)?;
         let mut lag = |at: Position| {
-            let fetcher = (self.ownership).fetcher(self.offsets, (group, partition), at.time)?;
+            let fetcher = self.ownership.fetcher(self.offsets, (group, partition), at.time)?;
             Some(self.ends.sample(fetcher, partition, at)?.lag)
         };
         lag(first).zip(lag(last))

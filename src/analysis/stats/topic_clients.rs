@@ -73,13 +73,13 @@ pub(crate) fn topic_clients<'a>(
                 let records = reader.records(row);
                 let data = batches(records).filter(|(it, _)| !it.attributes.is_control());
                 let codecs = data.map(|(it, _)| it.attributes.codec());
-                (usage.codecs).extend(codecs.map(|it| it.map_or("none", |codec| codec.name())));
+                usage.codecs.extend(codecs.map(|it| it.map_or("none", |codec| codec.name())));
                 usage.acks.extend(reader.body.acks);
                 usage.records += count_records(records);
                 usage.bytes += row.record_bytes;
                 if usage.exchanges.last() != Some(&exchange.n) {
                     usage.exchanges.push(exchange.n);
-                    (usage.software).extend(software.get(&exchange.connection).cloned());
+                    usage.software.extend(software.get(&exchange.connection).cloned());
                 }
             }
         }

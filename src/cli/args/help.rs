@@ -67,7 +67,7 @@ fn shared_options() -> Vec<(String, &'static str)> {
     ];
     for (heading, add_options) in sets {
         let options = add_options(Command::new(""));
-        shared.extend((options.get_arguments()).map(|arg| (arg.get_id().to_string(), heading)));
+        shared.extend(options.get_arguments().map(|arg| (arg.get_id().to_string(), heading)));
     }
     shared
 }

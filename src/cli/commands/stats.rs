@@ -216,7 +216,7 @@ fn print_account(
         return Ok(false);
     }
     if args.json {
-        (table.rows.iter()).try_for_each(|row| output.json(&row.json))?;
+        table.rows.iter().try_for_each(|row| output.json(&row.json))?;
         return Ok(true);
     }
     if follows_output {

@@ -104,7 +104,7 @@ impl Reported {
         for text in status.information.iter().skip(self.n_information) {
             Output::report_at_once(text);
         }
-        let n_old = (status.warnings.len()).saturating_sub(status.n_warnings - self.n_warnings);
+        let n_old = status.warnings.len().saturating_sub(status.n_warnings - self.n_warnings);
         for (_, text) in status.warnings.iter().skip(n_old) {
             Output::report_at_once(&format!("warning: {text}"));
         }

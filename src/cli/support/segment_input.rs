@@ -101,7 +101,7 @@ pub(in crate::cli) fn open_logs(
 
 /// Whether [`open_logs`] takes `path` for a log, be it one that it rejects.
 pub(super) fn is_log(path: &Path, topic: &TopicArg) -> bool {
-    (Found::default().add(path, topic.name.as_deref())).unwrap_or(true)
+    Found::default().add(path, topic.name.as_deref()).unwrap_or(true)
 }
 
 /// Fails if `--topic` was taken for the topic of batches, but the input has turned out to be traffic.
@@ -140,7 +140,9 @@ fn reject_log_dirs(dir: &Path, entries: &[PathBuf]) -> anyhow::Result<()> {
         return Ok(());
     }
     let below = WalkDir::new(dir).min_depth(3).max_depth(MAX_SEGMENT_DEPTH);
-    let log_dirs: BTreeSet<String> = (below.into_iter().flatten())
+    let log_dirs: BTreeSet<String> = below
+        .into_iter()
+        .flatten()
         .take(MAX_SEARCHED_FILES)
         .filter(|file| has_segment_name(file.path()) && topic_partition_of(file.path()).is_some())
         .filter_map(|file| Some(file.path().ancestors().nth(2)?.display().to_string()))

@@ -67,7 +67,7 @@ pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
     let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
     // The user information or the query of a URL (RFC 3986 section 3).
     let has_credentials =
-        |text: &str| (text.split_once("://")).is_some_and(|(_, rest)| rest.contains(['@', '?']));
+        |text: &str| text.split_once("://").is_some_and(|(_, rest)| rest.contains(['@', '?']));
     str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain) && !has_credentials(text))
 }
 

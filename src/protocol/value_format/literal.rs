@@ -81,9 +81,9 @@ impl Literal {
         examine: fn(&S, &Literal) -> bool,
     ) -> bool {
         let address = std::ptr::from_ref(schema).addr();
-        let known = (self.is_supplied.read()).map(|known| known.get(&address).copied());
+        let known = self.is_supplied.read().map(|known| known.get(&address).copied());
         known.ok().flatten().unwrap_or_else(|| {
-            let mut known = (self.is_supplied.write()).unwrap_or_else(PoisonError::into_inner);
+            let mut known = self.is_supplied.write().unwrap_or_else(PoisonError::into_inner);
             *known.entry(address).or_insert_with(|| examine(schema, self))
         })
     }
@@ -96,7 +96,7 @@ impl Literal {
 
     /// Whether it can be part of that, or of a decimal or a UUID.
     pub(super) fn is_like_number(&self) -> bool {
-        (self.text.bytes()).all(|byte| byte.is_ascii_hexdigit() || b"+-.".contains(&byte))
+        self.text.bytes().all(|byte| byte.is_ascii_hexdigit() || b"+-.".contains(&byte))
     }
 }
 

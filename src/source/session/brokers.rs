@@ -38,7 +38,8 @@ impl Session {
             nodes(&|address| is_sole && host_address(&address.host).is_none())
         };
         // A proxy can serve all brokers at one address, and route by the server name.
-        (server_name.and_then(named))
+        server_name
+            .and_then(named)
             .or_else(|| {
                 nodes(&|address| host_address(&address.host) == Some(canonical(server.addr)))
             })

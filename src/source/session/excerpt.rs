@@ -169,7 +169,7 @@ impl<'s> Excerpt<'s> {
     pub(crate) fn indexed(&self, original: &Session) -> io::Result<Session> {
         let file = files::temporary_file()?;
         let mut out = BufWriter::new(&file);
-        (self.write(&mut out, CarriedSecrets::Keep))
+        self.write(&mut out, CarriedSecrets::Keep)
             .and_then(|()| out.flush())
             .map_err(files::in_temporary_directory)?;
         let capture = Capture::from_file("excerpt", &file).map_err(io::Error::other)?;

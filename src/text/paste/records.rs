@@ -52,7 +52,7 @@ impl PastedRecords {
 
 /// Whether `tree` consists of standalone batches.
 pub(crate) fn is_batches(tree: &Tree) -> bool {
-    (tree.node(NodeId::ROOT)).is_some_and(|root| root.role == Role::Records)
+    tree.node(NodeId::ROOT).is_some_and(|root| root.role == Role::Records)
 }
 
 /// Whether `tree` has a record batch or a message set entry.

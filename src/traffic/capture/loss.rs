@@ -40,7 +40,10 @@ impl Capture {
     pub(crate) fn premature_end(&self, period: Option<(i64, i64)>) -> Option<String> {
         let status = self.monitor()?.status();
         let ends_with_copy = !status.is_proxy();
-        let cause = (self.limit_report().message().map(str::to_owned))
+        let cause = self
+            .limit_report()
+            .message()
+            .map(str::to_owned)
             .or(status.failure)
             .or(status.copy_failure.filter(|_| ends_with_copy))?;
         let end = period.and_then(|(_, end)| Timestamp::from_nanosecond(end.into()).ok());

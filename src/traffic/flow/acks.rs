@@ -57,7 +57,7 @@ impl Acks {
     #[inline(always)]
     pub(super) fn acked(&mut self, ack: u32, time: i64, is_bare: bool, newest: Option<(u32, i64)>) {
         let timed = self.timed;
-        let Some(start) = (self.outstanding_since).take_if(|_| !seq_precedes(ack, timed)) else {
+        let Some(start) = self.outstanding_since.take_if(|_| !seq_precedes(ack, timed)) else {
             return;
         };
         let delay = time.saturating_sub(start);

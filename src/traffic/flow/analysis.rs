@@ -104,7 +104,7 @@ impl TcpAnalyser {
         }
         let mut analysis = SegmentAnalysis {
             seq: self.relative(from, segment.seq),
-            ack: (flags.has(Flags::ACK)).then(|| self.relative(from.other(), segment.ack)),
+            ack: flags.has(Flags::ACK).then(|| self.relative(from.other(), segment.ack)),
             len: u64::from(segment.payload.len) + u64::from(segment.missing),
             window: header.map(|header| self.window(from, header)),
             flags: Vec::new(),

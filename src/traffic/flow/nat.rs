@@ -122,7 +122,9 @@ impl Nat {
             None => is_near(from, segment.seq) || ack.is_some_and(|ack| is_near(from.other(), ack)),
         };
         if !continues {
-            pairs::may_open(segment).then_some(())?;
+            if !pairs::may_open(segment) {
+                return None;
+            }
             self.n_connections += 1;
             *pair = PairState {
                 nth: self.n_connections,

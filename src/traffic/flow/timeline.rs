@@ -252,7 +252,7 @@ impl TimelineRecorder {
             if before == Handshake::TimedOut {
                 self.add_stall(StallCause::Retransmission, from.other(), start, time);
             } else if before == Handshake::Sent {
-                (self.timeline.acks.of_mut(from.other())).handshake(time.saturating_sub(start));
+                self.timeline.acks.of_mut(from.other()).handshake(time.saturating_sub(start));
             }
         }
     }
@@ -268,8 +268,8 @@ impl TimelineRecorder {
         self.timeline.end = segment.payload.time;
         let len = segment.payload.len.saturating_add(segment.missing);
         let (peer, is_bare) = (from.other(), len == 0 && !segment.flags.has(Flags::FIN));
-        let newest = (self.senders.of(peer).next).zip(*self.timeline.last_data.of(peer));
-        (self.timeline.acks.of_mut(peer)).acked(segment.ack, segment.payload.time, is_bare, newest);
+        let newest = self.senders.of(peer).next.zip(*self.timeline.last_data.of(peer));
+        self.timeline.acks.of_mut(peer).acked(segment.ack, segment.payload.time, is_bare, newest);
         match len {
             0 => self.record_bare_ack(segment, from, capture),
             len => self.record_data(segment, len, from, capture),

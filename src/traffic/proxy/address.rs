@@ -43,7 +43,7 @@ impl BrokerAddress {
 
 /// The value of `--advertise` as it goes into a response, where IPv6 has no brackets.
 pub(super) fn advertised_host(text: &str) -> Result<String, String> {
-    let bare = (text.strip_prefix('[')).and_then(|rest| rest.strip_suffix(']'));
+    let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
     let is_label = |label: &str| {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         !label.is_empty() && label.bytes().all(is_allowed)

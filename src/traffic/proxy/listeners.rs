@@ -94,7 +94,7 @@ impl Proxy {
                 match client {
                     Ok(client) => proxy.admit(client, port),
                     Err(error) => {
-                        (proxy.recorder).warn(format!("cannot accept a connection: {error}"));
+                        proxy.recorder.warn(format!("cannot accept a connection: {error}"));
                         // The cause, such as too many open files, is likely to last.
                         thread::sleep(Duration::from_millis(10));
                     }
@@ -163,7 +163,7 @@ impl Proxy {
         let judge_lookup = || {
             let unused = lock(&oldest_lookup).take_if(|lookup| lookup.is_unused());
             if unused.is_some() && !self.is_reached() && lock(&self.lookups).add() {
-                (self.recorder).fail(client, &brokers, &self.never_connected(&host));
+                self.recorder.fail(client, &brokers, &self.never_connected(&host));
             }
         };
         let local_addresses = |response: Advertised<'_>| {
@@ -213,7 +213,7 @@ impl Proxy {
     fn announce(&self, route: &Route) {
         let (node_id, broker) = (route.node_id, &route.broker);
         let local = self.advertised(route.local_port);
-        (self.recorder).inform(format!("broker {node_id} at {broker} is proxied on {local}"));
+        self.recorder.inform(format!("broker {node_id} at {broker} is proxied on {local}"));
     }
 
     /// A local port with the host that clients are given, or else with the listening address.

@@ -70,7 +70,7 @@ fn owner(socket: SocketEntry) -> Option<u32> {
 }
 
 fn has_data(client: &TcpStream) -> bool {
-    let peeked = (client.set_nonblocking(true)).and_then(|()| client.peek(&mut [0]));
+    let peeked = client.set_nonblocking(true).and_then(|()| client.peek(&mut [0]));
     peeked.is_ok_and(|len| len > 0)
 }
 

@@ -50,7 +50,7 @@ pub(super) struct Purpose {
 impl Purpose {
     /// Notes a request, of which `head` is the start.
     pub(super) fn note(&self, api: ApiKey, head: &[u8]) {
-        let mut last = (self.last_request.lock()).unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.last_request.lock().unwrap_or_else(PoisonError::into_inner);
         let previous = last.replace(Instant::now());
         if previous.is_some_and(|time| time.elapsed() >= MIN_STAY) {
             self.has_stayed.store(true, Ordering::Relaxed);

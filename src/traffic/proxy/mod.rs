@@ -90,7 +90,7 @@ pub(crate) fn start(
     }
     if let Some(host) = advertise.clone() {
         let port = address.port();
-        (capture.monitor()).advertise(BrokerAddress { host, port }.to_string());
+        capture.monitor().advertise(BrokerAddress { host, port }.to_string());
     }
     let front = Front { listen: options.listen, advertise, is_private };
     Proxy::start((listener, front), options.bootstrap, tls, feed)?;

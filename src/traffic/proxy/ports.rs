@@ -50,19 +50,19 @@ impl Ports {
     }
 
     pub(super) fn broker_at(&self, local_port: u16) -> Option<&BrokerAddress> {
-        let route = (self.routes.iter()).find(|route| route.local_port == local_port)?;
+        let route = self.routes.iter().find(|route| route.local_port == local_port)?;
         Some(&route.broker)
     }
 
     /// Opens the ports of the previous run. Returns those that it cannot, each with the cause.
     pub(super) fn reopen(&mut self, saved: &[Route], serve: Serve<'_>) -> Vec<(Route, String)> {
-        (self.advertised).extend(saved.iter().map(|route| route.broker.port));
+        self.advertised.extend(saved.iter().map(|route| route.broker.port));
         let mut failures = Vec::new();
         for route in saved.iter().take(MAX_BROKERS) {
             let address = self.address(route.local_port);
             let opened = match saved.iter().find(|other| other.broker.leads_to(address)) {
                 Some(other) => Err(format!("broker {} advertises it", other.node_id)),
-                None => (TcpListener::bind(address).and_then(serve)).map_err(|e| e.to_string()),
+                None => TcpListener::bind(address).and_then(serve).map_err(|e| e.to_string()),
             };
             match opened {
                 Ok(()) => {
@@ -98,7 +98,8 @@ impl Ports {
             }
             let local_port = match self.take_unconfirmed(*node_id) {
                 Some(port) => port,
-                None => (self.open(*node_id, serve))
+                None => self
+                    .open(*node_id, serve)
                     .map_err(|error| format!("cannot open a port for {broker}: {error}"))?,
             };
             let route = Route { node_id: *node_id, broker: broker.clone(), local_port };
@@ -116,7 +117,9 @@ impl Ports {
 
     /// The open port of a node that has moved since the previous run.
     fn take_unconfirmed(&mut self, node_id: i32) -> Option<u16> {
-        let idx = (self.routes.iter())
+        let idx = self
+            .routes
+            .iter()
             .position(|old| old.node_id == node_id && self.unconfirmed.remove(&old.local_port))?;
         Some(self.routes.remove(idx).local_port)
     }
@@ -127,7 +130,8 @@ impl Ports {
             let cause = format!("there are more than {MAX_BROKERS} brokers");
             return Err(io::Error::other(cause));
         }
-        let preferred = (u16::try_from(node_id).ok())
+        let preferred = u16::try_from(node_id)
+            .ok()
             .filter(|_| self.listen.port() != 0)
             .and_then(|offset| self.listen.port().checked_add(offset)?.checked_add(1))
             .filter(|port| !self.advertised.contains(port));

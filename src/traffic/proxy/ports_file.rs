@@ -87,7 +87,9 @@ impl PortsFile {
     /// The warning for a file that cannot be written.
     pub(super) fn write(&self, routes: &[Route]) -> Result<(), String> {
         let content = Content { key: self.key.clone(), brokers: routes.to_vec() };
-        (self.path.parent().map_or(Ok(()), fs::create_dir_all))
+        self.path
+            .parent()
+            .map_or(Ok(()), fs::create_dir_all)
             .and_then(|()| files::write(&self.path, serde_json::to_string_pretty(&content)?))
             .map_err(|error| cannot_save(&format!("{}: {error}", self.path.display())))
     }

@@ -54,7 +54,7 @@ impl Dialer {
     ) -> Result<Dialer, Failure> {
         let lacks_certificate = Arc::default();
         let tls = tls.map(|settings| settings.connection(&broker.host, &lacks_certificate));
-        let tls = (tls.transpose()).map_err(|cause| Failure::new(FailureKind::Tls, cause, ""))?;
+        let tls = tls.transpose().map_err(|cause| Failure::new(FailureKind::Tls, cause, ""))?;
         Ok(Dialer { broker: broker.clone(), tls, lacks_certificate })
     }
 

@@ -296,11 +296,13 @@ impl App {
                 connection(message)
             }
             (Screen::Linked, Some(TableId::Evidence)) => {
-                (self.cited_segment()).or(message.map(of_message))
+                self.cited_segment().or(message.map(of_message))
             }
             (Screen::Linked | Screen::Exchanges, _) => message.map(of_message),
             (Screen::Table, _) => connection(None),
-            (Screen::Records, _) => (self.records.selected())
+            (Screen::Records, _) => self
+                .records
+                .selected()
                 .and_then(|row| row.location)
                 .map(|location| of_message((location.id.idx, location.side))),
             _ => None,

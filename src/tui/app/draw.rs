@@ -24,7 +24,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         (Screen::Pager, Some(pager)) => draw_pager(ui, pager, app.status.len, area, buffer),
         (Screen::Table, _) => {
             let spare_rows = blank_rows(areas.status, buffer);
-            (app.tables).draw(ui, app.status.len, area, spare_rows, buffer);
+            app.tables.draw(ui, app.status.len, area, spare_rows, buffer);
         }
         (Screen::Records, _) => app.records.draw(ui, app.status.len, area, buffer),
         _ => app.panes.draw_inspector(ui, areas.inspector, buffer),
@@ -42,7 +42,7 @@ fn draw_panes(app: &App, screen: Screen, areas: &Areas, buffer: &mut Buffer) {
     let ui = app.draw_context();
     match (screen, app.subject()) {
         (_, Some(&Subject::Layout(id, _))) => draw_versions(ui, id, areas.exchanges, buffer),
-        (Screen::Linked, _) => (app.tables).draw(ui, app.status.len, areas.exchanges, 0, buffer),
+        (Screen::Linked, _) => app.tables.draw(ui, app.status.len, areas.exchanges, 0, buffer),
         (Screen::Pastes, _) => {
             let widget = PasteListWidget {
                 pastes: &app.pastes,
@@ -68,7 +68,7 @@ fn draw_panes(app: &App, screen: Screen, areas: &Areas, buffer: &mut Buffer) {
         _ => app.list.has_batches().then_some("batch"),
     };
     let has_selection = app.wanted_message().is_some();
-    (app.panes).draw(ui, app.wanted_side(), label, has_selection, areas, buffer);
+    app.panes.draw(ui, app.wanted_side(), label, has_selection, areas, buffer);
     if let Some(tree) = app.noted_tree() {
         draw_notes(ui, tree, areas.notes, buffer);
     }

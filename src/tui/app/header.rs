@@ -45,7 +45,9 @@ impl App {
         let (ui, x) = (self.draw_context(), event.column);
         let click = match self.summary_area().filter(|area| area.y == event.row) {
             Some(area) => self.summary().click(ui, area, x),
-            None => (self.tab_bar().tab_at(ui, self.layout.size.0, x))
+            None => self
+                .tab_bar()
+                .tab_at(ui, self.layout.size.0, x)
                 .map(|tab| SummaryClick::Perform(Action::Tab(tab))),
         };
         match click {
@@ -140,7 +142,10 @@ impl App {
         TabBar {
             current: self.current_tab(),
             disabled: tabs.filter(|&tab| !self.has_tab(tab)).collect(),
-            list_label: (self.pastes.is_shown().then_some("pasted"))
+            list_label: self
+                .pastes
+                .is_shown()
+                .then_some("pasted")
                 .or(self.list.has_batches().then_some("batches")),
         }
     }

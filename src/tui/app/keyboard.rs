@@ -123,7 +123,7 @@ impl App {
             let event = overlay.perform(ui, action);
             return self.on_overlay_event(event);
         }
-        (self.perform_on_rows(action))
+        self.perform_on_rows(action)
             .or_else(|| self.perform_for_detour(action))
             .or_else(|| self.perform_in_screen(action))
             .unwrap_or_else(|| self.perform_anywhere(action))
@@ -171,7 +171,7 @@ impl App {
     }
 
     pub(super) fn perform_in_panes(&mut self, action: Action) -> Option<Effect> {
-        (self.perform_navigation(action))
+        self.perform_navigation(action)
             .or_else(|| self.perform_on_list(action))
             .or_else(|| self.perform_on_screen(action))
             .or_else(|| self.perform_on_message(action))
@@ -429,9 +429,10 @@ impl App {
         let condition = match api.map(|api| ApiKey::parse(api).and_then(ApiKey::name)) {
             // Filters do not see the fields of a message whose API is unknown or a guess.
             Some(None) if self.screen() != Screen::Pastes => {
-                (self.list.selected_exchange()).map(|idx| format!("n == {}", idx + 1))
+                self.list.selected_exchange().map(|idx| format!("n == {}", idx + 1))
             }
-            api => (message.and_then(field_filter))
+            api => message
+                .and_then(field_filter)
                 .or_else(|| Some(format!("api == {}", text_literal(api??)))),
         };
         if let Some(condition) = condition {

@@ -223,7 +223,9 @@ impl App {
 
     /// Cancels background work or, if there is none, goes back one level.
     pub(super) fn back(&mut self) -> Effect {
-        let cancel = (self.search.cancel())
+        let cancel = self
+            .search
+            .cancel()
             .map(|stop| self.list.resume_query().unwrap_or(stop))
             .or_else(|| self.saver.progress().map(|_| Effect::Stop(Work::Saving)))
             .or_else(|| self.search.cancel_count());

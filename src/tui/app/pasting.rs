@@ -190,7 +190,7 @@ impl App {
 impl App {
     /// The row of the field, which replaces the summary while there is nothing to summarise.
     fn paste_field(&self) -> Option<Rect> {
-        (self.summary_area()).filter(|_| !self.has_capture() && !self.pastes.is_shown())
+        self.summary_area().filter(|_| !self.has_capture() && !self.pastes.is_shown())
     }
 
     /// Whether keys are text for a prompt or the hex editor.

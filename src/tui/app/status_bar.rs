@@ -103,7 +103,7 @@ fn messages(app: &App) -> Vec<Part> {
         parts.push((format!("note: {}", escape_user_input(note)), app.theme.mark()));
     }
     let is_in_list = app.layout.enlarged() == Pane::Exchanges && app.screen() == Screen::Exchanges;
-    let stalled = (app.list.selected_row()).filter(|row| is_in_list && row.is_stalled);
+    let stalled = app.list.selected_row().filter(|row| is_in_list && row.is_stalled);
     if let Some(nanos) = stalled.and_then(|row| row.latency_to_last) {
         let text = format!("+ response stalled: last byte after {}", latency_text(nanos));
         parts.push((text, app.theme.warning()));
@@ -121,7 +121,7 @@ fn details(app: &App) -> Vec<Part> {
     match app.screen() {
         // The pager covers the message, so show its selected line instead if that is truncated.
         Screen::Pager => {
-            let line = (app.pagers.top()).and_then(|it| it.truncated_line(app.pager_area()));
+            let line = app.pagers.top().and_then(|it| it.truncated_line(app.pager_area()));
             parts.extend(line.map(|text| (text, Style::new())));
         }
         Screen::Linked if app.layout.focus == Pane::Exchanges => {

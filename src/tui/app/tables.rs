@@ -156,7 +156,7 @@ impl App {
 
     /// The wheel acts on the timeline or on the rows, whichever is under the pointer.
     pub(super) fn wheel_table(&mut self, at: Position, rows: isize) {
-        if !(self.tables).wheel_on_timeline(at, rows < 0, self.pager_area()) {
+        if !self.tables.wheel_on_timeline(at, rows < 0, self.pager_area()) {
             self.scroll_table(rows);
         }
     }

@@ -55,7 +55,7 @@ impl App {
     pub(in crate::tui) fn refresh_provisional(&mut self) -> Option<Effect> {
         let is_provisional =
             |name: &str| Column::named(name).is_ok_and(|column| column.is_provisional());
-        if (self.list.columns.computed_names().iter()).any(|name| is_provisional(name)) {
+        if self.list.columns.computed_names().iter().any(|name| is_provisional(name)) {
             self.list.columns.forget_cells();
         }
         let query = self.list.query().clone();

@@ -201,14 +201,14 @@ impl CaptureContent {
             choice,
             format,
             members,
-            finding: (listed.finding.clone()).filter(|_| choice.scope == CaptureScope::Finding),
+            finding: listed.finding.clone().filter(|_| choice.scope == CaptureScope::Finding),
             caveat: Arc::default(),
         })
     }
 
     /// What to know before sharing the file, once it has been written.
     pub(super) fn caveat(&self) -> &str {
-        (self.caveat.get()).map_or(self.choice.caveat(), String::as_str)
+        self.caveat.get().map_or(self.choice.caveat(), String::as_str)
     }
 
     /// Writes the packets as `export` does. The output is incomplete once `stop` returns true.
@@ -276,7 +276,7 @@ impl CaptureContent {
             return Err(io::Error::other(format!("{kind} would be lost: {loss}")));
         }
         if excerpt.changes_conclusion() {
-            (self.caveat).get_or_init(|| format!("but check explains its {kind} differently"));
+            self.caveat.get_or_init(|| format!("but check explains its {kind} differently"));
         }
         self.note(&Differences { lost: Vec::new(), added: excerpt.added });
         match excerpt.packets {

@@ -230,7 +230,7 @@ fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, res
     };
     let rows = match layout.splits.exchanges {
         Some(rows) => rows.max(MIN_LIST_HEIGHT),
-        None => (shares(layout, content.list_share).0.max(MIN_LIST_HEIGHT)).min(needed),
+        None => shares(layout, content.list_share).0.max(MIN_LIST_HEIGHT).min(needed),
     };
     rows.min(main.height.saturating_sub(reserved))
 }

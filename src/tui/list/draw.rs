@@ -88,7 +88,8 @@ impl ListWidget<'_> {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
             };
-            let to_last = (row.latency_to_last)
+            let to_last = row
+                .latency_to_last
                 .filter(|_| shows_last_byte(self.list, &column.name))
                 .map(latency_text);
             let text = to_last.as_deref().or_else(|| {

@@ -22,7 +22,7 @@ impl ExchangeList {
         self.rows.drain(..shift.saturating_sub(self.first_row).min(self.rows.len()));
         self.first_row = self.first_row.saturating_sub(shift);
         (self.selected, self.scroll) = (position, self.scroll.saturating_sub(shift));
-        self.discarded = (selected.filter(|&idx| idx < n && !self.follows)).map(|idx| (idx, row));
+        self.discarded = selected.filter(|&idx| idx < n && !self.follows).map(|idx| (idx, row));
         true
     }
 

@@ -229,7 +229,7 @@ impl Grid<'_> {
         let digits = layout.digits;
         let dim = self.ui.theme.dim();
         text_at(buffer, body, 0, y, &format!("{start:0digits$x}"), dim);
-        let owners = (message.leaves).owners(&message.tree, message.buffer(), start, bytes.len());
+        let owners = message.leaves.owners(&message.tree, message.buffer(), start, bytes.len());
         let mut previous = None;
         for (at, (&byte, &owner)) in (start..).zip(bytes.iter().zip(&owners)) {
             self.byte(y, at, byte, owner, previous == Some(owner), buffer);

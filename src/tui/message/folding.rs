@@ -107,8 +107,8 @@ impl Folding {
             return true;
         }
         let span = tree.span(id);
-        let idx = (self.problems).partition_point(|&start| start < (span.buffer, span.at));
-        (self.problems.get(idx)).is_some_and(|&(buffer, at)| span.contains(buffer, at))
+        let idx = self.problems.partition_point(|&start| start < (span.buffer, span.at));
+        self.problems.get(idx).is_some_and(|&(buffer, at)| span.contains(buffer, at))
     }
 
     pub(super) fn mode(&self) -> FoldMode {

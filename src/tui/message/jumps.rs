@@ -98,7 +98,7 @@ impl OpenMessage {
         let nth = match step {
             Step::Forward => starts.position(|start| start > cursor).unwrap_or(0),
             Step::Back => {
-                (starts.rposition(|start| start < cursor)).or(spans.len().checked_sub(1))?
+                starts.rposition(|start| start < cursor).or(spans.len().checked_sub(1))?
             }
         };
         let (span, len) = (*spans.get(nth)?, spans.len());

@@ -198,13 +198,13 @@ impl OpenMessage {
     }
 
     pub(crate) fn has_children(&self, id: NodeId) -> bool {
-        (self.tree.children(id)).any(|child| self.folding.is_listed(&self.tree, child))
+        self.tree.children(id).any(|child| self.folding.is_listed(&self.tree, child))
     }
 
     /// Whether node `id` is the root or the body, which the title of the tree names.
     pub(super) fn is_whole(&self, id: NodeId) -> bool {
         let shape = self.tree.node(id).map(|node| node.shape);
-        (self.tree.parent(id)).is_none_or(|parent| {
+        self.tree.parent(id).is_none_or(|parent| {
             parent == NodeId::ROOT && matches!(shape, Some(Shape::Body { .. }))
         })
     }

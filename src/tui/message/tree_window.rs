@@ -81,7 +81,7 @@ impl<'m> TreeWindow<'m> {
             false => message.scroll,
         };
         let last_page = self.first_row(message.rows().len().saturating_sub(1), height);
-        (first.min(last_page).min(message.cursor)).max(self.first_row(message.cursor, height))
+        first.min(last_page).min(message.cursor).max(self.first_row(message.cursor, height))
     }
 
     /// The earliest first row with which row `last` ends within `height` lines.

@@ -159,7 +159,7 @@ impl Help {
         // The line above may be the entry's heading.
         let start = lines.iter().position(is_selected).unwrap_or(0);
         let end = lines.iter().rposition(is_selected).unwrap_or(0) + 1;
-        (scroll.min(start.saturating_sub(1))).max(end.saturating_sub(height.max(1)))
+        scroll.min(start.saturating_sub(1)).max(end.saturating_sub(height.max(1)))
     }
 
     pub(super) fn styled_lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
@@ -183,7 +183,7 @@ impl Help {
     fn lines(&self, ui: DrawContext<'_>) -> Vec<Line> {
         let search = self.search.to_lowercase();
         let available = usize::from(ui.screen.width).saturating_sub(2);
-        let here = (self.hints.iter()).filter_map(|&hint| self.hint_entry(ui, hint, available));
+        let here = self.hints.iter().filter_map(|&hint| self.hint_entry(ui, hint, available));
         let here = (self.heading.as_str(), here.collect());
         let legend = self.legend.iter().map(|(symbols, meaning)| Entry {
             lines: format_entry(symbols, HINT_KEY_WIDTH, meaning, available),
@@ -213,9 +213,12 @@ impl Help {
     fn hint_entry(&self, ui: DrawContext<'_>, hint: Hint, available: usize) -> Option<Entry> {
         let (actions, label) = hint;
         let rows = actions.iter().filter_map(|&action| {
-            let mut rows = (ui.keymap.rows().iter())
+            let mut rows = ui
+                .keymap
+                .rows()
+                .iter()
                 .filter(|row| row.binding.action == action && !row.keys.is_empty());
-            let local = (rows.clone()).find(|row| row.binding.scope.applies_in(self.pane));
+            let local = rows.clone().find(|row| row.binding.scope.applies_in(self.pane));
             local.or_else(|| rows.next())
         });
         let rows = Vec::from_iter(rows);
@@ -249,7 +252,7 @@ fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry
         })
     });
     let mut topics = vec![("common tasks", tasks.collect())];
-    for rows in (ui.keymap.rows()).chunk_by(|one, other| one.section == other.section) {
+    for rows in ui.keymap.rows().chunk_by(|one, other| one.section == other.section) {
         let heading = rows.first().map_or("", |row| row.section);
         if heading != DUPLICATES {
             topics.push((heading, key_entries(rows, available)));

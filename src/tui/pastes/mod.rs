@@ -265,7 +265,7 @@ impl Pastes {
     /// Whether message `nth` has edited bytes, and its worst problem.
     fn state(&self, nth: usize) -> (bool, Option<String>) {
         let (is_edited, tree) = self.current(nth);
-        let unknown = || (tree.filter(|it| is_unrecognised(it))).map(|_| "not recognised".into());
+        let unknown = || tree.filter(|it| is_unrecognised(it)).map(|_| "not recognised".into());
         (is_edited, tree.and_then(worst_problem_text).or_else(unknown))
     }
 }

@@ -196,7 +196,7 @@ const DUPLICATES: [&str; 7] =
 
 /// The commands that the help, completion and suggestions offer.
 pub(crate) fn listed_commands() -> impl Iterator<Item = &'static CommandSpec> + Clone {
-    (COMMANDS.iter()).filter(|entry| !DUPLICATES.contains(&entry.name))
+    COMMANDS.iter().filter(|entry| !DUPLICATES.contains(&entry.name))
 }
 
 /// Finds a command by its name or by an unambiguous prefix.

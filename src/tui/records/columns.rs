@@ -111,7 +111,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell
         true => "%T%.3f",
         false => "%T%.6f",
     };
-    let time = (row.time).map(|nanos| timestamp(nanos).strftime(format).to_string());
+    let time = row.time.map(|nanos| timestamp(nanos).strftime(format).to_string());
     let direction = match row.time.zip(presentation.origin) {
         Some((time, origin)) if time > origin => {
             let delay = latency_text(time.saturating_sub(origin));

@@ -186,7 +186,7 @@ impl RecordsView {
     }
 
     pub(super) fn has_hidden_routine(&self) -> bool {
-        (self.top()).is_some_and(|list| list.overview.has_hidden_routine)
+        self.top().is_some_and(|list| list.overview.has_hidden_routine)
     }
 
     /// Follows each change of the exchange list's setting.

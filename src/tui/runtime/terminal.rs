@@ -59,7 +59,7 @@ impl TerminalGuard {
             draw(&mut buffer);
             return platform::legacy_console::paint(&buffer);
         }
-        (self.terminal.draw(|frame| draw(frame.buffer_mut()))).map(drop)
+        self.terminal.draw(|frame| draw(frame.buffer_mut())).map(drop)
     }
 
     /// Puts `text` on the terminal's clipboard.

@@ -304,7 +304,7 @@ impl Exchanges for SessionSource<'_> {
             _ => None,
         };
         let is_affected = trouble.zip(exchange).is_some_and(|(trouble, exchange)| {
-            (self.session.index()).has_tcp_trouble(&exchange, direction(side), trouble)
+            self.session.index().has_tcp_trouble(&exchange, direction(side), trouble)
         });
         match is_affected {
             true => vec![Span::new(BufferId(0), 0, size_of::<i32>())],

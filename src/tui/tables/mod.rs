@@ -247,7 +247,7 @@ impl Tables {
         };
         let areas = screen.areas(area);
         if areas.timeline.contains(at) {
-            return (self.view_mut()).is_some_and(|view| view.click(at, areas.timeline));
+            return self.view_mut().is_some_and(|view| view.click(at, areas.timeline));
         } else if areas.siblings.contains(at) {
             let mut spans = screen.sibling_spans(ui).into_iter();
             if let Some((.., id)) = spans.find(|(span, ..)| span.contains(&(at.x - area.x))) {
@@ -332,7 +332,7 @@ impl Tables {
         let wanted = [self.top_idx(), findings.filter(|_| wants_findings)];
         let now = Instant::now();
         let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
-            let table = (self.kept.get(idx)).filter(|it| !it.id.is_supplied())?;
+            let table = self.kept.get(idx).filter(|it| !it.id.is_supplied())?;
             let version = match is_fixed(table) {
                 true => InputVersion::default(),
                 false => input,
@@ -368,7 +368,7 @@ impl Tables {
             TableReply::Built(built) => {
                 table.set_data(built.data);
                 let previous = table.timeline.take();
-                table.timeline = (built.timeline).map(|new| TimelineView::new(new, previous));
+                table.timeline = built.timeline.map(|new| TimelineView::new(new, previous));
                 table.refresh.finish(Instant::now());
                 if is_summarised(table) {
                     self.findings = built.findings;

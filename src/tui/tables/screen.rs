@@ -160,7 +160,7 @@ impl<'a> Screen<'a> {
         row: Option<&'a TableRow>,
         width: u16,
     ) -> impl Iterator<Item = details::Line<'a>> {
-        let note = (self.table.data.as_ref()).and_then(|data| data.note.as_deref());
+        let note = self.table.data.as_ref().and_then(|data| data.note.as_deref());
         details::lines(note, row.map_or(&[], |row| &row.details), width)
     }
 

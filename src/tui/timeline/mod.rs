@@ -44,7 +44,7 @@ impl TimelineView {
             full_label: Columns::full_label(&timeline),
             has_focus: previous.is_some_and(|view| view.has_focus),
             is_maximised: previous.is_some_and(|view| view.is_maximised),
-            lane_idx: (timeline.lanes.iter()).position(|lane| Some(&lane.id) == selected),
+            lane_idx: timeline.lanes.iter().position(|lane| Some(&lane.id) == selected),
             scroll: previous.map_or(0, |view| view.scroll),
             time: previous.and_then(|view| view.time),
             window: previous.and_then(|view| view.window),
@@ -61,8 +61,7 @@ impl TimelineView {
     /// and leave `reserved` rows.
     pub(crate) fn height(&self, available: u16, reserved: u16) -> u16 {
         let n_lanes = u16::try_from(self.timeline.lanes.len()).unwrap_or(u16::MAX);
-        let limit =
-            (available.saturating_mul(2).div_ceil(5)).min(available.saturating_sub(reserved));
+        let limit = available.saturating_mul(2).div_ceil(5).min(available.saturating_sub(reserved));
         match self.is_maximised {
             true => available,
             false if limit <= FIXED_ROWS => 0,

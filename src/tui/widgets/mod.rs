@@ -99,7 +99,7 @@ pub(crate) fn draw_wrapped(
             x = text_at(buffer, area, x, y, &word, *style).saturating_add(1);
             if is_cut {
                 let end = format!("…{more}");
-                let x = (area.width).saturating_sub(u16::try_from(end.width()).unwrap_or(0));
+                let x = area.width.saturating_sub(u16::try_from(end.width()).unwrap_or(0));
                 text_at(buffer, area, x, y, &end, Style::reset().patch(*style));
                 return area.height;
             }

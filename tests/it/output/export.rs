@@ -392,7 +392,7 @@ fn evidence_links_to_its_field_or_names_its_packet() {
         let link = all.iter().find(|it| it.name == "a").unwrap();
         assert!(link.text.ends_with(".ErrorCode"), "{flags:?}: {link:?}");
         let id = link.attributes["href"].strip_prefix('#');
-        let row = (all.iter()).skip_while(|it| it.attributes.get("id").map(String::as_str) != id);
+        let row = all.iter().skip_while(|it| it.attributes.get("id").map(String::as_str) != id);
         let texts: Vec<&str> = row.take(3).map(|it| it.text.as_str()).collect();
         assert_eq!(texts, ["", "", "ErrorCode"], "{flags:?}");
     }

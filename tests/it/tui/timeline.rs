@@ -63,7 +63,7 @@ fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
 fn enter_lists_the_exchanges_of_the_lane_that_overlap_the_cell() {
     let capture = open(&stall(3, 2, 10, 8));
     let index = capture.index();
-    let stalled = (index.exchanges()).find(|exchange| exchange.latency() > Some(1_000_000_000));
+    let stalled = index.exchanges().find(|exchange| exchange.latency() > Some(1_000_000_000));
     let stalled = stalled.unwrap().n;
     let mut tui = findings_tab(&capture);
     let lane: Vec<char> = rows(&tui)[5].chars().collect();

@@ -173,7 +173,7 @@ impl FieldRef {
             Target::Error(_) => self.target.find(tree, &[NodeId::ROOT]),
             _ => None,
         };
-        (self.target.find(tree, &scopes).or_else(anywhere)).or_else(|| nearest(tree, &scopes))
+        self.target.find(tree, &scopes).or_else(anywhere).or_else(|| nearest(tree, &scopes))
     }
 
     /// The side and path of the field that [`Self::find`] finds.
@@ -201,7 +201,7 @@ impl Outermost {
                 }
                 _ => continue,
             };
-            (outermost.0.entry(selector).or_default()).extend(owner(tree, key));
+            outermost.0.entry(selector).or_default().extend(owner(tree, key));
         }
         outermost
     }
@@ -211,7 +211,7 @@ impl Within {
     /// The structs in `scopes` that it selects; `None` if none has the field to select by.
     fn narrow(&self, tree: &Tree, scopes: &[NodeId]) -> Option<Vec<NodeId>> {
         let is_batch = |id: &NodeId| {
-            (tree.node(*id)).is_some_and(|node| matches!(node.role, Role::Batch | Role::Message))
+            tree.node(*id).is_some_and(|node| matches!(node.role, Role::Batch | Role::Message))
         };
         let (mut selected, mut undecided) = (Vec::new(), Vec::new());
         match self {
@@ -268,7 +268,7 @@ impl Target {
             Target::Named(names) => {
                 let named = |&name: &&str| fields(tree, scopes).find(|&id| is_named(id, &[name]));
                 let mut found = names.iter().filter_map(named);
-                (found.clone().find(|&id| !is_empty(tree, id))).or_else(|| found.next())
+                found.clone().find(|&id| !is_empty(tree, id)).or_else(|| found.next())
             }
             Target::Holding(names, value) => subtrees(tree, scopes)
                 .find(|&id| is_named(id, names) && int_at(id) == Some(value))
@@ -283,13 +283,14 @@ impl Target {
                     && wanted.map_or(code != 0, |wanted| code == i64::from(wanted))
             }),
             Target::Problem(code, span) => {
-                let mut alike = (tree.problems().iter()).filter(|found| found.problem.code == code);
+                let mut alike = tree.problems().iter().filter(|found| found.problem.code == code);
                 let exact = alike.clone().find(|found| Some(found.problem.span) == span);
                 let found = exact.or_else(|| alike.next())?;
                 let Span { buffer, at, .. } = found.problem.span;
                 // Bytes that are missing at the top level have no field but the one before them.
                 let enclosing = || Some(found.node).filter(|&id| !tree.path(id).is_empty());
-                (tree.at(buffer, at).or_else(enclosing))
+                tree.at(buffer, at)
+                    .or_else(enclosing)
                     .or_else(|| tree.at(buffer, at.checked_sub(1)?))
             }
         }
@@ -332,7 +333,8 @@ fn nearest(tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
         return Some(scope);
     }
     let identity = Target::Named(&["request_api_key", "correlation_id"]);
-    (identity.find(tree, &[NodeId::ROOT]))
+    identity
+        .find(tree, &[NodeId::ROOT])
         .or_else(|| tree.nodes().rfind(|&id| tree.value(id).is_some()))
         .or(Some(scope))
 }

@@ -59,12 +59,15 @@ pub(crate) fn places(
         Pointer::Segment(segment) => Some(segment),
         Pointer::Field(_) => None,
     };
-    let segments = Vec::from_iter(evidence.iter().filter_map(segment));
+    let segments: Vec<_> = evidence.iter().filter_map(segment).collect();
     let mut packets = packets(session, index, segments.iter()).into_iter();
-    let mut places = Vec::from_iter(evidence.iter().map(|piece| {
-        let packet = segment(piece).and_then(|_| packets.next()?)?;
-        Some(Place::Segment { packet })
-    }));
+    let mut places: Vec<_> = evidence
+        .iter()
+        .map(|piece| {
+            let packet = segment(piece).and_then(|_| packets.next()?)?;
+            Some(Place::Segment { packet })
+        })
+        .collect();
     let wanted = fields_by(evidence, |piece, field| Some((piece.n?, field.side())));
     let messages = wanted
         .iter()

@@ -144,7 +144,8 @@ pub(super) fn packets<'s>(
     for (idx, segment) in segments.enumerate() {
         packets.push(match segment.locator {
             Locator::Packet(packet) => Some(packet),
-            Locator::Message(n, side) => (n.and_then(|n| index.exchange(n as usize)))
+            Locator::Message(n, side) => n
+                .and_then(|n| index.exchange(n as usize))
                 .and_then(|exchange| Some(exchange.message(side)?.packet)),
             Locator::Search(search) => {
                 if let Some(connection) = segment.connection {
@@ -165,7 +166,7 @@ pub(super) fn packets<'s>(
             *slot = packet;
         }
     };
-    let connections = Vec::from_iter(watches.keys().copied());
+    let connections: Vec<_> = watches.keys().copied().collect();
     session.visit_segments(index, connections, &|| false, &mut |segment| {
         if let Some(watch) = watches.get_mut(&segment.connection) {
             watch.observe(&segment, &mut record);
@@ -211,7 +212,7 @@ impl Watch {
             self.gaps.push((segment.direction, segment.analysis.len));
             return;
         };
-        let n_waiting = (self.waiting).partition_point(|(_, search)| search.since > packet.time);
+        let n_waiting = self.waiting.partition_point(|(_, search)| search.since > packet.time);
         let due = self.waiting.drain(n_waiting..);
         self.open.extend(due.map(|(idx, search)| (idx, search, None)));
         self.open.retain_mut(|(idx, search, best)| {

@@ -70,7 +70,8 @@ impl<'a> Cutter<'a> {
         let numbers: BTreeSet<u32> = pieces.clone().filter_map(|piece| piece.n).collect();
         let exchanges = numbers.iter().filter_map(|&n| index.exchange(n as usize));
         let exchanges: Vec<Exchange> = exchanges.collect();
-        let connections = (pieces.filter_map(|piece| piece.connection))
+        let connections = pieces
+            .filter_map(|piece| piece.connection)
             .chain(exchanges.iter().map(|exchange| exchange.connection))
             .collect();
         Cutter { index, entry, exchanges, connections }
@@ -79,9 +80,8 @@ impl<'a> Cutter<'a> {
     /// The cited exchanges and connections, and the [`INTRODUCTIONS`] on them.
     pub(super) fn evidence(&self) -> Cut {
         let pieces = self.entry.evidence().iter();
-        let connections: BTreeSet<u32> = (pieces.filter(|piece| piece.n.is_none()))
-            .filter_map(|piece| piece.connection)
-            .collect();
+        let connections: BTreeSet<u32> =
+            pieces.filter(|piece| piece.n.is_none()).filter_map(|piece| piece.connection).collect();
         let cited: HashSet<u32> = self.exchanges.iter().map(|exchange| exchange.n).collect();
         let exchanges = self.index.exchanges().filter(|exchange| {
             cited.contains(&exchange.n)
@@ -97,7 +97,7 @@ impl<'a> Cutter<'a> {
         let index = self.index;
         let client_id = |exchange: &Exchange| Some(index.name(exchange.client_id?));
         let mut client_ids: HashSet<&str> = self.exchanges.iter().filter_map(client_id).collect();
-        let topics = (self.exchanges.iter()).flat_map(|exchange| index.topics(exchange));
+        let topics = self.exchanges.iter().flat_map(|exchange| index.topics(exchange));
         let mut topics: HashSet<&str> = topics.collect();
         if let Root::Incident(incident) = &self.entry.root {
             client_ids.extend(incident.scope.client_ids.iter().map(String::as_str));
@@ -157,15 +157,19 @@ impl<'a> Cutter<'a> {
     /// What happened on these connections during `period`.
     fn cut(&self, connections: &BTreeSet<u32>, period: RangeInclusive<i64>) -> Cut {
         let overlaps = |(start, end)| start <= *period.end() && end >= *period.start();
-        let exchanges: Vec<Exchange> = (self.index.exchanges())
+        let exchanges: Vec<Exchange> = self
+            .index
+            .exchanges()
             .filter(|it| connections.contains(&it.connection) && overlaps(duration(it)))
             .collect();
         // Without its exchanges, a connection would pass for one on which nothing was sent.
         let is_attempt = |n: u32| {
-            (self.index.connection(n)).is_some_and(|connection| connection.n_exchanges == 0)
-                && (self.index.timeline(n)).is_none_or(|it| overlaps((it.start, it.end)))
+            self.index.connection(n).is_some_and(|connection| connection.n_exchanges == 0)
+                && self.index.timeline(n).is_none_or(|it| overlaps((it.start, it.end)))
         };
-        let kept = (connections.iter().copied())
+        let kept = connections
+            .iter()
+            .copied()
             .filter(|&n| self.connections.contains(&n) || is_attempt(n))
             .chain(exchanges.iter().map(|exchange| exchange.connection))
             .collect();
@@ -189,7 +193,10 @@ impl<'a> Cutter<'a> {
             Root::Finding(_) => None,
         };
         let periods = self.exchanges.iter().map(duration).chain(own);
-        let times = (self.entry.evidence().iter())
+        let times = self
+            .entry
+            .evidence()
+            .iter()
             .filter_map(|piece| piece.time)
             .chain(periods.flat_map(<[i64; 2]>::from));
         let period = times.clone().min().zip(times.max());

@@ -179,7 +179,8 @@ impl<'i> Candidates<'i> {
             true => MAX_NOTICE,
             false => PERIOD_MARGIN,
         };
-        let concurrent = (period.filter(precedes))
+        let concurrent = period
+            .filter(precedes)
             .map(|(start, end)| {
                 let start = Some(start.saturating_sub(PERIOD_MARGIN));
                 let end = Some(end.saturating_add(after));
@@ -203,7 +204,10 @@ impl<'i> Candidates<'i> {
 
 fn parties(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
     let scope = &incident.scope;
-    (scope.client_ids.iter().map(|id| SharedSubject::Client(id)))
+    scope
+        .client_ids
+        .iter()
+        .map(|id| SharedSubject::Client(id))
         .chain(scope.topics.iter().map(|name| SharedSubject::Topic(name)))
         .chain(scope.groups.iter().map(|id| SharedSubject::Group(id)))
         .chain(scope.transactional_ids.iter().map(|id| SharedSubject::TransactionalId(id)))

@@ -96,7 +96,10 @@ impl Incident {
     /// Makes `piece` the primary evidence. It takes the place of any other in its exchange.
     pub(super) fn naming(mut self, piece: Evidence) -> Incident {
         let is_same_exchange = |other: &Evidence| other.n.is_some() && other.n == piece.n;
-        let idx = (self.evidence.iter().position(|other| *other == piece))
+        let idx = self
+            .evidence
+            .iter()
+            .position(|other| *other == piece)
             .or_else(|| self.evidence.iter().position(is_same_exchange));
         self.primary = idx.or(Some(self.evidence.len()));
         match idx.and_then(|idx| self.evidence.get_mut(idx)) {

@@ -47,7 +47,7 @@ pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
 
 /// Joins the clauses that are not empty, e.g. `a, b, or c`.
 pub(super) fn alternatives(clauses: &[&str]) -> String {
-    let clauses = Vec::from_iter(clauses.iter().copied().filter(|text| !text.is_empty()));
+    let clauses: Vec<_> = clauses.iter().copied().filter(|text| !text.is_empty()).collect();
     match clauses.as_slice() {
         [first @ .., last] if !first.is_empty() => format!("{}, or {last}", first.join(", ")),
         _ => clauses.concat(),

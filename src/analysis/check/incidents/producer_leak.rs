@@ -29,16 +29,19 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let is_leak = |window: &[Exchange]| {
-        let seconds = BTreeSet::from_iter(window.iter().map(|it| it.time() / SECOND));
+        let seconds: BTreeSet<_> = window.iter().map(|it| it.time() / SECOND).collect();
         seconds.len() >= MIN_SECONDS && span(window) <= MINUTE
     };
     by_host.retain(|_, exchanges| exchanges.windows(MIN_IDS).any(is_leak));
     let incidents = by_host.into_iter().map(|(host, exchanges)| {
         let (n_ids, span) = (exchanges.len(), span(&exchanges));
-        let evidence = Vec::from_iter(exchanges.iter().filter_map(|exchange| {
-            let detail = format!("new producer id {}", granted.get(&exchange.n)?);
-            Some(Evidence::field(exchange, FieldRef::response(&["ProducerId"]), detail))
-        }));
+        let evidence: Vec<_> = exchanges
+            .iter()
+            .filter_map(|exchange| {
+                let detail = format!("new producer id {}", granted.get(&exchange.n)?);
+                Some(Evidence::field(exchange, FieldRef::response(&["ProducerId"]), detail))
+            })
+            .collect();
         Incident {
             summary: format!(
                 "obtained {} in {}",

@@ -83,7 +83,7 @@ impl<'a> Traffic<'a> {
     /// The library that all of these connections use.
     pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
         let known =
-            (self.libraries).get_or_init(|| libraries::by_connection(self.session, self.index));
+            self.libraries.get_or_init(|| libraries::by_connection(self.session, self.index));
         let of = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
         let common = |a, b| if a == b { a } else { Library::Unknown };
         connections.into_iter().map(of).reduce(common).unwrap_or(Library::Unknown)

@@ -89,7 +89,8 @@ impl<'a> TcpConnection<'a> {
             },
             pending: pending.map(|it| it.n),
             sent,
-            idle: (end.filter(|_| self.is_finished() && (closed.is_some() || is_abandoned)))
+            idle: end
+                .filter(|_| self.is_finished() && (closed.is_some() || is_abandoned))
                 .map(|end| end.saturating_sub(active.unwrap_or(capture_start)).max(0)),
             is_idle_partial: active.is_none(),
             reason: None,

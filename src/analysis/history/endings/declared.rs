@@ -62,7 +62,7 @@ fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {
 }
 
 fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
-    let sessions = Vec::from_iter(connections.iter().map(SaslSession::of));
+    let sessions: Vec<_> = connections.iter().map(SaslSession::of).collect();
     // SaslAuthenticate 0 has no field for the lifetime, which applies nevertheless.
     let declared = |sasl: &SaslSession| {
         let ms = response(session, &sasl.login)?.int("SessionLifetimeMs")?;
@@ -78,7 +78,8 @@ fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<
     let served = undeclared().map(|sasl| sasl.served).max().unwrap_or(0);
     let refusals = undeclared().filter_map(|sasl| sasl.refused);
     let refusals = Vec::from_iter(refusals.filter(|&(age, _)| age > served.max(SECOND)));
-    let occasions = BTreeSet::from_iter(refusals.iter().map(|(_, time)| time / (2 * MAX_REACTION)));
+    let occasions: BTreeSet<_> =
+        refusals.iter().map(|(_, time)| time / (2 * MAX_REACTION)).collect();
     let inferred = refusals.iter().map(|&(age, _)| age).min();
     // A client that was never served has another problem.
     let inferred = inferred.filter(|&age| occasions.len() >= MIN_UNDECLARED && served > age / 2);

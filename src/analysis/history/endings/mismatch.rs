@@ -104,16 +104,22 @@ fn tls_rejection(connection: &TcpConnection<'_>, listener: &Listener) -> Option<
     Some(if matches!(sent?, [TLS_HANDSHAKE, 3, _]) {
         // A broker reads the record header as a size above socket.request.max.bytes.
         let may_be_broker = listener.serves_plaintext || info.server.port > MAX_WELL_KNOWN_PORT;
-        (is_dropped && may_be_broker && !listener.serves_tls).then_some(())?;
+        if !is_dropped || !may_be_broker || listener.serves_tls {
+            return None;
+        }
         (Mismatch::TlsToPlaintext, listener.serves_plaintext)
     } else if matches!(received, Some([TLS_ALERT, 3, _])) {
         // The alert can arrive before the request is recognised; a size prefix starts with zero.
         let is_frame = info.protocol == Some(Protocol::TlsAlert) && matches!(sent?, [0, 0, _]);
-        (info.n_exchanges > 0 || is_frame).then_some(())?;
+        if info.n_exchanges == 0 && !is_frame {
+            return None;
+        }
         (Mismatch::PlaintextToTls, true)
     } else {
         let is_tls_only = listener.serves_tls && !listener.serves_plaintext;
-        (is_dropped && is_tls_only && info.n_exchanges > 0).then_some(())?;
+        if !is_dropped || !is_tls_only || info.n_exchanges == 0 {
+            return None;
+        }
         (Mismatch::PlaintextToTls, true)
     })
 }
@@ -126,7 +132,9 @@ fn sasl_rejection(
     let first = first_request(connection).filter(|_| connection.info.from_start)?;
     let is_illegal = connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE);
     Some(if is_api(&first, ApiKey::SASL_HANDSHAKE) {
-        is_illegal.then_some(())?;
+        if !is_illegal {
+            return None;
+        }
         (Mismatch::UnexpectedSasl, true)
     } else {
         // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
@@ -138,7 +146,9 @@ fn sasl_rejection(
             && !listener.serves_without_sasl
             && !is_api(&first, ApiKey::SASL_AUTHENTICATE)
             && is_supported(session, connection, &first, listener);
-        is_suspect.then_some(())?;
+        if !is_suspect {
+            return None;
+        }
         (Mismatch::MissingSasl, listener.serves_sasl || is_illegal)
     })
 }

@@ -64,7 +64,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<RangeInclusi
         });
         recent.any(|act| act.1)
     };
-    let shutdowns = Vec::from_iter(stops.into_iter().filter(is_controlled));
+    let shutdowns: Vec<_> = stops.into_iter().filter(is_controlled).collect();
     for connection in connections {
         let failed = connection.has_failed().then_some(connection.tcp.start);
         let time = connection.server_close().map(|(time, _)| time).or(failed);

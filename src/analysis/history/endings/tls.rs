@@ -48,7 +48,7 @@ impl TlsFailure {
         let has_certificate = match is_tls13 {
             true => sent.iter().any(|&len| len > MIN_CERTIFICATE_LEN),
             false => {
-                (outline.handshake().filter(is_client).skip(1)).any(|it| it.1 > MIN_CERTIFICATE_LEN)
+                outline.handshake().filter(is_client).skip(1).any(|it| it.1 > MIN_CERTIFICATE_LEN)
             }
         };
         let client_certificate = match has_certificate {

@@ -50,12 +50,12 @@ pub(crate) struct GenerationAssignments<'g> {
 pub(crate) fn assignment_periods(group: &Group) -> Vec<AssignmentPeriod<'_>> {
     let earlier = group.members.iter().enumerate().filter(|(_, member)| {
         member.last_request.is_some()
-            && (member.joins.first()).is_none_or(|join| !join.is_new && member.first < join.time)
+            && member.joins.first().is_none_or(|join| !join.is_new && member.first < join.time)
     });
     let mut tenures =
         Vec::from_iter(earlier.map(|(member, _)| AssignmentPeriod::new(member, None)));
     let mut latest: HashMap<usize, usize> =
-        (tenures.iter().map(|tenure| tenure.member).zip(0..)).collect();
+        tenures.iter().map(|tenure| tenure.member).zip(0..).collect();
     let is_classic = group.kind == Some(GroupKind::Classic);
     let mut n_superseded = 0;
     for event in &group.events {
@@ -125,7 +125,7 @@ impl<'g> AssignmentPeriod<'g> {
 }
 
 fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
-    let n_earlier = (member.joins).partition_point(|join| join.time < period.start);
+    let n_earlier = member.joins.partition_point(|join| join.time < period.start);
     let join = member.joins.get(n_earlier)?;
     (join.time < period.end).then_some((join.time, join.n))
 }
@@ -141,8 +141,8 @@ pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments
             return None;
         }
         let members = epoch.members.iter();
-        let mut members =
-            Vec::from_iter(members.filter_map(|&idx| Some((idx, group.members.get(idx)?))));
+        let mut members: Vec<_> =
+            members.filter_map(|&idx| Some((idx, group.members.get(idx)?))).collect();
         members.sort_by_key(|(_, member)| member.last);
         let mut subscribers = BTreeMap::new();
         for (idx, member) in members {
@@ -157,7 +157,7 @@ pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments
 
 /// The topics with which a member joined an epoch.
 fn subscription<'g>(member: &'g Member, epoch: &Epoch) -> impl Iterator<Item = &'g str> + use<'g> {
-    let topics = (member.join_at(epoch.start)).and_then(|join| join.subscription.as_ref());
+    let topics = member.join_at(epoch.start).and_then(|join| join.subscription.as_ref());
     topics.into_iter().flatten().map(|topic| &**topic)
 }
 
@@ -166,7 +166,7 @@ pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
     let mut owners = Owners::default();
     // No response lists the members of a KIP-848 group. All are known only if the capture has the
     // group's start and the trigger of every epoch.
-    let mut has_all_members = (group.epochs.first()).is_some_and(|e| e.number <= MAX_INITIAL_EPOCH);
+    let mut has_all_members = group.epochs.first().is_some_and(|e| e.number <= MAX_INITIAL_EPOCH);
     for (at, events, end) in group.epoch_events() {
         let (Some(epoch), Some(rebalance)) = (group.epochs.get(at), rebalances.get_mut(at)) else {
             continue;

@@ -117,11 +117,12 @@ impl<'s> GroupsBuilder<'s> {
             && !member.has_gaps
             && index.errors(exchange).iter().any(is_eviction)
         {
-            let previous = (member.last_request).and_then(|(_, n)| index.exchange(n as usize));
+            let previous = member.last_request.and_then(|(_, n)| index.exchange(n as usize));
             let since = match previous {
                 // A member that waits for a response is not silent.
                 Some(previous) => previous.response.map(|it| it.time),
-                None => (index.times())
+                None => index
+                    .times()
                     .filter(|_| connection.is_some_and(|it| !it.from_start))
                     .map(|(start, _)| start),
             };
@@ -225,7 +226,7 @@ impl<'s> GroupsBuilder<'s> {
         let fetches = self.fetch_pauses.leave(index, exchange, group, at);
         let members = self.groups.get_mut(group).map(|group| &mut group.members);
         if let Some(member) = members.and_then(|members| members.get_mut(at)) {
-            let commit = (member.last_commit.take()).and_then(|n| index.exchange(n as usize));
+            let commit = member.last_commit.take().and_then(|n| index.exchange(n as usize));
             member.left = Some(exchange.time());
             member.has_finished = self.jobs.has_finished(self.session, group, commit, fetches);
         }

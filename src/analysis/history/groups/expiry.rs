@@ -36,7 +36,9 @@ fn expired_classic(group: &Group) -> Vec<Event> {
     let pairs = group.epochs.iter().zip(group.epochs.iter().skip(1));
     for (epoch, next) in pairs.filter(|(_, next)| next.is_complete) {
         let stays: HashSet<usize> = next.members.iter().copied().collect();
-        let instances: HashSet<&str> = (next.members.iter())
+        let instances: HashSet<&str> = next
+            .members
+            .iter()
             .filter_map(|&at| group.members.get(at)?.instance_id.as_deref())
             .collect();
         let missing = epoch.members.iter().filter(|member| !stays.contains(member));
@@ -48,7 +50,7 @@ fn expired_classic(group: &Group) -> Vec<Event> {
             let mut left = left.get(&at).into_iter().flatten();
             // A static member rejoins under a new member id.
             let is_replaced =
-                (member.instance_id.as_deref()).is_some_and(|id| instances.contains(id));
+                member.instance_id.as_deref().is_some_and(|id| instances.contains(id));
             if left.any(|time| between.contains(time)) || is_replaced {
                 continue;
             }
@@ -84,7 +86,7 @@ fn expired_heartbeat_based(group: &Group) -> Vec<Event> {
         .filter(|(_, member)| member.left.is_none() && end - member.last > timeout)
         .map(|(at, member)| Event {
             time: member.last + timeout,
-            n: (member.last_event).and_then(|idx| group.events.get(idx)).map_or(0, |event| event.n),
+            n: member.last_event.and_then(|idx| group.events.get(idx)).map_or(0, |event| event.n),
             member: Some(at),
             what: GroupEventKind::Gone {
                 since: member.last,

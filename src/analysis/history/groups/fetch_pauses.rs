@@ -74,7 +74,7 @@ impl FetchPauses {
         member: usize,
     ) -> Option<Vec<Exchange>> {
         let fetches = self.clients.get_mut(&client(index, exchange)?)?;
-        if (fetches.last_with_records).is_some_and(|time| fetches.last - time <= GRACE) {
+        if fetches.last_with_records.is_some_and(|time| fetches.last - time <= GRACE) {
             fetches.leave = Some(Leave {
                 group,
                 member,

@@ -47,7 +47,7 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
                 record_join(member, exchange, request_epoch == JOIN_EPOCH);
             }
             if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
-                (member.ownership_reports).push((exchange.time(), exchange.n));
+                member.ownership_reports.push((exchange.time(), exchange.n));
             }
             if leaves {
                 member.epoch = None;

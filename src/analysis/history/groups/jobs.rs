@@ -28,7 +28,9 @@ impl Jobs {
     ) -> bool {
         let cluster = session.cluster();
         let had_nothing_to_read = fetches.as_ref().is_some_and(Vec::is_empty);
-        let responses = (fetches.iter().flatten())
+        let responses = fetches
+            .iter()
+            .flatten()
             .filter_map(|fetch| fields(session, fetch, Direction::Response));
         let ends = responses.flat_map(|it| offsets(&cluster, &it, "Responses", "HighWatermark"));
         let earlier_ends = self.0.insert(group, ends.collect()).unwrap_or_default();
@@ -38,7 +40,7 @@ impl Jobs {
         // The last offset can be a transaction marker, which no application commits.
         let committed = offsets(&cluster, &commit, "Topics", "CommittedOffset");
         committed.iter().all(|(partition, offset)| {
-            (earlier_ends.get(partition)).is_none_or(|end| *offset >= end.saturating_sub(1))
+            earlier_ends.get(partition).is_none_or(|end| *offset >= end.saturating_sub(1))
         })
     }
 }

@@ -189,7 +189,7 @@ impl<'g> Finder<'g> {
         // An application can commit while it works through the records of its first poll.
         let is_first_poll = joined.is_some() && membership <= interval + AUTO_COMMIT_INTERVAL;
         let has_resubscribed =
-            (member.join_at(time)).is_some_and(|join| rejoin.changes_subscription(join));
+            member.join_at(time).is_some_and(|join| rejoin.changes_subscription(join));
         membership >= (interval - tolerance).max(interval / 2)
             && (is_first_poll || (is_idle && !member.has_gaps))
             && !has_resubscribed

@@ -26,7 +26,8 @@ impl<'a> ClientKey<'a> {
         let direct = index.connection(exchange.connection);
         ClientKey {
             id: exchange.client_id.map_or("", |id| index.name(id)),
-            address: (proxied.map(|client| client.ip()))
+            address: proxied
+                .map(|client| client.ip())
                 .or(direct.map(|connection| connection.client.addr)),
         }
     }

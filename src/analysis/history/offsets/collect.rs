@@ -81,13 +81,11 @@ impl<'a> Offsets<'a> {
         // The last request of each connection, and the last time at which a fetch may be missing.
         let mut streams: HashMap<u32, (Option<Message>, i64)> = HashMap::default();
         for exchange in index.exchanges_by_time() {
-            let (last, gap) = (streams.entry(exchange.connection)).or_insert((None, i64::MIN));
+            let (last, gap) = streams.entry(exchange.connection).or_insert((None, i64::MIN));
             let is_contiguous = match (*last, exchange.request) {
                 (_, None) => false,
                 (Some(last), Some(next)) => next.follows(&last),
-                (None, _) => {
-                    (index.connection(exchange.connection)).is_some_and(|it| it.from_start)
-                }
+                (None, _) => index.connection(exchange.connection).is_some_and(|it| it.from_start),
             };
             *last = exchange.request;
             if !is_contiguous {
@@ -112,7 +110,7 @@ impl<'a> Offsets<'a> {
         }
         let exchange = |n: u32| index.exchange(n as usize);
         let mut retries = Retries::find((session, index), &mut offsets.reader, &produces);
-        for (fetch, gap) in (fetches.into_iter()).filter_map(|(n, gap)| Some((exchange(n)?, gap))) {
+        for (fetch, gap) in fetches.into_iter().filter_map(|(n, gap)| Some((exchange(n)?, gap))) {
             offsets.fetch(index, &fetch, gap, &mut retries);
         }
         let others = || others.iter().copied().filter_map(exchange);
@@ -125,7 +123,7 @@ impl<'a> Offsets<'a> {
         if !connections.is_empty() {
             offsets.renumber(linked);
         }
-        let mut stored = (offsets.groups.values()).flat_map(|group| group.stored.keys());
+        let mut stored = offsets.groups.values().flat_map(|group| group.stored.keys());
         // Another group has committed one of the topics by its id.
         if stored.any(|&at| linked(at) != at) {
             offsets.coordinate((session, index), others());
@@ -176,10 +174,12 @@ impl<'a> Offsets<'a> {
             merged.watermarks.extend(log.watermarks);
         }
         self.audit.renumber(&linked);
-        self.fetched = (take(&mut self.fetched).into_iter())
+        self.fetched = take(&mut self.fetched)
+            .into_iter()
             .map(|((connection, at), positions)| ((connection, linked(at)), positions))
             .collect();
-        self.readings = (take(&mut self.readings).into_iter())
+        self.readings = take(&mut self.readings)
+            .into_iter()
             .map(|((connection, at), reading)| ((connection, linked(at)), reading))
             .collect();
     }

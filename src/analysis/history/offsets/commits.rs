@@ -43,7 +43,7 @@ impl<'a> Coordination<'a> {
     fn contact(&mut self, index: &'a Index, exchange: &Exchange) -> &mut Contact {
         let contact = self.clients.entry(ClientKey::of(index, exchange));
         let contact = contact.or_insert_with(|| {
-            let is_new = (index.connection(exchange.connection)).is_some_and(|it| it.from_start)
+            let is_new = index.connection(exchange.connection).is_some_and(|it| it.from_start)
                 && !matches!(
                     exchange.api_key(),
                     ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT
@@ -55,7 +55,7 @@ impl<'a> Coordination<'a> {
                 is_transactional: false,
             }
         });
-        let close = (index.timeline(exchange.connection)).and_then(|tcp| tcp.close);
+        let close = index.timeline(exchange.connection).and_then(|tcp| tcp.close);
         contact.period.end = close.map_or(i64::MAX, |(time, ..)| time);
         contact
     }
@@ -120,7 +120,7 @@ impl<'a> Offsets<'a> {
         for commits in self.committed.values_mut().flat_map(HashMap::values_mut) {
             commits.sort_by_key(|commit| commit.time);
         }
-        for stored in (self.groups.values_mut()).flat_map(|group| group.stored.values_mut()) {
+        for stored in self.groups.values_mut().flat_map(|group| group.stored.values_mut()) {
             stored.resumes.sort_by_key(|resume| resume.time);
             stored.outside.sort_unstable();
         }

@@ -221,7 +221,7 @@ impl Retries {
         }
         // A capture on both sides of a proxy has each attempt twice.
         let mut seen = HashSet::default();
-        (self.all).retain(|it| it.offset.is_some() && seen.insert((it.partition, it.offset)));
+        self.all.retain(|it| it.offset.is_some() && seen.insert((it.partition, it.offset)));
         self.all
     }
 }
@@ -235,7 +235,7 @@ fn is_doubtful(index: &Index, exchange: &Exchange, later: usize) -> bool {
     exchange.answered
         && (exchange.latency().is_none_or(|wait| wait >= MIN_TIMEOUT)
             || (is_closed && later < MAX_IN_FLIGHT)
-            || (index.errors(exchange).iter()).any(|code| AFTER_APPEND.contains(code)))
+            || index.errors(exchange).iter().any(|code| AFTER_APPEND.contains(code)))
 }
 
 pub(super) fn crc(batch: &[u8]) -> [u8; 4] {

@@ -91,7 +91,7 @@ impl Passes {
         }
         pass.answered = Some(time);
         let start = row.log_start_offset.unwrap_or(0);
-        pass.bounds = (pass.bounds).or(row.high_watermark.map(|high| (start, high)));
+        pass.bounds = pass.bounds.or(row.high_watermark.map(|high| (start, high)));
         if let Some(offset) = end.filter(|&end| end > offset) {
             pass.end = pass.end.max(offset);
             pass.delivery.get_or_insert(Position { n, time, offset });

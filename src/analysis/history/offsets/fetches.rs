@@ -37,9 +37,9 @@ impl<'a> Offsets<'a> {
     /// Whether a connection was fetching a partition at `time`.
     pub(crate) fn is_fetching(&self, connection: u32, partition: Partition, time: i64) -> bool {
         let reading = self.readings.get(&(connection, partition));
-        (self.fetchers.get(&connection).zip(reading)).is_some_and(|(fetcher, reading)| {
-            let n_over = (fetcher.active).partition_point(|period| period.end < time);
-            (fetcher.active.get(n_over)).is_some_and(|period| period.start <= time)
+        self.fetchers.get(&connection).zip(reading).is_some_and(|(fetcher, reading)| {
+            let n_over = fetcher.active.partition_point(|period| period.end < time);
+            fetcher.active.get(n_over).is_some_and(|period| period.start <= time)
                 && reading.is_listed(time, &fetcher.full_fetches)
         })
     }
@@ -69,7 +69,7 @@ impl<'a> Offsets<'a> {
         let end = match exchange.response {
             Some(response) if fetcher.has_received(response.last_time) => response.last_time,
             // The client waits for as long as the connection lasts.
-            _ => (index.timeline(exchange.connection)).map_or(i64::MIN, |tcp| match tcp.close {
+            _ => index.timeline(exchange.connection).map_or(i64::MIN, |tcp| match tcp.close {
                 Some((closed, ..)) => closed,
                 None => i64::MAX,
             }),
@@ -152,7 +152,7 @@ impl<'a> Offsets<'a> {
                 if reading.start().is_none() {
                     reading.list(exchange.time(), None);
                 }
-                if (reading.deliveries.last()).is_some_and(|last| last.end.time <= gap) {
+                if reading.deliveries.last().is_some_and(|last| last.end.time <= gap) {
                     reading.lose_track();
                 }
                 match consumer.has_received(response.last_time) {
@@ -164,7 +164,7 @@ impl<'a> Offsets<'a> {
                 continue;
             };
             if let Some(consumer) = consumer {
-                (self.audit).add(exchange, consumer.is_read_committed, row, records);
+                self.audit.add(exchange, consumer.is_read_committed, row, records);
             }
             let stable = row.last_stable_offset.unwrap_or(high).min(high);
             let log = self.logs.entry((broker, row.partition)).or_default();

@@ -194,10 +194,10 @@ impl Offsets<'_> {
             *isolation.entry(n).or_insert_with(|| {
                 let exchange = index.exchange(n as usize);
                 exchange
-                    .is_some_and(|it| (self.reader.read(&it, Direction::Request)).is_read_committed)
+                    .is_some_and(|it| self.reader.read(&it, Direction::Request).is_read_committed)
             })
         };
-        (self.audit.breaches).retain(|breach| match breach.guarantee {
+        self.audit.breaches.retain(|breach| match breach.guarantee {
             Guarantee::StoredOnce => !truncated.contains(&breach.partition),
             Guarantee::RecordsBelowStable => is_read_committed(breach.at.n),
             _ => true,
@@ -208,7 +208,7 @@ impl Offsets<'_> {
                 let commits = commits.map_or(&[][..], Vec::as_slice);
                 for &resume in &stored.resumes {
                     if let Some(commit) = forgotten_commit(index, commits, resume) {
-                        (self.audit).report(Guarantee::CommitKept, partition, resume, commit);
+                        self.audit.report(Guarantee::CommitKept, partition, resume, commit);
                     }
                 }
             }
@@ -220,7 +220,9 @@ impl Offsets<'_> {
 fn forgotten_commit(index: &Index, commits: &[Position], resume: Position) -> Option<Position> {
     let n_sent = commits.partition_point(|commit| commit.time <= resume.time);
     let (last, earlier) = commits.get(..n_sent)?.split_last()?;
-    (resume.offset < last.offset).then_some(())?;
+    if resume.offset >= last.offset {
+        return None;
+    }
     let exchange = |at: &Position| index.exchange(at.n as usize);
     let (commit, fetch) = exchange(last).zip(exchange(&resume))?;
     let acknowledged = commit.response?.time;

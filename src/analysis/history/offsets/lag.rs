@@ -119,7 +119,7 @@ impl Timeline {
     /// Compares a position with the end at its time; `None` if that is not known yet.
     pub(crate) fn sample(&self, at: Position) -> Option<Sample> {
         let end = latest(&self.0, at.time)?;
-        let available = (self.0).get(self.0.partition_point(|end| end.offset <= at.offset));
+        let available = self.0.get(self.0.partition_point(|end| end.offset <= at.offset));
         Some(Sample {
             at,
             lag: (end.offset - at.offset).max(0),

@@ -101,7 +101,7 @@ impl Offsets<'_> {
                 let fetches = by_group.entry(group).or_default();
                 fetches.is_shared |= groups.len() > 1;
                 if self.reader.is_unnamed(partition.topic) {
-                    (fetches.unnamed.entry(partition).or_default()).extend(positions);
+                    fetches.unnamed.entry(partition).or_default().extend(positions);
                 } else {
                     fetches.named.insert(partition.topic);
                 }
@@ -146,11 +146,10 @@ fn matching_pairs(commits: &Commits, fetches: &Fetches) -> BTreeSet<(usize, usiz
 /// what it has fetched, so no offsets need be equal.
 fn sole_pair(commits: &Commits, fetches: &Fetches) -> Option<(usize, usize)> {
     let id = fetches.unnamed.keys().next()?.topic;
-    let unmatched = (commits.iter()).filter(|(at, _)| !fetches.named.contains(&at.topic));
+    let unmatched = commits.iter().filter(|(at, _)| !fetches.named.contains(&at.topic));
     let name = unmatched.clone().next()?.0.topic;
     let advances = |commits: &[Position]| {
-        (commits.first().zip(commits.last()))
-            .is_some_and(|(first, last)| first.offset < last.offset)
+        commits.first().zip(commits.last()).is_some_and(|(first, last)| first.offset < last.offset)
     };
     let is_sole = !fetches.is_shared
         && fetches.unnamed.keys().all(|at| at.topic == id)
@@ -162,7 +161,7 @@ fn sole_pair(commits: &Commits, fetches: &Fetches) -> Option<(usize, usize)> {
 fn by_topic(commits: &Commits) -> HashMap<usize, Vec<(i32, &[Position])>> {
     let mut topics: HashMap<usize, Vec<(i32, &[Position])>> = HashMap::default();
     for (partition, commits) in commits {
-        (topics.entry(partition.topic).or_default()).push((partition.index, commits));
+        topics.entry(partition.topic).or_default().push((partition.index, commits));
     }
     topics
 }
@@ -171,7 +170,9 @@ fn by_topic(commits: &Commits) -> HashMap<usize, Vec<(i32, &[Position])>> {
 fn is_consistent(commits: &[(i32, &[Position])], id: usize, fetches: &Fetches) -> bool {
     commits.iter().all(|&(index, commits)| {
         let positions = fetches.unnamed.get(&Partition { topic: id, index });
-        (positions.into_iter().flatten())
+        positions
+            .into_iter()
+            .flatten()
             .all(|at| latest(commits, at.time).is_none_or(|commit| commit.offset <= at.offset))
     })
 }

@@ -65,7 +65,7 @@ impl Reading {
     /// Whether a fetch at `time` would include the partition. It stays in a fetch session until it
     /// is forgotten (KIP-227), or until one of the `full_fetches` omits it.
     pub(super) fn is_listed(&self, time: i64, full_fetches: &[i64]) -> bool {
-        let n_begun = (self.listings).partition_point(|listing| listing.named.start <= time);
+        let n_begun = self.listings.partition_point(|listing| listing.named.start <= time);
         let listing = n_begun.checked_sub(1).and_then(|at| self.listings.get(at));
         listing.is_some_and(|listing| {
             let last = listing.named.end;
@@ -102,7 +102,7 @@ impl Reading {
     ) {
         if self.fetch_runs.0.is_empty() && row.error == Some(OFFSET_OUT_OF_RANGE) {
             let offset = -1;
-            (self.fetch_runs).request(connection, Position { n, time, offset }, time);
+            self.fetch_runs.request(connection, Position { n, time, offset }, time);
         }
         if row.has_error() {
             self.failures.push((time, n));

@@ -139,7 +139,7 @@ impl Search<'_, '_> {
         let before = earlier.get(n_before.saturating_sub(WINDOW)..n_before)?;
         let is_claim =
             |other: &Mark| other.end() > mark.at.offset && (mark.is_ack || !other.is_ack);
-        let mut claims = Vec::from_iter(before.iter().copied().filter(is_claim));
+        let mut claims: Vec<_> = before.iter().copied().filter(is_claim).collect();
         let is_contradiction = match mark.is_ack {
             _ if claims.is_empty() => false,
             true => self.is_new_batch(partition, &claims, mark, later),
@@ -150,7 +150,7 @@ impl Search<'_, '_> {
         let mut was_committed = false;
         for claim in &claims {
             let sent = claim.is_ack.then(|| self.sent(partition, claim)).flatten();
-            let end = (claim.at.offset).saturating_add(sent.map_or(0, |sent| sent.n_records));
+            let end = claim.at.offset.saturating_add(sent.map_or(0, |sent| sent.n_records));
             reached.offset = reached.offset.max(end).max(claim.end());
             was_committed |= !claim.is_ack || sent.is_some_and(|sent| sent.awaits_replicas);
         }
@@ -158,7 +158,8 @@ impl Search<'_, '_> {
         let host = |at| Some(self.exchange(at)?.request?.source.addr);
         let has_one_clock = claims.iter().any(|claim| host(claim.at) == host(mark.at));
         let has_moved = self.exchange(reached)?.server() != exchange.server()
-            && (self.states(partition, reached, mark.at))
+            && self
+                .states(partition, reached, mark.at)
                 .is_some_and(|[old, new]| old.row.leader != new.row.leader);
         let cut = self.truncation(partition, reached, mark.at, lowest)?;
         (has_one_clock || has_moved).then_some(Truncation { was_committed, ..cut })
@@ -258,7 +259,7 @@ impl Search<'_, '_> {
                         let origin = (exchange.server(), exchange.time());
                         let index = row.int("Partition")?.try_into().ok()?;
                         let at =
-                            (self.offsets.reader).partition_at(origin, topic.text("Topic"), index);
+                            self.offsets.reader.partition_at(origin, topic.text("Topic"), index);
                         Some((at?, row.int(field).filter(|&value| value >= 0)?))
                     }));
                 }
@@ -268,7 +269,9 @@ impl Search<'_, '_> {
             let epoch = i32::try_from(*asked.get(&partition)?).ok()?;
             let epochs = self.offsets.audit.epochs.get(&partition)?;
             let (_, read) = epochs.range(..=epoch).next_back()?;
-            (offset < read.end.offset && read.end.time < exchange.time()).then_some(())?;
+            if offset >= read.end.offset || read.end.time >= exchange.time() {
+                return None;
+            }
             let (n, time) = (exchange.n, got.time);
             let resumed = Position { n, time, offset };
             self.truncation(partition, read.end, resumed, read.start.offset)
@@ -286,19 +289,20 @@ impl Search<'_, '_> {
     ) -> Option<Truncation> {
         let (before, after) = self.exchange(reached).zip(self.exchange(resumed))?;
         let has_id = |exchange: &Exchange| {
-            (exchange.api).is_some_and(|(_, version)| version >= FIRST_WITH_TOPIC_ID)
+            exchange.api.is_some_and(|(_, version)| version >= FIRST_WITH_TOPIC_ID)
         };
         let is_listed =
             |exchange: &Exchange| self.topology.first_listing(exchange.server()).is_some();
         let is_one_server = before.server() == after.server();
-        let states = (self.states(partition, reached, resumed))
+        let states = self
+            .states(partition, reached, resumed)
             .filter(|[_, new]| new.last_time >= reached.time)
             .filter(|_| is_one_server || is_listed(&before) && is_listed(&after));
         // A new topic starts at offset 0, in epoch 0, and with its first replica as the leader.
         let was_elected = |[old, new]: [&PartitionState; 2]| {
             old.row.epoch.is_some() && old.row.epoch < new.row.epoch
                 || resumed.offset > 0
-                    && (new.row.replicas.first()).is_some_and(|&first| first != new.row.leader)
+                    && new.row.replicas.first().is_some_and(|&first| first != new.row.leader)
         };
         let is_one_log = has_id(&before) && (has_id(&after) || states.is_some())
             || states.is_some_and(was_elected)

@@ -35,8 +35,8 @@ impl Brokers {
         for snapshot in snapshots.iter().filter(|snapshot| !snapshot.listeners().is_empty()) {
             let cluster = snapshot.cluster();
             let nodes = Node { cluster, id: 0 }..=Node { cluster, id: i64::MAX };
-            let listed =
-                BTreeSet::from_iter(snapshot.listeners().iter().map(|listener| listener.node));
+            let listed: BTreeSet<_> =
+                snapshot.listeners().iter().map(|listener| listener.node).collect();
             for (&node, _) in brokers.addresses.range(nodes) {
                 if !listed.contains(&node) {
                     brokers.omissions.entry(node).or_default().push(snapshot.time);

@@ -101,7 +101,8 @@ pub(super) fn snapshots(
     };
     let exchanges = exchanges.into_iter();
     let exchanges = exchanges.filter_map(|(.., n)| index.exchange(n as usize));
-    let mut snapshots = Vec::from_iter(exchanges.filter_map(|exchange| reader.snapshot(exchange)));
+    let mut snapshots: Vec<_> =
+        exchanges.filter_map(|exchange| reader.snapshot(exchange)).collect();
     snapshots.sort_by_key(|snapshot| snapshot.time);
     (reader.cluster_ids, snapshots)
 }
@@ -174,7 +175,7 @@ impl Reader<'_> {
         let topics = response.rows("Topics").map(|topic| TopicRow {
             name: topic.text("Name").unwrap_or_default().into(),
             id: topic.id("TopicId").filter(|id| !id.is_nil()),
-            partitions: (topic.rows("Partitions")).filter_map(|row| self.partition(row)).collect(),
+            partitions: topic.rows("Partitions").filter_map(|row| self.partition(row)).collect(),
         });
         Body {
             cluster,

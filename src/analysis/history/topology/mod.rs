@@ -73,7 +73,7 @@ impl Topology {
     pub(crate) fn cluster_of(&self, exchange: &Exchange) -> usize {
         match self.cluster_ids.len() {
             0 | 1 => 0,
-            _ => (self.instances).cluster_of(exchange.server(), exchange.time()),
+            _ => self.instances.cluster_of(exchange.server(), exchange.time()),
         }
     }
 

@@ -75,7 +75,7 @@ impl Wait {
                 false => WaitPart::Unknown,
             };
             split.take(part(acks.is_measured), acks.fastest.unwrap_or(0));
-            let n_past = (acks.late).partition_point(|late| late.end <= request.last_time);
+            let n_past = acks.late.partition_point(|late| late.end <= request.last_time);
             let late = acks.late.get(n_past);
             if let Some(late) = late.filter(|late| late.start <= request.last_time) {
                 split.until(part(late.is_proven), late.end);

@@ -122,7 +122,7 @@ impl Quantifier {
             Operand::Member(owner, name) => owner.value(outer, roots)?.elements_of(name),
             array => array.value(outer, roots)?.elements(),
         };
-        let decisions = (elements?.into_iter()).map(|it| self.condition.decide(it, roots));
+        let decisions = elements?.into_iter().map(|it| self.condition.decide(it, roots));
         self.quantity.combine(decisions)
     }
 }

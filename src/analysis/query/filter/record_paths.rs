@@ -40,7 +40,7 @@ impl RecordPaths {
 
     /// The path that the variable `name` stands for, if it is one of these.
     pub(super) fn named(&self, name: &str) -> Option<&(Payload, Vec<Step>)> {
-        (self.variables).get(name.strip_prefix('#')?.parse::<usize>().ok()?)
+        self.variables.get(name.strip_prefix('#')?.parse::<usize>().ok()?)
     }
 
     /// The value of the variable `name`; `None` if it is not a path, or if `row` lacks that part.

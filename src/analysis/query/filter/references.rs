@@ -149,7 +149,7 @@ pub(super) struct Scopes(Vec<(String, Option<Reference>)>);
 impl Scopes {
     /// These and the variables of a macro.
     pub(super) fn inside(&self, parts: &ComprehensionExpr) -> Scopes {
-        let element = (self.resolve(&parts.iter_range)).map(|range| range.element(Step::Any));
+        let element = self.resolve(&parts.iter_range).map(|range| range.element(Step::Any));
         let own = [(parts.accu_var.clone(), None), (parts.iter_var.clone(), element)];
         Scopes([&self.0[..], &own].concat())
     }

@@ -29,7 +29,7 @@ impl Axis {
     }
 
     pub(crate) fn start_of(&self, cell: usize) -> i64 {
-        (self.start).saturating_add(self.step.saturating_mul(cell as i64))
+        self.start.saturating_add(self.step.saturating_mul(cell as i64))
     }
 
     /// The cell that contains `time`, or else the nearest.
@@ -51,7 +51,7 @@ impl Axis {
     pub(crate) fn ticks(&self, limit: usize) -> (Vec<i64>, i64) {
         let period = self.period_of(0..self.n_cells);
         let round = Buckets::covering(*period.start(), *period.end(), limit + 1);
-        let time_of = |nth| (round.start).saturating_add(round.width.saturating_mul(nth as i64));
+        let time_of = |nth| round.start.saturating_add(round.width.saturating_mul(nth as i64));
         let times = (0..round.count).map(time_of);
         let times = times.filter(|time| period.contains(time));
         (times.collect(), round.width)

@@ -42,7 +42,7 @@ impl Timeline {
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
         let slots = Axis::covering(&period, n_slots);
         for span in &mut spans {
-            (span.periods).dedup_by(|later, earlier| {
+            span.periods.dedup_by(|later, earlier| {
                 let is_adjacent = later.start().saturating_sub(*earlier.end()) < slots.step;
                 if is_adjacent {
                     *earlier = *earlier.start()..=*later.end();
@@ -133,7 +133,7 @@ impl Builder<'_, '_> {
         let (history, keep, slots) = (self.history, self.keep, self.slots);
         let draft = self.drafts.entry(id.clone()).or_default();
         draft.servers.insert(connection.info.server);
-        (draft.connections).insert(connection.n, waits::given_up(history, connection));
+        draft.connections.insert(connection.n, waits::given_up(history, connection));
         waits::measure(history, connection, |exchange, sample| {
             if keep(exchange) {
                 let key = (slots.cell_at(sample.start), sample.height > 0);
@@ -157,7 +157,7 @@ impl Builder<'_, '_> {
         let mut lags = Lags::new(history, self.slots);
         let troubled = self.spans.iter().filter(|span| span.is_alarm());
         let troubled = HashSet::from_iter(troubled.flat_map(|span| span.groups.iter().cloned()));
-        let mut ids = BTreeSet::from_iter(history.groups().iter().map(|group| &*group.id));
+        let mut ids: BTreeSet<_> = history.groups().iter().map(|group| &*group.id).collect();
         ids.extend(history.offsets().committed.keys().map(String::as_str));
         for id in ids {
             let mut draft = Draft::default();
@@ -172,7 +172,7 @@ impl Builder<'_, '_> {
             let starts = fetches.flat_map(BTreeMap::values).flatten();
             for connection in starts.filter_map(|&(_, n)| history.endings.connection(n)) {
                 draft.servers.insert(connection.info.server);
-                (draft.connections).insert(connection.n, waits::given_up(history, connection));
+                draft.connections.insert(connection.n, waits::given_up(history, connection));
             }
             self.drafts.insert(LaneId::Group(id.to_owned()), draft);
         }
@@ -236,7 +236,7 @@ impl Builder<'_, '_> {
 
     fn finish(mut self) -> Timeline {
         let drafts = std::mem::take(&mut self.drafts).into_iter();
-        let mut lanes = Vec::from_iter(drafts.filter_map(|(id, draft)| self.lane(id, draft)));
+        let mut lanes: Vec<_> = drafts.filter_map(|(id, draft)| self.lane(id, draft)).collect();
         // Among the lanes that no finding names, only a peak beyond the least scale gives priority.
         lanes.sort_by_key(|lane| {
             let peak = lane.peak.map_or(0, |peak| peak.height);
@@ -257,7 +257,7 @@ impl Builder<'_, '_> {
             Vec::from_iter(self.history.capture_gaps().hidden(&absence))
         });
         let capture_gaps = Periods::from_iter(hidden);
-        let addresses = Vec::from_iter(draft.servers.iter().map(Endpoint::to_string));
+        let addresses: Vec<_> = draft.servers.iter().map(Endpoint::to_string).collect();
         let is_named = |span: &Span| match &id {
             LaneId::Group(id) => span.groups.contains(id),
             // A finding about a group names its coordinator too.

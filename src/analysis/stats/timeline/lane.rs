@@ -99,10 +99,10 @@ impl Lane {
         for sample in &self.samples {
             let cells = axis.cells_of(&(sample.start..=sample.end));
             for reading in readings.get_mut(cells).unwrap_or_default() {
-                if (reading.sample).is_none_or(|other| other.rank() < sample.rank()) {
+                if reading.sample.is_none_or(|other| other.rank() < sample.rank()) {
                     reading.sample = Some(sample);
                 }
-                if (reading.largest).is_none_or(|other| other.value < sample.value) {
+                if reading.largest.is_none_or(|other| other.value < sample.value) {
                     reading.largest = Some(sample);
                 }
             }
@@ -118,7 +118,7 @@ impl Lane {
             }
         }
         for period in self.capture_gaps.within(axis.period_of(0..axis.n_cells)) {
-            for reading in (readings.get_mut(axis.cells_of(&period))).unwrap_or_default() {
+            for reading in readings.get_mut(axis.cells_of(&period)).unwrap_or_default() {
                 reading.is_capture_gap = true;
             }
         }

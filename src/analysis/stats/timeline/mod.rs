@@ -58,7 +58,7 @@ pub(crate) struct Span {
 impl Timeline {
     /// The height that fills a cell of `lane`. All lanes of a kind share it.
     pub(crate) fn scale(&self, lane: &Lane) -> i64 {
-        let alike = (self.lanes.iter()).filter(|other| other.id.is_group() == lane.id.is_group());
+        let alike = self.lanes.iter().filter(|other| other.id.is_group() == lane.id.is_group());
         let least = match alike.clone().any(|other| !other.spans.is_empty()) {
             true => least_scale(&lane.id) / TROUBLED_SCALE_DIVISOR,
             false => least_scale(&lane.id),

@@ -27,7 +27,7 @@ impl Selection {
         let (start, end) = (*self.period.start(), *self.period.end());
         let marks = self.lane.iter().flat_map(|lane| &lane.marks);
         let marks = marks.filter(|mark| *mark.period.start() <= end && start <= *mark.period.end());
-        let mut marked = Vec::from_iter(marks.filter_map(|mark| mark.n));
+        let mut marked: Vec<_> = marks.filter_map(|mark| mark.n).collect();
         marked.sort_unstable();
         let is_selected = |exchange: &Exchange| {
             let lane = self.lane.as_ref();

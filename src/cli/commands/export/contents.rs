@@ -44,7 +44,7 @@ impl Contents {
         let charted = overview.into_iter().flat_map(Overview::charted);
         let first = numbers.iter().copied().take(max_rows);
         let listed_set: HashSet<usize> =
-            (first.chain(evidence(entries))).chain(charted.map(|n| n as usize)).collect();
+            first.chain(evidence(entries)).chain(charted.map(|n| n as usize)).collect();
         let in_order = |set: &HashSet<usize>| {
             let members = numbers.iter().copied().filter(|n| set.contains(n));
             members.take(set.len()).collect()

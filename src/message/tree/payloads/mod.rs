@@ -54,7 +54,7 @@ pub(crate) struct PayloadValue {
 impl Tree {
     /// Whether node `id` is only punctuation or white space between the members of a JSON value.
     pub(crate) fn is_syntax(&self, id: NodeId) -> bool {
-        (self.node(id)).is_some_and(|node| node.role == Role::Encoding && node.name == SYNTAX)
+        self.node(id).is_some_and(|node| node.role == Role::Encoding && node.name == SYNTAX)
     }
 
     /// Decodes the keys and values that have a known format. This renumbers the nodes.

@@ -40,7 +40,7 @@ pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
 
 fn limits(coverage: &Coverage) -> Vec<String> {
     let mut limits = Vec::new();
-    let n_unseen = (coverage.n_listed_brokers).saturating_sub(coverage.n_seen_brokers);
+    let n_unseen = coverage.n_listed_brokers.saturating_sub(coverage.n_seen_brokers);
     if n_unseen > 0 {
         let ids = Vec::from_iter(coverage.unseen_brokers.iter().take(5).map(i32::to_string));
         let ids = (ids.len() == n_unseen).then(|| format!(" ({})", ids.join(", ")));

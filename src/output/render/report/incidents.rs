@@ -201,9 +201,9 @@ pub(crate) fn entry_json<'e>(entry: &'e Entry, places: &Places<'e>, extent: Exte
     let mut lines = match &entry.root {
         Root::Incident(incident) => vec![incident_json(incident, places, extent)],
         Root::Finding(finding) if entry.parts.is_empty() => finding_json(finding),
-        Root::Finding(_) => (entry.parts.iter()).flat_map(finding_json).collect(),
+        Root::Finding(_) => entry.parts.iter().flat_map(finding_json).collect(),
     };
-    for mut line in (entry.findings.iter()).flat_map(finding_json) {
+    for mut line in entry.findings.iter().flat_map(finding_json) {
         if let Some(members) = line.as_object_mut() {
             members.insert("severity".to_owned(), Severity::Note.name().into());
             members.insert("cause".to_owned(), entry.kind().into());

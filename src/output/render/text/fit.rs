@@ -40,7 +40,9 @@ pub(crate) fn fit_columns(
     }
     let mut widths = Vec::from_iter(shown.iter().map(|&(idx, column)| (idx, column.min)));
     for _ in total(&shown, false)..available {
-        let narrowest = (widths.iter_mut().zip(&shown))
+        let narrowest = widths
+            .iter_mut()
+            .zip(&shown)
             .filter(|((_, width), (_, column))| *width < column.full)
             .min_by_key(|((_, width), (_, column))| (*width >= column.preferred, *width));
         match narrowest {

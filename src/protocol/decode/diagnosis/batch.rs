@@ -302,7 +302,7 @@ impl RecordLayout {
         let timestamp_delta = self.deltas.read(&mut record)?;
         let offset_delta = self.deltas.read(&mut record)?;
         let key_and_value = self.parts.key_and_value(&mut record)?;
-        let n_headers = (self.headers).map_or(Some(0), |count| count.read(&mut record))?;
+        let n_headers = self.headers.map_or(Some(0), |count| count.read(&mut record))?;
         let headers = (0..n_headers).map(|_| self.parts.key_and_value(&mut record));
         let headers = headers.collect::<Option<_>>()?;
         (record.left() == 0).then_some(Record {

@@ -254,7 +254,7 @@ fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
         if rank < limits::MAX_COMPARED_ATTEMPTS
             && repairs.first().is_none_or(|best| repair.cost <= best.cost + limits::MAX_COST_SPREAD)
         {
-            let edits = (case.expected).and_then(|expected| attempt.edits(expected, case.bytes));
+            let edits = case.expected.and_then(|expected| attempt.edits(expected, case.bytes));
             repair.fixes.extend(edits.map(|edits| case.fix(edits)));
         }
         // Skip an arbitrary adjustment where a more likely mistake with its result is reported.

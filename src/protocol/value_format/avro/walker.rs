@@ -158,7 +158,11 @@ impl AvroWalker {
             Kind::Long | Kind::Time(_) => _ = cursor.varlong().ok()?,
             Kind::Float => _ = cursor.take(4).ok()?,
             Kind::Double => _ = cursor.take(8).ok()?,
-            Kind::String => is_utf8(size().and_then(|len| cursor.take(len).ok())?).then_some(())?,
+            Kind::String => {
+                if !is_utf8(size().and_then(|len| cursor.take(len).ok())?) {
+                    return None;
+                }
+            }
             &Kind::Bytes { size } | &Kind::Uuid { size } => _ = sized(cursor, "", size).ok()?,
             Kind::Enum(symbols) => _ = symbols.get(size()?)?,
             Kind::Union(branches) => self.skip(*branches.get(size()?)?, depth, cursor)?,

@@ -49,7 +49,9 @@ impl Index {
         };
         let is_open = |n: &u32| finished.binary_search(&(n - 1)).is_err();
         let leaving = self.exchanges().take_while(|it| it.n as usize <= mark.n_exchanges);
-        let kept = (self.overdue().chain(leaving))
+        let kept = self
+            .overdue()
+            .chain(leaving)
             .filter(|exchange| is_overdue(exchange) && is_open(&exchange.connection))
             .filter_map(|it| Some((it.n - 1, *self.row(it.n as usize - 1)?)));
         let mut kept = Vec::from_iter(kept);

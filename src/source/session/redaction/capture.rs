@@ -117,7 +117,7 @@ fn redact_messages(
     let last_token: HashMap<u32, u32> = tokens.map(|token| (token.connection, token.n)).collect();
     let is_selected = |exchange: &Exchange| {
         selected.contains(&(exchange.n as usize))
-            || (last_token.get(&exchange.connection)).is_some_and(|&token| exchange.n < token)
+            || last_token.get(&exchange.connection).is_some_and(|&token| exchange.n < token)
     };
     let directions = [Direction::Request, Direction::Response];
     let size = |exchange: &Exchange| {

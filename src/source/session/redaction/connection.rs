@@ -67,7 +67,7 @@ impl Connection {
             skeleton: (!is_decrypted).then(|| Skeleton::new(protocol)),
             ..Stream::default()
         };
-        let start = (timeline.filter(|&it| *it != Timeline::default())).map(|it| it.start);
+        let start = timeline.filter(|&it| *it != Timeline::default()).map(|it| it.start);
         Connection {
             ends: (info.client, info.server),
             start: start.unwrap_or(i64::MAX),

@@ -25,7 +25,9 @@ pub(super) fn segments<'s>(
     let packets = scan.packets().take_while(move |_| !stop());
     packets.flat_map(move |packet| {
         let first = parser.read(&packet);
-        (first.into_iter().chain(iter::from_fn(|| parser.released())))
+        first
+            .into_iter()
+            .chain(iter::from_fn(|| parser.released()))
             .filter(|segment| segment.matches_ports(&session.options.ports))
             .map(|mut segment| {
                 let mut sender = pairs.sender(&segment);

@@ -53,7 +53,7 @@ impl Skeleton {
             let public = public.filter_map(|at| Some((fresh_start + at as i64, *fresh.get(at)?)));
             self.kept.extend(public);
             self.end = Some(end);
-            let n_expired = (self.kept).partition_point(|&(at, _)| at < start - MAX_WINDOW);
+            let n_expired = self.kept.partition_point(|&(at, _)| at < start - MAX_WINDOW);
             self.kept.drain(..n_expired);
         }
         let mut redacted = vec![FILLER; bytes.len()];

@@ -86,5 +86,5 @@ fn topic_ids(tree: &Tree) -> impl Iterator<Item = Uuid> {
 }
 
 fn names(tree: &Tree, id: Uuid) -> bool {
-    (tree.cluster().here).is_some_and(|here| here.topic(id).is_some())
+    tree.cluster().here.is_some_and(|here| here.topic(id).is_some())
 }

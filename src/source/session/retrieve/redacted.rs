@@ -19,7 +19,7 @@ impl Session {
         self.is_redacting = true;
         self.index_mut().mask_names(|name| !is_public_text(name.as_bytes()));
         let malformed: Vec<Exchange> =
-            (self.index().exchanges().filter(|it| it.problems > 0)).collect();
+            self.index().exchanges().filter(|it| it.problems > 0).collect();
         for exchange in &malformed {
             self.redact_summary(exchange, Direction::Request);
             self.redact_summary(exchange, Direction::Response);

@@ -27,7 +27,7 @@ struct Part {
 impl MessageMap {
     /// Adds a message of exchange number `exchange`. Messages must come roughly in stream order.
     pub(super) fn add(&mut self, exchange: u32, message: &Message, records: &DecryptedRecords) {
-        let size = (message.size).min(message.captured.saturating_add(MAX_UNCAPTURED_BYTES as u32));
+        let size = message.size.min(message.captured.saturating_add(MAX_UNCAPTURED_BYTES as u32));
         if !message.place.is_derived() {
             return self.push(message.seq, size, exchange, None);
         }
@@ -70,7 +70,7 @@ impl MessageMap {
     pub(super) fn find(&mut self, seq: u32, len: u64) -> Vec<(u32, Range<usize>)> {
         let start = self.position(seq);
         let end = start + len as i64;
-        let first = (self.parts).partition_point(|part| part.start + i64::from(part.len) <= start);
+        let first = self.parts.partition_point(|part| part.start + i64::from(part.len) <= start);
         let parts = self.parts.get(first..).unwrap_or_default().iter();
         let mut found: Vec<(u32, Range<usize>)> = Vec::new();
         for part in parts.take_while(|part| part.start < end && len > 0) {

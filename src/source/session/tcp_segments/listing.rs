@@ -194,7 +194,7 @@ impl Lister {
     ) -> TcpSegment {
         let (flags, piece) = (segment.flags, segment.payload);
         let header = segment.header(capture);
-        let analysis = (self.analyser).analyse(from, segment, header.as_ref(), is_duplicate);
+        let analysis = self.analyser.analyse(from, segment, header.as_ref(), is_duplicate);
         let has_data = !flags.has(Flags::RST) && !analysis.flags.contains(&AnalysisFlag::KeepAlive);
         let first = segment.seq.wrapping_add(flags.has(Flags::SYN).into());
         let previous = self.last_time.replace(piece.time);

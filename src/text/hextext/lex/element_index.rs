@@ -131,7 +131,9 @@ fn value(code: &[u8], at: usize) -> Option<(u64, usize)> {
     let len = text.iter().take_while(|b| b.is_ascii_digit()).count();
     let digits = std::str::from_utf8(text.get(..len)?).ok()?;
     let is_padded = len > 1 && digits.starts_with('0');
-    (len <= MAX_DIGITS && !is_padded).then_some(())?;
+    if len > MAX_DIGITS || is_padded {
+        return None;
+    }
     Some((digits.parse().ok()?, at + len))
 }
 

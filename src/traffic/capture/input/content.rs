@@ -88,7 +88,7 @@ impl Content {
     }
 
     pub(crate) fn from_file(name: String, file: &File) -> Result<Content, Error> {
-        match (file.metadata()).and_then(|metadata| Map::new(file, metadata.len())) {
+        match file.metadata().and_then(|metadata| Map::new(file, metadata.len())) {
             Ok(map) => Ok(Content::mapped(name, map)),
             Err(source) => Err(Error::Open { name, source }),
         }

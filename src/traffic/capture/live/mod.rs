@@ -66,7 +66,7 @@ impl LiveCapture {
     pub(crate) fn start(options: LiveOptions<'_>) -> io::Result<(LiveCapture, QueueReader)> {
         let (spool, reader) = queue::new();
         let copy = options.copy.map(CopyFile::create).transpose()?;
-        let filter = (options.filter).map_or_else(|| capture_filter(options.ports), str::to_owned);
+        let filter = options.filter.map_or_else(|| capture_filter(options.ports), str::to_owned);
         let (running, header) = match Running::start_any(options.interface, &filter) {
             Ok(started) => started,
             Err(message) => {

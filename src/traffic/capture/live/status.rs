@@ -70,7 +70,7 @@ impl LiveStatus {
             Some(protocol) => format!("{protocol} in a copy of its configuration"),
             None => "PLAINTEXT (SASL_PLAINTEXT if it uses SASL)".to_owned(),
         };
-        let server = (self.client_bootstrap.clone()).unwrap_or_else(|| listener.to_string());
+        let server = self.client_bootstrap.clone().unwrap_or_else(|| listener.to_string());
         format!("bootstrap.servers={server} and security.protocol={protocol}")
     }
 

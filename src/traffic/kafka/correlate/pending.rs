@@ -126,8 +126,7 @@ impl PendingQueue {
         let order = self.order.as_deref_mut();
         pending.max_lost_before = order.map_or(0, |order| order.take_loss(at));
         self.joined_midstream |= pending.max_lost_before > 0 && last_id.is_none();
-        if (self.requests.back()).is_some_and(|last| last.correlation_id >= pending.correlation_id)
-        {
+        if self.requests.back().is_some_and(|last| last.correlation_id >= pending.correlation_id) {
             self.ascending_from = pending.exchange.0;
         }
         if self.requests.back().is_some_and(PendingRequest::is_awaited) {
@@ -347,12 +346,12 @@ impl PendingQueue {
 
     /// The number of requests before those whose correlation ids increase.
     fn n_unordered(&self) -> usize {
-        (self.requests).partition_point(|pending| pending.exchange.0 < self.ascending_from)
+        self.requests.partition_point(|pending| pending.exchange.0 < self.ascending_from)
     }
 
     /// A number of leading requests that are all skipped.
     fn n_skipped(&self) -> usize {
-        (self.requests).partition_point(|pending| pending.exchange.0 < self.skipped_before)
+        self.requests.partition_point(|pending| pending.exchange.0 < self.skipped_before)
     }
 
     fn advance_skipped(&mut self) {

@@ -184,7 +184,7 @@ impl<'p> Race<'p, '_> {
             true => self.peer,
             false => upstream.socket.local_addr().unwrap_or(self.peer),
         };
-        let recording = (self.recorder).open(source, upstream.address, &attempt.broker.host);
+        let recording = self.recorder.open(source, upstream.address, &attempt.broker.host);
         if !self.greeting.is_empty() {
             recording.data(Sender::Client, &self.greeting);
             // A read sees the same error.

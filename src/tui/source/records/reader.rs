@@ -98,7 +98,8 @@ impl RecordReader<'_> {
         let (mut hits, mut n_searched, mut last_report) = (Hits::default(), 0usize, Instant::now());
         self.visit_listed(index, &mut |row, record| {
             let may_show = |payload| {
-                (literal.as_ref())
+                literal
+                    .as_ref()
                     .is_none_or(|it| model::RecordRow::new(record).may_show(payload, it))
             };
             if may_show(Payload::Key) || may_show(Payload::Value) {
@@ -108,7 +109,7 @@ impl RecordReader<'_> {
                 let is_exact = |key: &[u8]| key.len() == len && pattern.is_in(key);
                 if keys.clone().any(is_exact) {
                     hits.exact.push(row);
-                } else if (keys.chain(values.into_iter().flatten())).any(|it| pattern.is_in(it)) {
+                } else if keys.chain(values.into_iter().flatten()).any(|it| pattern.is_in(it)) {
                     hits.others.push(row);
                 }
             }

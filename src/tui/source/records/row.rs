@@ -66,7 +66,8 @@ impl RecordRow {
             offset: record.offset,
             key: Content::key(record).map(Content::cell),
             value: Content::value(record).map(Content::cell),
-            headers: (headers(record, Content::cell).take(MAX_SHOWN_HEADERS))
+            headers: headers(record, Content::cell)
+                .take(MAX_SHOWN_HEADERS)
                 .collect::<Vec<_>>()
                 .join(", "),
             outcome: outcome_text(record),

@@ -124,7 +124,7 @@ pub(crate) fn of_capture(
         built.timeline = timeline.map(|mut timeline| {
             // Each span must have the index of its row, and routine notes share the last row.
             let mut entries = entries.iter();
-            (timeline.spans).retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
+            timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
             timeline
         });
         let coverage = coverage_lines(&Coverage::of(session, input.index)).join("; ");

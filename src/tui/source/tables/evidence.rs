@@ -84,15 +84,15 @@ impl EvidenceList {
             self.primary_idx = primary_idx - first;
         }
         let listed = evidence.iter().skip(first).take(MAX_LISTED);
-        (self.pieces).extend(listed.map(|evidence| Piece::new(kind, evidence, index)));
+        self.pieces.extend(listed.map(|evidence| Piece::new(kind, evidence, index)));
         self.n_omitted += n_omitted;
     }
 
     pub(crate) fn table(&self) -> TableData {
-        let has_batches = (self.pieces.iter()).any(|piece| piece.evidence.batch.is_some());
+        let has_batches = self.pieces.iter().any(|piece| piece.evidence.batch.is_some());
         let unit = if has_batches { "batch" } else { "n" };
         let first_kind = self.pieces.first().map(|piece| piece.kind);
-        let has_symptoms = (self.pieces.iter()).any(|piece| Some(piece.kind) != first_kind);
+        let has_symptoms = self.pieces.iter().any(|piece| Some(piece.kind) != first_kind);
         let rows = self.pieces.iter().enumerate();
         TableData {
             title: self.headline.clone(),

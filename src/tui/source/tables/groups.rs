@@ -78,7 +78,7 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
 fn about_group<'a>(incident: &'a Incident, id: &str) -> Option<&'a Incident> {
     match incident.scope.groups.contains(id) {
         true => Some(incident),
-        false => (incident.symptoms.iter()).find_map(|symptom| about_group(symptom, id)),
+        false => incident.symptoms.iter().find_map(|symptom| about_group(symptom, id)),
     }
 }
 

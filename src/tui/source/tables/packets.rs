@@ -52,7 +52,8 @@ pub(super) fn segments(
         })
         .ok_or_else(|| format!("there is no connection {number}")),
         SegmentScope::Packet(packet) => around_packet(packet),
-        SegmentScope::Evidence(segment) => (segment.packet(session, index))
+        SegmentScope::Evidence(segment) => segment
+            .packet(session, index)
             .ok_or_else(|| "the capture no longer has this segment".to_owned())
             .and_then(around_packet),
     };

@@ -27,7 +27,7 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         let host = || client.address.map(|host| host.to_string());
         let id = (!client.id.is_empty()).then(|| client.id.to_owned());
         let name = group.or(id).or_else(host).unwrap_or_default();
-        (names.entry((topic, role)).or_default()).insert(escape_unquoted(&name));
+        names.entry((topic, role)).or_default().insert(escape_unquoted(&name));
     }
     let columns = vec![
         text_column("topic", 20, 0),

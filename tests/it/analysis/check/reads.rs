@@ -53,18 +53,18 @@ impl Scene {
         let ends = self.ends.iter().enumerate();
         let acks = Vec::from_iter(ends.map(|(at, end)| json!({"Index": at, "BaseOffset": end})));
         let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": acks}]});
-        (self.traffic).exchange(PRODUCER, "shop", ("Produce", 9), &json!({"Acks": -1}), &response);
+        self.traffic.exchange(PRODUCER, "shop", ("Produce", 9), &json!({"Acks": -1}), &response);
         self.ends.iter_mut().for_each(|end| *end += 2);
     }
 
     fn call(&mut self, api: (&str, i16), mut request: Json, response: Json) {
         request["GroupId"] = json!(self.group);
-        (self.traffic).exchange(MEMBER, "app", api, &request, &response);
+        self.traffic.exchange(MEMBER, "app", api, &request, &response);
     }
 
     fn fetch(&mut self, partitions: &[usize]) {
         let (request, response) = self.fetch_messages(partitions);
-        (self.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
+        self.traffic.exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
     }
 
     fn fetch_messages(&mut self, partitions: &[usize]) -> (Json, Json) {
@@ -203,7 +203,7 @@ fn a_partition_stays_in_a_fetch_session_until_it_is_forgotten() {
             if second == 0 {
                 request["ForgottenTopicsData"] = forgotten.clone();
             }
-            (scene.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &json!({}));
+            scene.traffic.exchange(MEMBER, "app", ("Fetch", 12), &request, &json!({}));
             scene.heartbeat();
         });
         scene
@@ -303,7 +303,7 @@ fn a_member_may_leave_the_fetching_to_other_clients() {
             scene.heartbeat();
             if has_executor {
                 let (request, response) = scene.fetch_messages(&[0]);
-                (scene.traffic).exchange(2, "executor", ("Fetch", 12), &request, &response);
+                scene.traffic.exchange(2, "executor", ("Fetch", 12), &request, &response);
             }
         });
         scene
@@ -367,7 +367,7 @@ fn a_response_that_is_never_acknowledged_delivers_nothing() {
             scene.fetch(&[0]);
             scene.traffic.wait(2 * SECOND);
             if is_retransmitted {
-                (scene.traffic).lose(MEMBER, Direction::Response, 2_u32.wrapping_neg());
+                scene.traffic.lose(MEMBER, Direction::Response, 2_u32.wrapping_neg());
                 scene.traffic.send(MEMBER, Direction::Response, &[0, 0]);
             }
         }
@@ -477,7 +477,7 @@ fn aborted_records_count_only_for_their_producer_and_without_isolation() {
             scene.positions[0] = batches[0]["base_offset"].as_i64().unwrap();
             let (request, mut response) = scene.fetch_messages(&[0]);
             response["Responses"][0]["Partitions"][0]["Records"] = batches;
-            (scene.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
+            scene.traffic.exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
         }
         scene
     };
@@ -527,7 +527,7 @@ fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
         let mut scene = Scene::new(1);
         scene.read(3, &[0]);
         let deleted = json!({"Responses": [{"Name": "orders"}]});
-        (scene.traffic).exchange(2, "admin", ("DeleteTopics", 4), &json!({}), &deleted);
+        scene.traffic.exchange(2, "admin", ("DeleteTopics", 4), &json!({}), &deleted);
         scene.ends[0] = 300;
         if starts_again {
             scene.positions[0] = 0;

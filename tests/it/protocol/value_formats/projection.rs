@@ -306,8 +306,9 @@ const TEXTS_PROTO: (&str, &str) = (
 fn texts(json: &Json, path: &str, found: &mut Vec<(String, String, bool)>) {
     match json {
         Json::String(text) => found.push((path.to_owned(), text.clone(), false)),
-        Json::Array(all) => (all.iter().enumerate())
-            .for_each(|(idx, it)| texts(it, &format!("{path}[{idx}]"), found)),
+        Json::Array(all) => {
+            all.iter().enumerate().for_each(|(idx, it)| texts(it, &format!("{path}[{idx}]"), found))
+        }
         Json::Object(members) => {
             for (name, member) in members {
                 found.push((path.to_owned(), name.clone(), true));

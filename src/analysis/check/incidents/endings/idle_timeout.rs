@@ -47,15 +47,16 @@ fn idleness(connection: &TcpConnection<'_>) -> Option<Absence> {
 
 /// `suspects` include connections that failed alike, but prove nothing.
 fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Incident> {
-    let connections = Vec::from_iter(
-        suspects.iter().copied().filter(|connection| survived(connection).is_some()),
-    );
+    let connections: Vec<_> =
+        suspects.iter().copied().filter(|connection| survived(connection).is_some()).collect();
     // A broker's own FIN can cross a request, and encrypted data may not be one.
     let is_proof = |connection: &&TcpConnection<'_>| {
         connection.ending.pending.is_some()
             && connection.ending.outcome != Outcome::Server(Close::Fin)
     };
-    (connections.len() > 1 || connections.iter().any(is_proof)).then_some(())?;
+    if connections.len() <= 1 && !connections.iter().any(is_proof) {
+        return None;
+    }
     let exact = connections.iter().filter(|connection| !connection.ending.is_idle_partial);
     let upper = exact.filter_map(|connection| connection.ending.idle).min();
     let lower = connections.iter().filter_map(|connection| survived(connection));

@@ -39,8 +39,8 @@ fn is_unacknowledged(exchange: &Exchange) -> bool {
 }
 
 fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incident> {
-    let connections =
-        Vec::from_iter(all.iter().copied().filter(|connection| is_refused(connection)));
+    let connections: Vec<_> =
+        all.iter().copied().filter(|connection| is_refused(connection)).collect();
     let (mut refused, mut unread, mut accepted_bytes) = (Vec::new(), Vec::new(), 0);
     let size = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.size);
     for connection in all {
@@ -57,7 +57,9 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
         }
     }
     // Anything may close one connection.
-    (refused.len() > 1 || !unread.is_empty()).then_some(())?;
+    if refused.len() <= 1 && unread.is_empty() {
+        return None;
+    }
     let lost = || refused.iter().chain(&unread);
     let records: i64 = lost().map(|exchange| i64::from(exchange.records)).sum();
     let scope = traffic.scope(lost());

@@ -31,7 +31,9 @@ fn of_host(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option<
     // One close after a whole request has many causes.
     let is_cut =
         |connection: &&TcpConnection<'_>| request(connection).is_some_and(|it| it.ended.is_some());
-    (connections.len() > 1 || connections.iter().any(is_cut)).then_some(())?;
+    if connections.len() <= 1 && !connections.iter().any(is_cut) {
+        return None;
+    }
     let size = |connection: &TcpConnection<'_>| {
         request(connection).map_or(0, |it| it.size.saturating_sub(PREFIX_LEN))
     };

@@ -38,10 +38,14 @@ fn is_proven(connections: &[&TcpConnection<'_>]) -> bool {
     let failures = || connections.iter().filter_map(|connection| failure(connection));
     let is_retried = |connections: Vec<&TcpConnection<'_>>| {
         let gaps = || {
-            (connections.iter().zip(connections.iter().skip(1)))
+            connections
+                .iter()
+                .zip(connections.iter().skip(1))
                 .map(|(a, b)| b.tcp.start - a.tcp.start)
         };
-        (gaps().min().zip(gaps().max()))
+        gaps()
+            .min()
+            .zip(gaps().max())
             .is_some_and(|(min, max)| min < SECOND / 2 || max > min + min / 2)
     };
     let by_server = group(connections.iter().copied(), |connection| Some(connection.info.server));

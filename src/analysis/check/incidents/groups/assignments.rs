@@ -93,7 +93,7 @@ fn two_owners(
     shared: &[(Grant<'_>, Grant<'_>)],
 ) -> Option<Incident> {
     let (first, second) = shared.first()?;
-    let grants = Vec::from_iter(shared.iter().flat_map(|&(first, second)| [first, second]));
+    let grants: Vec<_> = shared.iter().flat_map(|&(first, second)| [first, second]).collect();
     Some(Incident {
         summary: format!(
             "partition {}-{} was assigned to both {} and {} in generation {}, so each reads its \
@@ -145,6 +145,6 @@ fn incident(
         grants.iter().rev().map(|it| (it.event.n, it)).collect();
     let evidence = by_exchange.values().filter_map(|grant| grant.cite(traffic));
     let mut scope = scope(group, by_exchange.values().map(|grant| grant.member));
-    (scope.topics).extend(by_exchange.values().map(|grant| grant.topic.to_owned()));
+    scope.topics.extend(by_exchange.values().map(|grant| grant.topic.to_owned()));
     Incident { scope, ..Incident::new(kind, format!("group {}", group.id), evidence.collect()) }
 }

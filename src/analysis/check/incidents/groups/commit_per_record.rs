@@ -136,7 +136,9 @@ impl Commits {
     /// from the others by not committing within a batch.
     fn may_be_per_batch<'a>(&self, traffic: &Traffic<'a>, fetches: &Fetches<'a>) -> bool {
         let library = traffic.library(self.last_times.keys().copied());
-        let Some(first) = (self.exchanges.first())
+        let Some(first) = self
+            .exchanges
+            .first()
             .filter(|_| matches!(library, Library::KafkaJs | Library::Unknown))
         else {
             return false;
@@ -175,8 +177,8 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     let subject = format!("group {group}");
     let mut scope = traffic.scope(exchanges());
     scope.groups.insert(group);
-    let evidence =
-        Vec::from_iter(clients.iter().flat_map(|commits| commits.evidence.iter().cloned()));
+    let evidence: Vec<_> =
+        clients.iter().flat_map(|commits| commits.evidence.iter().cloned()).collect();
     let example = clients.iter().find_map(|commits| commits.example);
     Some(Incident {
         primary: evidence.iter().position(|piece| piece.n == example),

@@ -126,7 +126,7 @@ pub(super) fn consequences(
         period.is_some_and(|period| period.contains(&time))
     };
     let triggers = analysis.rebalances.iter().filter(|of| is_within(of.time));
-    let disrupted = (periods.iter()).flat_map(|period| disrupted(traffic, analysis.group, period));
+    let disrupted = periods.iter().flat_map(|period| disrupted(traffic, analysis.group, period));
     triggers.map(|of| of.n).chain(disrupted).collect()
 }
 
@@ -144,7 +144,8 @@ fn disrupted(traffic: &Traffic<'_>, group: &Group, period: &Range<i64>) -> Vec<u
                 let failed =
                     exchange(event.n).map_or(&[][..], |first| traffic.failures(first.connection));
                 let later = failed.iter().skip(failed.partition_point(|&n| n < event.n));
-                let run = (later.take_while(|&&n| n < failure.last))
+                let run = later
+                    .take_while(|&&n| n < failure.last)
                     .filter_map(|&n| exchange(n))
                     .filter(|seen| traffic.index.errors(seen).contains(&failure.code));
                 numbers.extend(run.map(|seen| seen.n).chain([failure.last]));

@@ -37,7 +37,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             let names = request.rows("Protocols").filter_map(|row| row.text("Name"));
             let names = names.chain(request.text("ServerAssignor"));
             refusals.assignors.extend(names.map(str::to_owned));
-            (refusals.protocol_types).extend(request.text("ProtocolType").map(str::to_owned));
+            refusals.protocol_types.extend(request.text("ProtocolType").map(str::to_owned));
             refusals.exchanges.push(exchange);
         }
     }

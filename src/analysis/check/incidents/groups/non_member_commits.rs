@@ -55,12 +55,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         };
         let reads_on = |time: &i64| time - first.time() > LAST_FETCH;
         last_fetches.get(client).is_some_and(reads_on)
-            && !(commits.iter()).any(|it| member_connections.contains(&it.connection))
+            && !commits.iter().any(|it| member_connections.contains(&it.connection))
             && (!member_clients.contains(client) || last.time() - first.time() > LAST_FETCH)
     };
     let incidents = refusals.into_iter().filter_map(|(group, by_client)| {
         let outsiders = by_client.into_iter().filter(is_outsider);
-        let commits = Vec::from_iter(outsiders.flat_map(|(_, commits)| commits));
+        let commits: Vec<_> = outsiders.flat_map(|(_, commits)| commits).collect();
         incident(traffic, group, &commits)
     });
     incidents.collect()
@@ -72,10 +72,10 @@ fn refusals<'a>(traffic: &Traffic<'a>) -> Refusals<'a> {
     for commit in commits.filter(|it| traffic.index.errors(it).contains(&UNKNOWN_MEMBER_ID)) {
         if let Some(request) = traffic.request(&commit)
             && let Some(group) = request.text("GroupId")
-            && (request.int("GenerationIdOrMemberEpoch")).is_none_or(|generation| generation < 0)
+            && request.int("GenerationIdOrMemberEpoch").is_none_or(|generation| generation < 0)
         {
             let by_client = refusals.entry(group.to_owned()).or_default();
-            (by_client.entry(traffic.client(&commit)).or_default()).push(commit);
+            by_client.entry(traffic.client(&commit)).or_default().push(commit);
         }
     }
     refusals

@@ -72,9 +72,10 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
         primary: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
-        periods: Vec::from_iter(
-            timeouts.iter().map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0)))),
-        ),
+        periods: timeouts
+            .iter()
+            .map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0))))
+            .collect(),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())
     })

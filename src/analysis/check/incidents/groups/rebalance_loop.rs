@@ -45,7 +45,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     let evidence = evidence.filter_map(|of| cite(traffic, of, analysis.cause(of)));
     let has_main_cause = |rebalance: &Rebalance| {
         let own = analysis.count_causes(std::slice::from_ref(rebalance));
-        (own.first().zip(causes.first())).is_some_and(|((own, _), (main, _))| own == main)
+        own.first().zip(causes.first()).is_some_and(|((own, _), (main, _))| own == main)
     };
     let subject = format!("group {}", group.id);
     Some(Incident {

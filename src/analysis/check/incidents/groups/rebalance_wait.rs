@@ -56,7 +56,7 @@ pub(super) fn incident(
     };
     let evidence = waits.iter();
     let evidence = evidence.filter_map(|it| cite(traffic, it, describe(analysis, it)));
-    let periods = (waits.iter()).map(|it| it.period.start..it.period.end.saturating_add(AFTERMATH));
+    let periods = waits.iter().map(|it| it.period.start..it.period.end.saturating_add(AFTERMATH));
     let figures = [
         ("waits", Some(waits.len() as i64)),
         ("longest_ms", Some(longest.duration() / MILLISECOND)),
@@ -66,8 +66,8 @@ pub(super) fn incident(
         summary,
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
-        figures: (figures.into_iter()).filter_map(|(name, value)| Some((name, value?))).collect(),
-        periods: Vec::from_iter(waits.iter().map(|wait| (wait.period.start, wait.period.end))),
+        figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
+        periods: waits.iter().map(|wait| (wait.period.start, wait.period.end)).collect(),
         absences: Vec::from_iter(absence(traffic, longest, member)),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
@@ -101,7 +101,7 @@ fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evid
 /// Whether a member's last request found its coordinator moving. It has not stopped then, and what
 /// follows belongs to that broker's restart or failure.
 fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
-    let last = (member.last_request).and_then(|(_, n)| traffic.index.exchange(n as usize));
+    let last = member.last_request.and_then(|(_, n)| traffic.index.exchange(n as usize));
     let is_move = |code: &i16| {
         matches!(*code, NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS)
     };

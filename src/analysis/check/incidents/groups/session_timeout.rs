@@ -83,7 +83,7 @@ pub(super) fn incident(
     let longest = evictions.values().map(Eviction::silence).max()?;
     let timeout_ms = members().filter_map(|it| it.session_timeout_ms).min();
     let timeout = timeout_ms.map(|ms| format!(" of {}", duration(ms.saturating_mul(MILLISECOND))));
-    let periods = (evictions.values()).map(|it| it.silent_since..it.time.saturating_add(AFTERMATH));
+    let periods = evictions.values().map(|it| it.silent_since..it.time.saturating_add(AFTERMATH));
     let absences = evictions.values();
     let absences = absences.filter_map(|it| silence(traffic, it.member, it.silent_since..it.time));
     let library = library(traffic, members());
@@ -109,12 +109,13 @@ pub(super) fn incident(
             &session_timeout_setting("raise ", group.kind, library),
         ]),
         scope: scope(group, members()),
-        figures: (figures.into_iter()).filter_map(|(name, value)| Some((name, value?))).collect(),
+        figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
         primary: evictions.values().position(|eviction| eviction.silence() == longest),
-        periods: Vec::from_iter(
-            evictions.values().map(|eviction| (eviction.silent_since, eviction.time)),
-        ),
+        periods: evictions
+            .values()
+            .map(|eviction| (eviction.silent_since, eviction.time))
+            .collect(),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::SessionTimeout,

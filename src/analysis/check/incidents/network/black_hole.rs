@@ -52,7 +52,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         }
         let paths = by_path.values().filter_map(|flows| black_hole(flows));
         let (stuck, passed): (Vec<_>, Vec<_>) = paths.unzip();
-        let stuck = Vec::from_iter(stuck.into_iter().flatten());
+        let stuck: Vec<_> = stuck.into_iter().flatten().collect();
         incident(traffic, &stuck, passed.into_iter().max()?, is_request)
     };
     [false, true].into_iter().filter_map(of_direction).collect()
@@ -60,7 +60,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 
 /// The stuck flows of a path and the largest segment that passed it, if size alone decides.
 fn black_hole<'c>(flows: &[HalfConnection<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
-    let stuck = Vec::from_iter(flows.iter().filter_map(|flow| flow.stuck()));
+    let stuck: Vec<_> = flows.iter().filter_map(|flow| flow.stuck()).collect();
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
     let onset = stuck.iter().map(|stuck| stuck.stall.start).min()?;
     let later = flows.iter().filter(|it| it.runs_after(onset + MIN_STALL));
@@ -107,13 +107,13 @@ fn incident(
     passed: u32,
     is_request: bool,
 ) -> Option<Incident> {
-    let connections = Vec::from_iter(stuck.iter().map(|stuck| stuck.flow.connection));
+    let connections: Vec<_> = stuck.iter().map(|stuck| stuck.flow.connection).collect();
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
     let lengths = || stuck.iter().map(|it| it.stall.end - it.stall.start);
     let (total, longest) = (lengths().fold(0, i64::saturating_add), lengths().max()?);
     let scope = scope_of(traffic, &connections);
-    let hosts =
-        BTreeSet::from_iter(connections.iter().map(|connection| connection.info.client.addr));
+    let hosts: BTreeSet<_> =
+        connections.iter().map(|connection| connection.info.client.addr).collect();
     let (clients, brokers) = (list(hosts), list(&scope.brokers));
     let (subject, messages) = match is_request {
         true => (format!("path from {clients} to {brokers}"), "requests"),
@@ -155,7 +155,7 @@ fn incident(
         ],
         impact: Impact::Outage,
         primary: stuck.iter().position(|stuck| stuck.len == smallest),
-        periods: Vec::from_iter(stuck.iter().map(|stuck| (stuck.stall.start, stuck.stall.end))),
+        periods: stuck.iter().map(|stuck| (stuck.stall.start, stuck.stall.end)).collect(),
         end: stuck.iter().map(|stuck| stuck.stall.end).max(),
         explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..incident

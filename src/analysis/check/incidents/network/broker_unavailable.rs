@@ -56,9 +56,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     errors.sort_unstable();
     let shutdowns = shutdown_requests(traffic);
     let closed = connections.all();
-    let mut closed = Vec::from_iter(
-        closed.filter_map(|connection| Some((connection.client_close()?, connection))),
-    );
+    let mut closed: Vec<_> =
+        closed.filter_map(|connection| Some((connection.client_close()?, connection))).collect();
     closed.sort_by_key(|&(time, _)| time);
     let mut incidents = Vec::new();
     for outage in outages {
@@ -192,12 +191,14 @@ type Sender = (Option<i64>, Option<IpAddr>);
 fn shutdown_requests(traffic: &Traffic<'_>) -> Vec<(i64, Sender)> {
     let apis = [ApiKey::BROKER_HEARTBEAT, ApiKey::CONTROLLED_SHUTDOWN].into_iter();
     let requests = apis.flat_map(|api| traffic.of_api(api));
-    let mut shutdowns = Vec::from_iter(requests.filter_map(|exchange| {
-        let request = traffic.request(&exchange)?;
-        let address = traffic.client(&exchange).address.map(canonical);
-        let is_shutdown = request.flag("WantShutDown").unwrap_or(true);
-        is_shutdown.then(|| (exchange.time(), (request.int("BrokerId"), address)))
-    }));
+    let mut shutdowns: Vec<_> = requests
+        .filter_map(|exchange| {
+            let request = traffic.request(&exchange)?;
+            let address = traffic.client(&exchange).address.map(canonical);
+            let is_shutdown = request.flag("WantShutDown").unwrap_or(true);
+            is_shutdown.then(|| (exchange.time(), (request.int("BrokerId"), address)))
+        })
+        .collect();
     shutdowns.sort_unstable();
     shutdowns
 }
@@ -311,9 +312,8 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
 
 /// A host that refuses connections is running, but the broker's process is not.
 fn advice(outage: &Outage<'_>) -> &'static str {
-    let has = |handshake| {
-        (outage.attempts.iter()).any(|connection| connection.tcp.handshake == handshake)
-    };
+    let has =
+        |handshake| outage.attempts.iter().any(|connection| connection.tcp.handshake == handshake);
     match (has(Handshake::Refused), has(Handshake::TimedOut)) {
         (false, true) => "its host does not answer, so check that host and the network path to it",
         (false, false) => {

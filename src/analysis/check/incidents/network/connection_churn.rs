@@ -118,7 +118,8 @@ fn incident(
         ),
         advice: format!(
             "create one producer, consumer or admin client and reuse it{}",
-            (traffic.library(connections.iter().map(|connection| connection.n)))
+            traffic
+                .library(connections.iter().map(|connection| connection.n))
                 .mention("; if it is already reused, raise ", Setting::IdleTimeout),
         ),
         scope: scope_of(traffic, connections),

@@ -240,7 +240,7 @@ fn incident(
             ("longest_ms", longest / MILLISECOND),
         ],
         primary: delays.iter().position(|delay| delay.nanos() == longest),
-        periods: Vec::from_iter(delays.iter().map(|delay| (delay.stall.start, delay.stall.end))),
+        periods: delays.iter().map(|delay| (delay.stall.start, delay.stall.end)).collect(),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,

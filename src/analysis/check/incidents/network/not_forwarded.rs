@@ -65,11 +65,11 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
     let wait = |cause: &ResetCause| cause.wait.as_nanos() as i64;
     let starts = failed.iter();
     let start =
-        (starts.map(|(connection, cause)| connection.tcp.end.saturating_sub(wait(cause)))).min()?;
+        starts.map(|(connection, cause)| connection.tcp.end.saturating_sub(wait(cause))).min()?;
     let end = failed.iter().map(|(connection, _)| connection.tcp.end).max()?;
     let longest_wait = failed.iter().map(|(_, cause)| wait(cause)).max()?;
-    let causes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.cause()));
-    let fixes = BTreeSet::from_iter(failed.iter().map(|(_, cause)| cause.failure.fix()));
+    let causes: BTreeSet<_> = failed.iter().map(|(_, cause)| cause.failure.cause()).collect();
+    let fixes: BTreeSet<_> = failed.iter().map(|(_, cause)| cause.failure.fix()).collect();
 
     let (causes, elapsed) = (list(causes), end.saturating_sub(start));
     let mut connections = format!("{} to {broker}", counted(failed.len(), "connection"));
@@ -90,7 +90,7 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
         summary += &format!("; a client waited up to {}", duration(longest_wait));
     }
 
-    let connections = Vec::from_iter(failed.iter().map(|&(connection, _)| connection));
+    let connections: Vec<_> = failed.iter().map(|&(connection, _)| connection).collect();
     let mut scope = scope_of(traffic, &connections);
     // A connection that carried nothing has no client id, but Metadata shows who was sent there.
     let snapshots = traffic.history.topology.snapshots.iter();

@@ -40,7 +40,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut failed: HashMap<&str, Vec<u32>> = HashMap::default();
     let responses = traffic.of_api(ApiKey::METADATA);
     for exchange in responses.take_while(|_| !topics.is_empty()) {
-        if (traffic.index.errors(&exchange)).contains(&LEADER_NOT_AVAILABLE) {
+        if traffic.index.errors(&exchange).contains(&LEADER_NOT_AVAILABLE) {
             for topic in traffic.index.topics(&exchange) {
                 failed.entry(topic).or_default().push(exchange.n);
             }
@@ -93,7 +93,7 @@ fn incident(
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
     let (reason, advice) = explain(longest.first);
-    let mut partitions = Vec::from_iter(periods.iter().map(|offline| offline.partition));
+    let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
     partitions.dedup();
     let verb = match periods.iter().all(|offline| offline.is_over) {
         true => "had no leader for",

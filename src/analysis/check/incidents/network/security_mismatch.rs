@@ -92,7 +92,8 @@ fn incident(
         advice: format!(
             "make the client use {protocol}{}, or use the port of a listener that has the client's \
              protocol",
-            (traffic.library(connections.iter().map(|connection| connection.n)))
+            traffic
+                .library(connections.iter().map(|connection| connection.n))
                 .mention(", by setting ", Setting::Security),
         ),
         scope,

@@ -35,7 +35,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             continue;
         };
         let address = list(BTreeSet::from_iter(listeners.iter().map(ToString::to_string)));
-        let (.., rejected) = (shared.entry(address)).or_insert((snapshot, listeners, Vec::new()));
+        let (.., rejected) = shared.entry(address).or_insert((snapshot, listeners, Vec::new()));
         let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
         rejected.extend(exchanges.filter(|exchange| has_error(traffic, exchange, HANDOVER_ERRORS)));
     }

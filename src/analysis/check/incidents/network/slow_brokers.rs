@@ -71,7 +71,7 @@ pub(super) fn detect(
     let (_, last) = traffic.index.times().unwrap_or_default();
     let open = connections.all().flat_map(unanswered);
     let open = open.filter(|it| it.time() + MIN_DELAY <= last);
-    let mut effects = Vec::from_iter(waits.chain(errors.map(|(time, n)| (time, time, n))));
+    let mut effects: Vec<_> = waits.chain(errors.map(|(time, n)| (time, time, n))).collect();
     effects.extend(open.map(|it| (it.time(), it.time() + MIN_DELAY, it.n)));
     let mut named = BTreeSet::new();
     for ((kind, _), mut episodes) in by_cause {
@@ -94,13 +94,13 @@ pub(super) fn detect(
 
 /// Moves each delay to the earliest outage that it overlaps. They are in the order of their start.
 fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
-    let outages = (incidents.iter_mut()).filter(|it| it.kind == BrokerUnavailable);
-    let mut outages = Vec::from_iter(outages.filter_map(|it| Some((it.period()?, it))));
+    let outages = incidents.iter_mut().filter(|it| it.kind == BrokerUnavailable);
+    let mut outages: Vec<_> = outages.filter_map(|it| Some((it.period()?, it))).collect();
     outages.sort_by_key(|&(period, _)| period);
     let mut outages = outages.into_iter().peekable();
     delays.retain(|delay| {
-        while (outages.next_if(|((_, end), _)| end + MIN_FAILOVER < delay.start)).is_some() {}
-        let during = (outages.peek_mut()).filter(|((start, _), _)| *start <= delay.end);
+        while outages.next_if(|((_, end), _)| end + MIN_FAILOVER < delay.start).is_some() {}
+        let during = outages.peek_mut().filter(|((start, _), _)| *start <= delay.end);
         during.map(|(_, outage)| outage.explained_exchanges.push(delay.exchange.n)).is_none()
     });
 }
@@ -109,7 +109,7 @@ fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
 fn episodes<'d>(delays: impl Iterator<Item = &'d Delay>) -> Vec<Episode<'d>> {
     let mut episodes: Vec<Episode<'d>> = Vec::new();
     for delay in delays {
-        match (episodes.last_mut()).filter(|it| delay.start - it.2 <= RETRY_GAP) {
+        match episodes.last_mut().filter(|it| delay.start - it.2 <= RETRY_GAP) {
             Some((delays, _, end)) => {
                 delays.push(delay);
                 *end = delay.end.max(*end);
@@ -178,21 +178,23 @@ impl<'c, 'a> Context<'c, 'a> {
             let is_silent = !self.is_responsive(own.iter().max_by_key(|it| it.nanos)?);
             let is_slow = local * 2 >= *end - *start || local > 0 && is_silent;
             // A broker that is starting has no earlier connection.
-            (self.servers.get(&server)).filter(|(_, served)| served.contains(*start))?;
+            self.servers.get(&server).filter(|(_, served)| served.contains(*start))?;
             match (is_slow || is_silent) && self.is_fenced(server, &own)? {
                 true => Some((BrokerUnavailable, server)),
                 false => is_slow.then_some((SlowBroker, server)),
             }
         };
-        let blamed = BTreeSet::from_iter(by_server.into_iter().filter_map(blame));
+        let blamed: BTreeSet<_> = by_server.into_iter().filter_map(blame).collect();
         if let Some(&(kind, _)) = blamed.first() {
             delays.retain(|it| blamed.contains(&(kind, it.server)));
             return Some(kind);
         }
         let is_write = |it: &&Delay| it.class == RequestClass::Replicated;
-        (delays.iter()).find(|it| is_write(it) && self.is_responsive(it))?;
+        delays.iter().find(|it| is_write(it) && self.is_responsive(it))?;
         // The capture may have dropped the requests that show a stalled broker.
-        (!self.traffic.history.capture_gaps().has_dropped(*start..=*end)).then_some(())?;
+        if self.traffic.history.capture_gaps().has_dropped(*start..=*end) {
+            return None;
+        }
         delays.retain(is_write);
         Some(SlowReplication)
     }
@@ -200,7 +202,7 @@ impl<'c, 'a> Context<'c, 'a> {
     /// Whether the server answered anything in the middle half of a delay.
     fn is_responsive(&self, delay: &Delay) -> bool {
         let middle = (delay.start + delay.nanos / 4, delay.end - delay.nanos / 4);
-        (self.servers.get(&delay.server)).is_some_and(|(times, _)| has_between(times, middle))
+        self.servers.get(&delay.server).is_some_and(|(times, _)| has_between(times, middle))
     }
 
     /// Whether a broker left Metadata, or lost its partitions, while these requests waited for it.
@@ -221,8 +223,8 @@ impl<'c, 'a> Context<'c, 'a> {
 
     /// The incident, if the episodes did enough harm.
     fn incident(&self, mut kind: IncidentKind, episodes: &[Episode<'_>]) -> Option<Incident> {
-        let delays = Vec::from_iter(episodes.iter().flat_map(|it| it.0.iter().copied()));
-        let n_open = (delays.iter().filter(|it| it.exchange.response.is_none())).count();
+        let delays: Vec<_> = episodes.iter().flat_map(|it| it.0.iter().copied()).collect();
+        let n_open = delays.iter().filter(|it| it.exchange.response.is_none()).count();
         // Replication delays responses. If none arrives, they may as well be lost in a proxy.
         if kind == SlowReplication && n_open == delays.len() {
             kind = LongWait;
@@ -234,14 +236,16 @@ impl<'c, 'a> Context<'c, 'a> {
         // Bulk transfers and deep pipelines take a second or two all the time.
         let is_harmful = is_sustained && worst.part == WaitPart::Broker
             || worst.nanos >= if kind == LongWait { LONG_WAIT } else { LONG_DELAY };
-        (is_harmful || kind == BrokerUnavailable).then_some(())?;
-        let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server));
+        if !is_harmful && kind != BrokerUnavailable {
+            return None;
+        }
+        let servers: BTreeSet<_> = delays.iter().map(|it| it.server).collect();
         let node = |&at: &Endpoint| self.topology.broker_at(at, first);
         let subject = list(servers.iter().map(|at| match node(at) {
             Some(node) => format!("broker {} at {at}", node.id),
             None => format!("broker at {at}"),
         }));
-        let lengths = Vec::from_iter(episodes.iter().map(|(_, start, end)| end - start));
+        let lengths: Vec<_> = episodes.iter().map(|(_, start, end)| end - start).collect();
         let occasions = occasions(&lengths);
         let what = match kind {
             BrokerUnavailable => format!("stopped answering {occasions}, and was fenced"),
@@ -250,7 +254,7 @@ impl<'c, 'a> Context<'c, 'a> {
             SlowReplication => format!("replication held up writes {occasions}"),
             _ => format!("responses were overdue {occasions}"),
         };
-        let evidence = Vec::from_iter(delays.iter().map(|it| cite(it)));
+        let evidence: Vec<_> = delays.iter().map(|it| cite(it)).collect();
         let incident = Incident {
             summary: format!(
                 "{what}. {} waited; at worst, {}",
@@ -267,7 +271,7 @@ impl<'c, 'a> Context<'c, 'a> {
             ],
             end: delays.iter().map(|it| it.end).max(),
             primary: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),
-            periods: Vec::from_iter(episodes.iter().map(|&(_, start, end)| (start, end))),
+            periods: episodes.iter().map(|&(_, start, end)| (start, end)).collect(),
             ..Incident::new(kind, subject, evidence)
         };
         if kind != LongWait {
@@ -276,7 +280,7 @@ impl<'c, 'a> Context<'c, 'a> {
         let brokers = servers.iter().filter_map(node).map(Subject::Broker);
         let partitions = self.topology.partitions.keys();
         let partitions = partitions.filter(|at| incident.scope.topics.contains(&*at.topic.name));
-        let subjects = Vec::from_iter(brokers.chain(partitions.cloned().map(Subject::Partition)));
+        let subjects: Vec<_> = brokers.chain(partitions.cloned().map(Subject::Partition)).collect();
         let onset = delays.iter().map(|it| it.exchange.time()).min()?;
         Some(incident.after_last_change(self.traffic, &subjects, onset))
     }

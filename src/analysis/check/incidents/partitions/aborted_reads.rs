@@ -44,7 +44,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             ),
             advice: format!(
                 "read only committed records{}, which also makes it wait for open transactions",
-                (traffic.library_of(&incident)).mention(" with ", Setting::IsolationLevel),
+                traffic.library_of(&incident).mention(" with ", Setting::IsolationLevel),
             ),
             figures: vec![("records", total)],
             share: share(total, n_delivered),

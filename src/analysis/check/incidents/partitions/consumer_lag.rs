@@ -85,7 +85,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
         }
     }
     let incidents = consumers.into_iter().filter_map(|(consumer, partitions)| {
-        let total = (consumer.group()).and_then(|id| total(&mut ends, (offsets, ownership), id));
+        let total = consumer.group().and_then(|id| total(&mut ends, (offsets, ownership), id));
         let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
             Some(total) => vec![total],
             // A consumer works through a backlog one partition at a time, while the others grow.
@@ -145,7 +145,7 @@ fn growth(samples: &[Sample]) -> Option<&[Sample]> {
     let low = lowest(samples)?;
     let is_low = |sample: &Sample| sample.lag == low || sample.delay <= CAUGHT_UP;
     let behind = samples.get(samples.iter().rposition(is_low)?..)?;
-    let (top, peak) = (behind.iter().enumerate()).max_by_key(|(_, sample)| sample.lag)?;
+    let (top, peak) = behind.iter().enumerate().max_by_key(|(_, sample)| sample.lag)?;
     let (rising, first, last) = (behind.get(..=top)?, behind.first()?, behind.last()?);
     let (early, rest) = rising.split_at_checked(rising.len() / 3)?;
     let (middle, late) = rest.split_at_checked(rest.len() / 2)?;
@@ -300,7 +300,7 @@ fn advice(
         return "process records faster, or divide the partitions among more consumers";
     };
     let client_of = |at| Some(ownership.fetcher(offsets, (group, at), i64::MAX)?.client);
-    let behind = BTreeSet::from_iter(partitions.iter().filter_map(|&at| client_of(at)));
+    let behind: BTreeSet<_> = partitions.iter().filter_map(|&at| client_of(at)).collect();
     let all = ownership.fetches.get(group).into_iter().flat_map(Starts::keys);
     let theirs = all.filter(|&&at| client_of(at).is_some_and(|client| behind.contains(&client)));
     match theirs.count() > behind.len() {

@@ -145,7 +145,7 @@ pub(super) fn by_consumer<'t>(
 ) -> BTreeMap<&'t Consumer<'t>, Vec<(Partition, &'t ConsumerProgress)>> {
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
-        (consumers.entry(consumer).or_default()).push((*partition, flow));
+        consumers.entry(consumer).or_default().push((*partition, flow));
     }
     consumers
 }
@@ -188,7 +188,7 @@ impl RecordHarm {
 
 /// That the consumer did nothing else between stating two positions, with any broker.
 pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Position) -> Absence {
-    let request = (traffic.index.exchange(from.n as usize)).and_then(|it| it.request);
+    let request = traffic.index.exchange(from.n as usize).and_then(|it| it.request);
     Absence {
         period: from.time.min(to.time)..from.time.max(to.time),
         client: request.map(|request| request.source.addr),

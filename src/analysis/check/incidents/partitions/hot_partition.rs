@@ -38,7 +38,8 @@ struct DominantKey {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag]) -> Vec<Incident> {
-    let lagging = BTreeSet::from_iter(lags.iter().flat_map(|it| &it.partitions).map(|it| it.topic));
+    let lagging: BTreeSet<_> =
+        lags.iter().flat_map(|it| &it.partitions).map(|it| it.topic).collect();
     if lagging.is_empty() {
         return Vec::new();
     }
@@ -72,11 +73,15 @@ fn skew(
     let span = |(low, high): (Position, Position)| high.time.saturating_sub(low.time) as f64;
     let &(partition, hot) = logs.iter().max_by_key(|(_, ends)| added(*ends))?;
     let others = logs.iter().filter(|(at, _)| *at != partition);
-    let others = Vec::from_iter(others.filter_map(|&(at, ends)| match waiting.contains(&at) {
-        true => Some(added(ends) as f64),
-        // A consumer that is behind fetches rarely, and so sees only part of the period.
-        false => (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0)),
-    }));
+    let others: Vec<_> = others
+        .filter_map(|&(at, ends)| match waiting.contains(&at) {
+            true => Some(added(ends) as f64),
+            // A consumer that is behind fetches rarely, and so sees only part of the period.
+            false => {
+                (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0))
+            }
+        })
+        .collect();
     let sum: f64 = others.iter().sum();
     let is_above = |ratio| added(hot) as f64 * others.len() as f64 > ratio * sum;
     if !is_above(MIN_RATIO_WITH_KEY) {
@@ -96,9 +101,9 @@ fn dominant_key(
     offsets: &Offsets<'_>,
     partition: Partition,
 ) -> Option<DominantKey> {
-    let brokers = BTreeSet::from_iter(offsets.fetchers.values().map(|fetcher| fetcher.broker));
+    let brokers: BTreeSet<_> = offsets.fetchers.values().map(|fetcher| fetcher.broker).collect();
     let logs = brokers.into_iter().filter_map(|at| offsets.logs.get(&(at, partition)));
-    let all = Vec::from_iter(logs.flat_map(|log| &log.watermarks));
+    let all: Vec<_> = logs.flat_map(|log| &log.watermarks).collect();
     let (mut keys, mut total) = (BTreeMap::<Option<Vec<u8>>, (usize, u32, u32)>::new(), 0);
     for seen in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
         visit_records((traffic.session, traffic.index), seen.n, |record| {

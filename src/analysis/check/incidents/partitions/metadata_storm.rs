@@ -35,7 +35,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let is_for_all_topics = traffic.request(&first).is_some_and(|request| {
             // Version 0 has no null array.
             let is_version_0 = matches!(first.api, Some((_, 0)));
-            (request.array("Topics")).is_none_or(|topics| is_version_0 && topics.is_empty())
+            request.array("Topics").is_none_or(|topics| is_version_0 && topics.is_empty())
         });
         let what = (IncidentKind::MetadataStorm, client);
         let field = FieldRef::request(&["Topics"]);
@@ -53,7 +53,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         );
         incident.advice = format!(
             "cache the result instead of listing or describing topics in a loop{}",
-            (traffic.library_of(&incident))
+            traffic
+                .library_of(&incident)
                 .mention(", and check for a low ", Setting::MetadataMaxAge),
         );
         if is_for_all_topics {

@@ -54,7 +54,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let mut clients: BTreeMap<(ClientKey<'_>, i64), Held> = BTreeMap::new();
     for ((connection, n), mut response) in responses {
         response.sort_by_key(|&(partition, _)| partition);
-        let latency = (traffic.index.exchange(n as usize)).and_then(|fetch| fetch.latency());
+        let latency = traffic.index.exchange(n as usize).and_then(|fetch| fetch.latency());
         let Some((fetcher, latency)) = offsets.fetchers.get(&connection).zip(latency) else {
             continue;
         };
@@ -67,7 +67,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     }
     clients.retain(|_, held| held.n_fetches >= MIN_FETCHES);
     let clients = clients.into_iter();
-    (clients.map(|(client, held)| incident(traffic, offsets, client, held))).collect()
+    clients.map(|(client, held)| incident(traffic, offsets, client, held)).collect()
 }
 
 /// For how long the minimum held the records of a response back, at most; `None` if it did not.
@@ -118,7 +118,7 @@ fn incident(
     held: Held,
 ) -> Incident {
     let (kind, subject) = (IncidentKind::MinBytesWait, client.to_string());
-    let incident = (held.evidence).incident((traffic, offsets), kind, subject, None);
+    let incident = held.evidence.incident((traffic, offsets), kind, subject, None);
     let library = traffic.library_of(&incident);
     Incident {
         summary: format!(

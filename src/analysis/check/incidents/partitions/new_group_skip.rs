@@ -62,7 +62,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         }
     }
     let skips = skips.iter();
-    (skips.filter_map(|(client, skips)| incident(traffic, offsets, client, skips))).collect()
+    skips.filter_map(|(client, skips)| incident(traffic, offsets, client, skips)).collect()
 }
 
 impl<'o> Run<'o> {
@@ -82,11 +82,11 @@ impl<'o> Run<'o> {
             start: first.start,
             end: Position {
                 offset: last.end.max(commit.map_or(0, |commit| commit.offset)),
-                time: (last.position.time).max(commit.map_or(i64::MIN, |commit| commit.time)),
+                time: last.position.time.max(commit.map_or(i64::MIN, |commit| commit.time)),
                 n: last.position.n,
             },
             has_started_late: resume.is_some_and(|resume| resume.offset < 0)
-                && (first.bounds).is_some_and(|(log_start, _)| log_start < first.start.offset),
+                && first.bounds.is_some_and(|(log_start, _)| log_start < first.start.offset),
         })
     }
 
@@ -116,7 +116,7 @@ fn incident(
     }
     let (skipped, _) = distances(&jumps);
     let spans =
-        (skips.iter()).map(|[before, run]| run.end.offset.saturating_sub(before.start.offset));
+        skips.iter().map(|[before, run]| run.end.offset.saturating_sub(before.start.offset));
     let covered = spans.fold(0, i64::saturating_add);
     let [before, run] = skips.first()?;
     evidence.name_jump(run.partition, jumps.first()?);

@@ -28,7 +28,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let watched = group.members.iter().filter(|(_, all)| all.iter().all(is_whole));
         let watched = BTreeSet::from_iter(watched.map(|(client, _)| client));
         let is_watched = |pass: &FetchRun| {
-            (offsets.fetchers.get(&pass.connection)).is_some_and(|it| watched.contains(&it.client))
+            offsets.fetchers.get(&pass.connection).is_some_and(|it| watched.contains(&it.client))
         };
         let mut evidence = Citations::default();
         let (mut jumps, mut passes) = (Vec::new(), Vec::new());

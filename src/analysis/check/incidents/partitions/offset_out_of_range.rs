@@ -51,7 +51,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         topic.groups.extend(group.map(str::to_owned));
     }
     let topics = topics.into_values();
-    (topics.filter_map(|topic| report(traffic, offsets, topic))).collect()
+    topics.filter_map(|topic| report(traffic, offsets, topic)).collect()
 }
 
 impl Topic {
@@ -65,7 +65,7 @@ impl Topic {
             };
             if !pass.rejections.is_empty() && (is_final || pass.rejected_for() >= MAX_FOLLOWER_LAG)
             {
-                (self.positions).extend(pass.rejections.iter().map(|&at| (partition, at)));
+                self.positions.extend(pass.rejections.iter().map(|&at| (partition, at)));
                 self.rejections.extend(pass.rejections.iter().map(|at| at.n));
                 self.has_stopped |= next.is_none() && pass.answered.is_none();
             }
@@ -104,7 +104,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         evidence.incident((traffic, offsets), IncidentKind::OffsetOutOfRange, subject, None);
     incident.scope.groups = topic.groups;
     let (skipped, rewound) = distances(topic.jumps.iter().map(|(_, jump)| jump));
-    let partitions = BTreeSet::from_iter(topic.positions.iter().map(|(at, _)| at));
+    let partitions: BTreeSet<_> = topic.positions.iter().map(|(at, _)| at).collect();
     let mut place = format!("partition {}", partition.index);
     if first.offset >= 0 {
         place = format!("offset {} of {place}", first.offset);

@@ -34,7 +34,7 @@ evidence.name_jump(partition, first);
         let (kind, subject) = (IncidentKind::SkippedRecords, consumer.to_string());
         let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(group));
         let connection = traffic.index.exchange(to.n as usize)?.connection;
-        let earliest = (traffic.library([connection])).mention(" with ", Setting::ResetToEarliest);
+        let earliest = traffic.library([connection]).mention(" with ", Setting::ResetToEarliest);
         let (how, remedy) = match cause {
             JumpCause::Reset => (
                 "a client outside the group committed the later offset",
@@ -84,6 +84,6 @@ fn is_skip(traffic: &Traffic<'_>, jump: &Jump) -> bool {
         JumpCause::Rejected | JumpCause::OutOfRange => false,
         // OffsetFetch proves that the group had read nothing.
         JumpCause::NewPartition => true,
-        _ => !(traffic.history.capture_gaps()).hides(&nothing_between(traffic, jump.from, jump.to)),
+        _ => !traffic.history.capture_gaps().hides(&nothing_between(traffic, jump.from, jump.to)),
     }
 }

@@ -96,7 +96,7 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
             let history = histories.entry(key).or_default();
             history.rejected.push(exchange);
             let hint = Notice::of(&exchange, (row.leader, row.leader_epoch), true);
-            (history.notices).extend(hint.filter(|hint| hint.leader.is_some()));
+            history.notices.extend(hint.filter(|hint| hint.leader.is_some()));
         }
     }
     histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
@@ -110,7 +110,7 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
                 if let Some(history) = histories.get_mut(&(client, TopicPartition { topic, index }))
                 {
                     let leader = (Some(row.leader).filter(|&id| id >= 0), row.epoch);
-                    (history.notices).extend(Notice::of(&snapshot.exchange, leader, false));
+                    history.notices.extend(Notice::of(&snapshot.exchange, leader, false));
                 }
             }
         }

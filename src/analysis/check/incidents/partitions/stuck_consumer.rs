@@ -81,7 +81,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
 /// Whether a member is too slow for its timeouts, and so starts again although it has not failed.
 fn is_evicted(group: &Group, since: i64) -> bool {
     let mut events = group.events.iter().filter(|event| event.time >= since);
-    (GroupAnalysis::of(group).poll_timeouts.iter()).any(|timeout| timeout.time >= since)
+    GroupAnalysis::of(group).poll_timeouts.iter().any(|timeout| timeout.time >= since)
         || events.any(|event| {
             matches!(event.what, GroupEventKind::Failed(failure)
                 if [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH].contains(&failure.code))

@@ -41,7 +41,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 /// `runs` have the same error code.
 fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Option<Incident> {
-    let mut failed = Vec::from_iter(runs.iter().flat_map(|(run, _)| &run.exchanges));
+    let mut failed: Vec<_> = runs.iter().flat_map(|(run, _)| &run.exchanges).collect();
     failed.sort_by_key(|exchange| (exchange.time(), exchange.n));
     let (first, last) = failed.first().copied().zip(failed.last())?;
     let span = last.time().saturating_sub(first.time());

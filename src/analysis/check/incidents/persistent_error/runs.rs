@@ -80,7 +80,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         runs.values_mut().for_each(|run| run.has_succeeded = true);
         // The client got its answer through another API or version.
         let fell_back = |_: &i16, run: &mut Run| {
-            codes.is_empty() && (run.exchanges.last()).is_some_and(|it| it.api != exchange.api)
+            codes.is_empty() && run.exchanges.last().is_some_and(|it| it.api != exchange.api)
         };
         for (_, run) in runs.extract_if(.., fell_back) {
             finish(run, true);

@@ -115,7 +115,8 @@ fn report(
     let connections = incident.evidence.iter().filter_map(|seen| seen.connection);
     incident.explained_connections = connections.collect();
     let failures = streaks.iter().flat_map(|streak| &streak.failures);
-    let connections: BTreeSet<u32> = (failures.filter(|failure| failure.code == code))
+    let connections: BTreeSet<u32> = failures
+        .filter(|failure| failure.code == code)
         .filter_map(|failure| Some(failure.exchange(traffic)?.connection))
         .collect();
     let handshake = connections.iter().find_map(|n| handshakes.get(n));

@@ -136,7 +136,9 @@ pub(super) fn outcomes(
 fn owner(request: Fields) -> Option<String> {
     let names = ["GroupId", "TransactionalId", "V3AndBelowTransactionalId", "Key"];
     let arrays = ["CoordinatorKeys", "GroupIds", "Groups", "GroupsNames"];
-    let name = (names.iter().find_map(|name| request.text(name)))
+    let name = names
+        .iter()
+        .find_map(|name| request.text(name))
         .or_else(|| arrays.iter().find_map(|name| request.texts(name).next()))
         .or_else(|| request.rows("Groups").find_map(|row| row.text("GroupId")));
     name.map(str::to_owned)

@@ -91,7 +91,8 @@ impl Producers<'_, '_> {
     fn will_split(&mut self, target: &Target, failure: &Failure) -> bool {
         failure.exchange(self.traffic).is_some_and(|exchange| {
             matches!(self.traffic.library([exchange.connection]), Library::Java | Library::Unknown)
-                && (self.batch_field(exchange.n, target, "records_count"))
+                && self
+                    .batch_field(exchange.n, target, "records_count")
                     .map_or(exchange.records != 1, |n_records| n_records > 1)
         })
     }
@@ -102,7 +103,7 @@ impl Producers<'_, '_> {
     fn has_final_sequence_error(&mut self, streak: &Streak<'_>) -> bool {
         let (traffic, target) = (self.traffic, &streak.target);
         let errors =
-            (streak.failures.iter()).filter(|failure| failure.code == OUT_OF_ORDER_SEQUENCE_NUMBER);
+            streak.failures.iter().filter(|failure| failure.code == OUT_OF_ORDER_SEQUENCE_NUMBER);
         let oldest = errors.take(MAX_SEQUENCE_ERRORS).find(|failure| {
             let mut sequence = |n| self.batch_field(n, target, "base_sequence");
             let first = streak.failures.first().and_then(|first| sequence(first.n));

@@ -102,7 +102,7 @@ fn producer(message: &Fields) -> Option<Producer> {
         let batch = partition.inner("Records")?.inner("RecordBatch")?;
         read(batch, "producer_id", "producer_epoch")
     };
-    (read(message, "ProducerId", "ProducerEpoch"))
+    read(message, "ProducerId", "ProducerEpoch")
         .or_else(|| read(message, "V3AndBelowProducerId", "V3AndBelowProducerEpoch"))
         .or_else(of_batch)
         .filter(|&(id, _)| id >= 0)
@@ -177,7 +177,8 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
             format!("another producer gets epoch {}", start.producer.1),
         )
     });
-    let (exchanges, evidence): (Vec<&Exchange>, Vec<Evidence>) = (rejected.chain(started))
+    let (exchanges, evidence): (Vec<&Exchange>, Vec<Evidence>) = rejected
+        .chain(started)
         .map(|(exchange, field, detail)| (exchange, Evidence::field(exchange, field, detail)))
         .unzip();
     let victims = history.rejections.iter().map(|rejection| traffic.client(&rejection.exchange));
@@ -220,7 +221,7 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
             ("failed_requests", history.rejections.len() as i64),
             ("takeovers", rivals.len() as i64),
         ],
-        primary: (history.rejections.iter()).position(|rejection| {
+        primary: history.rejections.iter().position(|rejection| {
             history.rival(rejection).is_some() || history.is_fatal(rejection)
         }),
         explained_exchanges: history.verifications.clone(),

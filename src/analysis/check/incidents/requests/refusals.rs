@@ -72,7 +72,9 @@ impl Refusal<'_, '_> {
 
     fn replicas(&self) -> Option<Diagnosis> {
         // In a transaction, these codes also stand for errors of the coordinator (KIP-890).
-        self.request.text("TransactionalId").is_none().then_some(())?;
+        if self.request.text("TransactionalId").is_some() {
+            return None;
+        }
         let (topology, time) = (&self.traffic.history.topology, self.exchange.time());
         let partition = TopicPartition {
             topic: topology.topic(topology.cluster_of(&self.exchange), &self.target.name, time),
@@ -80,7 +82,7 @@ impl Refusal<'_, '_> {
         };
         let row = &topology.state_at(&partition, time)?.row;
         let (n_replicas, minimum) = (row.replicas.len(), self.limit(TopicLimit::MinInsyncReplicas));
-        let missing = Vec::from_iter(row.replicas.iter().filter(|id| !row.isr.contains(id)));
+        let missing: Vec<_> = row.replicas.iter().filter(|id| !row.isr.contains(id)).collect();
         let remedy = match minimum {
             Some(minimum) if minimum > n_replicas as i64 => {
                 format!("add replicas, or lower min.insync.replicas to {n_replicas}")
@@ -136,7 +138,9 @@ impl Refusal<'_, '_> {
 
     /// INVALID_RECORD has many causes, and most topics accept records without a key.
     fn missing_key(&self, message: &str) -> Option<Diagnosis> {
-        message.contains("without key").then_some(())?;
+        if !message.contains("without key") {
+            return None;
+        }
         let (traffic, mut n_records, mut n_keyless) = (self.traffic, 0, 0);
         visit_records((traffic.session, traffic.index), self.exchange.n, |record| {
             n_records += 1;
@@ -154,7 +158,7 @@ impl Refusal<'_, '_> {
     fn limit(&self, limit: TopicLimit) -> Option<i64> {
         let history = &self.traffic.history;
         let topic = (history.topology.cluster_of(&self.exchange), &*self.target.name);
-        (history.declarations()).topic_limit(topic, limit, self.exchange.time())
+        history.declarations().topic_limit(topic, limit, self.exchange.time())
     }
 
     fn batch_field(&self, name: &str) -> Option<i64> {

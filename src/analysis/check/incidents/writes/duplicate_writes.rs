@@ -29,11 +29,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
         if duplicate.error != Some(NOT_LEADER_OR_FOLLOWER) {
-            (topics.entry(duplicate.partition.topic).or_default()).push(duplicate);
+            topics.entry(duplicate.partition.topic).or_default().push(duplicate);
         }
     }
     let topics = topics.into_values();
-    (topics.filter_map(|duplicates| incident(traffic, offsets, &duplicates))).collect()
+    topics.filter_map(|duplicates| incident(traffic, offsets, &duplicates)).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) -> Option<Incident> {

@@ -196,7 +196,7 @@ fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transact
     };
     stall.owner.has_disconnected =
         transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
-    let is_overdue = (timeline.timeout_ms).is_some_and(|ms| stuck / MILLISECOND > ms);
+    let is_overdue = timeline.timeout_ms.is_some_and(|ms| stuck / MILLISECOND > ms);
     let committed = timeline.transactions.iter().filter(|seen| seen.outcome == Outcome::Committed);
     let usual = committed.filter_map(|seen| seen.ended?.checked_sub(seen.begun?)).max();
     let has_given_up =
@@ -302,7 +302,8 @@ fn incident(
         (true, _) => format!(
             "the transaction has ended since; the coordinator aborts the next one sooner with a \
              lower timeout{}, which must still exceed the longest normal transaction",
-            (traffic.library(owner.produce.map(|produce| produce.connection)))
+            traffic
+                .library(owner.produce.map(|produce| produce.connection))
                 .mention(" in ", Setting::TransactionTimeout),
         ),
         (false, Some(_)) => format!(
@@ -319,7 +320,7 @@ fn incident(
     let topics = partitions.iter().map(|&seen| offsets.reader.topic(seen));
     scope.topics = topics.map(str::to_owned).collect();
     let brokers = stalls.iter().map(|stall| stall.replica.0);
-    scope.brokers = (brokers.map(|at| std::net::SocketAddr::from(at).to_string())).collect();
+    scope.brokers = brokers.map(|at| std::net::SocketAddr::from(at).to_string()).collect();
     scope.transactional_ids.extend(owner.transactional_id.clone());
     Some(Incident {
         summary,

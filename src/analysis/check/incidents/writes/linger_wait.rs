@@ -61,15 +61,19 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     let is_alike = |a: i64, b: i64| a.abs_diff(b) <= (wait / TOLERANCE).unsigned_abs();
     pauses.retain(|&(pause, _)| is_alike(pause, wait));
     let is_habit = |n_alike: usize, n: usize| (n - n_alike) * MAX_EXCEPTIONS <= n;
-    (pauses.len() >= MIN_REQUESTS && is_habit(pauses.len(), producer.n_requests)).then_some(())?;
+    if pauses.len() < MIN_REQUESTS || !is_habit(pauses.len(), producer.n_requests) {
+        return None;
+    }
     let exchange = |&(_, n): &(i64, u32)| traffic.index.exchange(n as usize);
     let sample = pauses.iter().step_by(pauses.len() / MIN_REQUESTS).take(MIN_REQUESTS);
     let lingered = sample.filter(|sent| {
         let age = exchange(sent).and_then(|exchange| age(traffic, &exchange));
         age.is_some_and(|age| is_alike(age, sent.0))
     });
-    is_habit(lingered.count(), MIN_REQUESTS).then_some(())?;
-    let exchanges = Vec::from_iter(pauses.iter().filter_map(exchange));
+    if !is_habit(lingered.count(), MIN_REQUESTS) {
+        return None;
+    }
+    let exchanges: Vec<_> = pauses.iter().filter_map(exchange).collect();
     let evidence = exchanges.iter().zip(&pauses).map(|(exchange, &(pause, _))| {
         let detail = format!("1 record, {} after the last acknowledgement", duration(pause));
         let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
@@ -85,7 +89,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     );
     incident.advice = format!(
         "send several records before waiting for their results, or else do not linger{}",
-        (traffic.library_of(&incident)).mention(", by lowering ", Setting::Linger),
+        traffic.library_of(&incident).mention(", by lowering ", Setting::Linger),
     );
     incident.scope = traffic.scope(&exchanges);
     incident.share = exchanges.len() as f64 / producer.n_requests as f64;

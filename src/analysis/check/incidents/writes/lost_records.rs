@@ -63,7 +63,7 @@ fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
     let remedy = match outsider(traffic, worst) {
         _ if !worst.was_committed => format!(
             "wait for all in-sync replicas{}, since a new leader lacks what was not replicated",
-            (traffic.library_of(&incident)).mention(" with ", Setting::AcksAll),
+            traffic.library_of(&incident).mention(" with ", Setting::AcksAll),
         ),
         Some((leader, isr)) => {
             incident.summary += &format!(

@@ -91,7 +91,7 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
         };
         for topic in index.topics(&first) {
             let producers = topics.entry(topic).or_default();
-            (producers.entry(traffic.client(&first)).or_default()).extend(numbers);
+            producers.entry(traffic.client(&first)).or_default().extend(numbers);
         }
     }
     let mut turns = BTreeSet::new();
@@ -150,7 +150,7 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     for (key, pair) in &split {
         for (_, placement) in pair {
             let exchange = traffic.index.exchange(placement.n as usize)?;
-            (cited.entry(placement.n)).or_insert((exchange, cite(key, placement)?));
+            cited.entry(placement.n).or_insert((exchange, cite(key, placement)?));
         }
     }
     let evidence = cited.values().map(|(_, piece)| piece.clone());

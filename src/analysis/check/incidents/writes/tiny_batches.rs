@@ -58,7 +58,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         incident.advice = format!(
             "send several records before waiting for their results{}; still check every result and \
              flush before exiting, or records are lost unnoticed",
-            (traffic.library_of(&incident))
+            traffic
+                .library_of(&incident)
                 .mention(", and let batches fill for 20-100 ms with ", Setting::Linger),
         );
         incident.figures.push(("records", records as i64));

@@ -67,7 +67,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
     for (id, declarations) in &traffic.history.declarations().transaction_timeouts {
         for declared in declarations {
             if let Some((ms, exchange)) =
-                (declared.value).zip(traffic.index.exchange(declared.n as usize))
+                declared.value.zip(traffic.index.exchange(declared.n as usize))
                 && traffic.index.errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
             {
                 let (exchanges, ids) = by_timeout.entry(ms).or_default();
@@ -78,10 +78,17 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let incidents = by_timeout.into_iter().map(|(ms, (exchanges, ids))| {
         let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
-        let evidence = Vec::from_iter(exchanges.iter().map(|exchange| {
-            let field = FieldRef::request(&["TransactionTimeoutMs"]);
-            Evidence::field(exchange, field, "refused with INVALID_TRANSACTION_TIMEOUT".to_owned())
-        }));
+        let evidence: Vec<_> = exchanges
+            .iter()
+            .map(|exchange| {
+                let field = FieldRef::request(&["TransactionTimeoutMs"]);
+                Evidence::field(
+                    exchange,
+                    field,
+                    "refused with INVALID_TRANSACTION_TIMEOUT".to_owned(),
+                )
+            })
+            .collect();
         let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence);
         incident.summary = format!(
             "cannot start transactions: the coordinator refused its transaction timeout of {} {} \
@@ -92,7 +99,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         incident.advice = format!(
             "choose a positive timeout within the brokers' transaction.max.timeout.ms (15 min by \
              default){}, or raise that limit",
-            (traffic.library_of(&incident)).mention(" in ", Setting::TransactionTimeout),
+            traffic.library_of(&incident).mention(" in ", Setting::TransactionTimeout),
         );
         incident.scope = traffic.scope(&exchanges);
         incident.scope.transactional_ids.extend(ids);
@@ -154,19 +161,19 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         "commit sooner, or raise the timeout above {}{}, within the brokers' \
          transaction.max.timeout.ms",
         duration(longest.age),
-        (traffic.library_of(&incident)).mention(" with ", Setting::TransactionTimeout),
+        traffic.library_of(&incident).mention(" with ", Setting::TransactionTimeout),
     );
     incident.scope = traffic.scope(expiries.iter().map(|expiry| &expiry.rejected));
     let partitions = expiries.iter().flat_map(|it| &it.transaction.partitions);
-    (incident.scope.topics).extend(partitions.map(|(topic, _)| topic.to_string()));
-    (incident.scope.transactional_ids).insert(timeline.id.to_string());
+    incident.scope.topics.extend(partitions.map(|(topic, _)| topic.to_string()));
+    incident.scope.transactional_ids.insert(timeline.id.to_string());
     incident.explained_exchanges = explained;
     incident.figures = vec![
         ("transactions", expiries.len() as i64),
         ("records", n_records as i64),
         ("duration_ms", longest.age / MILLISECOND),
     ];
-    (incident.figures).extend(longest.timeout_ms.map(|ms| ("transaction_timeout_ms", ms)));
+    incident.figures.extend(longest.timeout_ms.map(|ms| ("transaction_timeout_ms", ms)));
     Some(incident.naming_exchange(longest.rejected.n))
 }
 
@@ -176,10 +183,12 @@ fn expiry<'t>(
     transaction: &'t Transaction,
     (n, failure): (u32, Failure),
 ) -> Option<Expiry<'t>> {
-    (AFTER_ABORT.contains(&failure.code) && timeline.shows_ends()).then_some(())?;
+    if !AFTER_ABORT.contains(&failure.code) || !timeline.shows_ends() {
+        return None;
+    }
     let (begun, rejected) = transaction.begun.zip(traffic.index.exchange(n as usize))?;
     let age = rejected.response?.time.saturating_sub(begun);
-    let timeout_ms = (traffic.history.declarations()).transaction_timeout(&timeline.id, begun);
+    let timeout_ms = traffic.history.declarations().transaction_timeout(&timeline.id, begun);
     (age / MILLISECOND >= timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS)).then_some(Expiry {
         transaction,
         failure,

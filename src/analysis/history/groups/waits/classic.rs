@@ -53,7 +53,9 @@ struct Round {
 impl<'g> Finder<'g> {
     fn new(group: &'g Group, index: &'g Index) -> Finder<'g> {
         // The start of a generation renews the sessions of its members.
-        let renewed: HashMap<usize, i64> = (group.epochs.iter())
+        let renewed: HashMap<usize, i64> = group
+            .epochs
+            .iter()
             .flat_map(|epoch| epoch.members.iter().map(|&at| (at, epoch.start + 1)))
             .collect();
         let members = group.members.iter().enumerate();
@@ -109,7 +111,7 @@ impl<'g> Finder<'g> {
                     it.counts.b.packets > 0 && it.counts.a.close.or(it.counts.b.close).is_none()
                 })
         };
-        let open = Vec::from_iter(later.iter().filter(is_open));
+        let open: Vec<_> = later.iter().filter(is_open).collect();
         let (first, (_, end)) = open.first().zip(self.index.times())?;
         let round = Round {
             since,
@@ -146,7 +148,7 @@ impl<'g> Finder<'g> {
     /// keeps its partitions on purpose.
     fn takeover(&self, round: &Round, epoch: &Epoch) -> Option<MemberWait> {
         let joined = round.joined.iter();
-        let oldest = (joined.filter_map(|&at| Some(self.group.members.get(at)?.first))).min()?;
+        let oldest = joined.filter_map(|&at| Some(self.group.members.get(at)?.first)).min()?;
         let (last, at, _) = self.absent(round).find(|&(last, _, member)| {
             let is_timely = |expiry: i64| {
                 (-COMPLETION..=MIN_WAIT).contains(&epoch.start.saturating_sub(expiry))
@@ -181,7 +183,7 @@ impl<'g> Finder<'g> {
         let ended = ended.unwrap_or_default().iter().rev().copied();
         ended.filter(move |(_, at, member)| {
             let is_replaced =
-                (member.instance_id.as_deref()).is_some_and(|id| instances.contains(id));
+                member.instance_id.as_deref().is_some_and(|id| instances.contains(id));
             !round.joined.contains(at) && !is_replaced
         })
     }

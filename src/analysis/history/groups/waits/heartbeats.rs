@@ -51,8 +51,8 @@ fn revocation(member: &Member, event: &Event, has_lost: Option<bool>) -> Option<
     let n_earlier = reports.partition_point(|&(time, _)| time < event.time);
     let acknowledged = reports.get(n_earlier).map(|&(time, _)| time);
     // A request with all its fields has the unchanged assignment repeated.
-    let is_repeated = (n_earlier.checked_sub(1).and_then(|at| reports.get(at)))
-        .is_some_and(|&(_, n)| n == event.n);
+    let is_repeated =
+        n_earlier.checked_sub(1).and_then(|at| reports.get(at)).is_some_and(|&(_, n)| n == event.n);
     let is_revocation = has_lost.unwrap_or(acknowledged.is_some() && !is_repeated);
     let last = member.last_accepted()?;
     let wait = MemberWait {
@@ -81,7 +81,7 @@ impl<'g> Moves<'g> {
     fn assign(&mut self, at: usize, assignment: &'g [Assigned], event: &'g Event) -> Option<bool> {
         let now: HashSet<Partition<'g>> = assignment.iter().flat_map(partitions).collect();
         let before = self.owned.get(&at);
-        let gained = (now.iter()).filter(|it| before.is_none_or(|before| !before.contains(*it)));
+        let gained = now.iter().filter(|it| before.is_none_or(|before| !before.contains(*it)));
         let mut gained = gained.peekable();
         self.all_gains.extend(gained.peek().map(|_| event));
         for &partition in gained {
@@ -113,7 +113,7 @@ impl<'g> Moves<'g> {
         let gain = match self.owned.get(&at) {
             Some(owned) => owned.iter().filter_map(next_gain).min_by_key(|it| (it.time, it.n)),
             None if is_share => None,
-            None => (self.all_gains).get(count_until(&self.all_gains, last + MIN_WAIT)),
+            None => self.all_gains.get(count_until(&self.all_gains, last + MIN_WAIT)),
         }?;
         let was_waiting =
             gain.member != Some(at) && gain.time - gainer(gain)?.first > HEARTBEAT_INTERVAL;
@@ -139,5 +139,5 @@ fn partitions(assigned: &Assigned) -> impl Iterator<Item = Partition<'_>> {
         AssignmentTarget::Topic(topic) => Some(&**topic),
         AssignmentTarget::Subtopology { id, task } => (*task == Task::Active).then_some(&**id),
     };
-    (assigned.partitions.iter()).filter_map(move |&partition| Some((name?, partition)))
+    assigned.partitions.iter().filter_map(move |&partition| Some((name?, partition)))
 }

@@ -65,7 +65,8 @@ fn split(text: &str) -> Option<(&str, &'static str, &str)> {
         let (left, method, right) = around(format!(".{method}("), method)?;
         Some((left, method, right.strip_suffix(')')?))
     };
-    (COMPARISONS.into_iter())
+    COMPARISONS
+        .into_iter()
         .find_map(|operator| around(operator.to_owned(), operator))
         .or_else(|| words.find_map(|word| around(format!(" {word} "), word)))
         .or_else(|| METHODS.into_iter().find_map(call))

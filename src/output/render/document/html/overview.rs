@@ -77,7 +77,7 @@ impl Overview {
     pub(crate) fn write(&self, out: &mut dyn Write, links: &EvidenceLinks<'_>) -> fmt::Result {
         findings(out, &self.entries, links)?;
         let anchor = links.anchor;
-        (self.charts.iter()).try_for_each(|charts| charts.write(out, anchor))
+        self.charts.iter().try_for_each(|charts| charts.write(out, anchor))
     }
 }
 

@@ -35,7 +35,7 @@ pub(super) fn linked(timeline: &Timeline, axis: &Axis) -> Vec<u32> {
     for lane in timeline.lanes.iter().take(MAX_LANES) {
         let scale = timeline.scale(lane);
         for reading in lane.readings(axis) {
-            let raised = (reading.sample).filter(|sample| level(sample.height, scale) > 0);
+            let raised = reading.sample.filter(|sample| level(sample.height, scale) > 0);
             numbers.extend(raised.map(|sample| sample.n));
             numbers.extend(reading.mark.and_then(|mark| mark.n));
         }
@@ -83,7 +83,7 @@ impl Figures<'_> {
     fn lane(&mut self, timeline: &Timeline, lane: &Lane) -> fmt::Result {
         self.open("lane", &wording::lane_name(lane))?;
         let (readings, scale) = (lane.readings(&self.axis), timeline.scale(lane));
-        let worst = (lane.spans.first()).and_then(|&span_idx| timeline.spans.get(span_idx));
+        let worst = lane.spans.first().and_then(|&span_idx| timeline.spans.get(span_idx));
         let class = worst.map_or("value", |span| span.severity.name());
         for (cells, reading) in runs(&readings, |reading| reading.is_capture_gap) {
             if reading.is_capture_gap {

@@ -59,7 +59,7 @@ impl RecordParquet {
     pub(crate) fn push(&mut self, row: &RecordRow<'_>) {
         let provenance = row.record.provenance;
         let is_same_provenance = self.leaves.n_rows > 0
-            && (self.provenance.as_ref()).is_some_and(|last| Arc::ptr_eq(last, provenance));
+            && self.provenance.as_ref().is_some_and(|last| Arc::ptr_eq(last, provenance));
         if !is_same_provenance {
             self.provenance = Some(Arc::clone(provenance));
         }

@@ -55,7 +55,7 @@ pub(crate) fn topic_offsets_table(
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
-        (duplicates.entry(duplicate.partition).or_default()).push(duplicate);
+        duplicates.entry(duplicate.partition).or_default().push(duplicate);
     }
     let read = BTreeSet::from_iter(flows.keys().map(|(_, partition)| partition));
     let unread = offsets.writes.keys().filter(|at| !read.contains(at));
@@ -106,7 +106,7 @@ fn row(
 
     let instance = offsets.reader.instance(partition.topic);
     let cluster_id = topology.cluster_ids.get(instance.cluster);
-    let is_inferred = (offsets.inferred.iter()).any(|name| name.topic == partition.topic);
+    let is_inferred = offsets.inferred.iter().any(|name| name.topic == partition.topic);
     let mut label = offsets.reader.label(partition);
     if let Some(id) = cluster_id.filter(|_| topology.cluster_ids.len() > 1) {
         label += &format!(" in {id}");
@@ -169,7 +169,7 @@ fn row(
             optional(stuck).toned(Tone::Warning),
         ],
         details: jumps.chain(repeats).collect(),
-        exchanges: (stated.map(|at| at.n).chain(duplicates.iter().map(|it| it.first.n))).collect(),
+        exchanges: stated.map(|at| at.n).chain(duplicates.iter().map(|it| it.first.n)).collect(),
         json: json!({
             "type": "offsets",
             "topic": offsets.reader.topic(partition),

@@ -136,7 +136,7 @@ fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
             members.insert(member.to_owned(), (nanos as f64 / 1e6).into());
         }
     }
-    let picked = (broker.quantiles()).map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
+    let picked = broker.quantiles().map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
     let cell = |nanos| TableCell::number(latency(nanos), nanos);
     cells.extend(picked.map(|nanos| nanos.map_or_else(TableCell::missing, cell)));
     AccountRow { id: format!("{server} {requests}"), cells, details: Vec::new(), exchanges, json }

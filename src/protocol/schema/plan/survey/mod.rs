@@ -87,7 +87,11 @@ fn walk<'b, S: Source<'b>>(
         match &step.action {
             Action::Skip => {}
             Action::Boundary => surveyor.boundary(),
-            Action::Bool => (source.array()? <= [1]).then_some(())?,
+            Action::Bool => {
+                if source.array()? > [1] {
+                    return None;
+                }
+            }
             Action::Error => surveyor.error(i16::from_be_bytes(source.array()?)),
             Action::Throttle => surveyor.throttle(i32::from_be_bytes(source.array()?)),
             Action::Node => surveyor.node(i32::from_be_bytes(source.array()?)),
@@ -108,7 +112,9 @@ fn walk<'b, S: Source<'b>>(
                 if let Some(len @ 1..) = length.read(&mut source)? {
                     let bytes = source.take(len)?.bytes();
                     surveyor.string(&bytes);
-                    is_utf8(&bytes).then_some(())?;
+                    if !is_utf8(&bytes) {
+                        return None;
+                    }
                 }
             }
             Action::Records(length) => {
@@ -176,7 +182,11 @@ fn walk_tags_slow<'b, S: Source<'b>>(
         let content = source.take(size as usize)?;
         surveyor.boundary();
         match known.iter().find(|&&(known, _)| known == tag) {
-            Some((_, steps)) => (walk(steps, content, surveyor)?.remaining() == 0).then_some(())?,
+            Some((_, steps)) => {
+                if walk(steps, content, surveyor)?.remaining() != 0 {
+                    return None;
+                }
+            }
             None => surveyor.unknown_tag(content.remaining()),
         }
     }

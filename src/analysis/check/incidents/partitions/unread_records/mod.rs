@@ -76,15 +76,15 @@ fn incident(
     }
     let (kind, subject) = (IncidentKind::UnreadRecords, format!("group {}", group.id));
     let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(&group.id));
-    let members = BTreeSet::from_iter(waits.iter().map(|wait| wait.duty.member));
-    let members = Vec::from_iter(members.iter().filter_map(|&idx| group.members.get(idx)));
+    let members: BTreeSet<_> = waits.iter().map(|wait| wait.duty.member).collect();
+    let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();
     let client_ids = members.iter().filter_map(|it| it.client_id.as_deref());
     incident.scope.client_ids = client_ids.map(str::to_owned).collect();
     let requests = members.iter().filter_map(|member| member.last_request);
     let library = traffic.library(requests.map(|(connection, _)| connection));
 
-    let partitions = BTreeSet::from_iter(waits.iter().map(|wait| wait.partition));
-    let records = (waits.iter().map(|wait| wait.n_records)).fold(0, i64::saturating_add);
+    let partitions: BTreeSet<_> = waits.iter().map(|wait| wait.partition).collect();
+    let records = waits.iter().map(|wait| wait.n_records).fold(0, i64::saturating_add);
     let period = length(&longest.period);
     let owners = list(BTreeSet::from_iter(members.iter().map(|it| it.client())));
     incident.summary = format!(
@@ -105,7 +105,7 @@ fn incident(
     incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
     let subjects = partitions.iter().map(|&at| offsets.identity(at));
     let subjects = subjects.map(Subject::Partition);
-    let subjects = Vec::from_iter(subjects.chain([Subject::Group(group.id.clone())]));
+    let subjects: Vec<_> = subjects.chain([Subject::Group(group.id.clone())]).collect();
     let onset = waits.iter().map(|wait| wait.period.start).min()?;
     Some(incident.after_last_change(traffic, &subjects, onset))
 }

@@ -74,5 +74,5 @@ pub(super) fn advances(commits: &[Position]) -> Vec<(Position, Position)> {
     let distinct = commits.chunk_by(|a, b| a.offset == b.offset);
     let firsts = distinct.filter_map(|same| same.first().copied());
     let pairs = firsts.clone().zip(firsts.skip(1));
-    (pairs.filter(|(before, after)| before.offset < after.offset)).collect()
+    pairs.filter(|(before, after)| before.offset < after.offset).collect()
 }

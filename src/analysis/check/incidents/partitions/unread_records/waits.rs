@@ -131,20 +131,23 @@ impl<'s> Search<'s> {
         let connections = self.ownership.fetches_of(self.group, partition);
         let pauses = pauses(self.offsets, (self.group, partition), connections);
         let is_long = |pause: &&Pause| length(&common(&pause.period, &self.capture)) >= MIN_WAIT;
-        let long = Vec::from_iter(pauses.iter().filter(is_long));
+        let long: Vec<_> = pauses.iter().filter(is_long).collect();
         let Some(ends) = long.first().and_then(|_| self.timeline(partition)) else {
             return Vec::new();
         };
         let duties = self.duties.of(partition, self.ownership);
-        let mut resolved = Vec::from_iter(pauses.iter().filter_map(|pause| {
-            let first = growth(ends, pause, &pause.period).first()?;
-            let waited = length(&(first.time..pause.period.end));
-            pause.resumed_at.map(|_| (waited, pause.period.start))
-        }));
+        let mut resolved: Vec<_> = pauses
+            .iter()
+            .filter_map(|pause| {
+                let first = growth(ends, pause, &pause.period).first()?;
+                let waited = length(&(first.time..pause.period.end));
+                pause.resumed_at.map(|_| (waited, pause.period.start))
+            })
+            .collect();
         resolved.sort_unstable();
         let mut waits = Vec::new();
         for pause in long {
-            let other = (resolved.iter().rev()).find(|(_, start)| *start != pause.period.start);
+            let other = resolved.iter().rev().find(|(_, start)| *start != pause.period.start);
             let rhythm = other.map_or(0, |(waited, _)| waited.saturating_mul(RHYTHM_FACTOR));
             let n_over = duties.partition_point(|duty| duty.period.end <= pause.period.start);
             let during = duties.iter().skip(n_over);
@@ -229,8 +232,8 @@ impl<'s> Search<'s> {
         let deliveries = &self.offsets.readings.get(&(connection, partition))?.deliveries;
         let n_earlier = deliveries.partition_point(|it| it.end.time <= committed.time);
         let (first, last) = (deliveries.get(n_earlier)?.end, deliveries.last()?.end);
-        let interval = (steps.iter().map(|(from, to)| length(&(from.time..to.time)))).max()?;
-        let stride = (steps.iter().map(|(from, to)| to.offset - from.offset)).max()?;
+        let interval = steps.iter().map(|(from, to)| length(&(from.time..to.time))).max()?;
+        let stride = steps.iter().map(|(from, to)| to.offset - from.offset).max()?;
         let n_records = last.offset.saturating_sub(committed.offset);
         let period = first.time..last.time;
         if stored.attempted > Some(committed.offset)
@@ -257,8 +260,8 @@ impl<'s> Search<'s> {
 
     /// The ends of a log as the group may read it. Without a fetch, open transactions may hold it back.
     fn timeline(&self, partition: Partition) -> Option<&Timeline> {
-        let fetcher = (self.ownership).fetcher(self.offsets, (self.group, partition), i64::MAX);
-        (self.log_ends).timeline(partition, fetcher.is_none_or(|it| it.is_read_committed))
+        let fetcher = self.ownership.fetcher(self.offsets, (self.group, partition), i64::MAX);
+        self.log_ends.timeline(partition, fetcher.is_none_or(|it| it.is_read_committed))
     }
 
     fn member(&self, duty: &OwnershipPeriod) -> Option<&Member> {
@@ -317,13 +320,13 @@ impl<'s> Search<'s> {
     /// do whose driver is the member.
     fn is_delegated(&self, partition: Partition) -> bool {
         !self.ownership.fetches.contains_key(self.group)
-            && (self.ownership.fetches_without_group).contains_key(&partition)
+            && self.ownership.fetches_without_group.contains_key(&partition)
     }
 
     /// Whether a client began to fetch the partition whose group the capture does not show.
     fn has_unknown_successor(&self, partition: Partition, period: &Range<i64>) -> bool {
         let starts = self.ownership.fetches_without_group.get(&partition);
-        (starts.into_iter().flatten()).any(|(time, _)| period.contains(time))
+        starts.into_iter().flatten().any(|(time, _)| period.contains(time))
     }
 
     /// Whether the last member may be a job that is done, or somebody looking at some records.

@@ -122,7 +122,7 @@ impl Chart<'_> {
                     }
                     if let Some(spare) = inner.len().checked_sub(span.kind.len()) {
                         let named = inner.iter_mut().skip(spare.min(1));
-                        (named.zip(span.kind.chars())).for_each(|(cell, letter)| cell.0 = letter);
+                        named.zip(span.kind.chars()).for_each(|(cell, letter)| cell.0 = letter);
                         is_named = true;
                     }
                 }
@@ -151,7 +151,7 @@ impl Chart<'_> {
         let mut spans = spans.filter_map(|&span_idx| self.timeline.spans.get(span_idx));
         for span in spans.clone().rev() {
             for period in &span.periods {
-                for cell in (cells.get_mut(self.axis.cells_of(period))).unwrap_or_default() {
+                for cell in cells.get_mut(self.axis.cells_of(period)).unwrap_or_default() {
                     cell.1 = tone(span.severity);
                 }
             }
@@ -185,7 +185,7 @@ impl Chart<'_> {
         let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
         let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
-        if (lanes.iter()).any(|lane| lane.capture_gaps.within(period.clone()).next().is_some()) {
+        if lanes.iter().any(|lane| lane.capture_gaps.within(period.clone()).next().is_some()) {
             parts.push(format!("{} {BLIND}", self.capture_gaps()));
         }
         let names = kinds.into_iter().rev().map(mark_names);

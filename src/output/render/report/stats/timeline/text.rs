@@ -32,7 +32,7 @@ pub(crate) fn timeline_text(
     write_row(out, &chart.axis_row(), palette)?;
     write_row(out, &chart.findings_row(None), palette)?;
     let n_lanes = timeline.lanes.len();
-    let lanes = (timeline.lanes.get(..row_limit.of(n_lanes))).unwrap_or_default();
+    let lanes = timeline.lanes.get(..row_limit.of(n_lanes)).unwrap_or_default();
     for lane in lanes {
         write_row(out, &chart.lane_row(lane), palette)?;
     }
