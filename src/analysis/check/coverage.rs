@@ -7,7 +7,10 @@ use super::{
     collector::{Findings, Sighting},
     findings::Kind,
 };
-use crate::analysis::history::topology::{Node, Topology};
+use crate::analysis::history::{
+    periods::Period,
+    topology::{Node, Topology},
+};
 use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session};
@@ -15,7 +18,7 @@ use crate::source::session::{Endpoint, Index, Session};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage {
     /// The times of the first and the last message, in nanoseconds since 1970.
-    pub(crate) period: Option<(i64, i64)>,
+    pub(crate) period: Option<Period>,
     /// The number of brokers that Metadata and other responses name.
     pub(crate) n_listed_brokers: usize,
     /// How many of them have traffic or, if none is named, how many servers do.
@@ -120,7 +123,7 @@ impl Coverage {
         };
         unseen_brokers.retain(|id| !is_named(id));
         Coverage {
-            period: index.times(),
+            period: index.times().map(|(start, end)| Period::new(start, end)),
             n_listed_brokers,
             n_seen_brokers,
             unseen_brokers,

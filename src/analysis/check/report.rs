@@ -10,6 +10,7 @@ use super::{
     incidents::Incident,
     routine::Routine,
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::counted;
 
 /// A cause with its symptoms.
@@ -115,12 +116,12 @@ impl Entry {
     }
 
     /// When it happened, in time order and in nanoseconds since 1970.
-    pub(crate) fn periods(&self) -> Vec<(i64, i64)> {
+    pub(crate) fn periods(&self) -> Vec<Period> {
         match &self.root {
             Root::Incident(incident) => incident.periods(),
             Root::Finding(finding) => {
-                let times = || finding.occurrences.iter().filter_map(|seen| seen.time);
-                Vec::from_iter(times().min().zip(times().max()))
+                let times = finding.occurrences.iter().filter_map(|seen| seen.time);
+                Vec::from_iter(times.map(Period::at).reduce(Period::union))
             }
         }
     }

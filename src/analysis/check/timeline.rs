@@ -34,7 +34,7 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
             severity: entry.severity(),
             kind: entry.kind(),
             subject: entry.subject().to_owned(),
-            periods: periods.within(i64::MIN..=i64::MAX).collect(),
+            periods: periods.within(Period::ALWAYS).collect(),
             groups: scope.groups.clone(),
             brokers: scope.brokers.clone(),
         }
@@ -45,12 +45,10 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
 /// The occasions of an incident, or the instants at which any other finding occurred.
 fn periods(entry: &Entry) -> Vec<Period> {
     match &entry.root {
-        Root::Incident(_) => {
-            Vec::from_iter(entry.periods().into_iter().map(|(start, end)| start..=end))
-        }
+        Root::Incident(_) => entry.periods(),
         Root::Finding(_) => {
             let times = entry.evidence().iter().filter_map(|seen| seen.time);
-            times.map(|time| time..=time).collect()
+            times.map(Period::at).collect()
         }
     }
 }

@@ -3,10 +3,7 @@
 //!
 //! Invariant: silence is evidence only where this module finds the capture sighted.
 
-use std::{
-    net::IpAddr,
-    ops::{Range, RangeInclusive},
-};
+use std::net::IpAddr;
 
 use foldhash::HashMap;
 
@@ -24,13 +21,11 @@ use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session};
 /// retransmission timeout (RFC 6298 section 2.1).
 const MAX_REACTION: i64 = SECOND;
 
-const ALWAYS: Period = i64::MIN..=i64::MAX;
-
 /// Traffic that a conclusion assumes did not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Absence {
     /// If it outlasts the capture, the conclusion holds up to the capture's end.
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// The host that would have sent or received it; `None` for any that is captured.
     pub(crate) client: Option<IpAddr>,
     /// Its peer; `None` for any that is captured.
@@ -64,13 +59,13 @@ struct Visibility {
 impl CaptureGaps {
     pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> CaptureGaps {
         let spans = endings.connections.iter().map(span);
-        let capture = spans.reduce(|a, b| *a.start().min(b.start())..=*a.end().max(b.end()));
-        let capture = capture.unwrap_or(0..=0);
+        let capture = spans.reduce(Period::union);
+        let capture = capture.unwrap_or(Period::at(0));
         let is_relevant = |connection: &&TcpConnection<'_>| {
             connection.is_kafka || connection.info.protocol.is_none()
         };
         let connections: Vec<_> = endings.connections.iter().filter(is_relevant).collect();
-        let hosts = covered_hosts(session, &connections, &capture);
+        let hosts = covered_hosts(session, &connections, capture);
         let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
         for connection in &connections {
             let [client, server] = ends(connection);
@@ -79,9 +74,9 @@ impl CaptureGaps {
             for client in [Some(client), None] {
                 for server in [Some(server), None] {
                     let entry = by_parties.entry((client, server));
-                    let (unseen, verified) = entry.or_insert((Vec::new(), ALWAYS));
+                    let (unseen, verified) = entry.or_insert((Vec::new(), Period::ALWAYS));
                     unseen.extend_from_slice(&own_unseen);
-                    *verified = common(verified, &own_verified);
+                    *verified = verified.intersection(own_verified);
                 }
             }
         }
@@ -109,10 +104,9 @@ impl CaptureGaps {
 
     /// Whether it may have missed it for most of the period.
     pub(crate) fn hides_most_of(&self, absence: &Absence) -> bool {
-        let length = |period: &Period| period.end().saturating_sub(*period.start());
         let hidden = Periods::from_iter(self.hidden(absence));
-        let hidden = hidden.within(ALWAYS).map(|part| length(&part));
-        hidden.fold(0, i64::saturating_add) > length(&self.period(absence)) / 2
+        let hidden = hidden.within(Period::ALWAYS).map(|part| part.length());
+        hidden.fold(0, i64::saturating_add) > self.period(absence).length() / 2
     }
 
     /// Whether it dropped packets of any connection within `period`.
@@ -122,16 +116,15 @@ impl CaptureGaps {
 
     /// Until when a connection is known to have stayed open and silent after its last packet.
     pub(crate) fn watched_until(&self, connection: &TcpConnection<'_>) -> i64 {
-        let last = *span(connection).end();
+        let last = span(connection).end;
         if lacks_acknowledgment(connection) || connection.tcp.is_one_sided {
             return last;
         }
-        let next_drop = self.drops.within(last..=i64::MAX).next();
-        let hosts =
-            ends(connection).map(|host| self.hosts.get(&host).map(|covered| *covered.end()));
+        let next_drop = self.drops.within(Period::new(last, i64::MAX)).next();
+        let hosts = ends(connection).map(|host| self.hosts.get(&host).map(|covered| covered.end));
         let limits = hosts.into_iter().flatten();
-        let limits = limits.chain(next_drop.map(|drop| *drop.start()));
-        limits.fold(*self.capture.end(), i64::min)
+        let limits = limits.chain(next_drop.map(|drop| drop.start));
+        limits.fold(self.capture.end, i64::min)
     }
 
     /// The parts of its period in which the capture was blind. They may overlap.
@@ -141,18 +134,18 @@ impl CaptureGaps {
         let server =
             absence.server.map(|server| Endpoint { addr: canonical(server.addr), ..server });
         let sight = self.by_parties.get(&(client, server));
-        let uncovered = outside(&period, self.covered((client, server)));
+        let uncovered = outside(period, self.covered((client, server)));
         // An unnamed client may have come and gone within a drop.
         let verified = sight.filter(|_| client.is_some());
-        let unverified = outside(&period, verified.map(|sight| sight.verified.clone()));
+        let unverified = outside(period, verified.map(|sight| sight.verified));
         let dropped = unverified.flat_map(|part| self.drops.within(part));
-        let unseen = sight.map(|sight| sight.unseen.within(period.clone()));
+        let unseen = sight.map(|sight| sight.unseen.within(period));
         uncovered.chain(dropped).chain(unseen.into_iter().flatten())
     }
 
     fn period(&self, absence: &Absence) -> Period {
-        let Range { start, end } = absence.period;
-        start..=end.min(*self.capture.end()).max(start)
+        let Period { start, end } = absence.period;
+        Period::new(start, end.min(self.capture.end).max(start))
     }
 
     /// When the capture would show a connection between the parties; `None` if never.
@@ -165,7 +158,7 @@ impl CaptureGaps {
             return None;
         }
         let hosts = named.iter().filter_map(|host| self.hosts.get(host));
-        Some(hosts.fold(self.capture.clone(), |all, host| common(&all, host)))
+        Some(hosts.fold(self.capture, |all, host| all.intersection(*host)))
     }
 }
 
@@ -173,8 +166,8 @@ impl TcpConnection<'_> {
     /// Whether the capture may have dropped some of its packets within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
         let jumps = &self.tcp.jumps;
-        let next = jumps.get(jumps.partition_point(|jump| jump.end() < period.start()));
-        next.is_some_and(|jump| jump.start() <= period.end())
+        let next = jumps.get(jumps.partition_point(|jump| *jump.end() < period.start));
+        next.is_some_and(|jump| *jump.start() <= period.end)
     }
 }
 
@@ -187,10 +180,10 @@ fn ends(connection: &TcpConnection<'_>) -> [IpAddr; 2] {
 /// end of the capture.
 fn span(connection: &TcpConnection<'_>) -> Period {
     if connection.is_finished() {
-        return connection.tcp.start..=connection.tcp.end;
+        return Period::new(connection.tcp.start, connection.tcp.end);
     }
     let (start, end) = connection.index.times().unwrap_or_default();
-    connection.exchanges().next().map_or(start, |first| first.time())..=end
+    Period::new(connection.exchanges().next().map_or(start, |first| first.time()), end)
 }
 
 fn is_open(connection: &TcpConnection<'_>) -> bool {
@@ -203,7 +196,7 @@ fn is_open(connection: &TcpConnection<'_>) -> bool {
 fn covered_hosts(
     session: &Session,
     connections: &[&TcpConnection<'_>],
-    capture: &Period,
+    capture: Period,
 ) -> HashMap<IpAddr, Period> {
     let mut by_host: HashMap<IpAddr, Vec<&TcpConnection<'_>>> = HashMap::default();
     for connection in connections {
@@ -214,24 +207,24 @@ fn covered_hosts(
         }
     }
     let covered = |connections: &[&TcpConnection<'_>]| {
-        let first = connections.iter().min_by_key(|connection| *span(connection).start())?;
-        let last = connections.iter().map(|connection| *span(connection).end()).max()?;
+        let first = connections.iter().min_by_key(|connection| span(connection).start)?;
+        let last = connections.iter().map(|connection| span(connection).end).max()?;
         let heard = connections.iter().filter_map(|connection| connection.last_heard()).max();
         let open = || connections.iter().filter(|connection| is_open(connection));
         let is_overdue = |request: Exchange| {
             let due = allowed_wait(session, first.index, &request).saturating_add(MAX_REACTION);
-            last.saturating_add(due) < *capture.end()
+            last.saturating_add(due) < capture.end
         };
         let has_vanished = open().count() > 1
             && heard >= Some(last.saturating_sub(MAX_REACTION))
             && open()
                 .filter_map(|connection| connection.ending.pending.and(connection.last_exchange()))
                 .any(is_overdue);
-        let since = Some(*span(first).start()).filter(|since| {
+        let since = Some(span(first).start).filter(|since| {
             first.tcp.handshake == Handshake::NotCaptured
-                && since.saturating_sub(MAX_REACTION) > *capture.start()
+                && since.saturating_sub(MAX_REACTION) > capture.start
         });
-        Some(since.unwrap_or(i64::MIN)..=if has_vanished { last } else { i64::MAX })
+        Some(Period::new(since.unwrap_or(i64::MIN), if has_vanished { last } else { i64::MAX }))
     };
     let hosts = by_host.into_iter();
     hosts.filter_map(|(host, connections)| Some((host, covered(&connections)?))).collect()
@@ -239,42 +232,45 @@ fn covered_hosts(
 
 /// When the capture is known to lack the messages of a connection.
 fn unseen(connection: &TcpConnection<'_>, hosts: &HashMap<IpAddr, Period>) -> Vec<Period> {
-    let mut unseen = connection.tcp.jumps.clone();
+    let mut unseen: Vec<Period> = connection.tcp.jumps.iter().map(Period::from).collect();
     let is_encrypted = connection.is_kafka && connection.info.n_exchanges == 0;
     if is_encrypted || connection.tcp.is_one_sided {
-        let (first, last) = span(connection).into_inner();
-        unseen.push(first..=last);
+        let Period { start: first, end: last } = span(connection);
+        unseen.push(Period::new(first, last));
     }
     if connection.info.counts.a.lost > 0 {
         // Truncated records hide nothing that a Produce request does not show by being there.
         let requests = connection.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
         let requests = requests.filter_map(|exchange| exchange.request);
         let truncated = requests.filter(|request| !request.is_fully_captured());
-        unseen.extend(truncated.map(|request| request.time..=request.last_time));
+        unseen.extend(truncated.map(|request| Period::new(request.time, request.last_time)));
     }
     let covered = ends(connection).into_iter().filter_map(|host| hosts.get(&host));
-    let vanished = covered.map(|covered| *covered.end());
-    unseen.extend(vanished.filter(|&last| last < i64::MAX).map(|last| last + 1..=i64::MAX));
+    let vanished = covered.map(|covered| covered.end);
+    unseen.extend(
+        vanished.filter(|&last| last < i64::MAX).map(|last| Period::new(last + 1, i64::MAX)),
+    );
     unseen
 }
 
 /// See [`Visibility::verified`].
 fn verified(connection: &TcpConnection<'_>) -> Period {
-    let (first, last) = span(connection).into_inner();
+    let Period { start: first, end: last } = span(connection);
     let start = (connection.tcp.handshake == Handshake::NotCaptured).then_some(first);
-    start.unwrap_or(i64::MIN)..=if is_open(connection) { last } else { i64::MAX }
+    Period::new(start.unwrap_or(i64::MIN), if is_open(connection) { last } else { i64::MAX })
 }
 
 /// When packets were dropped. Each connection that lost some bounds the time between two of its
 /// packets, and a busy one bounds it more tightly than the idle ones around it.
 fn drops(index: &Index, connections: &[TcpConnection<'_>]) -> Periods {
-    let jumps = connections.iter().flat_map(|connection| connection.tcp.jumps.iter().cloned());
+    let jumps =
+        connections.iter().flat_map(|connection| connection.tcp.jumps.iter().map(Period::from));
     let mut bounds: Vec<_> = jumps.chain(missed_handshakes(index, connections)).collect();
-    bounds.sort_by_key(|bound| (*bound.end(), std::cmp::Reverse(*bound.start())));
+    bounds.sort_by_key(|bound| (bound.end, std::cmp::Reverse(bound.start)));
     let mut latest_start = None;
     bounds.retain(|bound| {
-        let is_tightest = Some(*bound.start()) > latest_start;
-        latest_start = latest_start.max(Some(*bound.start()));
+        let is_tightest = Some(bound.start) > latest_start;
+        latest_start = latest_start.max(Some(bound.start));
         is_tightest
     });
     Periods::from_iter(bounds)
@@ -308,7 +304,7 @@ fn missed_handshakes(index: &Index, connections: &[TcpConnection<'_>]) -> Vec<Pe
     let times = Vec::from_iter(index.exchanges_by_time().map(|exchange| exchange.time()));
     let pause_before = |start: i64| {
         let previous = times.partition_point(|&time| time < start).checked_sub(1)?;
-        Some(*times.get(previous)?..=start)
+        Some(Period::new(*times.get(previous)?, start))
     };
     starts.into_iter().filter_map(pause_before).collect()
 }
@@ -321,19 +317,15 @@ fn lacks_acknowledgment(connection: &TcpConnection<'_>) -> bool {
     is_unexplained && (acks.is_measured || acks.has_bare)
 }
 
-fn common(a: &Period, b: &Period) -> Period {
-    *a.start().max(b.start())..=*a.end().min(b.end())
-}
-
 /// The parts of `period` before and after `known`; all of it if there is none.
-fn outside(period: &Period, known: Option<Period>) -> impl Iterator<Item = Period> + use<> {
-    let (start, end) = (*period.start(), *period.end());
-    let parts = match known.map(RangeInclusive::into_inner) {
-        Some((first, last)) => [
-            (start < first).then_some(start..=end.min(first)),
-            (last < end).then_some(start.max(last)..=end),
+fn outside(period: Period, known: Option<Period>) -> impl Iterator<Item = Period> + use<> {
+    let Period { start, end } = period;
+    let parts = match known {
+        Some(Period { start: first, end: last }) => [
+            (start < first).then_some(Period::new(start, end.min(first))),
+            (last < end).then_some(Period::new(start.max(last), end)),
         ],
-        None => [Some(start..=end), None],
+        None => [Some(Period::new(start, end)), None],
     };
     parts.into_iter().flatten()
 }

@@ -7,13 +7,13 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
-    ops::Range,
 };
 
 use foldhash::HashMap;
 
 use super::{
     offsets::{ClientKey, Consumer, ConsumerProgress, FetchRun, Fetcher, Offsets, Starts, Stored},
+    periods::Period,
     topology::Topology,
 };
 use crate::source::session::Partition;
@@ -36,7 +36,7 @@ pub(crate) struct FetchAttribution<'a> {
 }
 
 /// The groups that a client may fetch for and when it is in each, in the order that it enters them.
-type Claims<'o> = Vec<(Range<i64>, &'o String)>;
+type Claims<'o> = Vec<(Period, &'o String)>;
 
 /// What ties a fetch to a group, from the strongest tie to the weakest.
 #[derive(PartialEq, Eq, Hash)]
@@ -205,12 +205,12 @@ fn claims<'o, 'a>(offsets: &'o Offsets<'a>) -> HashMap<Tie<'a>, Claims<'o>> {
             });
             let membership = group.members.contains_key(&client);
             for tie in ties.chain(membership.then_some(Tie::Member(client))) {
-                claims.entry(tie).or_default().push((contact.period.clone(), id));
+                claims.entry(tie).or_default().push((contact.period, id));
             }
         }
     }
     for claims in claims.values_mut() {
-        claims.sort_by_key(|&(ref period, id)| (period.start, id));
+        claims.sort_by_key(|&(period, id)| (period.start, id));
     }
     claims
 }

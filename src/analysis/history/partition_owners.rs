@@ -5,7 +5,6 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
-    ops::Range,
 };
 
 use foldhash::{HashMap, HashSet};
@@ -14,6 +13,7 @@ use super::{
     fetch_attribution::FetchAttribution,
     groups::{AssignmentPeriod, Group, GroupKind, assignment_periods, generation_assignments},
     offsets::{ClientKey, Offsets},
+    periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::error_codes::{COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR};
@@ -49,7 +49,7 @@ pub(crate) struct PartitionOwners<'h> {
 #[derive(Clone)]
 pub(crate) struct OwnershipPeriod {
     pub(crate) state: OwnershipState,
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// The index of the owner or last owner; of a subscriber if there is neither.
     pub(crate) member: usize,
     /// The exchange that shows it.
@@ -145,7 +145,7 @@ impl<'h> PartitionOwners<'h> {
                 duties.push(vacancy.clone());
             }
         }
-        duties.retain(|duty| !duty.period.is_empty());
+        duties.retain(|duty| duty.period.length() > 0);
         duties.sort_by_key(|duty| duty.period.start);
         duties
     }
@@ -202,7 +202,7 @@ impl<'h> PartitionOwners<'h> {
                 let end = self.silence(&request).unwrap_or(i64::MAX);
                 self.rosters.entry(partition.topic).or_default().push(OwnershipPeriod {
                     state: OwnershipState::Unassigned,
-                    period: roster.period.start..roster.period.end.min(end),
+                    period: Period::new(roster.period.start, roster.period.end.min(end)),
                     member,
                     n: roster.n,
                 });
@@ -218,7 +218,7 @@ impl<'h> PartitionOwners<'h> {
     ) -> Option<Vec<OwnershipPeriod>> {
         let member = self.group.members.get(tenure.member)?;
         let request = self.last_request(tenure.member)?;
-        let Range { start, end } = tenure.period;
+        let Period { start, end } = tenure.period;
         let duty = |state, period, n| OwnershipPeriod { state, period, member: tenure.member, n };
         let n = tenure.n.unwrap_or(request.n);
         let mut duties = Vec::new();
@@ -227,28 +227,28 @@ impl<'h> PartitionOwners<'h> {
                 // A member sends nothing while its request is held.
                 let is_held = request.n == join && !self.has_closed(request.connection);
                 let end = end.min(silence.filter(|_| !is_held).unwrap_or(end));
-                duties.push(duty(OwnershipState::Assigned, start..asked, n));
-                duties.push(duty(OwnershipState::Rebalancing, asked..end, join));
+                duties.push(duty(OwnershipState::Assigned, Period::new(start, asked), n));
+                duties.push(duty(OwnershipState::Rebalancing, Period::new(asked, end), join));
             }
             (None, Some(since)) if since < end && member.left.is_none() => {
-                duties.push(duty(OwnershipState::Assigned, start..since, n));
+                duties.push(duty(OwnershipState::Assigned, Period::new(start, since), n));
                 // Nobody can take over until the session expires, unless it has an instance id.
                 let timeout = member.session_timeout_ms;
                 let timeout = timeout.filter(|_| member.instance_id.is_none());
                 let expiry = since.saturating_add(timeout.unwrap_or(0).saturating_mul(MILLISECOND));
                 let end = if is_covered { end } else { end.min(expiry) };
                 if !self.has_lost_coordinator(&request) {
-                    duties.push(duty(OwnershipState::Silent, since..end, request.n));
+                    duties.push(duty(OwnershipState::Silent, Period::new(since, end), request.n));
                 }
             }
-            (None, _) => duties.push(duty(OwnershipState::Assigned, start..end, n)),
+            (None, _) => duties.push(duty(OwnershipState::Assigned, Period::new(start, end), n)),
         }
         if let Some(n) = tenure.departure.filter(|_| is_covered) {
             let n_arrived = self.presence.partition_point(|&(first, _)| first <= end);
             let before = self.presence.get(n_arrived.checked_sub(1)?)?;
             let next = self.presence.get(n_arrived).map_or(i64::MAX, |next| next.0);
             if before.1 <= end {
-                duties.push(duty(OwnershipState::NoMembers, end..next, n));
+                duties.push(duty(OwnershipState::NoMembers, Period::new(end, next), n));
             }
         }
         Some(duties)

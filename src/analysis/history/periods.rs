@@ -1,21 +1,74 @@
-//! A set of points in time, stored as sorted, disjoint periods.
+//! A period of time, and a set of periods.
 
 use std::ops::RangeInclusive;
 
-/// A period in nanoseconds since 1970.
-pub(crate) type Period = RangeInclusive<i64>;
+/// A period in nanoseconds since 1970. It includes both ends, so it can be a single instant.
+///
+/// `i64::MIN` and `i64::MAX` stand for a start before the capture and an end after it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Period {
+    pub(crate) start: i64,
+    pub(crate) end: i64,
+}
 
+impl Period {
+    pub(crate) const ALWAYS: Period = Period::new(i64::MIN, i64::MAX);
+
+    pub(crate) const fn new(start: i64, end: i64) -> Period {
+        Period { start, end }
+    }
+
+    /// The period that consists of one instant.
+    pub(crate) fn at(time: i64) -> Period {
+        Period::new(time, time)
+    }
+
+    /// The duration in nanoseconds, which is negative if the period is empty.
+    pub(crate) fn length(self) -> i64 {
+        self.end.saturating_sub(self.start)
+    }
+
+    /// Whether the period ends before it starts, as the intersection of disjoint periods does.
+    pub(crate) fn is_empty(self) -> bool {
+        self.end < self.start
+    }
+
+    pub(crate) fn contains(self, time: i64) -> bool {
+        self.start <= time && time <= self.end
+    }
+
+    pub(crate) fn overlaps(self, other: Period) -> bool {
+        !self.intersection(other).is_empty()
+    }
+
+    pub(crate) fn intersection(self, other: Period) -> Period {
+        Period::new(self.start.max(other.start), self.end.min(other.end))
+    }
+
+    /// The shortest period that contains both periods, and any time between them.
+    pub(crate) fn union(self, other: Period) -> Period {
+        Period::new(self.start.min(other.start), self.end.max(other.end))
+    }
+}
+
+impl From<&RangeInclusive<i64>> for Period {
+    fn from(times: &RangeInclusive<i64>) -> Period {
+        Period::new(*times.start(), *times.end())
+    }
+}
+
+/// A set of points in time, stored as sorted, disjoint periods.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Periods(Vec<Period>);
 
 impl FromIterator<Period> for Periods {
     fn from_iter<I: IntoIterator<Item = Period>>(periods: I) -> Periods {
         let mut periods: Vec<_> = periods.into_iter().filter(|period| !period.is_empty()).collect();
-        periods.sort_by_key(|period| *period.start());
+        periods.sort_by_key(|period| period.start);
         periods.dedup_by(|later, earlier| {
-            let overlaps = later.start() <= earlier.end();
+            let overlaps = later.overlaps(*earlier);
             if overlaps {
-                *earlier = *earlier.start()..=*later.end().max(earlier.end());
+                *earlier = earlier.union(*later);
             }
             overlaps
         });
@@ -25,15 +78,13 @@ impl FromIterator<Period> for Periods {
 
 impl Periods {
     pub(crate) fn contains(&self, time: i64) -> bool {
-        self.within(time..=time).next().is_some()
+        self.within(Period::at(time)).next().is_some()
     }
 
-    /// The parts that lie within `period`, in time order.
+    /// The parts of the set that lie within `period`, in time order.
     pub(crate) fn within(&self, period: Period) -> impl Iterator<Item = Period> {
-        let (start, end) = period.into_inner();
-        let n_past = self.0.partition_point(|own| *own.end() < start);
-        let rest = self.0.get(n_past..).unwrap_or_default().iter();
-        rest.map(move |own| start.max(*own.start())..=end.min(*own.end()))
-            .take_while(|part| !part.is_empty())
+        let n_past = self.0.partition_point(|own| own.end < period.start);
+        let rest = self.0.get(n_past..).unwrap_or_default();
+        rest.iter().map(move |own| own.intersection(period)).take_while(|part| !part.is_empty())
     }
 }

@@ -67,9 +67,9 @@ fn incidents(
     let mut cells = vec![None; width];
     let spans = summary.timeline.into_iter().flat_map(Timeline::alarms);
     for (_, span) in spans {
-        for period in &span.periods {
+        for &period in &span.periods {
             let [first, last] =
-                [period.start(), period.end()].map(|&time| traffic.period_of(time, width));
+                [period.start, period.end].map(|time| traffic.period_of(time, width));
             let covered = first.and_then(|first| cells.get_mut(first..=last?));
             for (nth, cell) in covered.unwrap_or_default().iter_mut().enumerate() {
                 cell.get_or_insert((span.severity, false)).1 |= nth == 0;

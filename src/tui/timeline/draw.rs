@@ -58,12 +58,12 @@ impl TimelineView {
         let highlight = Style::new().add_modifier(Modifier::REVERSED);
         if !self.has_focus {
             let span = finding.and_then(|span_idx| self.timeline.spans.get(span_idx));
-            for period in span.iter().flat_map(|span| &span.periods) {
+            for &period in span.iter().flat_map(|span| &span.periods) {
                 paint(1, chart.axis.cells_of(period), highlight);
             }
             return;
         }
-        let cells = chart.axis.cells_of(&self.selected_period(&chart.axis));
+        let cells = chart.axis.cells_of(self.selected_period(&chart.axis));
         let lane_row = |lane_idx: usize| 2 + lane_idx.saturating_sub(self.scroll);
         let row = self.lane_idx.map_or(1, lane_row);
         paint(0, cells.clone(), highlight);
@@ -82,8 +82,8 @@ impl TimelineView {
 
     fn describe_cursor(&self, axis: &Axis, finding: Option<usize>) -> String {
         let period = self.selected_period(axis);
-        let time = wording::clock(*period.start(), axis.step);
-        let whole = Axis::covering(&period, 1);
+        let time = wording::clock(period.start, axis.step);
+        let whole = Axis::covering(period, 1);
         if let Some(lane) = self.lane() {
             let reading = lane.readings(&whole).pop().unwrap_or_default();
             let (name, what) = (wording::lane_name(lane), wording::reading_text(&reading));
@@ -92,8 +92,8 @@ impl TimelineView {
         let selected = finding.and_then(|span_idx| self.timeline.spans.get(span_idx));
         let alarms = self.timeline.alarms().map(|(_, span)| span);
         let described = selected.into_iter().chain(alarms).find_map(|span| {
-            let mut periods = span.periods.iter();
-            let period = periods.find(|period| !whole.cells_of(period).is_empty())?;
+            let mut periods = span.periods.iter().copied();
+            let period = periods.find(|&period| !whole.cells_of(period).is_empty())?;
             Some(wording::span_text(span, period))
         });
         described.unwrap_or_else(|| format!("{time} no finding"))

@@ -75,7 +75,7 @@ impl TimelineView {
         (self.has_focus, self.is_maximised) = (true, area.is_empty());
         let span = finding.and_then(|span_idx| self.timeline.spans.get(span_idx));
         if let Some(period) = span.and_then(|span| span.periods.first()) {
-            self.time = Some(*period.start());
+            self.time = Some(period.start);
         }
         let is_named = |lane: &Lane| finding.is_some_and(|span_idx| lane.spans.contains(&span_idx));
         let named = self.timeline.lanes.iter().position(is_named);
@@ -163,9 +163,8 @@ impl TimelineView {
         let axis = self.chart(width).axis;
         let (period, lane) = (self.selected_period(&axis), self.lane());
         let whose = lane.map_or("all exchanges".to_owned(), wording::lane_name);
-        let [start, end] =
-            [period.start(), period.end()].map(|&time| wording::clock(time, axis.step));
-        let whole = Axis::covering(&period, 1);
+        let [start, end] = [period.start, period.end].map(|time| wording::clock(time, axis.step));
+        let whole = Axis::covering(period, 1);
         let reading = lane.and_then(|lane| lane.readings(&whole).pop());
         let marked = reading.and_then(|reading| reading.mark.or(reading.ongoing)?.n);
         Cursor {
@@ -177,9 +176,9 @@ impl TimelineView {
 
     fn selected_period(&self, axis: &Axis) -> Period {
         let cursor = axis.cell_at(self.time());
-        let (start, end) = axis.period_of(cursor..cursor + 1).into_inner();
+        let Period { start, end } = axis.period_of(cursor..cursor + 1);
         let anchor = self.anchor.unwrap_or(start);
-        start.min(anchor)..=end.max(anchor)
+        Period::new(start.min(anchor), end.max(anchor))
     }
 
     fn chart(&self, width: u16) -> Chart<'_> {
@@ -187,7 +186,7 @@ impl TimelineView {
         let (start, length) = self.shown();
         Chart {
             timeline: &self.timeline,
-            axis: Axis::covering(&(start..=start + length), columns.cells),
+            axis: Axis::covering(Period::new(start, start + length), columns.cells),
             columns,
             glyphs: Glyphs::Unicode,
         }
@@ -198,13 +197,13 @@ impl TimelineView {
     }
 
     fn time(&self) -> i64 {
-        let (first, last) = self.timeline.period.clone().into_inner();
+        let Period { start: first, end: last } = self.timeline.period;
         self.time.map_or(last, |time| time.clamp(first, last))
     }
 
     /// The start and length of the window, moved so that it has the cursor and is within the capture.
     fn shown(&self) -> (i64, i64) {
-        let (first, last) = self.timeline.period.clone().into_inner();
+        let Period { start: first, end: last } = self.timeline.period;
         let (start, length) = self.window.unwrap_or((first, i64::MAX));
         let (length, time) = (length.min(last - first), self.time());
         let start = start.clamp(time.saturating_sub(length), time);
@@ -212,7 +211,7 @@ impl TimelineView {
     }
 
     fn move_to(&mut self, time: i64) {
-        let (first, last) = self.timeline.period.clone().into_inner();
+        let Period { start: first, end: last } = self.timeline.period;
         self.time = (time < last).then_some(time.max(first));
     }
 
@@ -230,10 +229,10 @@ impl TimelineView {
         let spans = self.timeline.alarms().flat_map(|(_, span)| &span.periods);
         let marks = self.lane().into_iter().flat_map(|lane| &lane.marks);
         let periods = spans.chain(marks.map(|mark| &mark.period));
-        let starts = periods.map(|period| *period.start());
+        let starts = periods.map(|period| period.start);
         let found = match is_forward {
-            true => starts.filter(|start| start > here.end()).min(),
-            false => starts.filter(|start| start < here.start()).max(),
+            true => starts.filter(|&start| start > here.end).min(),
+            false => starts.filter(|&start| start < here.start).max(),
         };
         if let Some(time) = found {
             self.move_to(time);
@@ -248,7 +247,7 @@ impl TimelineView {
         let share = (self.time() - start) as f64 / old_length as f64;
         let start = self.time().saturating_sub((share * length as f64) as i64);
         // Halving rounds down, so doubling again falls a little short of the whole.
-        let whole = self.timeline.period.end() - self.timeline.period.start();
+        let whole = self.timeline.period.end - self.timeline.period.start;
         self.window = (length < whole - whole / 8).then_some((start, length));
     }
 }

@@ -3,14 +3,13 @@
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet, HashSet},
-    ops::RangeInclusive,
 };
 
 use crate::analysis::check::{Entry, Root};
+use crate::analysis::history::periods::Period;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index};
 
-const ALWAYS: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 const NANOS_PER_SECOND: i64 = 1_000_000_000;
 
 /// The APIs that name a connection's client library and SASL mechanism.
@@ -28,7 +27,7 @@ pub(super) struct Cut {
     pub(super) exchanges: Vec<usize>,
     /// The connections whose TCP events during `period` are kept too.
     pub(super) connections: BTreeSet<u32>,
-    pub(super) period: RangeInclusive<i64>,
+    pub(super) period: Period,
     /// An estimate of the size.
     n_bytes: u64,
 }
@@ -53,7 +52,7 @@ pub(super) struct Cutter<'a> {
 pub(crate) fn cited_exchanges(index: &Index, entry: &Entry) -> Vec<usize> {
     let cutter = Cutter::new(index, entry);
     match cutter.exchanges.is_empty() {
-        true => cutter.cut(&cutter.connections, ALWAYS).exchanges,
+        true => cutter.cut(&cutter.connections, Period::ALWAYS).exchanges,
         false => cutter.exchanges.iter().map(|it| it.n as usize).collect(),
     }
 }
@@ -88,7 +87,7 @@ impl<'a> Cutter<'a> {
                 || INTRODUCTIONS.contains(&exchange.api_key())
                     && self.connections.contains(&exchange.connection)
         });
-        assemble(exchanges, connections, ALWAYS)
+        assemble(exchanges, connections, Period::ALWAYS)
     }
 
     /// Ever more connections, for the whole time: the cited ones, those of the same clients, those
@@ -117,7 +116,7 @@ impl<'a> Cutter<'a> {
         for step in steps {
             if !step.is_subset(&connections) {
                 connections.extend(step);
-                cuts.push(self.cut(&connections, ALWAYS));
+                cuts.push(self.cut(&connections, Period::ALWAYS));
             }
         }
         cuts
@@ -126,10 +125,10 @@ impl<'a> Cutter<'a> {
     /// `cut` with only so many seconds before or after the evidence.
     pub(super) fn trimmed(&self, cut: &Cut, edge: Edge, seconds: i64) -> Cut {
         let margin = seconds * NANOS_PER_SECOND;
-        let (start, end) = self.evidence_period().into_inner();
+        let Period { start, end } = self.evidence_period();
         let period = match edge {
-            Edge::Start => start.saturating_sub(margin)..=*cut.period.end(),
-            Edge::End => *cut.period.start()..=end.saturating_add(margin),
+            Edge::Start => Period::new(start.saturating_sub(margin), cut.period.end),
+            Edge::End => Period::new(cut.period.start, end.saturating_add(margin)),
         };
         self.cut(&cut.connections, period)
     }
@@ -151,21 +150,23 @@ impl<'a> Cutter<'a> {
     }
 
     pub(super) fn without(&self, cut: &Cut, connections: &BTreeSet<u32>) -> Cut {
-        self.cut(&(&cut.connections - connections), cut.period.clone())
+        self.cut(&(&cut.connections - connections), cut.period)
     }
 
     /// What happened on these connections during `period`.
-    fn cut(&self, connections: &BTreeSet<u32>, period: RangeInclusive<i64>) -> Cut {
-        let overlaps = |(start, end)| start <= *period.end() && end >= *period.start();
+    fn cut(&self, connections: &BTreeSet<u32>, period: Period) -> Cut {
         let exchanges: Vec<Exchange> = self
             .index
             .exchanges()
-            .filter(|it| connections.contains(&it.connection) && overlaps(duration(it)))
+            .filter(|it| connections.contains(&it.connection) && period.overlaps(duration(it)))
             .collect();
         // Without its exchanges, a connection would pass for one on which nothing was sent.
         let is_attempt = |n: u32| {
             self.index.connection(n).is_some_and(|connection| connection.n_exchanges == 0)
-                && self.index.timeline(n).is_none_or(|it| overlaps((it.start, it.end)))
+                && self
+                    .index
+                    .timeline(n)
+                    .is_none_or(|it| period.overlaps(Period::new(it.start, it.end)))
         };
         let kept = connections
             .iter()
@@ -187,27 +188,21 @@ impl<'a> Cutter<'a> {
         kept.map(|(_, n)| n).collect()
     }
 
-    fn evidence_period(&self) -> RangeInclusive<i64> {
+    fn evidence_period(&self) -> Period {
         let own = match &self.entry.root {
             Root::Incident(incident) => incident.period(),
             Root::Finding(_) => None,
         };
         let periods = self.exchanges.iter().map(duration).chain(own);
-        let times = self
-            .entry
-            .evidence()
-            .iter()
-            .filter_map(|piece| piece.time)
-            .chain(periods.flat_map(<[i64; 2]>::from));
-        let period = times.clone().min().zip(times.max());
-        period.map_or(ALWAYS, |(start, end)| start..=end)
+        let times = self.entry.evidence().iter().filter_map(|piece| piece.time);
+        times.map(Period::at).chain(periods).reduce(Period::union).unwrap_or(Period::ALWAYS)
     }
 }
 
 fn assemble(
     exchanges: impl Iterator<Item = Exchange>,
     connections: BTreeSet<u32>,
-    period: RangeInclusive<i64>,
+    period: Period,
 ) -> Cut {
     let mut cut = Cut {
         exchanges: Vec::new(),
@@ -223,10 +218,10 @@ fn assemble(
 }
 
 /// The times of the first and the last byte.
-fn duration(exchange: &Exchange) -> (i64, i64) {
+fn duration(exchange: &Exchange) -> Period {
     let last = exchange.response.or(exchange.request);
     let start = exchange.time();
-    (start, last.map_or(start, |message| message.last_time))
+    Period::new(start, last.map_or(start, |message| message.last_time))
 }
 
 fn size(exchange: &Exchange) -> u64 {

@@ -228,7 +228,7 @@ impl<'s> Search<'s, '_> {
             self.session,
             exchanges,
             connections,
-            cut.period.clone(),
+            cut.period.start..=cut.period.end,
             self.options,
         );
         let entries = findings(&excerpt.indexed(self.session)?);

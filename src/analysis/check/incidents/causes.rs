@@ -12,6 +12,7 @@ use super::{
     kind::IncidentKind,
 };
 use crate::analysis::check::findings::Occurrence;
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{SECOND, Severity};
 
 /// How far outside the period of its cause a symptom may lie: the clients' longest default
@@ -94,7 +95,7 @@ impl Incident {
 /// The possible causes, indexed so that an effect meets only those related to it.
 #[derive(Default)]
 struct Candidates<'i> {
-    all: Vec<(&'i Incident, Option<(i64, i64)>)>,
+    all: Vec<(&'i Incident, Option<Period>)>,
     /// Ascending indices into `all`.
     by_subject: HashMap<(IncidentKind, SharedSubject<'i>), Vec<usize>>,
 }
@@ -170,8 +171,8 @@ impl<'i> Candidates<'i> {
         // A few early occurrences of a frequent effect may be ordinary ones.
         let onset_idx = evidence.len() / 10;
         let onset = evidence.get(onset_idx).and_then(|seen| seen.time);
-        let precedes = |&(start, _): &(i64, i64)| {
-            onset >= Some(start.saturating_sub(MAX_LEAD))
+        let precedes = |period: &Period| {
+            onset >= Some(period.start.saturating_sub(MAX_LEAD))
                 || cause.kind.shows_late()
                 || kind.is_discontinuity()
         };
@@ -181,7 +182,7 @@ impl<'i> Candidates<'i> {
         };
         let concurrent = period
             .filter(precedes)
-            .map(|(start, end)| {
+            .map(|Period { start, end }| {
                 let start = Some(start.saturating_sub(PERIOD_MARGIN));
                 let end = Some(end.saturating_add(after));
                 evidence.partition_point(|seen| seen.time < start)

@@ -7,7 +7,10 @@ use crate::analysis::check::{
     evidence::{Evidence, Renumbering},
     findings::Extent,
 };
-use crate::analysis::history::{Absence, periods::Periods};
+use crate::analysis::history::{
+    Absence,
+    periods::{Period, Periods},
+};
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +30,7 @@ pub(crate) struct Incident {
     /// The index of the evidence that the summary names; `None` for the earliest.
     pub(super) primary: Option<usize>,
     /// When it did harm, if its detector knows more than the times of the evidence.
-    pub(super) periods: Vec<(i64, i64)>,
+    pub(super) periods: Vec<Period>,
     /// When it ended, if that was after its last evidence began.
     pub(super) end: Option<i64>,
     pub(super) impact: Impact,
@@ -139,10 +142,9 @@ impl Incident {
     }
 
     /// The separate times at which it happened, in time order.
-    pub(crate) fn periods(&self) -> Vec<(i64, i64)> {
-        let merged = Periods::from_iter(self.periods.iter().map(|&(start, end)| start..=end));
-        let separate =
-            Vec::from_iter(merged.within(i64::MIN..=i64::MAX).map(|period| period.into_inner()));
+    pub(crate) fn periods(&self) -> Vec<Period> {
+        let merged = Periods::from_iter(self.periods.iter().copied());
+        let separate = Vec::from_iter(merged.within(Period::ALWAYS));
         match separate.is_empty() {
             true => Vec::from_iter(self.period()),
             false => separate,
@@ -163,9 +165,9 @@ impl Incident {
     }
 
     /// From the first evidence to its end, in nanoseconds since 1970.
-    pub(crate) fn period(&self) -> Option<(i64, i64)> {
+    pub(crate) fn period(&self) -> Option<Period> {
         let times = || self.evidence.iter().filter_map(|seen| seen.time);
-        times().min().zip(times().max().max(self.end))
+        Some(Period::new(times().min()?, times().max().max(self.end)?))
     }
 }
 

@@ -16,8 +16,7 @@ pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::HANDOVER_ERRORS;
 pub(crate) use tls::{TlsCause, TlsFailure};
 
-use std::ops::RangeInclusive;
-
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::SECOND;
 use crate::source::session::{Close, Exchange, Index, Session};
 
@@ -30,7 +29,7 @@ pub(crate) struct Endings<'a> {
     /// In the order of their numbers.
     pub(crate) connections: Vec<TcpConnection<'a>>,
     /// The periods in which leaders move because of a controlled restart; sorted and disjoint.
-    restarts: Vec<RangeInclusive<i64>>,
+    restarts: Vec<Period>,
 }
 
 /// The end of one connection.
@@ -66,7 +65,7 @@ pub(crate) enum Outcome {
 impl<'a> Endings<'a> {
     pub(crate) fn of(session: &Session, index: &'a Index) -> Endings<'a> {
         let mut connections = TcpConnection::all(session, index);
-        let mut restarts: Vec<RangeInclusive<i64>> = Vec::new();
+        let mut restarts: Vec<Period> = Vec::new();
         connections.sort_by_key(|connection| (connection.info.server, connection.tcp.start));
         for connections in connections.chunk_by_mut(|a, b| a.info.server == b.info.server) {
             restarts.extend(restarts::explain(connections));
@@ -75,11 +74,11 @@ impl<'a> Endings<'a> {
             reasons::explain(connections);
         }
         connections.sort_by_key(|connection| connection.n);
-        restarts.sort_by_key(|period| *period.start());
+        restarts.sort_by_key(|period| period.start);
         restarts.dedup_by(|later, earlier| {
-            let overlaps = later.start() <= earlier.end();
+            let overlaps = later.start <= earlier.end;
             if overlaps {
-                *earlier = *earlier.start()..=*later.end().max(earlier.end());
+                *earlier = Period::new(earlier.start, later.end.max(earlier.end));
             }
             overlaps
         });
@@ -100,9 +99,9 @@ impl<'a> Endings<'a> {
             });
         };
         let errors = self.index.errors(exchange);
-        let n_over = self.restarts.partition_point(|period| *period.end() < response.time);
+        let n_over = self.restarts.partition_point(|period| period.end < response.time);
         !errors.is_empty()
-            && self.restarts.get(n_over).is_some_and(|period| period.contains(&response.time))
+            && self.restarts.get(n_over).is_some_and(|period| period.contains(response.time))
             && errors.iter().all(|&code| restarts::is_expected(code))
     }
 }

@@ -1,9 +1,10 @@
 //! Recognises a controlled shutdown: a broker sends its clients elsewhere, then closes every
 //! connection.
 
-use std::{collections::BTreeSet, ops::RangeInclusive};
+use std::collections::BTreeSet;
 
 use super::{Reason, TcpConnection};
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 
@@ -37,7 +38,7 @@ fn is_among(code: i16, names: &[&str]) -> bool {
 
 /// Marks the connections to one server, in time order, that its shutdowns closed or refused.
 /// Returns the periods of its restarts.
-pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<RangeInclusive<i64>> {
+pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
     let stops = stops(connections);
     if stops.is_empty() {
         return Vec::new();
@@ -77,7 +78,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<RangeInclusi
         }
     }
     let period = |&(stop, back): &(i64, Option<i64>)| {
-        stop - MAX_HANDOVER..=back.unwrap_or(stop) + MAX_HANDOVER
+        Period::new(stop - MAX_HANDOVER, back.unwrap_or(stop) + MAX_HANDOVER)
     };
     shutdowns.iter().map(period).collect()
 }

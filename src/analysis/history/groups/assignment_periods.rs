@@ -1,15 +1,13 @@
 //! Reads who owns what from the assignments in a timeline: for how long each member held its
 //! partitions, and which partitions a rebalance left without an owner.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
-    ops::Range,
-};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::{
     Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member,
     rebalance::{Rebalance, Trigger},
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::schema::error_codes::{
     FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID,
 };
@@ -27,7 +25,7 @@ const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INST
 pub(crate) struct AssignmentPeriod<'g> {
     /// Index into [`Group::members`].
     pub(crate) member: usize,
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// The assignment and its exchange; `None` if it was made before the capture began.
     pub(crate) assignment: Option<&'g [Assigned]>,
     pub(crate) n: Option<u32>,
@@ -39,7 +37,7 @@ pub(crate) struct AssignmentPeriod<'g> {
 
 /// A generation of a classic group in which the capture shows every member's assignment.
 pub(crate) struct GenerationAssignments<'g> {
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// The exchange that begins it.
     pub(crate) n: u32,
     /// For each topic, the member that subscribes to it and stays longest.
@@ -80,7 +78,7 @@ pub(crate) fn assignment_periods(group: &Group) -> Vec<AssignmentPeriod<'_>> {
     }
     for tenure in tenures.iter_mut().filter(|_| is_classic) {
         let member = group.members.get(tenure.member);
-        tenure.rejoin = member.and_then(|member| first_join(member, &tenure.period));
+        tenure.rejoin = member.and_then(|member| first_join(member, tenure.period));
     }
     tenures
 }
@@ -89,7 +87,7 @@ impl<'g> AssignmentPeriod<'g> {
     fn new(member: usize, event: Option<&'g Event>) -> AssignmentPeriod<'g> {
         AssignmentPeriod {
             member,
-            period: event.map_or(i64::MIN, |event| event.time)..i64::MAX,
+            period: Period::new(event.map_or(i64::MIN, |event| event.time), i64::MAX),
             assignment: event.and_then(Event::assignment),
             n: event.map(|event| event.n),
             rejoin: None,
@@ -124,7 +122,7 @@ impl<'g> AssignmentPeriod<'g> {
     }
 }
 
-fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
+fn first_join(member: &Member, period: Period) -> Option<(i64, u32)> {
     let n_earlier = member.joins.partition_point(|join| join.time < period.start);
     let join = member.joins.get(n_earlier)?;
     (join.time < period.end).then_some((join.time, join.n))
@@ -150,7 +148,11 @@ pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments
         }
         let has_left = |event: &&Event| matches!(event.what, GroupEventKind::Left { .. });
         let end = events.iter().find(has_left).map_or(end, |left| left.time);
-        Some(GenerationAssignments { period: epoch.settled?..end, n: epoch.n, subscribers })
+        Some(GenerationAssignments {
+            period: Period::new(epoch.settled?, end),
+            n: epoch.n,
+            subscribers,
+        })
     });
     rosters.collect()
 }

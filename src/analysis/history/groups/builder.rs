@@ -6,7 +6,7 @@ use super::{
     Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
     fetch_pauses::FetchPauses, jobs::Jobs,
 };
-use crate::analysis::history::failure::Failure;
+use crate::analysis::history::{failure::Failure, periods::Period};
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::error_codes::{FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID};
 use crate::source::session::{Exchange, Index, Session};
@@ -127,7 +127,8 @@ impl<'s> GroupsBuilder<'s> {
                     .map(|(start, _)| start),
             };
             let since = since.unwrap_or(exchange.time());
-            member.silence_before_eviction = Some((exchange.n, since..exchange.time()));
+            member.silence_before_eviction =
+                Some((exchange.n, Period::new(since, exchange.time())));
         }
         member.last_request = Some((exchange.connection, exchange.n));
         member.has_gaps =

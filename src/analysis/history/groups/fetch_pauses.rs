@@ -6,6 +6,7 @@
 use std::{collections::HashMap, net::IpAddr};
 
 use super::Group;
+use crate::analysis::history::periods::Period;
 use crate::source::session::{Exchange, Index};
 
 /// Twice the default `fetch.max.wait.ms`, for which a closing consumer may wait.
@@ -101,7 +102,7 @@ impl FetchPauses {
         for leave in self.outlived.into_iter().chain(last.filter(stays_open)) {
             let group = groups.get_mut(leave.group);
             if let Some(member) = group.and_then(|group| group.members.get_mut(leave.member)) {
-                member.fetch_pauses.push(leave.time - leave.pause..leave.time);
+                member.fetch_pauses.push(Period::new(leave.time - leave.pause, leave.time));
             }
         }
     }

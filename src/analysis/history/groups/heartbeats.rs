@@ -9,7 +9,10 @@ use super::{
     assignment::{tasks, topic_partitions},
     builder::GroupsBuilder,
 };
-use crate::analysis::history::fields::{Fields, fields};
+use crate::analysis::history::{
+    fields::{Fields, fields},
+    periods::Period,
+};
 use crate::protocol::schema::Direction;
 use crate::source::session::Exchange;
 
@@ -188,7 +191,7 @@ fn record_status(member: &mut Member, at: Option<usize>, response: &Fields, (tim
         (Some(_), Some(wait)) => wait.period.end = time,
         (None, Some(wait)) => wait.is_over = true,
         (Some(status), None) => member.withheld.push(MemberWait {
-            period: time..time,
+            period: Period::at(time),
             is_over: false,
             n,
             member: at,

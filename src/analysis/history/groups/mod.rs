@@ -19,9 +19,11 @@ mod rebalance;
 mod triggers;
 mod waits;
 
-use std::{collections::BTreeMap, collections::HashMap, net::IpAddr, ops::Range};
+use std::{collections::BTreeMap, collections::HashMap, net::IpAddr};
 
-use super::{ExchangeFilter, failure::Failure, topology::Topology, usable::usable_exchange};
+use super::{
+    ExchangeFilter, failure::Failure, periods::Period, topology::Topology, usable::usable_exchange,
+};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Index, Session};
 
@@ -116,7 +118,7 @@ pub struct Member {
     /// The connection and the exchange of its last request.
     pub(crate) last_request: Option<(u32, u32)>,
     /// The first request that found it evicted, and the time since the response before that.
-    pub(crate) silence_before_eviction: Option<(u32, Range<i64>)>,
+    pub(crate) silence_before_eviction: Option<(u32, Period)>,
     /// In time order.
     joins: Vec<JoinRequest>,
     /// When it committed offsets that differ from its previous commit.
@@ -124,7 +126,7 @@ pub struct Member {
     /// The wrapping sum of the offsets in its last commit.
     committed: Option<i64>,
     /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
-    fetch_pauses: Vec<Range<i64>>,
+    fetch_pauses: Vec<Period>,
     /// The exchange of its last commit.
     last_commit: Option<u32>,
     /// It read to the end and committed before it left.

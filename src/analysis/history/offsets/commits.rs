@@ -1,15 +1,12 @@
 //! Reads what a group's coordinator stored: commits, the offsets that members resume from, and who
 //! sends heartbeats.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Range,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::{HashMap, HashSet};
 
 use super::{client::ClientKey, collect::Offsets, consumer_progress::Stored, log::Position};
-use crate::analysis::history::fields::fields;
+use crate::analysis::history::{fields::fields, periods::Period};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Partition, PartitionRow, Session};
@@ -31,7 +28,7 @@ pub(crate) struct Coordination<'a> {
 pub(crate) struct Contact {
     /// From the first, unless the client was in the group before it, until the connection of the last
     /// is closed.
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// The partitions that it committed or asked for the offset of, with the first such exchange.
     pub(crate) partitions: HashMap<Partition, u32>,
     pub(crate) has_commits: bool,
@@ -49,7 +46,7 @@ impl<'a> Coordination<'a> {
                     ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT
                 );
             Contact {
-                period: if is_new { exchange.time() } else { i64::MIN }..i64::MAX,
+                period: Period::new(if is_new { exchange.time() } else { i64::MIN }, i64::MAX),
                 partitions: HashMap::default(),
                 has_commits: false,
                 is_transactional: false,

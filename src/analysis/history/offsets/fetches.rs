@@ -1,6 +1,6 @@
 //! Reads Fetch requests and responses: who fetches what, and where each log ends.
 
-use std::{net::IpAddr, ops::Range};
+use std::net::IpAddr;
 
 use super::{
     client::ClientKey,
@@ -10,6 +10,7 @@ use super::{
     fetch_run::MAX_PAUSE,
     log::{Position, Watermarks},
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index, Partition};
 
@@ -26,7 +27,7 @@ pub(crate) struct Fetcher<'a> {
     /// The numbers of the fetches that succeeded without returning records.
     pub(crate) empty: Vec<u32>,
     /// The periods in which it fetched without a pause, in time order.
-    active: Vec<Range<i64>>,
+    active: Vec<Period>,
     /// The times of the requests that list all partitions, as opposed to those that changed.
     full_fetches: Vec<i64>,
     /// From when the broker retransmitted data that the client never acknowledged.
@@ -74,7 +75,8 @@ impl<'a> Offsets<'a> {
                 None => i64::MAX,
             }),
         };
-        let period = exchange.time()..end.max(exchange.time()).saturating_add(MAX_PAUSE);
+        let period =
+            Period::new(exchange.time(), end.max(exchange.time()).saturating_add(MAX_PAUSE));
         match fetcher.active.last_mut() {
             Some(last) if period.start <= last.end => last.end = period.end,
             _ => fetcher.active.push(period),

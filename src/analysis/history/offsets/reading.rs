@@ -1,12 +1,11 @@
 //! What one consumer connection asked of one partition, and what it received.
 
-use std::ops::Range;
-
 use super::{
     batches::{batches, marker_type},
     fetch_run::Passes,
     log::Position,
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::records::ControlType;
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::PartitionRow;
@@ -45,7 +44,7 @@ pub(crate) struct Delivery {
 /// Consecutive fetches that include the partition.
 struct Listing {
     /// From the first to the last message that names it.
-    named: Range<i64>,
+    named: Period,
     /// Whether the last of them removes it from the fetch session.
     is_forgotten: bool,
 }
@@ -81,7 +80,7 @@ impl Reading {
             Some(last) if !last.is_forgotten && last_full <= Some(last.named.end) => {
                 last.named.end = time;
             }
-            _ => self.listings.push(Listing { named: time..time, is_forgotten: false }),
+            _ => self.listings.push(Listing { named: Period::at(time), is_forgotten: false }),
         }
     }
 

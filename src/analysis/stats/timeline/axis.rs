@@ -17,15 +17,15 @@ pub(crate) struct Axis {
 
 impl Axis {
     /// The shortest cells of which `n_cells` cover `period`.
-    pub(crate) fn covering(period: &Period, n_cells: usize) -> Axis {
+    pub(crate) fn covering(period: Period, n_cells: usize) -> Axis {
         let n_cells = n_cells.max(1);
-        let length = period.end().saturating_sub(*period.start()).max(0);
-        Axis { start: *period.start(), step: (length / n_cells as i64).saturating_add(1), n_cells }
+        let length = period.end.saturating_sub(period.start).max(0);
+        Axis { start: period.start, step: (length / n_cells as i64).saturating_add(1), n_cells }
     }
 
     /// The time of the cells in `cells`, which is not empty.
     pub(crate) fn period_of(&self, cells: Range<usize>) -> Period {
-        self.start_of(cells.start)..=self.start_of(cells.end).saturating_sub(1)
+        Period::new(self.start_of(cells.start), self.start_of(cells.end).saturating_sub(1))
     }
 
     pub(crate) fn start_of(&self, cell: usize) -> i64 {
@@ -39,8 +39,8 @@ impl Axis {
     }
 
     /// The cells that `period` overlaps.
-    pub(crate) fn cells_of(&self, period: &Period) -> Range<usize> {
-        let (start, end) = (*period.start(), *period.end());
+    pub(crate) fn cells_of(&self, period: Period) -> Range<usize> {
+        let Period { start, end } = period;
         match start > end || end < self.start || start >= self.start_of(self.n_cells) {
             true => 0..0,
             false => self.cell_at(start)..self.cell_at(end) + 1,
@@ -50,10 +50,10 @@ impl Axis {
     /// At most `limit` round times within the axis, and the interval between them.
     pub(crate) fn ticks(&self, limit: usize) -> (Vec<i64>, i64) {
         let period = self.period_of(0..self.n_cells);
-        let round = Buckets::covering(*period.start(), *period.end(), limit + 1);
+        let round = Buckets::covering(period.start, period.end, limit + 1);
         let time_of = |nth| round.start.saturating_add(round.width.saturating_mul(nth as i64));
         let times = (0..round.count).map(time_of);
-        let times = times.filter(|time| period.contains(time));
+        let times = times.filter(|&time| period.contains(time));
         (times.collect(), round.width)
     }
 }

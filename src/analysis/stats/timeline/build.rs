@@ -40,12 +40,12 @@ impl Timeline {
         let n_brokers = BTreeSet::from_iter(connections.iter().map(|(id, _)| id)).len();
         let n_lanes = 1 + n_brokers + history.groups().len();
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
-        let slots = Axis::covering(&period, n_slots);
+        let slots = Axis::covering(period, n_slots);
         for span in &mut spans {
             span.periods.dedup_by(|later, earlier| {
-                let is_adjacent = later.start().saturating_sub(*earlier.end()) < slots.step;
+                let is_adjacent = later.start.saturating_sub(earlier.end) < slots.step;
                 if is_adjacent {
-                    *earlier = *earlier.start()..=*later.end();
+                    *earlier = Period::new(earlier.start, later.end);
                 }
                 is_adjacent
             });
@@ -105,7 +105,7 @@ fn period(
         }
     }
     // A corrupt timestamp can make the length overflow.
-    (last.checked_sub(first)? > 0).then_some(first..=last)
+    (last.checked_sub(first)? > 0).then_some(Period::new(first, last))
 }
 
 struct Builder<'h, 'a> {
@@ -148,7 +148,8 @@ impl Builder<'_, '_> {
             Outcome::TimedOut => "did not answer a connection attempt",
             _ => return,
         };
-        let period = connection.tcp.start..=connection.tcp.end.max(connection.tcp.start);
+        let period =
+            Period::new(connection.tcp.start, connection.tcp.end.max(connection.tcp.start));
         self.mark(id, (period, None), MarkKind::Unreachable, || text.to_owned());
     }
 
@@ -161,9 +162,9 @@ impl Builder<'_, '_> {
         ids.extend(history.offsets().committed.keys().map(String::as_str));
         for id in ids {
             let mut draft = Draft::default();
-            let until = troubled.contains(id).then_some(*self.period.end());
+            let until = troubled.contains(id).then_some(self.period.end);
             for sample in lags.of(id, until) {
-                if sample.end >= *self.period.start() && self.is_kept(sample.n) {
+                if sample.end >= self.period.start && self.is_kept(sample.n) {
                     let slot = self.slots.cell_at(sample.start);
                     draft.samples.insert((slot, true), sample);
                 }
@@ -184,7 +185,7 @@ impl Builder<'_, '_> {
     fn add_rebalances(&mut self, group: &Group) {
         for epoch in &group.epochs {
             let start = epoch.asked.unwrap_or(epoch.start).min(epoch.start);
-            let at = (start..=epoch.start, Some(epoch.n));
+            let at = (Period::new(start, epoch.start), Some(epoch.n));
             let text = || ChangeKind::Rebalanced(epoch.number).to_string();
             let id = LaneId::Group(group.id.to_string());
             self.mark(id, at, MarkKind::Rebalance, text);
@@ -211,7 +212,7 @@ impl Builder<'_, '_> {
             true => change.kind.to_string(),
             false => change.to_string(),
         };
-        self.mark(id, (change.time..=change.time, Some(change.n)), kind, text);
+        self.mark(id, (Period::at(change.time), Some(change.n)), kind, text);
     }
 
     fn mark(
@@ -221,10 +222,10 @@ impl Builder<'_, '_> {
         kind: MarkKind,
         text: impl FnOnce() -> String,
     ) {
-        let is_within = !self.slots.cells_of(&period).is_empty();
+        let is_within = !self.slots.cells_of(period).is_empty();
         if is_within && n.is_none_or(|n| self.is_kept(n)) {
             let marks = &mut self.drafts.entry(id).or_default().marks;
-            let slot = marks.entry((self.slots.cell_at(*period.start()), kind));
+            let slot = marks.entry((self.slots.cell_at(period.start), kind));
             slot.or_insert_with(|| Mark { period, kind, text: text(), n });
         }
     }
@@ -249,11 +250,7 @@ impl Builder<'_, '_> {
     /// `None` if the lane has nothing to show.
     fn lane(&self, id: LaneId, draft: Draft) -> Option<Lane> {
         let hidden = draft.servers.iter().flat_map(|&server| {
-            let absence = Absence {
-                period: *self.period.start()..*self.period.end(),
-                client: None,
-                server: Some(server),
-            };
+            let absence = Absence { period: self.period, client: None, server: Some(server) };
             Vec::from_iter(self.history.capture_gaps().hidden(&absence))
         });
         let capture_gaps = Periods::from_iter(hidden);
@@ -274,7 +271,7 @@ impl Builder<'_, '_> {
             capture_gaps,
             connections: draft.connections,
         };
-        let is_capture_gap = lane.capture_gaps.within(self.period.clone()).next().is_some();
+        let is_capture_gap = lane.capture_gaps.within(self.period).next().is_some();
         let has_content = lane.peak.is_some() || !lane.marks.is_empty() || !lane.spans.is_empty();
         (has_content || is_capture_gap).then_some(lane)
     }

@@ -97,7 +97,7 @@ impl Lane {
     pub(crate) fn readings(&self, axis: &Axis) -> Vec<Reading<'_>> {
         let mut readings = vec![Reading::default(); axis.n_cells];
         for sample in &self.samples {
-            let cells = axis.cells_of(&(sample.start..=sample.end));
+            let cells = axis.cells_of(Period::new(sample.start, sample.end));
             for reading in readings.get_mut(cells).unwrap_or_default() {
                 if reading.sample.is_none_or(|other| other.rank() < sample.rank()) {
                     reading.sample = Some(sample);
@@ -108,9 +108,9 @@ impl Lane {
             }
         }
         for mark in &self.marks {
-            let covered = readings.get_mut(axis.cells_of(&mark.period));
+            let covered = readings.get_mut(axis.cells_of(mark.period));
             for (nth, reading) in covered.unwrap_or_default().iter_mut().enumerate() {
-                if nth > 0 || *mark.period.start() < axis.start {
+                if nth > 0 || mark.period.start < axis.start {
                     reading.ongoing = Some(mark);
                 } else if reading.mark.is_none_or(|other| other.kind < mark.kind) {
                     reading.mark = Some(mark);
@@ -118,7 +118,7 @@ impl Lane {
             }
         }
         for period in self.capture_gaps.within(axis.period_of(0..axis.n_cells)) {
-            for reading in readings.get_mut(axis.cells_of(&period)).unwrap_or_default() {
+            for reading in readings.get_mut(axis.cells_of(period)).unwrap_or_default() {
                 reading.is_capture_gap = true;
             }
         }

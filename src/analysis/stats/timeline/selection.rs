@@ -24,9 +24,9 @@ impl Selection {
         index: &Index,
         keep: ExchangeFilter<'_>,
     ) -> Vec<u32> {
-        let (start, end) = (*self.period.start(), *self.period.end());
+        let Period { start, end } = self.period;
         let marks = self.lane.iter().flat_map(|lane| &lane.marks);
-        let marks = marks.filter(|mark| *mark.period.start() <= end && start <= *mark.period.end());
+        let marks = marks.filter(|mark| mark.period.start <= end && start <= mark.period.end);
         let mut marked: Vec<_> = marks.filter_map(|mark| mark.n).collect();
         marked.sort_unstable();
         let is_selected = |exchange: &Exchange| {

@@ -4,6 +4,7 @@ use super::lane::Sample;
 use crate::analysis::history::{
     History,
     endings::TcpConnection,
+    periods::Period,
     waits::{RequestClass, allowed_wait},
 };
 use crate::protocol::event::MILLISECOND;
@@ -57,7 +58,8 @@ pub(super) fn measure(
         }
         busy_until = busy_until.max(end);
         // It may have queued behind a request that was dropped, or been answered unseen.
-        let is_doubtful = connection.has_dropped(sent..=if is_answered { sent } else { end });
+        let is_doubtful =
+            connection.has_dropped(Period::new(sent, if is_answered { sent } else { end }));
         let wait = match is_doubtful {
             true => 0,
             false => end.saturating_sub(sent.max(held_until)).max(0),

@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::stats::wording::duration;
 use crate::analysis::check::Coverage;
+use crate::analysis::history::periods::Period;
 use crate::analysis::model::timestamp;
 use crate::output::render::text::time_of_day;
 use crate::protocol::event::{MINUTE, counted};
@@ -13,7 +14,7 @@ const LONGEST_RULE: i64 = MINUTE;
 
 /// The lines `examined: …` and, unless there is nothing to say, `not judged: …`.
 pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
-    let period = coverage.period.map(|(start, end)| {
+    let period = coverage.period.map(|Period { start, end }| {
         let length = duration(end.saturating_sub(start));
         format!("{} to {} ({length})", time_of_day(start), time_of_day(end))
     });
@@ -60,7 +61,7 @@ fn limits(coverage: &Coverage) -> Vec<String> {
     if coverage.n_missing_bytes > 0 {
         limits.push("the messages in the missing bytes".to_owned());
     }
-    if coverage.period.is_some_and(|(start, end)| end.saturating_sub(start) < LONGEST_RULE) {
+    if coverage.period.is_some_and(|period| period.length() < LONGEST_RULE) {
         limits.push("timeouts that are longer than the capture".to_owned());
     }
     limits
@@ -70,8 +71,8 @@ pub(crate) fn coverage_json(coverage: &Coverage) -> Json {
     let time = |time| format!("{:.6}", timestamp(time));
     json!({
         "type": "coverage",
-        "time": coverage.period.map(|(start, _)| time(start)),
-        "end_time": coverage.period.map(|(_, end)| time(end)),
+        "time": coverage.period.map(|Period { start, .. }| time(start)),
+        "end_time": coverage.period.map(|Period { end, .. }| time(end)),
         "brokers_seen": coverage.n_seen_brokers,
         "brokers_listed": coverage.n_listed_brokers,
         "bytes": coverage.n_bytes,

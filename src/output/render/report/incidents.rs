@@ -12,6 +12,7 @@ use crate::analysis::check::{
     Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, Root, Scope,
     Severity, routine_summary,
 };
+use crate::analysis::history::periods::Period;
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
 use crate::protocol::event::counted;
@@ -155,13 +156,14 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
 }
 
 /// Lists the first periods, e.g. `08:13:24.102 to 08:13:30.311, 08:13:41.007 to 08:13:47.120`.
-fn periods_text(periods: &[(i64, i64)]) -> Option<String> {
-    let listed = periods.iter().take(LISTED_PERIODS).map(|&(start, end)| match start == end {
-        true => time_of_day(start),
-        false => format!("{} to {}", time_of_day(start), time_of_day(end)),
-    });
+fn periods_text(periods: &[Period]) -> Option<String> {
+    let listed =
+        periods.iter().take(LISTED_PERIODS).map(|&Period { start, end }| match start == end {
+            true => time_of_day(start),
+            false => format!("{} to {}", time_of_day(start), time_of_day(end)),
+        });
     let listed = Vec::from_iter(listed).join(", ");
-    let &(_, end) = periods.last()?;
+    let end = periods.last()?.end;
     Some(match periods.len().saturating_sub(LISTED_PERIODS) {
         0 => listed,
         more => format!("{listed} and {more} more until {}", time_of_day(end)),
@@ -233,12 +235,12 @@ fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent
     let periods = incident
         .periods()
         .into_iter()
-        .map(|(start, end)| [start, end].map(|time| format!("{:.6}", timestamp(time))));
+        .map(|Period { start, end }| [start, end].map(|time| format!("{:.6}", timestamp(time))));
     let more = json!({
         "evidence": evidence_json(listed, places),
         "most_telling": primary_idx,
         "periods": Vec::from_iter(periods),
-        "end_time": incident.period().map(|(_, end)| format!("{:.6}", timestamp(end))),
+        "end_time": incident.period().map(|Period { end, .. }| format!("{:.6}", timestamp(end))),
         "advice": incident.advice,
         "client_ids": client_ids,
         "topics": topics,

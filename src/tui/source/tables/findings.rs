@@ -148,7 +148,7 @@ fn target(evidence: Option<EvidenceList>) -> RowTarget {
 
 fn period(entry: &Entry) -> Option<(i64, i64)> {
     let periods = entry.periods();
-    Some((periods.first()?.0, periods.last()?.1))
+    Some((periods.first()?.start, periods.last()?.end))
 }
 
 /// What happened and how to fix it, followed by the supporting facts.

@@ -11,6 +11,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     endings::{Outcome, Reason, TcpConnection},
+    periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::schema::Direction;
@@ -38,7 +39,7 @@ fn survived(connection: &TcpConnection<'_>) -> Option<i64> {
 fn idleness(connection: &TcpConnection<'_>) -> Option<Absence> {
     let (sent, idle) = connection.ending.sent.zip(connection.ending.idle)?;
     Some(Absence {
-        period: sent.saturating_sub(idle)..sent,
+        period: Period::new(sent.saturating_sub(idle), sent),
         // A host that was idle from the start has not been seen before.
         client: (!connection.ending.is_idle_partial).then_some(connection.info.client.addr),
         server: Some(connection.info.server),

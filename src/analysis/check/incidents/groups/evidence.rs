@@ -1,7 +1,5 @@
 //! Turns parts of a group's timeline into the evidence and scope of an incident.
 
-use std::ops::Range;
-
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{incident::Scope, libraries::Library, settings::Setting, traffic::Traffic},
@@ -9,6 +7,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Member},
+    periods::Period,
 };
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -97,11 +96,7 @@ pub(super) fn static_membership(lead: &str, kind: Option<GroupKind>, library: Li
 }
 
 /// The assumption that a member sent its coordinator nothing in `period` beyond what was captured.
-pub(super) fn silence(
-    traffic: &Traffic<'_>,
-    member: &Member,
-    period: Range<i64>,
-) -> Option<Absence> {
+pub(super) fn silence(traffic: &Traffic<'_>, member: &Member, period: Period) -> Option<Absence> {
     let connection = traffic.index.connection(member.last_request?.0)?;
     Some(Absence { period, client: Some(connection.client.addr), server: Some(connection.server) })
 }
@@ -110,7 +105,7 @@ pub(super) fn silence(
 pub(super) fn consequences(
     traffic: &Traffic<'_>,
     analysis: &GroupAnalysis<'_>,
-    periods: impl IntoIterator<Item = Range<i64>>,
+    periods: impl IntoIterator<Item = Period>,
 ) -> Vec<u32> {
     let mut periods = Vec::from_iter(periods);
     periods.sort_by_key(|period| period.start);
@@ -123,15 +118,15 @@ pub(super) fn consequences(
     });
     let is_within = |time: i64| {
         let period = periods.get(periods.partition_point(|period| period.end <= time));
-        period.is_some_and(|period| period.contains(&time))
+        period.is_some_and(|period| period.contains(time))
     };
     let triggers = analysis.rebalances.iter().filter(|of| is_within(of.time));
-    let disrupted = periods.iter().flat_map(|period| disrupted(traffic, analysis.group, period));
+    let disrupted = periods.iter().flat_map(|&period| disrupted(traffic, analysis.group, period));
     triggers.map(|of| of.n).chain(disrupted).collect()
 }
 
 /// The group's exchanges in `period` that a rebalance made fail or left unanswered.
-fn disrupted(traffic: &Traffic<'_>, group: &Group, period: &Range<i64>) -> Vec<u32> {
+fn disrupted(traffic: &Traffic<'_>, group: &Group, period: Period) -> Vec<u32> {
     let start = group.events.partition_point(|event| event.time < period.start);
     let events = group.events.iter().skip(start);
     let mut numbers = Vec::new();

@@ -11,7 +11,10 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::history::groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign};
+use crate::analysis::history::{
+    groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
+    periods::Period,
+};
 use crate::protocol::event::MILLISECOND;
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
@@ -46,12 +49,13 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
 
     // The consumer's late commit fails when it resumes, and its return is another rebalance.
     let end = last.time.saturating_add(absence.unwrap_or(0)).saturating_add(AFTERMATH);
-    let explained_exchanges = consequences(traffic, analysis, std::iter::once(first.time..end));
+    let explained_exchanges =
+        consequences(traffic, analysis, std::iter::once(Period::new(first.time, end)));
     // An inferred timeout rests on a poll interval without a commit or a join.
     let absences = timeouts.iter().filter(|_| !is_stated).filter_map(|of| {
         let member = group.members.get(of.member)?;
         let start = of.time.saturating_sub(of.interval_ms?.saturating_mul(MILLISECOND));
-        silence(traffic, member, start.max(member.first)..of.time)
+        silence(traffic, member, Period::new(start.max(member.first), of.time))
     });
     let evidence = timeouts.iter();
     let evidence = evidence.filter_map(|of| match of.sign {
@@ -74,7 +78,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         primary: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
         periods: timeouts
             .iter()
-            .map(|of| (of.time, of.time.saturating_add(of.absence.unwrap_or(0))))
+            .map(|of| Period::new(of.time, of.time.saturating_add(of.absence.unwrap_or(0))))
             .collect(),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())

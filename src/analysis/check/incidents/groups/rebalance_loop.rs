@@ -16,7 +16,10 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::groups::{GroupAnalysis, GroupKind, Rebalance, Trigger};
+use crate::analysis::history::{
+    groups::{GroupAnalysis, GroupKind, Rebalance, Trigger},
+    periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
@@ -61,7 +64,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         explained_exchanges: consequences(
             traffic,
             analysis,
-            std::iter::once(first.time..end.saturating_add(AFTERMATH)),
+            std::iter::once(Period::new(first.time, end.saturating_add(AFTERMATH))),
         ),
         ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
     })

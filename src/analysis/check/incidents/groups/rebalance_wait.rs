@@ -20,6 +20,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence, Subject,
     groups::{GroupAnalysis, GroupKind, Holdup, Member, MemberWait},
+    periods::Period,
     waits::allowed_wait,
 };
 use crate::protocol::event::MILLISECOND;
@@ -56,7 +57,9 @@ pub(super) fn incident(
     };
     let evidence = waits.iter();
     let evidence = evidence.filter_map(|it| cite(traffic, it, describe(analysis, it)));
-    let periods = waits.iter().map(|it| it.period.start..it.period.end.saturating_add(AFTERMATH));
+    let periods = waits
+        .iter()
+        .map(|it| Period::new(it.period.start, it.period.end.saturating_add(AFTERMATH)));
     let figures = [
         ("waits", Some(waits.len() as i64)),
         ("longest_ms", Some(longest.duration() / MILLISECOND)),
@@ -67,7 +70,7 @@ pub(super) fn incident(
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
-        periods: waits.iter().map(|wait| (wait.period.start, wait.period.end)).collect(),
+        periods: waits.iter().map(|wait| wait.period).collect(),
         absences: Vec::from_iter(absence(traffic, longest, member)),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
@@ -120,16 +123,16 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
     let request = traffic.index.exchange(wait.n as usize)?;
     match wait.holdup {
         _ if request.response.is_none() => Some(Absence {
-            period: wait.period.clone(),
+            period: wait.period,
             client: Some(traffic.index.connection(request.connection)?.client.addr),
             server: Some(request.server()),
         }),
         // A leave would have come in place of the next heartbeat.
         Holdup::Session => {
             let last = member?.last.min(wait.period.start);
-            silence(traffic, member?, last..last.saturating_add(AFTERMATH))
+            silence(traffic, member?, Period::new(last, last.saturating_add(AFTERMATH)))
         }
-        Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period.clone()),
+        Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period),
         Holdup::Rejoin | Holdup::Sync | Holdup::Unseen | Holdup::Topics(_) => None,
     }
 }

@@ -14,7 +14,10 @@ use crate::analysis::check::incidents::{
     requests::wording::times,
     traffic::Traffic,
 };
-use crate::analysis::history::groups::{GroupAnalysis, GroupEventKind, Member};
+use crate::analysis::history::{
+    groups::{GroupAnalysis, GroupEventKind, Member},
+    periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// Stands for the timeout of a member whose join was not captured: `group.min.session.timeout.ms`.
@@ -47,11 +50,11 @@ pub(super) fn evictions<'g>(
         let is_open = close.is_none_or(|time| time > event.time);
         let is_running = (is_used_again || is_open && analysis.loops.is_empty())
             && traffic.index.exchange(n as usize)?.response.is_some();
-        is_running.then_some((event.member?, event.n, since..event.time))
+        is_running.then_some((event.member?, event.n, Period::new(since, event.time)))
     });
     let members = group.members.iter().enumerate();
     let rejected = members.filter_map(|(at, member)| {
-        let (n, silence) = member.silence_before_eviction.clone()?;
+        let (n, silence) = member.silence_before_eviction?;
         Some((at, n, silence))
     });
     let evictions = gone.chain(rejected).filter_map(|(at, n, silence)| {
@@ -83,9 +86,12 @@ pub(super) fn incident(
     let longest = evictions.values().map(Eviction::silence).max()?;
     let timeout_ms = members().filter_map(|it| it.session_timeout_ms).min();
     let timeout = timeout_ms.map(|ms| format!(" of {}", duration(ms.saturating_mul(MILLISECOND))));
-    let periods = evictions.values().map(|it| it.silent_since..it.time.saturating_add(AFTERMATH));
+    let periods = evictions
+        .values()
+        .map(|it| Period::new(it.silent_since, it.time.saturating_add(AFTERMATH)));
     let absences = evictions.values();
-    let absences = absences.filter_map(|it| silence(traffic, it.member, it.silent_since..it.time));
+    let absences = absences
+        .filter_map(|it| silence(traffic, it.member, Period::new(it.silent_since, it.time)));
     let library = library(traffic, members());
     let evidence = evictions.iter().filter_map(|(&at, it)| {
         let (name, silence) = (analysis.member_name(at), duration(it.silence()));
@@ -114,7 +120,7 @@ pub(super) fn incident(
         primary: evictions.values().position(|eviction| eviction.silence() == longest),
         periods: evictions
             .values()
-            .map(|eviction| (eviction.silent_since, eviction.time))
+            .map(|eviction| Period::new(eviction.silent_since, eviction.time))
             .collect(),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(

@@ -16,6 +16,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{End, Handshake, Stall, StallCause};
 
@@ -155,7 +156,10 @@ fn incident(
         ],
         impact: Impact::Outage,
         primary: stuck.iter().position(|stuck| stuck.len == smallest),
-        periods: stuck.iter().map(|stuck| (stuck.stall.start, stuck.stall.end)).collect(),
+        periods: stuck
+            .iter()
+            .map(|stuck| Period::new(stuck.stall.start, stuck.stall.end))
+            .collect(),
         end: stuck.iter().map(|stuck| stuck.stall.end).max(),
         explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..incident

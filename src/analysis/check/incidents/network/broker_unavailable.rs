@@ -1,6 +1,6 @@
 //! `broker-unavailable`: a broker stops serving without handing over its partitions first.
 
-use std::{collections::BTreeMap, net::IpAddr, ops::RangeInclusive};
+use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{
     connections::{Connections, TcpConnection, canonical, outcome, scope_of},
@@ -16,8 +16,11 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::endings::{HANDOVER_ERRORS, Reason};
 use crate::analysis::history::topology::{LeaderMove, Node, TopicPartition, Topology};
+use crate::analysis::history::{
+    endings::{HANDOVER_ERRORS, Reason},
+    periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -70,8 +73,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             continue;
         }
         let mut incident = incident(traffic, &outage, &failover);
-        let end = incident.period().map_or(outage.start, |(_, end)| end) + REQUEST_TIMEOUT;
-        let failed = during(&errors, outage.start..=end).copied();
+        let end =
+            incident.period().map_or(outage.start, |Period { end, .. }| end) + REQUEST_TIMEOUT;
+        let failed = during(&errors, Period::new(outage.start, end)).copied();
         let explained = failed.chain(own_requests(&closed, &outage));
         incident.explained_exchanges.extend(explained);
         incidents.push(incident);
@@ -80,10 +84,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 }
 
 /// The items in a period, of a list that is sorted by time.
-fn during<T>(items: &[(i64, T)], period: RangeInclusive<i64>) -> impl Iterator<Item = &T> {
-    let n_earlier = items.partition_point(|(time, _)| time < period.start());
+fn during<T>(items: &[(i64, T)], period: Period) -> impl Iterator<Item = &T> {
+    let n_earlier = items.partition_point(|&(time, _)| time < period.start);
     let later = items.iter().skip(n_earlier);
-    later.map_while(move |(time, item)| period.contains(time).then_some(item))
+    later.map_while(move |(time, item)| period.contains(*time).then_some(item))
 }
 
 /// The partitions that each broker leads.
@@ -204,7 +208,7 @@ fn shutdown_requests(traffic: &Traffic<'_>) -> Vec<(i64, Sender)> {
 }
 
 fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> bool {
-    let mut senders = during(shutdowns, outage.start - REQUEST_TIMEOUT..=outage.start);
+    let mut senders = during(shutdowns, Period::new(outage.start - REQUEST_TIMEOUT, outage.start));
     senders.any(|&(id, address)| match outage.node {
         Some(node) => id == Some(node.id),
         None => outage.servers.iter().any(|at| Some(at.addr) == address),
@@ -227,7 +231,7 @@ pub(super) fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
 
 /// The requests that the broker left open on its own connections to other nodes.
 fn own_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) -> Vec<u32> {
-    let period = outage.start - RECONNECT_BACKOFF..=outage.start + RECONNECT_BACKOFF;
+    let period = Period::new(outage.start - RECONNECT_BACKOFF, outage.start + RECONNECT_BACKOFF);
     let own = during(closed, period).copied().filter(|connection| {
         let client = canonical(connection.info.client.addr);
         outage.servers.iter().any(|server| server.addr == client)

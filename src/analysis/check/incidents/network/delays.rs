@@ -6,7 +6,10 @@ use foldhash::{HashMap, HashSet};
 
 use super::{connections::Connections, outages::unanswered};
 use crate::analysis::check::incidents::traffic::Traffic;
-use crate::analysis::history::waits::{RequestClass, Wait, WaitPart, allowed_wait};
+use crate::analysis::history::{
+    periods::Period,
+    waits::{RequestClass, Wait, WaitPart, allowed_wait},
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Status};
@@ -70,7 +73,7 @@ fn follows_drop(traffic: &Traffic<'_>, delay: &Delay) -> bool {
     let connection = traffic.endings.connection(delay.exchange.connection);
     let sent = delay.exchange.time();
     let end = delay.exchange.response.map_or(delay.end, |_| sent);
-    connection.is_some_and(|connection| connection.has_dropped(sent..=end))
+    connection.is_some_and(|connection| connection.has_dropped(Period::new(sent, end)))
 }
 
 fn first_fast_run(traffic: &Traffic<'_>, (api, class): (ApiKey, RequestClass)) -> Option<i64> {

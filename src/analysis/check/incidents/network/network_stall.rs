@@ -16,6 +16,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
 
@@ -240,7 +241,10 @@ fn incident(
             ("longest_ms", longest / MILLISECOND),
         ],
         primary: delays.iter().position(|delay| delay.nanos() == longest),
-        periods: delays.iter().map(|delay| (delay.stall.start, delay.stall.end)).collect(),
+        periods: delays
+            .iter()
+            .map(|delay| Period::new(delay.stall.start, delay.stall.end))
+            .collect(),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,

@@ -13,7 +13,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::endings::Reason;
+use crate::analysis::history::{endings::Reason, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::source::session::{FailureKind, ResetCause};
 
@@ -111,7 +111,7 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
             ("duration_ms", elapsed / MILLISECOND),
             ("longest_wait_ms", longest_wait / MILLISECOND),
         ],
-        periods: vec![(start, end)],
+        periods: vec![Period::new(start, end)],
         explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..Incident::new(kind, format!("listener {server}"), evidence.collect())
     })

@@ -13,7 +13,10 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::topology::{PartitionState, Topic, TopicPartition};
+use crate::analysis::history::{
+    periods::Period,
+    topology::{PartitionState, Topic, TopicPartition},
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
 
@@ -89,7 +92,7 @@ fn incident(
         .flat_map(|offline| [offline.first.n, offline.last_n].map(|n| cite(offline, n)));
     let evidence = reports.flatten().collect();
     let span = |offline: &Offline<'_>| {
-        (offline.first.time, offline.first.time.saturating_add(offline.nanos))
+        Period::new(offline.first.time, offline.first.time.saturating_add(offline.nanos))
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
     let (reason, advice) = explain(longest.first);

@@ -14,7 +14,11 @@ use crate::analysis::check::{
     evidence::Evidence,
     incidents::phrases::{duration, list, occasions},
 };
-use crate::analysis::history::{Subject, periods::Periods, topology::Topology};
+use crate::analysis::history::{
+    Subject,
+    periods::{Period, Periods},
+    topology::Topology,
+};
 use crate::analysis::history::{
     endings::HANDOVER_ERRORS,
     waits::{RequestClass, WaitPart},
@@ -99,8 +103,8 @@ fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
     outages.sort_by_key(|&(period, _)| period);
     let mut outages = outages.into_iter().peekable();
     delays.retain(|delay| {
-        while outages.next_if(|((_, end), _)| end + MIN_FAILOVER < delay.start).is_some() {}
-        let during = outages.peek_mut().filter(|((start, _), _)| *start <= delay.end);
+        while outages.next_if(|(period, _)| period.end + MIN_FAILOVER < delay.start).is_some() {}
+        let during = outages.peek_mut().filter(|(period, _)| period.start <= delay.end);
         during.map(|(_, outage)| outage.explained_exchanges.push(delay.exchange.n)).is_none()
     });
 }
@@ -155,7 +159,9 @@ impl<'c, 'a> Context<'c, 'a> {
                 handovers.extend(has_error(traffic, &it, HANDOVER_ERRORS).then_some(time));
             }
             served.extend(
-                since.map(|since| since..=connection.tcp.close.map_or(i64::MAX, |it| it.0)),
+                since.map(|since| {
+                    Period::new(since, connection.tcp.close.map_or(i64::MAX, |it| it.0))
+                }),
             );
         }
         let servers = servers.into_iter();
@@ -192,7 +198,7 @@ impl<'c, 'a> Context<'c, 'a> {
         let is_write = |it: &&Delay| it.class == RequestClass::Replicated;
         delays.iter().find(|it| is_write(it) && self.is_responsive(it))?;
         // The capture may have dropped the requests that show a stalled broker.
-        if self.traffic.history.capture_gaps().has_dropped(*start..=*end) {
+        if self.traffic.history.capture_gaps().has_dropped(Period::new(*start, *end)) {
             return None;
         }
         delays.retain(is_write);
@@ -271,7 +277,7 @@ impl<'c, 'a> Context<'c, 'a> {
             ],
             end: delays.iter().map(|it| it.end).max(),
             primary: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),
-            periods: episodes.iter().map(|&(_, start, end)| (start, end)).collect(),
+            periods: episodes.iter().map(|&(_, start, end)| Period::new(start, end)).collect(),
             ..Incident::new(kind, subject, evidence)
         };
         if kind != LongWait {

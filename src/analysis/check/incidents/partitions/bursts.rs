@@ -12,6 +12,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Exchange;
 
@@ -131,7 +132,7 @@ pub(in crate::analysis::check::incidents) fn incident(
         let (start, end) = (burst.first()?.time, burst.last()?.time);
         duration += end.saturating_sub(start.max(covered)).max(0);
         covered = covered.max(end);
-        periods.push((start, end));
+        periods.push(Period::new(start, end));
         for exchange in burst.iter().filter_map(|sent| sent.exchange(traffic)) {
             evidence.push(Evidence::field(&exchange, field.clone(), detail(&exchange)));
             if seen.insert((exchange.connection, exchange.topics.idx())) {

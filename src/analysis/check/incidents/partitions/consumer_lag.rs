@@ -19,6 +19,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence, FetchAttribution,
     offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
+    periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Partition;
@@ -216,7 +217,7 @@ fn lag(
     // A total keeps each partition's last position, even if a dropped rebalance moved it elsewhere.
     let is_total = affected.len() > lagging.len();
     let other_commits = (is_marginal || is_total).then_some(Absence {
-        period: start..end,
+        period: Period::new(start, end),
         client: None,
         server: None,
     });

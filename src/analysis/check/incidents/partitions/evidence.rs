@@ -13,6 +13,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     offsets::{Consumer, ConsumerProgress, Jump, JumpCause, Offsets, Position},
+    periods::Period,
 };
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
@@ -190,7 +191,7 @@ impl RecordHarm {
 pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Position) -> Absence {
     let request = traffic.index.exchange(from.n as usize).and_then(|it| it.request);
     Absence {
-        period: from.time.min(to.time)..from.time.max(to.time),
+        period: Period::new(from.time.min(to.time), from.time.max(to.time)),
         client: request.map(|request| request.source.addr),
         server: None,
     }

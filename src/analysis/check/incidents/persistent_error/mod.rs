@@ -13,7 +13,7 @@ use super::{
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-use crate::analysis::history::{Absence, Subject};
+use crate::analysis::history::{Absence, Subject, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
@@ -106,7 +106,7 @@ fn no_retry(traffic: &Traffic<'_>, run: &Run) -> Option<Absence> {
     let last = run.exchanges.last()?;
     let connection = traffic.index.connection(last.connection)?;
     Some(Absence {
-        period: last.time()..last.time().saturating_add(runs::MIN_UNRESOLVED),
+        period: Period::new(last.time(), last.time().saturating_add(runs::MIN_UNRESOLVED)),
         client: Some(connection.client.addr),
         server: Some(connection.server),
     })

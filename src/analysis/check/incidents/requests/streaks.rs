@@ -14,7 +14,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::Absence;
+use crate::analysis::history::{Absence, periods::Period};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;
@@ -176,7 +176,7 @@ pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<A
     let exchange = last.exchange(traffic)?;
     // A client that keeps failing retries within `retry.backoff.max.ms`.
     (longest(streaks) < MIN_RESOLVED).then(|| Absence {
-        period: last.answered..last.answered.saturating_add(SECOND),
+        period: Period::new(last.answered, last.answered.saturating_add(SECOND)),
         client: client.address,
         server: Some(exchange.server()),
     })

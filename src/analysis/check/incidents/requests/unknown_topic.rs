@@ -10,6 +10,7 @@ use super::{
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
 };
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
@@ -96,7 +97,7 @@ fn report(
         ErrorCode(code),
         duration(lasted),
     );
-    let end = incident.period().map(|(_, end)| end);
+    let end = incident.period().map(|Period { end, .. }| end);
     let create = format!(
         "correct the topic name, or create the topic; brokers create it on demand only with \
          auto.create.topics.enable, and if the client allows it{}",

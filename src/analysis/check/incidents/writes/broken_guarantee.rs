@@ -15,6 +15,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     offsets::{Breach, Guarantee},
+    periods::Period,
 };
 use crate::protocol::event::counted;
 
@@ -142,7 +143,7 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     if first.guarantee == Guarantee::CommitKept {
         // Another commit may have moved the group back.
         incident.absences.push(Absence {
-            period: first.other.time..first.at.time,
+            period: Period::new(first.other.time, first.at.time),
             client: None,
             server: Some(traffic.index.exchange(first.at.n as usize)?.server()),
         });

@@ -17,6 +17,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     offsets::{Duplicate, Offsets},
+    periods::Period,
 };
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
@@ -92,7 +93,7 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
     // A write that the capture dropped may be what fills a hole.
     let other_writes = all.iter().map(|it| {
         Some(Absence {
-            period: it.hole_since?..it.retry?.time,
+            period: Period::new(it.hole_since?, it.retry?.time),
             client: None,
             server: Some(it.first.server()),
         })

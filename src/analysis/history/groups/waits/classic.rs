@@ -1,13 +1,13 @@
 //! The waits of a classic group. Its coordinator answers no JoinGroup until every member has
 //! rejoined, left or timed out, and no SyncGroup until the leader has sent the assignment.
 
-use std::{
-    collections::{HashMap, HashSet},
-    ops::Range,
-};
+use std::collections::{HashMap, HashSet};
 
 use super::{HEARTBEAT_INTERVAL, Holdup, MIN_WAIT, MemberWait};
-use crate::analysis::history::groups::{Epoch, Event, Group, GroupEventKind, Member};
+use crate::analysis::history::{
+    groups::{Epoch, Event, Group, GroupEventKind, Member},
+    periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Index, Status};
@@ -46,7 +46,7 @@ struct Round {
     /// The start of the previous generation.
     since: i64,
     /// From the first JoinGroup request to the responses, or to the end of the capture.
-    period: Range<i64>,
+    period: Period,
     joined: HashSet<usize>,
 }
 
@@ -72,7 +72,7 @@ impl<'g> Finder<'g> {
     fn before(&self, epoch: &Epoch, since: i64) -> Option<MemberWait> {
         let round = Round {
             since,
-            period: epoch.asked?..epoch.start,
+            period: Period::new(epoch.asked?, epoch.start),
             joined: epoch.members.iter().copied().collect(),
         };
         let joins = epoch.members.iter().filter_map(|&at| {
@@ -115,7 +115,7 @@ impl<'g> Finder<'g> {
         let (first, (_, end)) = open.first().zip(self.index.times())?;
         let round = Round {
             since,
-            period: first.time..end,
+            period: Period::new(first.time, end),
             joined: open.iter().filter_map(|event| event.member).collect(),
         };
         let (holdup, member) = (round.duration() >= MIN_WAIT)
@@ -162,7 +162,7 @@ impl<'g> Finder<'g> {
                 && expiry(member, last).is_none_or(is_timely)
         })?;
         Some(MemberWait {
-            period: last..epoch.start,
+            period: Period::new(last, epoch.start),
             is_over: true,
             n: epoch.n,
             member: Some(at),
@@ -205,7 +205,7 @@ impl<'g> Finder<'g> {
         };
         let is_late = is_leader_late && !leader.has_gaps && first.time - epoch.start >= MIN_WAIT;
         is_late.then_some(MemberWait {
-            period: epoch.start..first.time,
+            period: Period::new(epoch.start, first.time),
             is_over: true,
             n: first.n,
             member: epoch.leader,
@@ -216,7 +216,7 @@ impl<'g> Finder<'g> {
 
 impl Round {
     fn duration(&self) -> i64 {
-        self.period.end.saturating_sub(self.period.start)
+        self.period.length()
     }
 }
 

@@ -4,8 +4,9 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{HEARTBEAT_INTERVAL, Holdup, MIN_WAIT, MemberWait};
-use crate::analysis::history::groups::{
-    Assigned, AssignmentTarget, Event, Group, GroupEventKind, GroupKind, Member, Task,
+use crate::analysis::history::{
+    groups::{Assigned, AssignmentTarget, Event, Group, GroupEventKind, GroupKind, Member, Task},
+    periods::Period,
 };
 use crate::protocol::event::SECOND;
 use crate::source::session::Index;
@@ -56,7 +57,7 @@ fn revocation(member: &Member, event: &Event, has_lost: Option<bool>) -> Option<
     let is_revocation = has_lost.unwrap_or(acknowledged.is_some() && !is_repeated);
     let last = member.last_accepted()?;
     let wait = MemberWait {
-        period: event.time..acknowledged.map_or(last, |time| time.min(last)),
+        period: Period::new(event.time, acknowledged.map_or(last, |time| time.min(last))),
         is_over: acknowledged.is_some() || member.left.is_some() || last < member.last,
         n: event.n,
         member: event.member,
@@ -119,7 +120,7 @@ impl<'g> Moves<'g> {
             gain.member != Some(at) && gain.time - gainer(gain)?.first > HEARTBEAT_INTERVAL;
         (was_waiting && (MIN_WAIT..=MAX_TAKEOVER).contains(&(gain.time - last))).then_some(
             MemberWait {
-                period: last..gain.time,
+                period: Period::new(last, gain.time),
                 is_over: true,
                 n: gain.n,
                 member: Some(at),

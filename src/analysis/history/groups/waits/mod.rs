@@ -3,9 +3,8 @@
 mod classic;
 mod heartbeats;
 
-use std::ops::Range;
-
 use super::{Group, GroupKind};
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::SECOND;
 use crate::source::session::Index;
 
@@ -18,7 +17,7 @@ const MIN_WAIT: i64 = 2 * HEARTBEAT_INTERVAL;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct MemberWait {
     /// In nanoseconds since 1970.
-    pub(crate) period: Range<i64>,
+    pub(crate) period: Period,
     /// Whether the capture shows its end.
     pub(crate) is_over: bool,
     /// The exchange that shows it.
@@ -49,7 +48,7 @@ pub(crate) enum Holdup {
 
 impl MemberWait {
     pub(crate) fn duration(&self) -> i64 {
-        self.period.end.saturating_sub(self.period.start)
+        self.period.length()
     }
 }
 

@@ -59,7 +59,7 @@ impl Overview {
             }
         };
         let charts = timeline.map(|timeline| {
-            let axis = Axis::covering(&timeline.period, N_CELLS);
+            let axis = Axis::covering(timeline.period, N_CELLS);
             Charts { timeline, axis, intervals: activity(index, exchanges, &axis) }
         });
         Overview { entries, charts }

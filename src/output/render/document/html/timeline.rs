@@ -65,7 +65,7 @@ impl Figures<'_> {
         let alarms = alarms.filter(|span| !span.periods.is_empty());
         for span in alarms.take(MAX_FINDINGS) {
             self.open("span", span.kind)?;
-            for period in &span.periods {
+            for &period in &span.periods {
                 let (cells, title) = (self.axis.cells_of(period), wording::span_text(span, period));
                 self.bar(cells, 0.4, span.severity.name(), &title, None)?;
             }

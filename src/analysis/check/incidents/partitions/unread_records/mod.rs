@@ -19,11 +19,12 @@ use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
     groups::{Group, GroupAnalysis, Member},
     offsets::{COMMIT_INTERVAL, Offsets},
+    periods::Period,
 };
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
-use waits::{LogEnds, Obstacle, Search, Wait, length};
+use waits::{LogEnds, Obstacle, Search, Wait};
 
 /// Reports one incident for each group and obstacle.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
@@ -51,7 +52,7 @@ fn has_unseen_ending(traffic: &Traffic<'_>, duties: &PartitionOwners<'_>, wait: 
     let since = wait.duty.period.start;
     matches!(wait.obstacle, Obstacle::SilentOwner | Obstacle::NoMembers)
         && traffic.history.capture_gaps().hides(&Absence {
-            period: since..since.saturating_add(COMMIT_INTERVAL),
+            period: Period::new(since, since.saturating_add(COMMIT_INTERVAL)),
             client: member.and_then(|member| member.host),
             server: request.map(|request| request.server()),
         })
@@ -64,7 +65,7 @@ fn incident(
     waits: &[Wait],
 ) -> Option<Incident> {
     let group = duties.group();
-    let longest = waits.iter().max_by_key(|wait| length(&wait.period))?;
+    let longest = waits.iter().max_by_key(|wait| wait.period.length())?;
     let mut evidence = Citations::default();
     let detail = |offset| format!("has unread records before offset {offset}");
     let [_, last] = longest.signs;
@@ -85,7 +86,7 @@ fn incident(
 
     let partitions: BTreeSet<_> = waits.iter().map(|wait| wait.partition).collect();
     let records = waits.iter().map(|wait| wait.n_records).fold(0, i64::saturating_add);
-    let period = length(&longest.period);
+    let period = longest.period.length();
     let owners = list(BTreeSet::from_iter(members.iter().map(|it| it.client())));
     incident.summary = format!(
         "nobody read {} for {}, while at least {} waited: {}",
@@ -100,8 +101,7 @@ fn incident(
         ("records", records),
         ("duration_ms", period / MILLISECOND),
     ];
-    incident.periods =
-        Vec::from_iter(waits.iter().map(|wait| (wait.period.start, wait.period.end)));
+    incident.periods = Vec::from_iter(waits.iter().map(|wait| wait.period));
     incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
     let subjects = partitions.iter().map(|&at| offsets.identity(at));
     let subjects = subjects.map(Subject::Partition);
@@ -223,7 +223,7 @@ fn absences(traffic: &Traffic<'_>, wait: &Wait, member: &Member) -> Vec<Absence>
     let at_coordinator = member.last_request.map(|(_, n)| n);
     let exchanges = at_broker.into_iter().chain(at_coordinator);
     let absences = exchanges.map(|n| Absence {
-        period: wait.period.clone(),
+        period: wait.period,
         client: member.host,
         server: exchange(traffic, n).map(|exchange| exchange.server()),
     });

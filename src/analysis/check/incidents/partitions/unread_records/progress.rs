@@ -1,13 +1,14 @@
 //! When a group moved on in a partition, and the pauses in between.
 
-use std::ops::Range;
-
-use crate::analysis::history::offsets::{Offsets, Position};
+use crate::analysis::history::{
+    offsets::{Offsets, Position},
+    periods::Period,
+};
 use crate::source::session::Partition;
 
 /// A period in which a group neither received nor committed anything new in a partition.
 pub(super) struct Pause {
-    pub(super) period: Range<i64>,
+    pub(super) period: Period,
     /// The offset after the last record that it had received; `None` before its first.
     pub(super) position: Option<i64>,
     /// The number of records that it had received and may still have been processing.
@@ -41,8 +42,7 @@ pub(super) fn pauses(
     }
     steps.sort_by_key(|(at, _)| (at.time, at.n));
     let mut pauses = Vec::new();
-    let mut current =
-        Pause { period: i64::MIN..i64::MAX, position: None, n_held: 0, resumed_at: None };
+    let mut current = Pause { period: Period::ALWAYS, position: None, n_held: 0, resumed_at: None };
     let mut committed = None;
     for (at, step) in steps {
         let (resumed_at, position, n_received) = match step {
@@ -54,12 +54,12 @@ pub(super) fn pauses(
         };
         let n_uncommitted = committed.map_or(0, |offset| position.saturating_sub(offset));
         pauses.push(Pause {
-            period: current.period.start..at.time,
+            period: Period::new(current.period.start, at.time),
             resumed_at: Some(resumed_at),
             ..current
         });
         current = Pause {
-            period: at.time..i64::MAX,
+            period: Period::new(at.time, i64::MAX),
             position: Some(position),
             n_held: n_received.max(n_uncommitted),
             resumed_at: None,

@@ -1,6 +1,6 @@
 //! Finds the periods in which records lay unread in a partition, and what stood in the way.
 
-use std::{cell::OnceCell, collections::BTreeMap, net::IpAddr, ops::Range};
+use std::{cell::OnceCell, collections::BTreeMap, net::IpAddr};
 
 use foldhash::HashMap;
 
@@ -9,6 +9,7 @@ use crate::analysis::history::{
     FetchAttribution, OwnershipPeriod, OwnershipState, PartitionOwners,
     groups::Member,
     offsets::{COMMIT_INTERVAL, Log, Offsets, Position, Timeline, latest},
+    periods::Period,
 };
 use crate::protocol::event::SECOND;
 use crate::source::session::{Index, Partition};
@@ -41,7 +42,7 @@ pub(super) struct Wait {
     pub(super) partition: Partition,
     pub(super) obstacle: Obstacle,
     pub(super) duty: OwnershipPeriod,
-    pub(super) period: Range<i64>,
+    pub(super) period: Period,
     /// The first and the last sign of the records.
     pub(super) signs: [Position; 2],
     pub(super) n_records: i64,
@@ -62,7 +63,7 @@ pub(super) struct Search<'s> {
     duties: &'s PartitionOwners<'s>,
     log_ends: &'s LogEnds<'s>,
     group: &'s str,
-    capture: Range<i64>,
+    capture: Period,
     /// By host, the times of the commits that advance through a backlog.
     backlog_commits: OnceCell<HashMap<Option<IpAddr>, Vec<i64>>>,
 }
@@ -98,7 +99,7 @@ impl<'s> Search<'s> {
             duties,
             log_ends,
             group: &duties.group().id,
-            capture: start..end,
+            capture: Period::new(start, end),
             backlog_commits: OnceCell::new(),
         }
     }
@@ -130,7 +131,7 @@ impl<'s> Search<'s> {
     fn unfetched(&self, partition: Partition) -> Vec<Wait> {
         let connections = self.ownership.fetches_of(self.group, partition);
         let pauses = pauses(self.offsets, (self.group, partition), connections);
-        let is_long = |pause: &&Pause| length(&common(&pause.period, &self.capture)) >= MIN_WAIT;
+        let is_long = |pause: &&Pause| pause.period.intersection(self.capture).length() >= MIN_WAIT;
         let long: Vec<_> = pauses.iter().filter(is_long).collect();
         let Some(ends) = long.first().and_then(|_| self.timeline(partition)) else {
             return Vec::new();
@@ -139,8 +140,8 @@ impl<'s> Search<'s> {
         let mut resolved: Vec<_> = pauses
             .iter()
             .filter_map(|pause| {
-                let first = growth(ends, pause, &pause.period).first()?;
-                let waited = length(&(first.time..pause.period.end));
+                let first = growth(ends, pause, pause.period).first()?;
+                let waited = Period::new(first.time, pause.period.end).length();
                 pause.resumed_at.map(|_| (waited, pause.period.start))
             })
             .collect();
@@ -154,7 +155,7 @@ impl<'s> Search<'s> {
             let during = during.take_while(|duty| duty.period.start < pause.period.end);
             let found = during.filter_map(|duty| self.wait((partition, ends), pause, duty));
             waits.extend(found.filter(|wait| {
-                wait.obstacle != Obstacle::NotFetched || length(&wait.period) >= rhythm
+                wait.obstacle != Obstacle::NotFetched || wait.period.length() >= rhythm
             }));
         }
         waits
@@ -172,36 +173,38 @@ impl<'s> Search<'s> {
         if pause.resumed_at.is_some_and(|offset| offset > position) {
             return None;
         }
-        let mut period = common(&common(&pause.period, &duty.period), &self.capture);
+        let mut period = pause.period.intersection(duty.period).intersection(self.capture);
         if duty.state == OwnershipState::Assigned {
             period.start = period.start.max(self.busy_until(duty, period.end));
         }
-        let signs = growth(ends, pause, &period);
+        let signs = growth(ends, pause, period);
         let (first, last) = (*signs.first()?, *signs.last()?);
         period.start = first.time;
         let is_final = pause.resumed_at.is_none()
             && (duty.state != OwnershipState::Assigned || duty.period.end == i64::MAX);
         let min_wait = if is_final { MIN_WAIT } else { MIN_RESOLVED_WAIT };
         // The partition may have moved to a broker that was not captured, and back.
-        let middle = period.start.saturating_add(COMMIT_INTERVAL)
-            ..period.end.saturating_sub(COMMIT_INTERVAL);
+        let middle = Period::new(
+            period.start.saturating_add(COMMIT_INTERVAL),
+            period.end.saturating_sub(COMMIT_INTERVAL),
+        );
         let is_confirmed = [signs, self.offsets.commits(self.group, partition)]
             .map(|seen| latest(seen, middle.end))
             .into_iter()
             .any(|seen| seen.is_some_and(|seen| middle.start <= seen.time));
-        if length(&period) < min_wait || !is_confirmed {
+        if period.length() < min_wait || !is_confirmed {
             return None;
         }
-        let failure = self.last_failure(partition, pause.period.start..period.end);
+        let failure = self.last_failure(partition, Period::new(pause.period.start, period.end));
         let obstacle = match duty.state {
             OwnershipState::Assigned if failure.is_some() => Obstacle::FailedFetches,
             // The broker withholds the records, which are not committed or replicated yet.
-            _ if self.is_fetched(partition, &middle) => return None,
+            _ if self.is_fetched(partition, middle) => return None,
             OwnershipState::Assigned if self.is_delegated(partition) => return None,
             OwnershipState::Assigned => Obstacle::NotFetched,
             OwnershipState::Rebalancing => Obstacle::Rebalance,
             OwnershipState::Unassigned => Obstacle::Unassigned,
-            _ if self.has_unknown_successor(partition, &period) => return None,
+            _ if self.has_unknown_successor(partition, period) => return None,
             OwnershipState::Silent => Obstacle::SilentOwner,
             OwnershipState::NoMembers if self.has_finished(duty, (partition, ends)) => return None,
             OwnershipState::NoMembers => Obstacle::NoMembers,
@@ -232,12 +235,13 @@ impl<'s> Search<'s> {
         let deliveries = &self.offsets.readings.get(&(connection, partition))?.deliveries;
         let n_earlier = deliveries.partition_point(|it| it.end.time <= committed.time);
         let (first, last) = (deliveries.get(n_earlier)?.end, deliveries.last()?.end);
-        let interval = steps.iter().map(|(from, to)| length(&(from.time..to.time))).max()?;
+        let interval =
+            steps.iter().map(|(from, to)| Period::new(from.time, to.time).length()).max()?;
         let stride = steps.iter().map(|(from, to)| to.offset - from.offset).max()?;
         let n_records = last.offset.saturating_sub(committed.offset);
-        let period = first.time..last.time;
+        let period = Period::new(first.time, last.time);
         if stored.attempted > Some(committed.offset)
-            || length(&period) < interval.saturating_mul(RHYTHM_FACTOR).max(MIN_WAIT)
+            || period.length() < interval.saturating_mul(RHYTHM_FACTOR).max(MIN_WAIT)
             || n_records < stride.saturating_mul(RHYTHM_FACTOR).max(MIN_UNCOMMITTED)
         {
             return None;
@@ -296,7 +300,7 @@ impl<'s> Search<'s> {
         by_host
     }
 
-    fn last_failure(&self, partition: Partition, period: Range<i64>) -> Option<u32> {
+    fn last_failure(&self, partition: Partition, period: Period) -> Option<u32> {
         let connections = self.ownership.fetches_of(self.group, partition).iter();
         let failures = connections.filter_map(|&(_, connection)| {
             let failures = &self.offsets.readings.get(&(connection, partition))?.failures;
@@ -308,7 +312,7 @@ impl<'s> Search<'s> {
     }
 
     /// Whether a fetch of the group includes the partition at either end of `period`.
-    fn is_fetched(&self, partition: Partition, period: &Range<i64>) -> bool {
+    fn is_fetched(&self, partition: Partition, period: Period) -> bool {
         let mut connections = self.ownership.fetches_of(self.group, partition).iter();
         connections.any(|&(_, connection)| {
             let mut times = [period.start, period.end].into_iter();
@@ -324,9 +328,9 @@ impl<'s> Search<'s> {
     }
 
     /// Whether a client began to fetch the partition whose group the capture does not show.
-    fn has_unknown_successor(&self, partition: Partition, period: &Range<i64>) -> bool {
+    fn has_unknown_successor(&self, partition: Partition, period: Period) -> bool {
         let starts = self.ownership.fetches_without_group.get(&partition);
-        starts.into_iter().flatten().any(|(time, _)| period.contains(time))
+        starts.into_iter().flatten().any(|&(time, _)| period.contains(time))
     }
 
     /// Whether the last member may be a job that is done, or somebody looking at some records.
@@ -356,17 +360,9 @@ impl<'s> Search<'s> {
 
 /// The times within `period` at which a log was seen to grow beyond the position of a pause. Its
 /// first known end is no such sign, since an idle fetch session would not show who is there already.
-fn growth<'t>(ends: &'t Timeline, pause: &Pause, period: &Range<i64>) -> &'t [Position] {
+fn growth<'t>(ends: &'t Timeline, pause: &Pause, period: Period) -> &'t [Position] {
     let is_early = |end: &Position| end.time <= period.start || Some(end.offset) <= pause.position;
     let first = ends.0.partition_point(is_early).max(1);
     let last = ends.0.partition_point(|end| end.time < period.end);
     ends.0.get(first..last).unwrap_or_default()
-}
-
-fn common(a: &Range<i64>, b: &Range<i64>) -> Range<i64> {
-    a.start.max(b.start)..a.end.min(b.end)
-}
-
-pub(super) fn length(period: &Range<i64>) -> i64 {
-    period.end.saturating_sub(period.start)
 }

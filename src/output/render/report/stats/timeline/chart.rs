@@ -99,14 +99,14 @@ impl Chart<'_> {
             }
         }
         let first = spans.first().and_then(|span| span.periods.first());
-        let start = first.map(|period| clock(*period.start(), SECOND));
+        let start = first.map(|period| clock(period.start, SECOND));
         self.row((FINDINGS, Tone::Normal), cells, &start.unwrap_or_default())
     }
 
     /// Returns whether one of its periods has room for its name.
     fn draw_span(&self, span: &Span, cells: &mut [(char, Tone)]) -> bool {
         let mut is_named = false;
-        for period in &span.periods {
+        for &period in &span.periods {
             let covered = cells.get_mut(self.axis.cells_of(period));
             let covered = covered.unwrap_or_default();
             covered.fill((self.symbol('─', '-'), tone(span.severity)));
@@ -114,10 +114,10 @@ impl Chart<'_> {
                 [] => {}
                 [only] => only.0 = self.symbol('┃', '|'),
                 [first, inner @ .., last] => {
-                    if *period.start() >= self.axis.start {
+                    if period.start >= self.axis.start {
                         first.0 = self.symbol('├', '|');
                     }
-                    if *period.end() < self.axis.start_of(self.axis.n_cells) {
+                    if period.end < self.axis.start_of(self.axis.n_cells) {
                         last.0 = self.symbol('┤', '|');
                     }
                     if let Some(spare) = inner.len().checked_sub(span.kind.len()) {
@@ -133,7 +133,7 @@ impl Chart<'_> {
 
     fn name_beside(&self, span: &Span, cells: &mut [(char, Tone)]) {
         let (name, tone) = (format!(" {} ", span.kind), tone(span.severity));
-        let covered = span.periods.iter().map(|period| self.axis.cells_of(period));
+        let covered = span.periods.iter().map(|&period| self.axis.cells_of(period));
         for covered in covered.filter(|covered| !covered.is_empty()) {
             let places = [Some(covered.end), covered.start.checked_sub(name.len())];
             let mut places = places.into_iter().flatten();
@@ -150,7 +150,7 @@ impl Chart<'_> {
         let spans = lane.spans.iter();
         let mut spans = spans.filter_map(|&span_idx| self.timeline.spans.get(span_idx));
         for span in spans.clone().rev() {
-            for period in &span.periods {
+            for &period in &span.periods {
                 for cell in cells.get_mut(self.axis.cells_of(period)).unwrap_or_default() {
                     cell.1 = tone(span.severity);
                 }
@@ -181,11 +181,11 @@ impl Chart<'_> {
     /// Explains the symbols in `lanes`.
     pub(crate) fn legend(&self, lanes: &[Lane]) -> String {
         let marks = lanes.iter().flat_map(|lane| &lane.marks);
-        let marks = marks.filter(|mark| !self.axis.cells_of(&mark.period).is_empty());
+        let marks = marks.filter(|mark| !self.axis.cells_of(mark.period).is_empty());
         let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
         let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
-        if lanes.iter().any(|lane| lane.capture_gaps.within(period.clone()).next().is_some()) {
+        if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
             parts.push(format!("{} {BLIND}", self.capture_gaps()));
         }
         let names = kinds.into_iter().rev().map(mark_names);

@@ -9,13 +9,13 @@ use crate::output::render::report::stats::{ms, rfc3339};
 
 /// A `timeline`, a `span` for each period of each finding, and each `lane` with `n_cells` values.
 pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterator<Item = Json> {
-    let length = timeline.period.end() - timeline.period.start();
+    let length = timeline.period.end - timeline.period.start;
     let n_distinct = usize::try_from(length / timeline.resolution + 1).unwrap_or(usize::MAX);
-    let axis = Axis::covering(&timeline.period, n_cells.min(n_distinct));
+    let axis = Axis::covering(timeline.period, n_cells.min(n_distinct));
     let head = json!({
         "type": "timeline",
-        "start": rfc3339(*timeline.period.start()),
-        "end": rfc3339(*timeline.period.end()),
+        "start": rfc3339(timeline.period.start),
+        "end": rfc3339(timeline.period.end),
         "bucket_ms": ms(axis.step),
         "buckets": axis.n_cells,
     });
@@ -27,17 +27,17 @@ pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterato
                 "severity": span.severity.name(),
                 "kind": span.kind,
                 "subject": span.subject,
-                "start": rfc3339(*period.start()),
-                "end": rfc3339(*period.end()),
+                "start": rfc3339(period.start),
+                "end": rfc3339(period.end),
             })
         })
     });
     let lanes = timeline.lanes.iter();
-    let lanes = lanes.map(move |lane| lane_json(lane, &axis, &timeline.period));
+    let lanes = lanes.map(move |lane| lane_json(lane, &axis, timeline.period));
     [head].into_iter().chain(spans).chain(lanes)
 }
 
-fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
+fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
     let (kind, id, measure) = match &lane.id {
         LaneId::Broker(node) => ("broker", json!(node.id), Some("wait_ms")),
         LaneId::Server(address) => ("server", json!(address.to_string()), Some("wait_ms")),
@@ -53,15 +53,15 @@ fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
     let marks = lane.marks.iter().map(|mark| {
         json!({
             "kind": mark_names(mark.kind).1,
-            "start": rfc3339(*mark.period.start()),
-            "end": rfc3339(*mark.period.end()),
+            "start": rfc3339(mark.period.start),
+            "end": rfc3339(mark.period.end),
             "exchange": mark.n,
             "message": mark.text,
         })
     });
-    let capture_gaps = lane.capture_gaps.within(period.clone());
+    let capture_gaps = lane.capture_gaps.within(period);
     let capture_gaps =
-        capture_gaps.map(|capture_gaps| json!({"start": rfc3339(*capture_gaps.start()), "end": rfc3339(*capture_gaps.end())}));
+        capture_gaps.map(|gap| json!({"start": rfc3339(gap.start), "end": rfc3339(gap.end)}));
     json!({
         "type": "lane",
         "kind": kind,

@@ -28,7 +28,7 @@ pub(crate) fn timeline_text(
     let mut columns = Columns::fitting(width, Columns::full_label(timeline));
     columns.cells = columns.cells.min(max_cells.unwrap_or(usize::MAX));
     let chart =
-        Chart { timeline, axis: Axis::covering(&timeline.period, columns.cells), columns, glyphs };
+        Chart { timeline, axis: Axis::covering(timeline.period, columns.cells), columns, glyphs };
     write_row(out, &chart.axis_row(), palette)?;
     write_row(out, &chart.findings_row(None), palette)?;
     let n_lanes = timeline.lanes.len();
@@ -45,11 +45,11 @@ pub(crate) fn timeline_text(
         writeln!(out, "  {dim}{line}{dim:#}")?;
     }
     let spans = timeline.alarms().map(|(_, span)| span);
-    let periods = spans.flat_map(|span| span.periods.iter().map(move |period| (span, period)));
+    let periods = spans.flat_map(|span| span.periods.iter().map(move |&period| (span, period)));
     let periods = Vec::from_iter(periods);
     let n_shown = row_limit.of(periods.len());
     for (span, period) in periods.iter().take(n_shown) {
-        writeln!(out, "  {}", span_text(span, period))?;
+        writeln!(out, "  {}", span_text(span, *period))?;
     }
     if n_shown < periods.len() {
         writeln!(out, "  {}", glyphs.and_more(periods.len() - n_shown))?;

@@ -80,22 +80,18 @@ pub(crate) fn sample_text(sample: &Sample) -> String {
 
 pub(crate) fn mark_text(mark: &Mark) -> String {
     let text = escape_unquoted(&mark.text);
-    match length(&mark.period) {
+    match mark.period.length() {
         nanos @ SECOND.. => format!("{text} in {}", duration(nanos)),
         _ => text,
     }
 }
 
 /// A finding in one of its periods.
-pub(crate) fn span_text(span: &Span, period: &Period) -> String {
-    let start = clock(*period.start(), MILLISECOND);
-    let when = match length(period) {
+pub(crate) fn span_text(span: &Span, period: Period) -> String {
+    let start = clock(period.start, MILLISECOND);
+    let when = match period.length() {
         0 => format!("at {start}"),
         nanos => format!("from {start} for {}", duration(nanos)),
     };
     format!("{} {when}: {}", span.kind, escape_unquoted(&span.subject))
-}
-
-fn length(period: &Period) -> i64 {
-    period.end().saturating_sub(*period.start())
 }
