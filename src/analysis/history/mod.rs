@@ -4,6 +4,7 @@
 mod capture_gaps;
 mod changes;
 mod declarations;
+pub(crate) mod defaults;
 pub(crate) mod endings;
 pub(crate) mod failure;
 mod fetch_attribution;
