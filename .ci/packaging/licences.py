@@ -19,6 +19,17 @@ RUNTIMES = {
     "Zig compiler runtime": "LICENSE",
 }
 
+# The message definitions follow Apache Kafka's. The rest of its NOTICE concerns other code.
+KAFKA_NOTICE = """\
+kafscope's message definitions follow those of Apache Kafka (Apache-2.0), whose NOTICE says:
+
+Apache Kafka
+Copyright 2024 The Apache Software Foundation.
+
+This product includes software developed at
+The Apache Software Foundation (https://www.apache.org/).
+"""
+
 
 def main(targets: list[str]) -> None:
     """Lists the crates, and then each distinct licence text with the names of its users."""
@@ -26,6 +37,7 @@ def main(targets: list[str]) -> None:
     tree = cargo("tree", "--edges=normal,no-proc-macro", "--prefix=none", *flags)
     linked = {tuple(line.split()[:2]) for line in tree.splitlines()}
     users: dict[str, list[str]] = defaultdict(list)
+    print(KAFKA_NOTICE)
     print("kafscope contains Rust's standard library (MIT OR Apache-2.0) and the crates below.")
     print("Their licence files follow. For a crate without one, the standard text applies.\n")
     for crate in json.loads(cargo("metadata", "--format-version=1"))["packages"]:
