@@ -97,3 +97,16 @@ proptest! {
         sim.end();
     }
 }
+
+/// `Log` panics on inconsistent events, such as a stream that ends twice.
+#[test]
+fn stray_segments_and_a_reset_before_two_syns_do_not_panic() {
+    let mut sim = Simulation::new();
+    sim.send_truncated(End::B, 425_052_631, None, Flags(0xd8), b"", 1);
+    sim.send(End::B, 0, Some(2_058_392_755), Flags::RST, &[7]);
+    sim.send(End::B, 0, None, Flags(0), b"");
+    // SYN with ACK, then SYN with URG and another initial sequence number.
+    sim.send(End::B, 0, None, Flags(0x12), b"");
+    sim.send(End::B, 1, None, Flags(0x22), b"");
+    sim.end();
+}
