@@ -6,6 +6,7 @@ use std::{
     os::unix::fs::{PermissionsExt, symlink},
     path::PathBuf,
     process::{Child, Command, Stdio},
+    sync::Arc,
     thread,
     time::{Duration, Instant},
 };
@@ -287,6 +288,9 @@ fn sigterm_ends_the_capture_normally() {
 /// The program is idle, so SIGPIPE cannot end it, and it ignores SIGTERM.
 #[test]
 fn the_program_ends_when_kafscope_is_killed() {
+    // Under nohup, kafscope would inherit an ignored SIGHUP. exec resets a signal that has a handler
+    // to its default action. kafscope installs its own handlers for SIGINT, SIGTERM and SIGBUS.
+    signal_hook::flag::register(signal_hook::consts::SIGHUP, Arc::default()).unwrap();
     let script = format!("trap '' TERM; cat {TOPICS}; exec sleep 60");
     for name in ["KILL", "HUP", "BUS"] {
         let programs = Programs::new(&[("dumpcap", &script)]);
