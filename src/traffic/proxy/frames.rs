@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use super::lookups::Purpose;
 use super::rewrite::{LocalAddress, needs_rewriting, rewrite};
@@ -129,7 +130,7 @@ impl Requests {
                      proxy; capture with --interface and --keylog instead (docs/TLS.md)"
                 )
             }));
-            pending.purpose.note(api.0, &head);
+            pending.purpose.note(api.0, &head, Instant::now());
             let mut requests = pending.lock();
             if requests.len() == MAX_PENDING_REQUESTS {
                 requests.pop_front();

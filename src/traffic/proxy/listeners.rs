@@ -4,7 +4,10 @@ use std::io;
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::{thread, time::Duration};
+use std::{
+    thread,
+    time::{Duration, Instant},
+};
 
 use super::failure::{Failure, FailureKind};
 use super::lookups::{Lookup, Lookups};
@@ -161,8 +164,9 @@ impl Proxy {
         let host = self.front.advertise.clone().unwrap_or(local);
         let oldest_lookup = Mutex::new(None::<Lookup>);
         let judge_lookup = || {
-            let unused = lock(&oldest_lookup).take_if(|lookup| lookup.is_unused());
-            if unused.is_some() && !self.is_reached() && lock(&self.lookups).add() {
+            if !self.is_reached()
+                && lock(&self.lookups).judge(&mut lock(&oldest_lookup), Instant::now())
+            {
                 self.recorder.fail(client, &brokers, &self.never_connected(&host));
             }
         };

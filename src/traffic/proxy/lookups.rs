@@ -38,21 +38,21 @@ const PREPARATORY: [ApiKey; 8] = [
 /// What a client has used one connection for.
 #[derive(Default)]
 pub(super) struct Purpose {
-    /// Whether it has sent more than preparatory requests.
+    /// Whether the client has sent more than preparatory requests.
     does_work: Arc<AtomicBool>,
-    /// Whether its latest Metadata request named topics.
+    /// Whether the client's latest Metadata request named topics.
     names_topics: AtomicBool,
     last_request: Mutex<Option<Instant>>,
-    /// Whether it has paused between two requests.
+    /// Whether the client has paused between two requests.
     has_stayed: AtomicBool,
 }
 
 impl Purpose {
     /// Notes a request, of which `head` is the start.
-    pub(super) fn note(&self, api: ApiKey, head: &[u8]) {
+    pub(super) fn note(&self, api: ApiKey, head: &[u8], now: Instant) {
         let mut last = self.last_request.lock().unwrap_or_else(PoisonError::into_inner);
-        let previous = last.replace(Instant::now());
-        if previous.is_some_and(|time| time.elapsed() >= MIN_STAY) {
+        let previous = last.replace(now);
+        if previous.is_some_and(|time| now - time >= MIN_STAY) {
             self.has_stayed.store(true, Ordering::Relaxed);
         }
         if !PREPARATORY.contains(&api) {
@@ -70,7 +70,13 @@ impl Purpose {
     }
 
     /// The lookup that a response completes, if any.
-    pub(super) fn lookup(&self, frame: &[u8], (api, version): (ApiKey, i16)) -> Option<Lookup> {
+    pub(super) fn lookup(
+        &self,
+        frame: &[u8],
+        api: ApiKey,
+        version: i16,
+        now: Instant,
+    ) -> Option<Lookup> {
         let min_stay = match api {
             ApiKey::FIND_COORDINATOR => Duration::ZERO,
             ApiKey::METADATA if !self.names_topics.load(Ordering::Relaxed) => return None,
@@ -78,19 +84,19 @@ impl Purpose {
             ApiKey::METADATA => MIN_STAY,
             _ => return None,
         };
-        let (mut has_target, mut has_error) = (api == ApiKey::FIND_COORDINATOR, false);
+        let mut has_target = api == ApiKey::FIND_COORDINATOR;
+        let mut has_error = false;
         let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
             ("LeaderId", Value::Int32(0..)) => has_target = true,
             ("ErrorCode", Value::Int16(code)) => has_error |= code != 0,
             _ => {}
         };
         let mut sink = FieldSink(Scope::BODY, &mut read);
-        let (catalogue, sink) = (Catalogue::current(), &mut DynSink(&mut sink));
+        let catalogue = Catalogue::current();
+        let sink = &mut DynSink(&mut sink);
         decode::response(catalogue, Framing::Sized, frame, api, version, sink);
-        (has_target && !has_error).then(|| Lookup {
-            counts_from: Instant::now() + min_stay,
-            does_work: Arc::clone(&self.does_work),
-        })
+        (has_target && !has_error)
+            .then(|| Lookup { counts_from: now + min_stay, does_work: Arc::clone(&self.does_work) })
     }
 }
 
@@ -102,8 +108,8 @@ pub(super) struct Lookup {
 
 impl Lookup {
     /// Whether the client has stayed, and has used the connection for nothing else.
-    pub(super) fn is_unused(&self) -> bool {
-        Instant::now() >= self.counts_from && !self.does_work.load(Ordering::Relaxed)
+    fn is_unused(&self, now: Instant) -> bool {
+        now >= self.counts_from && !self.does_work.load(Ordering::Relaxed)
     }
 }
 
@@ -112,12 +118,109 @@ impl Lookup {
 pub(super) struct Lookups(Option<(Instant, Instant, usize)>);
 
 impl Lookups {
-    /// Counts a lookup. Returns whether the client keeps asking.
-    pub(super) fn add(&mut self) -> bool {
-        let now = Instant::now();
+    /// Takes and counts a connection's `pending` lookup if the client has not used it by `now`.
+    /// Returns whether the client keeps asking.
+    pub(super) fn judge(&mut self, pending: &mut Option<Lookup>, now: Instant) -> bool {
+        if pending.take_if(|lookup| lookup.is_unused(now)).is_none() {
+            return false;
+        }
         let series = self.0.filter(|&(_, last, _)| now - last <= MAX_INTERVAL);
         let (first, n_lookups) = series.map_or((now, 1), |(first, _, n)| (first, n + 1));
         self.0 = Some((first, now, n_lookups));
         n_lookups >= MIN_LOOKUPS && now - first >= MIN_PERIOD
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::protocol::encode::{body, request_frame, response_frame};
+    use crate::protocol::schema::Direction;
+    use Step::*;
+
+    #[derive(Clone, Copy)]
+    enum Step {
+        AskForTopic,
+        AskForMissingTopic,
+        AskForAllTopics,
+        Request(ApiKey),
+        PauseMs(u64),
+        Reconnect,
+    }
+
+    fn metadata(direction: Direction, values: &Json) -> Vec<u8> {
+        let catalogue = Catalogue::current();
+        let api = ApiKey::METADATA;
+        let body = body(catalogue.api_plan(api, direction, 1).unwrap(), values).unwrap();
+        match direction {
+            Direction::Request => request_frame(catalogue, api, 1, 0, None, &body),
+            Direction::Response => response_frame(catalogue, api, 1, 0, &body),
+        }
+    }
+
+    /// The lookup, if any, that results from the Metadata exchange of `step`.
+    fn ask(purpose: &Purpose, step: Step, now: Instant) -> Option<Lookup> {
+        let topics = (!matches!(step, AskForAllTopics)).then(|| json!([{"Name": "t"}]));
+        let request = metadata(Direction::Request, &json!({"Topics": topics}));
+        purpose.note(ApiKey::METADATA, &request, now);
+        let error = if matches!(step, AskForMissingTopic) { 3 } else { 0 };
+        let topic = json!({"Name": "t", "ErrorCode": error, "Partitions": [{"LeaderId": 0}]});
+        let response = metadata(Direction::Response, &json!({"Topics": [topic]}));
+        purpose.lookup(&response, ApiKey::METADATA, 1, now)
+    }
+
+    /// Whether a client that repeats `steps` for `n_rounds` is found to keep asking.
+    fn keeps_asking(n_rounds: usize, steps: &[Step]) -> bool {
+        let mut now = Instant::now();
+        let mut lookups = Lookups::default();
+        let mut purpose = Purpose::default();
+        let mut pending = None;
+        let mut is_found = false;
+        for step in steps.repeat(n_rounds) {
+            match step {
+                AskForTopic | AskForMissingTopic | AskForAllTopics => {
+                    if let Some(lookup) = ask(&purpose, step, now) {
+                        is_found |= lookups.judge(&mut pending, now);
+                        pending.get_or_insert(lookup);
+                    }
+                }
+                Request(api) => purpose.note(api, &[], now),
+                PauseMs(ms) => now += Duration::from_millis(ms),
+                Reconnect => {
+                    is_found |= lookups.judge(&mut pending.take(), now);
+                    purpose = Purpose::default();
+                }
+            }
+        }
+        is_found
+    }
+
+    #[test]
+    fn finds_a_client_that_waits_or_bootstraps_again() {
+        assert!(keeps_asking(7, &[AskForTopic, PauseMs(500)]));
+        assert!(keeps_asking(7, &[AskForTopic, PauseMs(500), Reconnect]));
+        let hello = Request(ApiKey::API_VERSIONS);
+        assert!(keeps_asking(7, &[hello, PauseMs(500), AskForTopic, Reconnect]));
+    }
+
+    #[test]
+    fn ignores_a_client_that_needs_no_other_broker() {
+        assert!(!keeps_asking(7, &[AskForAllTopics, PauseMs(500)]));
+        assert!(!keeps_asking(7, &[AskForMissingTopic, PauseMs(500)]));
+        assert!(!keeps_asking(7, &[AskForTopic, PauseMs(499), Reconnect, PauseMs(500)]));
+        let produce = Request(ApiKey::PRODUCE);
+        assert!(!keeps_asking(7, &[AskForTopic, produce, PauseMs(500), Reconnect]));
+    }
+
+    #[test]
+    fn needs_three_lookups_over_two_seconds_without_a_long_interval() {
+        let every = |ms| [AskForTopic, PauseMs(ms), Reconnect];
+        assert!(keeps_asking(3, &every(1_000)));
+        assert!(!keeps_asking(3, &every(999)));
+        assert!(!keeps_asking(2, &every(5_000)));
+        assert!(keeps_asking(3, &every(15_000)));
+        assert!(!keeps_asking(3, &every(15_001)));
     }
 }

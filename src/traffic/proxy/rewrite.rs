@@ -3,7 +3,7 @@
 //! The decoder finds the fields, and only they and the sizes around them are encoded again. Unknown
 //! tags and whatever cannot be decoded therefore stay as they are.
 
-use std::ops::Range;
+use std::{ops::Range, time::Instant};
 
 use super::BrokerAddress;
 use super::lookups::{Lookup, Purpose};
@@ -100,8 +100,10 @@ pub(super) fn rewrite(
     // Ports are chosen once all addresses are known.
     let (nodes, mut edits) = find("", &[]);
     if !nodes.is_empty() {
-        let (host, ports) =
-            local(Advertised { nodes: &nodes, lookup: &|| purpose.lookup(frame, (api, version)) })?;
+        let (host, ports) = local(Advertised {
+            nodes: &nodes,
+            lookup: &|| purpose.lookup(frame, api, version, Instant::now()),
+        })?;
         (_, edits) = find(&host, &ports);
     }
     edits.sort_by_key(|(range, _)| range.start);

@@ -162,81 +162,31 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
     }
 }
 
-/// How a client behaves between its Metadata requests.
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Habit {
-    Waits,
-    BootstrapsAgain,
-    PausesAndBootstrapsAgain,
-    ListsAllTopics,
-    ListsAndLeaves,
-    AwaitsTheTopic,
-    ProducesOnBootstrap,
-    Connects,
-}
-
-/// Repeats a Metadata request for longer than a healthy start takes. Returns whether that is hinted.
-fn is_hinted(habit: Habit) -> bool {
-    let bootstrap = Broker::new();
-    let (mut proxy, mut client, mut server) = Proxy::connected("check", &bootstrap);
-    if habit == Habit::Connects {
-        let port = discover(&mut client, &mut server, bootstrap.port());
-        pass(&mut connect(port), &mut bootstrap.accept(), b"here");
-    }
-    let topics =
-        json!({"Topics": (habit != Habit::ListsAllTopics).then(|| json!([{"Name": "t"}]))});
-    let error = if habit == Habit::AwaitsTheTopic { 3 } else { 0 };
-    let mut values = cluster("localhost", &[bootstrap.port()]);
-    values["Topics"] = json!([{"Name": "t", "ErrorCode": error, "Partitions": [{"LeaderId": 0}]}]);
-    for id in 0..7 {
-        if habit == Habit::PausesAndBootstrapsAgain {
-            let (api, none) = (("ApiVersions", 0), json!({}));
-            pass(&mut client, &mut server, &request(api, 8, &none));
-            server.write_all(&response(api, 8, &none)).unwrap();
-            read_frame(&mut client);
-            thread::sleep(Duration::from_millis(550));
-        }
-        pass(&mut client, &mut server, &request(METADATA, id, &topics));
-        server.write_all(&response(METADATA, id, &values)).unwrap();
-        read_frame(&mut client);
-        if habit == Habit::ProducesOnBootstrap {
-            pass(&mut client, &mut server, &request(("Produce", 9), 9, &json!({"Acks": 0})));
-        }
-        if !matches!(habit, Habit::ListsAndLeaves | Habit::PausesAndBootstrapsAgain) {
-            thread::sleep(Duration::from_millis(550));
-        }
-        if matches!(
-            habit,
-            Habit::BootstrapsAgain
-                | Habit::PausesAndBootstrapsAgain
-                | Habit::ListsAndLeaves
-                | Habit::ProducesOnBootstrap
-        ) {
-            (client, server) = (connect(proxy.port), bootstrap.accept());
-        }
-        if habit == Habit::ListsAndLeaves {
-            thread::sleep(Duration::from_millis(550));
-        }
-    }
-    proxy.stop().stderr.contains("--advertise")
-}
-
+/// The unit tests of the rule cover other clients and the thresholds, without waiting.
 #[test]
 fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
-    thread::scope(|scope| {
-        for (habit, expected) in [
-            (Habit::Waits, true),
-            (Habit::BootstrapsAgain, true),
-            (Habit::PausesAndBootstrapsAgain, true),
-            (Habit::ListsAllTopics, false),
-            (Habit::ListsAndLeaves, false),
-            (Habit::AwaitsTheTopic, false),
-            (Habit::ProducesOnBootstrap, false),
-            (Habit::Connects, false),
-        ] {
-            scope.spawn(move || assert_eq!(is_hinted(habit), expected, "{habit:?}"));
+    let bootstrap = Broker::new();
+    let mut sessions = [false, true].map(|connects| {
+        let (proxy, mut client, mut server) = Proxy::connected("check", &bootstrap);
+        if connects {
+            let port = discover(&mut client, &mut server, bootstrap.port());
+            pass(&mut connect(port), &mut bootstrap.accept(), b"here");
         }
+        (proxy, client, server)
     });
+    let topics = json!({"Topics": [{"Name": "t"}]});
+    let mut values = cluster("localhost", &[bootstrap.port()]);
+    values["Topics"] = json!([{"Name": "t", "Partitions": [{"LeaderId": 0}]}]);
+    for id in 0..6 {
+        for (_, client, server) in &mut sessions {
+            pass(client, server, &request(METADATA, id, &topics));
+            server.write_all(&response(METADATA, id, &values)).unwrap();
+            read_frame(client);
+        }
+        thread::sleep(Duration::from_millis(550));
+    }
+    let hints = sessions.each_mut().map(|(proxy, ..)| proxy.stop().stderr.contains("--advertise"));
+    assert_eq!(hints, [true, false]);
 }
 
 #[cfg(target_os = "linux")]
