@@ -71,7 +71,7 @@ pub(crate) enum ChangeKind {
 }
 
 /// By time and exchange, the number of a topic's partitions when it grew, and the state that shows it.
-type Sizes<'t> = BTreeMap<(i64, u32), (i32, &'t PartitionState)>;
+type PartitionCounts<'t> = BTreeMap<(i64, u32), (i32, &'t PartitionState)>;
 
 impl Changes {
     pub(super) fn of(topology: &Topology, groups: &[Group], offsets: &Offsets<'_>) -> Changes {
@@ -88,13 +88,12 @@ impl Changes {
         for inferred in &offsets.inferred {
             let subject = Subject::Topic(offsets.topic(inferred.topic));
             let kind = ChangeKind::NameInferred(Arc::clone(&inferred.id));
-            changes.add((inferred.proof.time, inferred.proof.n), None, subject, kind);
+            changes.add(inferred.proof.time, inferred.proof.n, None, subject, kind);
         }
         changes.all.sort_by(|a, b| (a.time, a.n, &a.subject).cmp(&(b.time, b.n, &b.subject)));
         for (change_idx, change) in changes.all.iter().enumerate() {
             if !matches!(change.kind, ChangeKind::NameInferred(_)) {
-                let of_subject = changes.by_subject.entry(change.subject.clone());
-                of_subject.or_default().push(change_idx);
+                changes.by_subject.entry(change.subject.clone()).or_default().push(change_idx);
             }
         }
         changes
@@ -108,11 +107,11 @@ impl Changes {
             let n_earlier = indexes.partition_point(|&change_idx| change_idx < end);
             indexes.get(n_earlier.checked_sub(1)?).copied()
         };
-        let of_topics = subjects.iter().filter_map(|subject| match subject {
+        let topic_changes = subjects.iter().filter_map(|subject| match subject {
             Subject::Partition(partition) => last_of(&Subject::Topic(partition.topic.clone())),
             _ => None,
         });
-        self.all.get(subjects.iter().filter_map(last_of).chain(of_topics).max()?)
+        self.all.get(subjects.iter().filter_map(last_of).chain(topic_changes).max()?)
     }
 
     /// Whether partitions were added to a topic.
@@ -124,7 +123,8 @@ impl Changes {
 
     fn add(
         &mut self,
-        (time, n): (i64, u32),
+        time: i64,
+        n: u32,
         field: Option<String>,
         subject: Subject,
         kind: ChangeKind,
@@ -142,49 +142,57 @@ impl Changes {
             }
             let before = clusters.insert(snapshot.cluster(), now.clone());
             for &node in before.iter().flat_map(|before| before.symmetric_difference(&now)) {
-                let kind = match now.contains(&node) {
-                    true => ChangeKind::BrokerJoined,
-                    false => ChangeKind::BrokerLeft,
+                let kind = if now.contains(&node) {
+                    ChangeKind::BrokerJoined
+                } else {
+                    ChangeKind::BrokerLeft
                 };
-                let (at, field) = ((snapshot.time, snapshot.exchange.n), "Brokers".to_owned());
-                self.add(at, Some(field), Subject::Broker(node), kind);
+                let field = "Brokers".to_owned();
+                self.add(
+                    snapshot.time,
+                    snapshot.exchange.n,
+                    Some(field),
+                    Subject::Broker(node),
+                    kind,
+                );
             }
         }
     }
 
     fn add_actions(&mut self, topology: &Topology) {
         for action in &topology.actions {
-            let (cluster, time) = (action.cluster, action.time);
+            let cluster = action.cluster;
+            let time = action.time;
             let subject = match (&action.operation, action.name.parse()) {
                 (AdminOperation::AlterBroker(_), Ok(id)) => Subject::Broker(Node { cluster, id }),
                 (AdminOperation::AlterBroker(_), Err(_)) => continue,
                 _ => Subject::Topic(topology.topic(cluster, &action.name, time)),
             };
             let kind = ChangeKind::Admin(action.operation.clone());
-            self.add((time, action.n), Some(action.field.clone()), subject, kind);
+            self.add(time, action.n, Some(action.field.clone()), subject, kind);
         }
     }
 
     fn add_topics(&mut self, topology: &Topology) {
-        let mut sizes: BTreeMap<&Topic, Sizes<'_>> = BTreeMap::new();
+        let mut sizes: BTreeMap<&Topic, PartitionCounts<'_>> = BTreeMap::new();
         for (partition, states) in &topology.partitions {
             let Some(first) = states.first() else {
                 continue;
             };
             let size = (partition.index.saturating_add(1), first);
-            let of_topic = sizes.entry(&partition.topic).or_default();
-            let largest = of_topic.entry((first.time, first.n)).or_insert(size);
+            let topic_sizes = sizes.entry(&partition.topic).or_default();
+            let largest = topic_sizes.entry((first.time, first.n)).or_insert(size);
             *largest = std::cmp::max_by_key(*largest, size, |size| size.0);
         }
         let is_creation = |change: &&Change| {
             matches!(change.kind, ChangeKind::Admin(AdminOperation::CreateTopic))
         };
-        let created = self.all.iter().filter(is_creation);
-        let created = BTreeSet::from_iter(created.map(|change| change.subject.clone()));
+        let created: BTreeSet<_> =
+            self.all.iter().filter(is_creation).map(|change| change.subject.clone()).collect();
         for (topic, sizes) in sizes {
             let subject = Subject::Topic(topic.clone());
             let mut previous = None;
-            for (at, (to, state)) in sizes {
+            for (to, state) in sizes.into_values() {
                 let kind = match previous.replace(to) {
                     Some(from) if from < to => ChangeKind::PartitionsAdded { from, to },
                     None if topic.instance.generation > 0 && !created.contains(&subject) => {
@@ -193,17 +201,22 @@ impl Changes {
                     _ => continue,
                 };
                 let field = Some(state.field("PartitionIndex"));
-                self.add(at, field, subject.clone(), kind);
+                self.add(state.time, state.n, field, subject.clone(), kind);
             }
         }
     }
 
     /// Adds the most consequential difference between two states of a partition.
-    fn add_state(&mut self, of: &TopicPartition, before: &PartitionState, now: &PartitionState) {
-        let (old, new) = (&before.row, &now.row);
+    fn add_state(
+        &mut self,
+        partition: &TopicPartition,
+        before: &PartitionState,
+        now: &PartitionState,
+    ) {
+        let old = &before.row;
+        let new = &now.row;
         let (field, kind) = if old.leader != new.leader {
-            let (from, to) = (old.leader, new.leader);
-            ("LeaderId", ChangeKind::LeaderMoved { from, to })
+            ("LeaderId", ChangeKind::LeaderMoved { from: old.leader, to: new.leader })
         } else if old.replicas != new.replicas {
             ("ReplicaNodes", ChangeKind::Reassigned(new.replicas.clone()))
         } else if old.isr != new.isr {
@@ -211,15 +224,15 @@ impl Changes {
         } else {
             return;
         };
-        let subject = Subject::Partition(of.clone());
-        self.add((now.time, now.n), Some(now.field(field)), subject, kind);
+        let subject = Subject::Partition(partition.clone());
+        self.add(now.time, now.n, Some(now.field(field)), subject, kind);
     }
 
     fn add_group(&mut self, group: &Group) {
         let mut members = BTreeSet::new();
         for event in &group.events {
             let member = event.member.and_then(|idx| group.members.get(idx));
-            let name = || member.map_or("a member", |it| it.client()).to_owned();
+            let name = || member.map_or("a member", |member| member.client()).to_owned();
             let kind = match &event.what {
                 // The coordinator names a new member of a classic group before it may join.
                 GroupEventKind::Named | GroupEventKind::Joined { .. }
@@ -236,7 +249,7 @@ impl Changes {
                 _ => continue,
             };
             let subject = Subject::Group(group.id.clone());
-            self.add((event.time, event.n), None, subject, kind);
+            self.add(event.time, event.n, None, subject, kind);
         }
     }
 }

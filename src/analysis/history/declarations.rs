@@ -64,17 +64,21 @@ impl Declarations {
                 _ => continue,
             };
             let usable = usable_exchange(history.session, &exchange);
-            let Some(body) = usable.and_then(|it| fields(history.session, &it, direction)) else {
+            let Some(body) = usable.and_then(|usable| fields(history.session, &usable, direction))
+            else {
                 continue;
             };
             if let Some((id, ms)) = body.text(name).zip(body.int("TransactionTimeoutMs")) {
-                let timeouts = declarations.transaction_timeouts.entry(id.into());
-                timeouts.or_default().push(Declared::new(&exchange, ms));
+                declarations
+                    .transaction_timeouts
+                    .entry(id.into())
+                    .or_default()
+                    .push(Declared::new(&exchange, ms));
             }
             let cluster = history.topology.cluster_of(&exchange);
             for row in body.rows(array) {
                 if let Some(topic) = row.text(name) {
-                    declarations.add_topic(&exchange, (cluster, topic), row);
+                    declarations.add_topic(&exchange, cluster, topic, row);
                 }
             }
         }
@@ -84,10 +88,9 @@ impl Declarations {
                 operation => *operation == AdminOperation::DeleteTopic,
             };
             for limit in TopicLimit::ALL.into_iter().filter(is_changed) {
-                let (n, time, value) = (action.n, action.time, None);
                 let key = (action.cluster, Arc::clone(&action.name), limit);
                 let values = declarations.topic_limits.entry(key).or_default();
-                values.push(Declared { n, time, value });
+                values.push(Declared { n: action.n, time: action.time, value: None });
             }
         }
         let lists = declarations.topic_limits.values_mut();
@@ -112,7 +115,7 @@ impl Declarations {
         value_at(self.topic_limits.get(&(cluster, topic.into(), limit))?, time)
     }
 
-    fn add_topic(&mut self, exchange: &Exchange, (cluster, topic): (usize, &str), row: &Fields) {
+    fn add_topic(&mut self, exchange: &Exchange, cluster: usize, topic: &str, row: &Fields) {
         if row.int("ResourceType").unwrap_or(TOPIC_RESOURCE) != TOPIC_RESOURCE {
             return;
         }
@@ -121,8 +124,10 @@ impl Declarations {
             if let Some(limit) = TopicLimit::ALL.into_iter().find(is_named)
                 && let Some(value) = config.text("Value").and_then(|text| text.parse().ok())
             {
-                let values = self.topic_limits.entry((cluster, topic.into(), limit));
-                values.or_default().push(Declared::new(exchange, value));
+                self.topic_limits
+                    .entry((cluster, topic.into(), limit))
+                    .or_default()
+                    .push(Declared::new(exchange, value));
             }
         }
     }

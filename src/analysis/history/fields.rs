@@ -51,8 +51,7 @@ pub(crate) enum Field {
 
 impl Fields {
     fn get(&self, name: &str) -> Option<&Field> {
-        let matched = self.0.iter().find(|(field, _)| *field == name);
-        matched.map(|(_, field)| field)
+        self.0.iter().find(|(field, _)| *field == name).map(|(_, field)| field)
     }
 
     /// Whether decoding reached the field.
@@ -148,25 +147,25 @@ impl Fields {
 
     /// The distinct non-zero error codes at any depth.
     pub(crate) fn errors(&self) -> Vec<i16> {
-        let mut matched = Vec::new();
-        self.collect_errors(&mut matched);
-        matched
+        let mut codes = Vec::new();
+        self.collect_errors(&mut codes);
+        codes
     }
 
-    fn collect_errors(&self, matched: &mut Vec<i16>) {
+    fn collect_errors(&self, codes: &mut Vec<i16>) {
         for (name, field) in &self.0 {
             match field {
                 Field::Int(code) if name.ends_with("ErrorCode") => {
                     let code = i16::try_from(*code).unwrap_or_default();
-                    if code != 0 && !matched.contains(&code) {
-                        matched.push(code);
+                    if code != 0 && !codes.contains(&code) {
+                        codes.push(code);
                     }
                 }
-                Field::Struct(fields) => fields.collect_errors(matched),
+                Field::Struct(fields) => fields.collect_errors(codes),
                 Field::Array(elements) => {
                     for element in elements {
                         if let Field::Struct(fields) = element {
-                            fields.collect_errors(matched);
+                            fields.collect_errors(codes);
                         }
                     }
                 }
@@ -195,9 +194,8 @@ enum OpenNode {
 
 impl FieldCollector {
     fn put(&mut self, name: &'static str, field: Field) {
-        let parents = self.open.iter_mut().rev();
-        let mut parents = parents.filter(|open| !matches!(open, OpenNode::Transparent));
-        match parents.next() {
+        let parent = self.open.iter_mut().rfind(|open| !matches!(open, OpenNode::Transparent));
+        match parent {
             Some(OpenNode::Struct(_, fields)) => fields.0.push((name, field)),
             Some(OpenNode::Array(_, elements)) => elements.push(field),
             _ => self.root.0.push((name, field)),

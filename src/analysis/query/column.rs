@@ -103,10 +103,7 @@ pub(crate) fn columns_from<C: ListColumn>(
     defaults: impl Fn() -> Vec<C>,
 ) -> Result<Vec<C>, QueryError> {
     let is_signed = |name: &str| name.trim_start().starts_with(['+', '-']);
-    let mut columns = match list.split(',').all(is_signed) {
-        true => defaults(),
-        false => Vec::new(),
-    };
+    let mut columns = if list.split(',').all(is_signed) { defaults() } else { Vec::new() };
     let mut at = 0;
     for part in list.split(',') {
         let bare = part.trim();
@@ -179,9 +176,10 @@ impl Column {
                 source: ColumnSource::BodyPath(path),
             });
         }
-        let message = match name.is_empty() {
-            true => "missing column name; expected a list such as n,api,latency".to_owned(),
-            false => format!("unknown column {name}{}", alternatives(name)),
+        let message = if name.is_empty() {
+            "missing column name; expected a list such as n,api,latency".to_owned()
+        } else {
+            format!("unknown column {name}{}", alternatives(name))
         };
         Err(QueryError::new(text, at..at + name.chars().count(), message))
     }

@@ -46,7 +46,7 @@ impl QueryError {
 
     /// Offers `correction`, and drops the hints that it replaces or contradicts.
     pub(super) fn with_correction(mut self, correction: String) -> QueryError {
-        let agrees = self.suggested_name().is_some_and(|it| correction.contains(it));
+        let agrees = self.suggested_name().is_some_and(|name| correction.contains(name));
         let hints = [EXPECTED_NAME, "; to test"].into_iter();
         let hints = hints.chain((!agrees).then_some(DID_YOU_MEAN));
         let end = hints.filter_map(|hint| self.message.find(hint)).min();
@@ -83,10 +83,12 @@ impl QueryError {
             escape_user_input(&text)
         };
         let end = self.at.end.max(self.at.start + 1);
-        let (start, len) = (self.at.start, self.text.chars().count());
+        let start = self.at.start;
+        let len = self.text.chars().count();
         let context = if len > MAX_FULL_INPUT_CHARS { CONTEXT_CHARS } else { MAX_FULL_INPUT_CHARS };
         let end = end.min(start + context);
-        let (from, to) = (start.saturating_sub(context), end + context);
+        let from = start.saturating_sub(context);
+        let to = end + context;
         let ellipsis = |is_truncated| if is_truncated { "…" } else { "" };
         let before = ellipsis(from > 0).to_owned() + &part(from..start);
         let marked = part(start..end);
@@ -152,7 +154,8 @@ pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -
     match candidates.split_at_checked(MAX_SUGGESTIONS) {
         _ if candidates.is_empty() => String::new(),
         Some((first, more)) if !more.is_empty() => {
-            let (first, more) = (first.join(", "), more.len());
+            let first = first.join(", ");
+            let more = more.len();
             format!("{DID_YOU_MEAN}{first} and {more} more?")
         }
         _ => format!("{DID_YOU_MEAN}{}?", candidates.join(" or ")),

@@ -43,12 +43,14 @@ fn by_client_id<'a>(offsets: &Offsets<'a>, connections: impl Iterator<Item = u32
 
 /// Selects by client id where no other consumer shares it, because that is readable and also covers
 /// the later connections of live input. Other clients are selected by connection.
-fn condition(own: &Clients<'_>, all: &Clients<'_>) -> String {
-    let (mut ids, mut numbers) = (Vec::new(), Vec::new());
-    for (&id, connections) in own {
-        match !id.is_empty() && all.get(id) == Some(connections) {
-            true => ids.push(text_literal(id)),
-            false => numbers.extend(connections.iter().map(u32::to_string)),
+fn condition(group_clients: &Clients<'_>, all: &Clients<'_>) -> String {
+    let mut ids = Vec::new();
+    let mut numbers = Vec::new();
+    for (&id, connections) in group_clients {
+        if !id.is_empty() && all.get(id) == Some(connections) {
+            ids.push(text_literal(id));
+        } else {
+            numbers.extend(connections.iter().map(u32::to_string));
         }
     }
     let lists = [("client_id", ids), ("connection", numbers)];

@@ -262,7 +262,8 @@ impl ListColumn for RecordColumn {
 
 /// Gives all paths one projection, so that a row is decoded once for them.
 fn share_projection<C: AsMut<[RecordColumn]>>(mut columns: C) -> C {
-    let (mut root, mut users) = (Projection::default(), Vec::new());
+    let mut root = Projection::default();
+    let mut users = Vec::new();
     for column in columns.as_mut() {
         if let Source::Path(_, steps, kept) = &mut column.source {
             // No value is nested this deeply, and dropping a projection recurses.

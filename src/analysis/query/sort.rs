@@ -245,7 +245,8 @@ mod tests {
 
     #[test]
     fn parses_directions_and_sorts_missing_values_last() {
-        let (low, high) = (Key::Number(1), Key::Real(1.5));
+        let low = Key::Number(1);
+        let high = Key::Real(1.5);
         for (text, first) in [
             ("latency", &low),
             ("-latency", &high),

@@ -23,14 +23,14 @@ pub struct Encrypted {
 
 /// Returns the undecrypted TLS connections, ordered by connection number.
 pub fn encrypted(index: &Index) -> Vec<Encrypted> {
-    let numbered = index.numbered_connections().map(|(it, n)| (n, it));
     let is_tls = |tls: Option<Protocol>| matches!(tls, Some(Protocol::Tls | Protocol::TlsAlert));
-    numbered
-        .filter(|(_, connection)| match connection.tls {
+    index
+        .numbered_connections()
+        .filter(|(connection, _)| match connection.tls {
             Some(tls) => !tls.is_decrypted,
             None => is_tls(connection.protocol),
         })
-        .map(|(n, connection)| Encrypted {
+        .map(|(connection, n)| Encrypted {
             connection: n,
             client: connection.client,
             server: connection.server,

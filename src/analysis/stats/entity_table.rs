@@ -48,8 +48,8 @@ pub(crate) fn entity_table(
             row.shared_exchanges += u64::from(is_shared);
         }
     }
-    let rows = by_id.into_iter().map(|(id, row)| EntityRow { id, ..row });
-    let mut rows: Vec<EntityRow> = rows.collect();
+    let mut rows: Vec<EntityRow> =
+        by_id.into_iter().map(|(id, row)| EntityRow { id, ..row }).collect();
     rows.sort_by_cached_key(|row| {
         let rank = sort.rank(&row.tally, row.tally.latency.without_waits());
         (Reverse(rank), row.id.clone())

@@ -101,14 +101,12 @@ impl Latencies {
 
     /// The quantiles of the latencies that are not intended waits.
     pub(crate) fn without_waits(&self) -> Option<Quantiles> {
-        let split = self.split.as_ref();
-        split.map_or(&self.all, |split| &split.others).quantiles()
+        self.split.as_ref().map_or(&self.all, |split| &split.others).quantiles()
     }
 
     /// The number of intended waits of each API key that has any.
     pub(crate) fn waits(&self) -> impl Iterator<Item = (i16, u64)> {
-        let waits = self.split.iter().flat_map(|split| &split.waits);
-        waits.map(|(&key, &n)| (key, n))
+        self.split.iter().flat_map(|split| &split.waits).map(|(&key, &n)| (key, n))
     }
 
     pub(crate) fn stalls(&self) -> Stalls {

@@ -74,11 +74,9 @@ impl SegmentStats {
         self.magics.insert(overview.magic);
         self.uncounted += u64::from(overview.count().is_none());
         // A negative record count is malformed and counts as zero.
-        let records = overview.count().and_then(|n| u64::try_from(n).ok());
-        let records = records.unwrap_or_default();
+        let records = overview.count().and_then(|n| u64::try_from(n).ok()).unwrap_or_default();
         self.records += records;
-        let codec = self.codecs.entry(overview.attributes.codec_number());
-        let share = codec.or_default();
+        let share = self.codecs.entry(overview.attributes.codec_number()).or_default();
         share.batches += 1;
         share.records += records;
         share.bytes += bytes;
@@ -89,7 +87,8 @@ impl SegmentStats {
                 self.producers.insert(batch.producer_id);
             }
         }
-        let (base, last) = (overview.base_offset, overview.last_offset);
+        let base = overview.base_offset;
+        let last = overview.last_offset;
         let first = base.unwrap_or(last);
         self.offsets = Some(match self.offsets {
             None => (first, last),

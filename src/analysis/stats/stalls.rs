@@ -1,9 +1,10 @@
 //! Counts responses that took much longer to complete than to start, which their latency hides.
 
+use crate::protocol::event::MILLISECOND;
 use crate::source::session::Exchange;
 
 /// Half of the shortest delayed ACK on Linux, which is the usual cause.
-const MIN_STALL_NANOS: i64 = 20_000_000;
+const MIN_STALL_NANOS: i64 = 20 * MILLISECOND;
 
 /// The stalled responses among some exchanges.
 #[derive(Clone, Copy, Debug, Default)]

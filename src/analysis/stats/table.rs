@@ -126,8 +126,8 @@ pub(crate) fn report(
         let time = exchange.time();
         span = Some(span.map_or((time, time), |(first, last)| (first.min(time), last.max(time))));
         let position = index.connection_position(exchange.connection);
-        if let Some(seen) = position.and_then(|it| connections.get_mut(it)) {
-            *seen = true;
+        if let Some(is_used) = position.and_then(|idx| connections.get_mut(idx)) {
+            *is_used = true;
         }
     }
     let mut attributions = Attributions::new();
@@ -143,7 +143,7 @@ pub(crate) fn report(
         tables: tables.collect(),
         total,
         span,
-        n_connections: connections.into_iter().filter(|seen| *seen).count(),
+        n_connections: connections.into_iter().filter(|is_used| *is_used).count(),
     };
     Report { stats, attributions }
 }
@@ -231,17 +231,19 @@ impl TableBuilder<'_> {
                 hosts.insert(connection.client.addr);
             }
         }
-        let rows = by_key.into_iter().map(|((id, software), (tally, hosts))| Row {
-            hosts,
-            ..row(
-                Key::Client {
-                    client_id: id.map(|id| self.index.name(id).into()),
-                    software: software.cloned(),
-                },
-                tally,
-            )
-        });
-        rows.collect()
+        by_key
+            .into_iter()
+            .map(|((id, software), (tally, hosts))| Row {
+                hosts,
+                ..row(
+                    Key::Client {
+                        client_id: id.map(|id| self.index.name(id).into()),
+                        software: software.cloned(),
+                    },
+                    tally,
+                )
+            })
+            .collect()
     }
 
     /// An exchange counts towards each of its topics. The messages are decoded only if the index
@@ -269,16 +271,19 @@ impl TableBuilder<'_> {
             }
             for &topic in &topics {
                 let decoded = parts.get(topic).copied().unwrap_or_default();
-                let part = match needs_decoding && topics.len() > 1 {
-                    true => decoded,
-                    false => Part { n_failed: decoded.n_failed, ..whole },
+                let part = if needs_decoding && topics.len() > 1 {
+                    decoded
+                } else {
+                    Part { n_failed: decoded.n_failed, ..whole }
                 };
                 let row = by_key.entry(topic).or_default();
                 row.add(&exchange, part, topics.len(), self.is_wait(&exchange));
             }
         }
-        let rows = by_key.into_iter();
-        rows.map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions)).collect()
+        by_key
+            .into_iter()
+            .map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions))
+            .collect()
     }
 
     fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
@@ -301,8 +306,9 @@ impl TableBuilder<'_> {
                 row.record_bytes += counts.record_bytes;
             }
         }
-        let rows = by_key.into_iter();
-        rows.map(|((topic, idx), row)| row.finish(Key::Partition(topic, idx), attributions))
+        by_key
+            .into_iter()
+            .map(|((topic, idx), row)| row.finish(Key::Partition(topic, idx), attributions))
             .collect()
     }
 
@@ -312,11 +318,16 @@ impl TableBuilder<'_> {
             let tally = by_key.entry(exchange.connection).or_default();
             self.count(tally, &exchange);
         }
-        let rows = by_key.into_iter().map(|(n, tally)| Row {
-            ends: self.index.connection(n).map(|connection| (connection.client, connection.server)),
-            ..row(Key::Connection(n), tally)
-        });
-        rows.collect()
+        by_key
+            .into_iter()
+            .map(|(n, tally)| Row {
+                ends: self
+                    .index
+                    .connection(n)
+                    .map(|connection| (connection.client, connection.server)),
+                ..row(Key::Connection(n), tally)
+            })
+            .collect()
     }
 
     fn server(&self) -> Vec<Row> {
@@ -327,11 +338,13 @@ impl TableBuilder<'_> {
                 self.count(tally, &exchange);
             }
         }
-        let rows = by_key.into_iter().map(|(server, tally)| Row {
-            node: self.session.broker_at(self.index, server, None),
-            ..row(Key::Server(server), tally)
-        });
-        rows.collect()
+        by_key
+            .into_iter()
+            .map(|(server, tally)| Row {
+                node: self.session.broker_at(self.index, server, None),
+                ..row(Key::Server(server), tally)
+            })
+            .collect()
     }
 
     fn error(&self) -> Vec<Row> {
@@ -384,8 +397,7 @@ impl AttributedRow {
 }
 
 fn rows(by_key: HashMap<Key, Tally>) -> Vec<Row> {
-    let rows = by_key.into_iter();
-    rows.map(|(key, tally)| row(key, tally)).collect()
+    by_key.into_iter().map(|(key, tally)| row(key, tally)).collect()
 }
 
 fn row(key: Key, tally: Tally) -> Row {

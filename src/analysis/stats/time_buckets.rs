@@ -56,13 +56,11 @@ impl Buckets {
         let max_buckets = i64::try_from(max_buckets.max(2)).unwrap_or(i64::MAX);
         let start = |width: i64| first - first.rem_euclid(width);
         let count = |width: i64| last.saturating_sub(start(width)) / width + 1;
-        let mut widths = WIDTHS.iter().copied();
-        let round_width = widths.find(|&width| count(width) <= max_buckets);
+        let round_width = WIDTHS.iter().copied().find(|&width| count(width) <= max_buckets);
         // For very long spans, use a multiple of one day.
         let width = round_width.unwrap_or_else(|| {
-            let day = WIDTHS.last().copied().unwrap_or(1);
-            let days = (last.saturating_sub(first) / day + 2) / (max_buckets - 1) + 1;
-            days.saturating_mul(day)
+            let days = (last.saturating_sub(first) / DAY + 2) / (max_buckets - 1) + 1;
+            days.saturating_mul(DAY)
         });
         Buckets { start: start(width), width, count: usize::try_from(count(width)).unwrap_or(1) }
     }

@@ -45,35 +45,43 @@ pub(crate) fn topic_clients<'a>(
     let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);
     let software = software(session, index, &|_| true);
     let mut groups = BTreeMap::new();
-    let ownership = FetchAttribution::new(&topology, &offsets);
-    for ((consumer, partition), flow) in &ownership.flows {
-        let connections = flow.fetch_runs.iter().map(|pass| pass.connection);
-        groups.extend(connections.map(|at| ((at, partition.topic), consumer.group())));
+    let attribution = FetchAttribution::new(&topology, &offsets);
+    for ((consumer, partition), progress) in &attribution.flows {
+        let connections = progress.fetch_runs.iter().map(|run| run.connection);
+        groups.extend(
+            connections.map(|connection| ((connection, partition.topic), consumer.group())),
+        );
     }
     let mut clients: BTreeMap<TopicClient<'a>, Usage> = BTreeMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let fetcher = offsets.fetchers.get(&exchange.connection);
         let role = match exchange.api_key() {
             ApiKey::PRODUCE => ClientRole::Producer,
-            ApiKey::FETCH if fetcher.is_some_and(|it| it.is_replica) => ClientRole::Follower,
+            ApiKey::FETCH if fetcher.is_some_and(|fetcher| fetcher.is_replica) => {
+                ClientRole::Follower
+            }
             ApiKey::FETCH | ApiKey::SHARE_FETCH => ClientRole::Consumer,
             _ => continue,
         };
-        let (client, reader) = (ClientKey::of(index, &exchange), &mut offsets.reader);
+        let client = ClientKey::of(index, &exchange);
+        let reader = &mut offsets.reader;
         let mut share_group = None;
         for direction in [Direction::Request, Direction::Response] {
             let body = reader.read(&exchange, direction);
             share_group = share_group.or(Some(body.group.clone()).filter(|id| !id.is_empty()));
             for row in &reader.body.rows {
-                let group = groups.get(&(exchange.connection, row.partition.topic));
-                let group = group.copied().flatten().filter(|_| role == ClientRole::Consumer);
+                let group = groups
+                    .get(&(exchange.connection, row.partition.topic))
+                    .copied()
+                    .flatten()
+                    .filter(|_| role == ClientRole::Consumer);
                 let group = share_group.clone().or(group.map(str::to_owned));
                 let topic = reader.topic(row.partition).to_owned();
                 let usage = clients.entry((topic, role, client, group)).or_default();
                 let records = reader.records(row);
-                let data = batches(records).filter(|(it, _)| !it.attributes.is_control());
-                let codecs = data.map(|(it, _)| it.attributes.codec());
-                usage.codecs.extend(codecs.map(|it| it.map_or("none", |codec| codec.name())));
+                let data = batches(records).filter(|(batch, _)| !batch.attributes.is_control());
+                let codecs = data.map(|(batch, _)| batch.attributes.codec());
+                usage.codecs.extend(codecs.map(|codec| codec.map_or("none", |codec| codec.name())));
                 usage.acks.extend(reader.body.acks);
                 usage.records += count_records(records);
                 usage.bytes += row.record_bytes;

@@ -283,7 +283,10 @@ impl Serialize for Embedded<'_> {
                     Err(why) => {
                         entry.serialize_entry("error", why)?;
                         let mut value = JsonObject::new(tree);
-                        value.set(UNDECODED, Member::Bytes(Vec::from_iter(undecoded(tree, id))));
+                        value.set(
+                            UNDECODED,
+                            Member::Bytes(undecoded(tree, id).into_iter().collect()),
+                        );
                         entry.serialize_entry("value", &value)?;
                     }
                 }

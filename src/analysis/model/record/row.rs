@@ -99,7 +99,8 @@ impl<'a> RecordRow<'a> {
 
     /// Decodes an application's key or value anew, without converting it to JSON.
     pub(crate) fn walk(&self, payload: Payload, kept: &Projection) -> Option<Field> {
-        let (record, bytes) = (self.record, self.bytes(payload)?);
+        let record = self.record;
+        let bytes = self.bytes(payload)?;
         if record.marks.has(Mark::Control) || self.is_internal() {
             return None;
         }

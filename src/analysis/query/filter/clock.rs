@@ -119,8 +119,9 @@ impl Comparison {
     /// The time of day that counts as the earliest: the start of the period that the `conjuncts`
     /// describe, or else half a day before the bound.
     fn origin<'c>(&self, conjuncts: impl Iterator<Item = &'c Comparison>) -> i64 {
-        let same = conjuncts.filter(|it| is_same_variable(&it.subject, &self.subject));
-        let bounds: Vec<_> = same.map(|it| (it.results, it.bound.nanos)).collect();
+        let same = conjuncts.filter(|conjunct| is_same_variable(&conjunct.subject, &self.subject));
+        let bounds: Vec<_> =
+            same.map(|conjunct| (conjunct.results, conjunct.bound.nanos)).collect();
         match bounds.as_slice() {
             [([false, _, true], start), ([true, _, false], _)]
             | [([true, _, false], _), ([false, _, true], start)] => *start,

@@ -130,10 +130,7 @@ impl<'p> Serializer for Converter<'p> {
 
     fn serialize_map(self, _: Option<usize>) -> Result<MapConverter<'p>, Error> {
         Ok(MapConverter {
-            projection: match self.is_element {
-                true => self.projection,
-                false => self.projection.of_struct(),
-            },
+            projection: if self.is_element { self.projection } else { self.projection.of_struct() },
             key: String::new(),
             members: HashMap::new(),
         })

@@ -32,10 +32,10 @@ const BASE_STACK: usize = 32 << 20;
 
 /// Further stack per link of a chain, about eight times what a debug build needs. Only the part
 /// that is used takes memory.
-const STACK_PER_LINK: usize = 32 << 10;
+const STACK_PER_OPERATOR: usize = 32 << 10;
 
 /// Every link of a chain contains one of these.
-const LINKS: [&str; 12] = ["+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "["];
+const OPERATORS: [&str; 12] = ["+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "["];
 
 /// Checks the length of `text`, then runs `parse` with enough stack for it.
 pub(super) fn with_parser_stack<T: Send>(
@@ -50,8 +50,8 @@ pub(super) fn with_parser_stack<T: Send>(
         )));
     }
     // Quoted text counts too: after a syntax error the parser may read it as code.
-    let n_links: usize = LINKS.iter().map(|link| text.matches(link).count()).sum();
-    on_stack(n_links.saturating_mul(STACK_PER_LINK).saturating_add(BASE_STACK), parse)
+    let n_operators: usize = OPERATORS.iter().map(|operator| text.matches(operator).count()).sum();
+    on_stack(n_operators.saturating_mul(STACK_PER_OPERATOR).saturating_add(BASE_STACK), parse)
         .map_err(|error| reject(format!("cannot start the parser thread: {error}")))?
 }
 

@@ -29,9 +29,10 @@ pub(crate) fn time_operand(text: &str) -> Option<String> {
 
 /// Joins two filters with `&&`. The first may be arbitrary user input, so it is parenthesised.
 pub fn conjunction(filter: &str, condition: &str) -> String {
-    match filter.is_empty() || filter == condition {
-        true => condition.to_owned(),
-        false => format!("({filter}) && {condition}"),
+    if filter.is_empty() || filter == condition {
+        condition.to_owned()
+    } else {
+        format!("({filter}) && {condition}")
     }
 }
 

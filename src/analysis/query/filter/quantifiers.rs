@@ -54,7 +54,7 @@ enum Operand {
 /// The kind and the condition of an `exists` or `all` macro.
 pub(super) fn quantified(parts: &ComprehensionExpr) -> Option<(Quantity, &IdedExpr)> {
     let is_result =
-        |expr: &IdedExpr| matches!(&expr.expr, Expr::Ident(it) if *it == parts.accu_var);
+        |expr: &IdedExpr| matches!(&expr.expr, Expr::Ident(name) if *name == parts.accu_var);
     let Expr::Call(step) = &parts.loop_step.expr else {
         return None;
     };
@@ -78,7 +78,7 @@ impl Quantifiers {
     /// Replaces the quantifiers in `expr` that are simple enough, and outside any other macro.
     pub(super) fn extract(&mut self, expr: &mut IdedExpr, paths: &RecordPaths) {
         let Expr::Comprehension(parts) = &expr.expr else {
-            return operands(expr).into_iter().for_each(|it| self.extract(it, paths));
+            return operands(expr).into_iter().for_each(|operand| self.extract(operand, paths));
         };
         if let Some(quantifier) = Quantifier::of(parts, None, paths) {
             let replaced = expr.clone();
@@ -122,7 +122,7 @@ impl Quantifier {
             Operand::Member(owner, name) => owner.value(outer, roots)?.elements_of(name),
             array => array.value(outer, roots)?.elements(),
         };
-        let decisions = elements?.into_iter().map(|it| self.condition.decide(it, roots));
+        let decisions = elements?.into_iter().map(|element| self.condition.decide(element, roots));
         self.quantity.combine(decisions)
     }
 }
@@ -130,21 +130,21 @@ impl Quantifier {
 impl Quantity {
     fn combine(self, mut decisions: impl Iterator<Item = Option<bool>>) -> Option<bool> {
         let neutral = Some(self == Quantity::All);
-        decisions.find(|&it| it != neutral).unwrap_or(neutral)
+        decisions.find(|&decision| decision != neutral).unwrap_or(neutral)
     }
 }
 
 impl Condition {
     fn of(expr: &IdedExpr, element: &str, paths: &RecordPaths) -> Option<Condition> {
         let call = match &expr.expr {
-            Expr::Comprehension(it) => {
-                return Quantifier::of(it, Some(element), paths).map(Self::Nested);
+            Expr::Comprehension(parts) => {
+                return Quantifier::of(parts, Some(element), paths).map(Self::Nested);
             }
             Expr::Call(call) => call,
             _ => return None,
         };
         if let Some(quantity) = junction(call) {
-            let conditions = call.args.iter().map(|it| Condition::of(it, element, paths));
+            let conditions = call.args.iter().map(|arg| Condition::of(arg, element, paths));
             return Some(Condition::Junction(quantity, conditions.collect::<Option<_>>()?));
         }
         let accepts = match call.func_name.as_str() {
@@ -167,9 +167,8 @@ impl Condition {
     fn decide(&self, element: &Content, roots: Roots<'_, '_>) -> Option<bool> {
         match self {
             Condition::Not(negated) => negated.decide(element, roots).map(|holds| !holds),
-            Condition::Junction(quantity, conditions) => {
-                quantity.combine(conditions.iter().map(|it| it.decide(element, roots)))
-            }
+            Condition::Junction(quantity, conditions) => quantity
+                .combine(conditions.iter().map(|condition| condition.decide(element, roots))),
             Condition::Comparison(left, accepts, right) => {
                 compare(left.value(element, roots)?, right.value(element, roots)?).map(accepts)
             }
@@ -182,9 +181,11 @@ impl Operand {
     fn of(expr: &IdedExpr, element: Option<&str>, paths: &RecordPaths) -> Option<Operand> {
         let constant = Operand::Constant;
         Some(match &expr.expr {
-            Expr::Literal(LiteralValue::Int(it)) => constant(Content::Int(*it.inner())),
-            Expr::Literal(LiteralValue::Double(it)) => constant(Content::Float(*it.inner())),
-            Expr::Literal(LiteralValue::String(it)) => constant(Content::Text(it.inner().into())),
+            Expr::Literal(LiteralValue::Int(int)) => constant(Content::Int(*int.inner())),
+            Expr::Literal(LiteralValue::Double(float)) => constant(Content::Float(*float.inner())),
+            Expr::Literal(LiteralValue::String(text)) => {
+                constant(Content::Text(text.inner().into()))
+            }
             Expr::Ident(name) if Some(name.as_str()) == element => Operand::Element,
             Expr::Ident(name) => {
                 let (payload, steps) = paths.named(name)?;
@@ -219,12 +220,12 @@ impl Operand {
 /// Orders two strings, or two numbers that compare exactly.
 fn compare(left: &Content, right: &Content) -> Option<Ordering> {
     let integer = |content: &Content| match *content {
-        Content::Int(it) | Content::Time(it, _) => Some(it),
-        Content::Uint(it) => i64::try_from(it).ok(),
+        Content::Int(int) | Content::Time(int, _) => Some(int),
+        Content::Uint(uint) => i64::try_from(uint).ok(),
         _ => None,
     };
     let float = |content: &Content| match *content {
-        Content::Float(it) => it.is_finite().then_some(it),
+        Content::Float(float) => float.is_finite().then_some(float),
         _ => i32::try_from(integer(content)?).ok().map(f64::from),
     };
     match (left, right, integer(left).zip(integer(right))) {

@@ -71,7 +71,8 @@ impl RecordFilter {
         let program = env.compile(text);
         let program = program.map_err(|errors| syntax_error(text, &errors))?;
         let depth = check_depth(text, program.expression())?;
-        let (mut expr, info) = (program.expression().clone(), program.source_info());
+        let mut expr = program.expression().clone();
+        let info = program.source_info();
         expand_aliases(&mut expr, record_alias);
         visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
         let (dependencies, warnings) = check_with(record_variables(), text, &expr, info)?;
@@ -97,7 +98,7 @@ impl RecordFilter {
 
     /// Like [`RecordFilter::matches`], sharing a value that it reads whole with other users of `row`.
     pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
-        if self.requirement.as_ref().is_some_and(|it| !it.holds(row)) {
+        if self.requirement.as_ref().is_some_and(|requirement| !requirement.holds(row)) {
             return false;
         }
         let RecordPaths { key, value, .. } = &self.paths;

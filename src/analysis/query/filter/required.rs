@@ -38,11 +38,11 @@ impl Requirement {
     }
 
     fn of_call(call: &CallExpr, scopes: &Scopes) -> Option<Requirement> {
-        let operands = || call.args.iter().map(|it| Requirement::of(it, scopes));
+        let operands = || call.args.iter().map(|arg| Requirement::of(arg, scopes));
         let within = |owner, text| Requirement::of_text(owner, text, scopes);
         match (call.func_name.as_str(), &call.target, call.args.as_slice()) {
             (op::LOGICAL_AND, ..) => {
-                let all = Vec::from_iter(operands().flatten());
+                let all: Vec<_> = operands().flatten().collect();
                 (!all.is_empty()).then_some(Requirement::All(all))
             }
             (op::LOGICAL_OR, ..) => operands().collect::<Option<_>>().map(Requirement::Any),
@@ -85,11 +85,11 @@ impl Requirement {
     pub(super) fn holds(&self, row: &RecordRow<'_>) -> bool {
         match self {
             Requirement::InBytes(payload, literal) => {
-                row.bytes(*payload).is_some_and(|it| literal.is_in(it))
+                row.bytes(*payload).is_some_and(|bytes| literal.is_in(bytes))
             }
             Requirement::InFields(payload, literal) => row.may_show(*payload, literal),
-            Requirement::All(all) => all.iter().all(|it| it.holds(row)),
-            Requirement::Any(any) => any.iter().any(|it| it.holds(row)),
+            Requirement::All(all) => all.iter().all(|requirement| requirement.holds(row)),
+            Requirement::Any(any) => any.iter().any(|requirement| requirement.holds(row)),
         }
     }
 }

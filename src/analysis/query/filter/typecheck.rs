@@ -281,7 +281,7 @@ impl Checker<'_> {
                 Ok(Ty::Bool)
             }
             (op::IN, [value, list], [value_ty, list_ty]) => {
-                self.membership(expr, (value, value_ty), (list, list_ty))
+                self.membership(expr, value, value_ty, list, list_ty)
             }
             (op::INDEX, [_, idx], [owner, ty]) => self.index(expr, owner, idx, ty),
             (op::NEGATE, _, [ty]) => Ok(ty.clone()),
@@ -307,8 +307,10 @@ impl Checker<'_> {
     fn membership(
         &mut self,
         expr: &IdedExpr,
-        (value, value_ty): (&IdedExpr, &Ty),
-        (list, list_ty): (&IdedExpr, &Ty),
+        value: &IdedExpr,
+        value_ty: &Ty,
+        list: &IdedExpr,
+        list_ty: &Ty,
     ) -> Result<Ty, QueryError> {
         let Some(element) = list_ty.element() else {
             let noun = list_ty.description();

@@ -49,7 +49,7 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
         return Some(values.map(|value| applied(name, operator, &value)).to_vec());
     };
     let conditions = comparison(&subject, operator, value, names);
-    Some(conditions.iter().map(|it| subject.quantified(it)).collect())
+    Some(conditions.iter().map(|condition| subject.quantified(condition)).collect())
 }
 
 /// Splits `a == b`, `a contains b` or `a.contains(b)` into its operands and operator.
@@ -57,7 +57,8 @@ fn split(text: &str) -> Option<(&str, &'static str, &str)> {
     let masked = top_level(text).to_ascii_lowercase();
     let around = |pattern: String, operator: &'static str| {
         let at = masked.find(&pattern.to_ascii_lowercase())?;
-        let (left, right) = (text.get(..at)?, text.get(at + pattern.len()..)?);
+        let left = text.get(..at)?;
+        let right = text.get(at + pattern.len()..)?;
         Some((left.trim(), operator, right.trim()))
     };
     let mut words = ["not in", "in"].into_iter().chain(METHODS);
@@ -142,7 +143,8 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
     let Some(word) = bare(text) else {
         return Vec::new();
     };
-    let (literal, is_quoted) = (text_literal(word), word != text);
+    let literal = text_literal(word);
+    let is_quoted = word != text;
     let apis = || ApiKey::all().filter_map(ApiKey::name);
     let api_is = |api: &str| vec![format!("api == \"{api}\"")];
     if let Some(api) = apis().find(|api| api.eq_ignore_ascii_case(word)) {
@@ -175,16 +177,17 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
             return api_is(api);
         }
         // Several words, or a misspelt path.
-        if word.contains(' ') || word.split('.').next().is_some_and(|it| names.has(it)) {
+        if word.contains(' ') || word.split('.').next().is_some_and(|root| names.has(root)) {
             return Vec::new();
         }
     }
     if word.contains(['.', ':']) && word.chars().all(|c| matches!(c, '0'..='9' | '.' | ':')) {
         return vec![format!("client.contains({literal}) || server.contains({literal})")];
     }
-    vec![match names.has("topics") {
-        true => format!("{literal} in topics || {literal} in [client_id, group]"),
-        false => format!("key == {literal} || value.contains({literal})"),
+    vec![if names.has("topics") {
+        format!("{literal} in topics || {literal} in [client_id, group]")
+    } else {
+        format!("key == {literal} || value.contains({literal})")
     }]
 }
 

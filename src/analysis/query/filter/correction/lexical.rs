@@ -50,7 +50,8 @@ pub(super) fn top_level(text: &str) -> String {
 
 /// The result of [`top_level`], and the delimiters that would close `text`, innermost last.
 fn scan(text: &str) -> (String, Vec<char>) {
-    let (mut masked, mut open) = (String::new(), Vec::new());
+    let mut masked = String::new();
+    let mut open = Vec::new();
     let mut is_escaped = false;
     for c in text.chars() {
         let depth = open.len();

@@ -63,12 +63,14 @@ impl Corrector<'_> {
             };
             let side = |text: &str| {
                 let side = self.expression(text)?;
-                Some(match operator == "&&" && top_level(&side).contains("||") {
-                    true => format!("({side})"),
-                    false => side,
+                Some(if operator == "&&" && top_level(&side).contains("||") {
+                    format!("({side})")
+                } else {
+                    side
                 })
             };
-            let (left, right) = (text.get(..at)?, text.get(at + operator.len()..)?);
+            let left = text.get(..at)?;
+            let right = text.get(at + operator.len()..)?;
             return Some(format!("{} {operator} {}", side(left)?, side(right)?));
         }
         self.term(text.trim())
@@ -77,13 +79,14 @@ impl Corrector<'_> {
     fn term(&self, text: &str) -> Option<String> {
         if let Some(negated) = text.strip_prefix('!') {
             let inner = self.term(negated.trim())?;
-            return Some(match top_level(&inner).contains([' ', '=', '<', '>']) {
-                true => format!("!({inner})"),
-                false => format!("!{inner}"),
+            return Some(if top_level(&inner).contains([' ', '=', '<', '>']) {
+                format!("!({inner})")
+            } else {
+                format!("!{inner}")
             });
         }
         if top_level(text).replace('_', "") == "()"
-            && let Some(inner) = text.strip_prefix('(').and_then(|it| it.strip_suffix(')'))
+            && let Some(inner) = text.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'))
         {
             return Some(format!("({})", self.expression(inner)?));
         }
@@ -92,7 +95,7 @@ impl Corrector<'_> {
         }
         let mut all = candidates(text, self.names)?;
         all.push(text.to_owned());
-        all.into_iter().find_map(|it| self.respelled(it))
+        all.into_iter().find_map(|candidate| self.respelled(candidate))
     }
 
     /// Compiles `text`, unless the budget is spent.
@@ -132,7 +135,8 @@ impl Corrector<'_> {
 /// Whether a word between `before` and `after` stands where a string literal usually does.
 fn is_string_position(before: &str, after: &str) -> bool {
     const OPENERS: [&str; 6] = ["==", "!=", "contains(", "sWith(", "matches(", "["];
-    let (before, after) = (before.trim_end(), after.trim_start());
+    let before = before.trim_end();
+    let after = after.trim_start();
     let is_argument = OPENERS.iter().any(|opener| before.ends_with(opener));
     let is_element = before.ends_with(',') && after.starts_with([',', ']']);
     (is_argument || is_element) && !after.starts_with(['.', '(', '['])

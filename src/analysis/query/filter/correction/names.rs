@@ -97,12 +97,13 @@ impl Names {
             }
             let step = match subject.ty.select(step) {
                 Ok(_) => step,
-                Err(fields) => fields.into_iter().find(|it| folded(it) == folded(step))?,
+                Err(fields) => fields.into_iter().find(|field| folded(field) == folded(step))?,
             };
             subject.ty = subject.ty.select(step).ok()?;
-            subject.expr += &match step.contains('-') && is_identifier(&folded(step)) {
-                true => format!("[\"{step}\"]"),
-                false => format!(".{step}"),
+            subject.expr += &if step.contains('-') && is_identifier(&folded(step)) {
+                format!("[\"{step}\"]")
+            } else {
+                format!(".{step}")
             };
         }
         Some(subject)

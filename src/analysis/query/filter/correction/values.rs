@@ -26,7 +26,7 @@ pub(super) fn quoted(value: &str) -> String {
 /// A number with an optional unit, in the unit of the variable `name`.
 pub(super) fn number(name: &str, value: &str) -> Option<f64> {
     let call = value.strip_prefix("duration(");
-    let text = bare(call.and_then(|it| it.strip_suffix(')')).unwrap_or(value))?;
+    let text = bare(call.and_then(|call| call.strip_suffix(')')).unwrap_or(value))?;
     let digits = text.trim_end_matches(char::is_alphabetic);
     let unit = text.get(digits.len()..)?.to_lowercase();
     let is_millis = name.ends_with("_ms") || name.ends_with("Ms");
@@ -47,13 +47,14 @@ pub(super) fn number(name: &str, value: &str) -> Option<f64> {
 /// one.
 pub(super) fn time_conditions(subject: &str, operator: &str, value: &str) -> Vec<String> {
     let operand = bare(value).and_then(time_operand);
-    Vec::from_iter(operand.map(|operand| format!("{subject} {operator} {operand}")))
+    operand.iter().map(|operand| format!("{subject} {operator} {operand}")).collect()
 }
 
 /// The name of the error that `value` gives by code, or by name in any case.
 pub(super) fn error_name(value: &str) -> Option<&'static str> {
     let text = bare(value)?;
     let mut errors = ErrorCode::all().filter(|code| *code != ErrorCode::NONE);
-    let is_named = |code: &ErrorCode| code.name().is_some_and(|it| it.eq_ignore_ascii_case(text));
+    let is_named =
+        |code: &ErrorCode| code.name().is_some_and(|name| name.eq_ignore_ascii_case(text));
     errors.find(|code| is_named(code) || text.parse() == Ok(code.0))?.name()
 }
