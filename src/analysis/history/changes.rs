@@ -1,4 +1,4 @@
-//! The changes in a history, as a list that users can read.
+//! Lists what changed during a capture: brokers, topics, leaders, replicas and group members.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -15,27 +15,28 @@ use super::{
 };
 use crate::protocol::event::SECOND;
 
-/// All changes, in time order.
+/// All changes to brokers, topics, partitions and groups, in time order.
 #[derive(Default)]
 pub(crate) struct Changes {
     pub(crate) all: Vec<Change>,
-    /// Ascending indexes into `all`.
+    /// For each broker, topic, partition or group, the ascending indexes of its changes in `all`.
     by_subject: HashMap<Subject, Vec<usize>>,
 }
 
-/// The first sign of a new state. It may have begun earlier.
+/// A change to a broker, topic, partition or group, dated by the first exchange that shows it. A
+/// leader that moves at 10 s and is first named by Metadata at 12 s gives a change at 12 s.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Change {
     pub(crate) time: i64,
-    /// The exchange that shows it.
+    /// The number of the first exchange that shows the change.
     pub(crate) n: u32,
-    /// The path of the field in its response that shows it, if one does.
+    /// The path of the response field that shows the change, if there is such a field.
     pub(crate) field: Option<String>,
     pub(crate) subject: Subject,
     pub(crate) kind: ChangeKind,
 }
 
-/// What a change happens to.
+/// The broker, topic, partition or group that changed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Subject {
     Broker(Node),
@@ -44,7 +45,7 @@ pub(crate) enum Subject {
     Group(Box<str>),
 }
 
-/// Brokers are given by node id, and members by client id.
+/// What changed. Brokers are given by node id, and members by client id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ChangeKind {
     BrokerJoined,
@@ -56,7 +57,8 @@ pub(crate) enum ChangeKind {
         from: i32,
         to: i32,
     },
-    /// Only a consumer's commits and fetches link the topic's name to this id.
+    /// No message gives the name of this topic id. The name is inferred from a consumer that
+    /// commits by name the offsets that it fetches by id.
     NameInferred(Arc<str>),
     LeaderMoved {
         from: i64,
@@ -70,7 +72,8 @@ pub(crate) enum ChangeKind {
     Rebalanced(i64),
 }
 
-/// By time and exchange, the number of a topic's partitions when it grew, and the state that shows it.
+/// A topic's partition count whenever new partitions appeared, with the state of the highest
+/// partition. The key is the time and exchange number of the response.
 type PartitionCounts<'t> = BTreeMap<(i64, u32), (i32, &'t PartitionState)>;
 
 impl Changes {
@@ -206,7 +209,8 @@ impl Changes {
         }
     }
 
-    /// Adds the most consequential difference between two states of a partition.
+    /// Records one change between two states of a partition: a new leader, or else new replicas, or
+    /// else a new ISR.
     fn add_state(
         &mut self,
         partition: &TopicPartition,
@@ -234,7 +238,8 @@ impl Changes {
             let member = event.member.and_then(|idx| group.members.get(idx));
             let name = || member.map_or("a member", |member| member.client()).to_owned();
             let kind = match &event.what {
-                // The coordinator names a new member of a classic group before it may join.
+                // The coordinator gives a new member of a classic group its member id before the
+                // member may join.
                 GroupEventKind::Named | GroupEventKind::Joined { .. }
                     if is_new(event, member) && members.insert(event.member) =>
                 {
@@ -254,7 +259,9 @@ impl Changes {
     }
 }
 
-/// Whether an event is the result of a member's first request, so that it is not rejoining.
+/// Whether an event is the result of a member's first request, which tells a new member from one
+/// that rejoins. For a join, the member must have first appeared at most 1 s before it sent the
+/// request.
 fn is_new(event: &Event, member: Option<&Member>) -> bool {
     match event.what {
         GroupEventKind::Joined { waited, .. } => {
@@ -265,7 +272,7 @@ fn is_new(event: &Event, member: Option<&Member>) -> bool {
 }
 
 impl ChangeKind {
-    /// The name in JSON.
+    /// The name of this kind of change in JSON output.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             ChangeKind::BrokerJoined => "broker-joined",
@@ -298,7 +305,8 @@ impl fmt::Display for Subject {
     }
 }
 
-/// A predicate for the subject, such as `grew from 3 to 6 partitions`.
+/// Describes a change in the words that follow the name of what changed, such as `grew from 3 to 6
+/// partitions`.
 impl fmt::Display for ChangeKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         use {AdminOperation::*, ChangeKind::*};

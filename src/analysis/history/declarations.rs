@@ -24,21 +24,21 @@ pub(crate) enum TopicLimit {
     MinInsyncReplicas,
 }
 
-/// A value stated in exchange `n`.
+/// The value of a transaction timeout or topic setting, as stated in exchange `n`.
 #[derive(Clone, Copy)]
 pub(crate) struct Declared {
     pub(crate) n: u32,
     pub(crate) time: i64,
-    /// `None` if it was changed to a value that the capture does not show.
+    /// `None` if the setting was changed to a value that the capture does not show.
     pub(crate) value: Option<i64>,
 }
 
-/// The declarations of a capture, each list in time order.
+/// The transaction timeouts and topic settings that a capture shows, each list in time order.
 #[derive(Default)]
 pub(crate) struct Declarations {
     /// `TransactionTimeoutMs` in InitProducerId, by transactional id.
     pub(crate) transaction_timeouts: HashMap<Box<str>, Vec<Declared>>,
-    /// By cluster and topic name.
+    /// The values of `max.message.bytes` and `min.insync.replicas`, by cluster and topic name.
     topic_limits: HashMap<(usize, Arc<str>, TopicLimit), Vec<Declared>>,
 }
 
@@ -105,7 +105,7 @@ impl Declarations {
         value_at(self.transaction_timeouts.get(id)?, time).filter(|&ms| ms > 0)
     }
 
-    /// A limit of a topic at `time`.
+    /// A topic's `max.message.bytes` or `min.insync.replicas` at `time`.
     pub(crate) fn topic_limit(
         &self,
         (cluster, topic): (usize, &str),
@@ -139,7 +139,8 @@ impl Declared {
     }
 }
 
-/// The last value declared by `time`, or else the first one, since settings seldom change.
+/// The value of a setting at `time`. Settings seldom change, so the first value also holds for
+/// earlier times: with values stated at 10 s and 20 s, the first applies at both 5 s and 15 s.
 fn value_at(values: &[Declared], time: i64) -> Option<i64> {
     let n_earlier = values.partition_point(|declared| declared.time <= time);
     values.get(n_earlier.saturating_sub(1))?.value

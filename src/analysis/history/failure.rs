@@ -10,12 +10,13 @@ pub struct Failure {
     pub count: u64,
     /// Number of the last exchange in the run.
     pub last: u32,
-    /// Time of that exchange's response, in nanoseconds since 1970.
+    /// Time of the last response with this error, in nanoseconds since 1970.
     pub last_time: i64,
 }
 
 impl Failure {
-    /// Starts a run; `None` if the exchange has no response or no known API.
+    /// Starts a run of identical error responses; `None` if the exchange has no response or no
+    /// known API.
     pub(super) fn of(exchange: &Exchange, code: i16) -> Option<Failure> {
         Some(Failure {
             api: exchange.api?.0,
@@ -26,7 +27,8 @@ impl Failure {
         })
     }
 
-    /// Merges `next` into the run if its API and code match, and returns whether they did.
+    /// Merges `next` into this run of error responses if its API and code match, and returns
+    /// whether they did.
     pub(super) fn merge(&mut self, next: &Failure) -> bool {
         let is_same = (self.api, self.code) == (next.api, next.code);
         if is_same {

@@ -19,7 +19,8 @@ pub(crate) fn fields(
     fields_except(session, exchange, direction, None)
 }
 
-/// Like [`fields`], but omits the arrays named `skipped`, which saves building them.
+/// Decodes one message of an exchange without the arrays named `skipped`, which saves building
+/// them.
 pub(super) fn fields_except(
     session: &Session,
     exchange: &Exchange,
@@ -59,7 +60,7 @@ impl Fields {
         self.get(name).is_some()
     }
 
-    /// An integer of any width.
+    /// The value of the integer field `name`, of any width.
     pub(crate) fn int(&self, name: &str) -> Option<i64> {
         match self.get(name)? {
             Field::Int(int) => Some(*int),
@@ -74,7 +75,7 @@ impl Fields {
         }
     }
 
-    /// A non-null string.
+    /// The value of the string field `name`; `None` if the field is null or absent.
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
         match self.get(name)? {
             Field::Text(text) => Some(text),
@@ -183,10 +184,10 @@ struct FieldCollector {
     skipped: Option<&'static str>,
 }
 
-/// A node that has been entered and not yet left.
+/// A struct, array or wrapper whose fields are still being decoded.
 #[derive(Debug)]
 enum OpenNode {
-    /// Its fields are added to the enclosing node.
+    /// A wrapper whose fields, if any, are added to the enclosing struct or array.
     Transparent,
     Struct(&'static str, Fields),
     Array(&'static str, Vec<Field>),

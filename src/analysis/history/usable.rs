@@ -1,4 +1,4 @@
-//! Selects the exchanges that are complete enough for a timeline.
+//! Selects the exchanges that are complete enough for the timelines of groups and transactions.
 //!
 //! An uncaptured field must not be read as 0 or false: an EndTxn without its last byte is not an
 //! abort. A message is usable if its version is known and it decodes up to the last field needed.
@@ -8,7 +8,8 @@ use crate::protocol::event::{Code, Problem, ProblemSink, Scope, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Kind, Message, Session};
 
-/// Returns the exchange with any unusable response removed; `None` if the request is unusable.
+/// Returns the exchange without its response if that lacks fields that timelines need. Returns
+/// `None` if the request lacks such fields or has an unknown version.
 pub(crate) fn usable_exchange(session: &Session, exchange: &Exchange) -> Option<Exchange> {
     let is_usable = |direction| is_usable(session, exchange, direction);
     (!is_unknown_version(exchange) && is_usable(Direction::Request)).then(|| Exchange {

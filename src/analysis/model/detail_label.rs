@@ -1,6 +1,6 @@
 //! The labels of the lines under the headline of an incident or finding.
 
-/// What a line of detail gives. The order is that of usefulness.
+/// The label of a line under a finding's headline. The most useful lines come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DetailLabel {
     Fix,

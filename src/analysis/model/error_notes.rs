@@ -11,9 +11,9 @@ use crate::protocol::wire::Span;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ErrorNote {
     pub code: ErrorCode,
-    /// The first field that has it.
+    /// The first field that has the error code.
     pub node: NodeId,
-    /// Number of fields that have it.
+    /// Number of fields that have the error code.
     pub count: usize,
 }
 
@@ -46,12 +46,13 @@ pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
 pub(crate) struct MisreadRegion {
     mistake: Span,
     covers_message: bool,
-    /// Indexes of the affected bytes fields.
+    /// Node indexes of the bytes fields whose content an encoding mistake makes unreliable.
     contents: BTreeSet<usize>,
 }
 
 impl MisreadRegion {
-    /// Returns `None` if the tree has no diagnosis.
+    /// The part of a message that an encoding mistake makes unreliable; `None` if none was
+    /// diagnosed.
     pub(crate) fn of(tree: &Tree) -> Option<MisreadRegion> {
         let mut problems = tree.problems().iter();
         let mistake = problems.find(|found| found.problem.code == Code::Diagnosis)?;

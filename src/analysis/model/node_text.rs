@@ -13,23 +13,25 @@ use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
 use crate::protocol::payload::{guess, is_plain_text};
 use crate::protocol::wire::{BufferId, Span};
 
-/// How long values and meanings are truncated.
+/// How long values and field descriptions ("meanings") are truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Truncation {
     /// Truncate meanings to 78 characters and values to 64.
     Short,
-    /// Like `Short`, but lines are fitted to this width: meanings fill the rest, or are dropped.
+    /// Truncate values, and fit lines to this width: a field's description fills the rest or is
+    /// dropped.
     Fit(usize),
     /// Do not truncate.
     Wide,
 }
 
-/// Whether descriptions are of real values or of a layout.
+/// Whether a tree shows a real message, or a sample that illustrates a message's layout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wording {
-    /// Lengths count real elements, and a description says only what applies to the value.
+    /// A real message: lengths count real elements, and a description says only what applies to the
+    /// value.
     Counted,
-    /// An array has a sample element, and a description covers every value.
+    /// A layout: an array has a sample element, and a description covers every value.
     Sample,
 }
 
@@ -38,11 +40,12 @@ pub enum Wording {
 pub struct NodeText {
     /// Field name, with the index if the node is an array element.
     pub name: String,
-    /// Type; empty for a frame.
+    /// The name of the node's type; empty for a frame.
     pub ty: Cow<'static, str>,
     /// Formatted value, if the node has one.
     pub value: Option<String>,
-    /// `[0x0000, 4B]`, or `[1:0x0000, 4B]` in the first decompressed buffer.
+    /// The node's offset and size: `[0x0000, 4B]`, or `[1:0x0000, 4B]` in the first decompressed
+    /// buffer.
     pub range: String,
     /// Description of the field; may be empty.
     pub meaning: String,
@@ -53,7 +56,7 @@ pub struct NodeText {
 const MAX_WIDE_VALUE_BYTES: usize = 1 << 20;
 
 const MAX_MEANING_CHARS: usize = 78;
-/// Limit on a meaning with [`Truncation::Fit`]; longer lines are hard to read.
+/// Limit on a field's description with [`Truncation::Fit`]; longer lines are hard to read.
 const MAX_FITTED_MEANING_CHARS: usize = 160;
 const MAX_VALUE_CHARS: usize = 64;
 const MAX_HEX_BYTES: usize = 16;
@@ -84,7 +87,8 @@ pub fn node_text(
         },
         range: range(span),
         meaning: match truncation {
-            // The reason why a key or value was not decoded ends with the place.
+            // A remark on why a key or value was not decoded ends with the position of the error,
+            // which truncation would lose.
             Truncation::Short if tree.remark(id).is_some() => {
                 ellipsize(meaning, MAX_FITTED_MEANING_CHARS)
             }
@@ -299,7 +303,8 @@ fn is_text(bytes: &[u8]) -> bool {
         && std::str::from_utf8(bytes).is_ok_and(|text| !text.chars().any(char::is_control))
 }
 
-/// The size in bytes of the note on a length prefix that ends the value of node `id`, or else 0.
+/// The length in bytes of a note such as ` (compact, len+1=7)` at the end of a node's displayed
+/// value; 0 if there is none.
 pub(crate) fn length_note_len(tree: &Tree, id: NodeId) -> usize {
     let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
         return 0;
@@ -354,7 +359,7 @@ fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
             1 => "1 byte follows".to_owned(),
             bytes => format!("{bytes} bytes follow"),
         },
-        // The derived absolute value comes first, since most readers look for it.
+        // The absolute offset is shown before the stored delta, since most readers look for it.
         (Role::Offset { absolute }, _) if value != Some(Value::Int64(absolute)) => {
             note(&format!("offset {absolute}"), &about())
         }

@@ -30,10 +30,10 @@ pub(crate) trait ListColumn: Sized {
     /// The heading in a table.
     fn heading(&self) -> &str;
 
-    /// Whether its values are numbers.
+    /// Whether the column's values are numbers.
     fn is_number(&self) -> bool;
 
-    /// Whether it shows times, which are useless when truncated.
+    /// Whether the column shows times, which are useless when truncated.
     fn is_time(&self) -> bool;
 }
 
@@ -97,7 +97,7 @@ pub fn columns(list: &str) -> Result<Vec<Column>, QueryError> {
     columns_from(list, default_columns)
 }
 
-/// Like [`columns`], but with different default columns.
+/// Parses a comma-separated list of columns, in which `+name` and `-name` modify `defaults`.
 pub(crate) fn columns_from<C: ListColumn>(
     list: &str,
     defaults: impl Fn() -> Vec<C>,
@@ -148,7 +148,7 @@ impl Column {
         Column::parse(name, 0, name)
     }
 
-    /// Whether its values are numbers.
+    /// Whether the column's values are numbers.
     pub fn is_number(&self) -> bool {
         self.is_number
     }
@@ -184,7 +184,7 @@ impl Column {
         Err(QueryError::new(text, at..at + name.chars().count(), message))
     }
 
-    /// The exchange field that it shows, unless it is a computed field or a body path.
+    /// The exchange field that the column shows, unless it is a computed field or a body path.
     #[inline]
     pub fn field(&self) -> Option<F> {
         match self.source {
@@ -193,7 +193,7 @@ impl Column {
         }
     }
 
-    /// Whether it shows times, which are useless when truncated.
+    /// Whether the column shows times, which are useless when truncated.
     pub(crate) fn is_time(&self) -> bool {
         match self.source {
             ColumnSource::Field(field) => field.ty() == FieldType::Time,
@@ -202,12 +202,12 @@ impl Column {
         }
     }
 
-    /// Whether its values are final only at the end of the input.
+    /// Whether the column's values are final only at the end of the input.
     pub(crate) fn is_provisional(&self) -> bool {
         matches!(self.source, ColumnSource::Computed(field) if field.is_provisional())
     }
 
-    /// Whether it may require decoding messages.
+    /// Whether the column may require decoding messages.
     pub(crate) fn is_decoded(&self) -> bool {
         self.field().is_none()
     }

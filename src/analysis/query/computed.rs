@@ -9,15 +9,16 @@ use crate::analysis::history::waits::{Wait, WaitPart};
 use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
 use crate::source::session::Entity;
 
-/// A field beside those of [`ExchangeField`](crate::analysis::model::ExchangeField), which cannot
-/// grow. Its accessor may decode messages.
+/// An exchange field that is not in the released enum
+/// [`ExchangeField`](crate::analysis::model::ExchangeField), which cannot grow. Its accessor may
+/// decode messages.
 #[derive(Debug)]
 pub(crate) struct ComputedField {
     /// The filter variable, and the member name in JSON, CSV and Parquet.
     pub(super) name: &'static str,
     /// The column heading, which is also accepted in place of the name.
     pub(super) short: &'static str,
-    /// A scalar type or [`FieldType::Texts`].
+    /// The field's type: a scalar type or [`FieldType::Texts`].
     pub(crate) ty: FieldType,
     stability: Stability,
     value: for<'a> fn(ExchangeFields<'a>) -> FieldValue<'a>,
@@ -27,7 +28,7 @@ pub(crate) struct ComputedField {
 #[derive(Debug, PartialEq, Eq)]
 enum Stability {
     Final,
-    /// Final only at the end of the input.
+    /// The value is final only at the end of the input.
     Provisional,
 }
 
@@ -44,7 +45,7 @@ macro_rules! computed_fields {
     };
 }
 
-// Name, short name; type, stability; accessor.
+// Each row gives a field's name, short name, type, stability and accessor.
 computed_fields! {
     "broker" "broker" Int, Provisional: broker;
     "group" "group" Texts, Final: |row| ids(row, Entity::Group);
@@ -73,7 +74,7 @@ impl ComputedField {
         (self.value)(row)
     }
 
-    /// Whether its values are final only at the end of the input.
+    /// Whether the field's values are final only at the end of the input.
     pub(super) fn is_provisional(&self) -> bool {
         self.stability == Stability::Provisional
     }

@@ -5,16 +5,16 @@ use std::{fmt, ops::Range};
 use crate::analysis::model::escape_user_input;
 use crate::protocol::schema::nearest;
 
-/// Input of up to this many characters is shown in full.
+/// An error quotes the whole filter if the filter has at most this many characters.
 const MAX_FULL_INPUT_CHARS: usize = 200;
 
-/// For longer input, the number of characters shown before, within and after the span.
+/// The number of characters of a long filter that are shown before, within and after an error.
 const CONTEXT_CHARS: usize = 24;
 
-/// Only a message that quotes a huge name or literal exceeds this.
+/// The maximum length of an error message. Only one that quotes a huge name or literal is longer.
 const MAX_MESSAGE_CHARS: usize = 1000;
 
-/// What precedes similar names in a message.
+/// The words that introduce spelling suggestions in an error message.
 const DID_YOU_MEAN: &str = "; did you mean ";
 
 /// The hint for an unknown name that resembles no other.
@@ -24,7 +24,7 @@ pub(super) const EXPECTED_NAME: &str = "; expected a column name or a quoted str
 /// [`QueryError::pointer`] the position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueryError {
-    /// The complete input.
+    /// The complete filter, column list or sort order that the user gave.
     text: String,
     /// The offending span, in characters.
     at: Range<usize>,
@@ -55,7 +55,8 @@ impl QueryError {
         self
     }
 
-    /// `line`, which ends with the rejected input, with the correction in its place.
+    /// Replaces the rejected filter at the end of `line` with the corrected filter, if one was
+    /// found.
     pub(crate) fn corrected(&self, line: &str) -> Option<String> {
         let before = line.trim_end().strip_suffix(self.text.trim())?;
         Some(format!("{before}{}", self.correction.as_ref()?))
@@ -126,13 +127,13 @@ impl fmt::Display for QueryError {
 
 impl std::error::Error for QueryError {}
 
-/// Further suggestions are only counted.
+/// The most spelling suggestions that an error lists. Any others are only counted.
 const MAX_SUGGESTIONS: usize = 3;
 
 /// Suggests names that are similar to `name` or start with it, e.g. `; did you mean A or B?` or `;
 /// did you mean A, B, C and 4 more?`. Returns an empty string if there are none.
 pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -> String {
-    // No name is near one this long, and edit distances to it are slow.
+    // A very long name resembles no known name, and its edit distances are slow to compute.
     if name.len() > MAX_FULL_INPUT_CHARS {
         return String::new();
     }

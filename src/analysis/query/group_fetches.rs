@@ -1,5 +1,5 @@
-//! Filter conditions for the fetches of each group. A Fetch request names no group, so they select
-//! the clients that [`FetchAttribution`] attributes to it.
+//! Filter conditions for the fetches of each group. A Fetch request names no group, so the
+//! conditions select the clients that [`FetchAttribution`] attributes to the group.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,8 +41,9 @@ fn by_client_id<'a>(offsets: &Offsets<'a>, connections: impl Iterator<Item = u32
     clients
 }
 
-/// Selects by client id where no other consumer shares it, because that is readable and also covers
-/// the later connections of live input. Other clients are selected by connection.
+/// Builds the condition for a group's fetches. It selects by client id where no other consumer
+/// shares it, because that is readable and also covers the later connections of live input. Other
+/// clients are selected by connection.
 fn condition(group_clients: &Clients<'_>, all: &Clients<'_>) -> String {
     let mut ids = Vec::new();
     let mut numbers = Vec::new();

@@ -58,8 +58,8 @@ impl ObservedValues {
 /// Counts values, one exchange at a time.
 #[derive(Debug, Default)]
 pub struct ValueCounter {
-    /// For each shared property value, the number of exchanges that have it and one representative
-    /// exchange. Literals are built only from the representatives, at the end.
+    /// For each value of a property such as the API or client id, the number of exchanges with that
+    /// value and one example exchange. Completions are built from the examples alone.
     groups: HashMap<(DecidedBy, i64), (u64, u32)>,
     /// Counts of the `error` column's text.
     errors: HashMap<String, u64>,
@@ -156,7 +156,8 @@ fn each_literal(value: FieldValue<'_>, mut emit: impl FnMut(String)) {
         FieldValue::Bool(value) => emit(value.to_string()),
         FieldValue::Text(text) => emit(text_literal(&text)),
         FieldValue::Texts(texts) => texts.for_each(|text| emit(text_literal(&text))),
-        // These are compound, or differ between exchanges.
+        // Compound values, and values that differ for every exchange, are not offered as
+        // completions.
         FieldValue::Null
         | FieldValue::Span(_)
         | FieldValue::Time(_)

@@ -21,13 +21,14 @@ use crate::source::session::Projection;
 pub(crate) struct BodyPath {
     directions: &'static [Direction],
     steps: Vec<Step>,
-    /// Whether it can yield more than one value.
+    /// Whether the path can yield more than one value.
     pub(crate) is_list: bool,
-    /// Whether it exists in both requests and responses, so that an exchange can have two values.
+    /// Whether the path exists in both requests and responses, so that an exchange can have two
+    /// values.
     pub(crate) is_in_both: bool,
-    /// Whether it yields a single number per message.
+    /// Whether the path yields a single number per message.
     pub(crate) is_number: bool,
-    /// The type of its values, with lists flattened.
+    /// The type of the values at the path, with lists flattened.
     pub(crate) ty: Ty,
 }
 
@@ -48,8 +49,8 @@ const BOTH_DIRECTIONS: &[Direction] = &[Direction::Request, Direction::Response]
 const EACH_DIRECTION: [&[Direction]; 2] = [&[Direction::Request], &[Direction::Response]];
 
 impl BodyPath {
-    /// Parses `path`, which starts at character `at` of `text`. Returns `None` if it does not start
-    /// with a body prefix.
+    /// Parses `path`, which starts at character `at` of `text`. Returns `None` if the path does not
+    /// start with a body prefix.
     ///
     /// # Errors
     /// No message has the named field at that position.

@@ -19,32 +19,32 @@ use crate::source::record_scan::{Mark, Outcome};
 pub(crate) struct RecordColumn {
     name: String,
     source: Source,
-    /// Whether a JSON line omits it when it is null or false.
+    /// Whether a JSON line omits the column when its value is null or false.
     pub(crate) is_optional: bool,
-    /// Whether it decodes only the records of internal topics.
+    /// Whether the column decodes only the records of internal topics.
     decodes_only_internal: bool,
 }
 
 #[derive(Clone, Debug)]
 enum Source {
     Field(F),
-    /// A member or element of `key_fields` or `value_fields`, and the projection of all such columns.
+    /// A path into a record's decoded key or value, with the fields to decode for all path columns.
     Path(Payload, Vec<String>, Arc<Projection>),
     /// The last header with this key.
     Header(String),
-    /// A key or value as its decoded fields (the second field), or else as bytes. A control record
-    /// shows only its type.
+    /// A record's key or value: the second field (decoded) if available, or else the first (bytes).
+    /// A control record shows only its type.
     Readable(F, F),
-    /// The outcome, with the error name in place of `failed`.
+    /// The record's outcome, with the error name in place of `failed`.
     OutcomeOrError,
 }
 
 /// What determines the default columns.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RecordDefaults {
-    /// Whether they are for a table, which has room for only a few.
+    /// Whether the columns are for a table, which has room for only a few.
     pub(crate) is_table: bool,
-    /// Whether they are for CSV or Parquet, whose readers rely on the released columns.
+    /// Whether the columns are for CSV or Parquet, whose readers rely on the released columns.
     pub(crate) has_fixed_columns: bool,
     /// Whether the records come from log segments.
     pub(crate) is_stored: bool,
@@ -62,7 +62,8 @@ impl RecordDefaults {
             return Ok(self.defaults());
         };
         let mut columns = columns_from(list, || self.defaults()).map(share_projection)?;
-        // A default column that is also named is wanted for every record.
+        // A default column that the user also names is written even when its value is null or
+        // false.
         let added = list.split(',').filter_map(|part| part.trim().strip_prefix('+'));
         for name in added {
             if let Some(column) = columns.iter_mut().find(|column| column.name == name) {
@@ -143,7 +144,7 @@ impl RecordColumn {
         }
     }
 
-    /// The field that it shows, if it shows exactly one.
+    /// The field that the column shows, if the column shows exactly one.
     pub(crate) fn field(&self) -> Option<F> {
         match self.source {
             Source::Field(field) => Some(field),
@@ -151,7 +152,7 @@ impl RecordColumn {
         }
     }
 
-    /// The type of its values, whatever the records.
+    /// The type of the column's values, which does not depend on the records.
     pub(crate) fn ty(&self) -> RecordType {
         match self.source {
             Source::Field(field) => field.ty(),
@@ -161,7 +162,7 @@ impl RecordColumn {
         }
     }
 
-    /// Whether its value is null for every record of a user topic.
+    /// Whether the column is null for every record of a user topic.
     pub(crate) fn is_only_for_internal(&self) -> bool {
         self.decodes_only_internal && self.field().is_some()
     }
@@ -260,13 +261,14 @@ impl ListColumn for RecordColumn {
     }
 }
 
-/// Gives all paths one projection, so that a row is decoded once for them.
+/// Merges the fields that all path columns need, so that each record is decoded only once.
 fn share_projection<C: AsMut<[RecordColumn]>>(mut columns: C) -> C {
     let mut root = Projection::default();
     let mut users = Vec::new();
     for column in columns.as_mut() {
         if let Source::Path(_, steps, kept) = &mut column.source {
-            // No value is nested this deeply, and dropping a projection recurses.
+            // Limit the path's length, because dropping a projection recurses. No value is nested
+            // so deeply.
             let steps = steps.iter().take(200);
             steps.fold(&mut root, |all, step| all.keep(step)).is_whole = true;
             users.push(kept);

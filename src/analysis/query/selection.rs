@@ -31,7 +31,7 @@ const FILTER_BLOCK_LEN: usize = 1 << 16;
 const CHUNK_LEN: usize = 256;
 
 impl Selection {
-    /// Whether it selects all exchanges in their original order.
+    /// Whether the selection has all exchanges in their original order.
     pub fn is_all(&self) -> bool {
         self.filter.is_none() && self.sort.is_none() && self.limit.is_none()
     }
@@ -41,8 +41,8 @@ impl Selection {
         self.numbers_among(session, index, &[])
     }
 
-    /// Like [`Selection::numbers`], but restricted to `ranges` (if any) and in their order. An
-    /// exchange in several ranges appears once.
+    /// The numbers of the selected exchanges, restricted to `ranges` (if any) and in their order.
+    /// An exchange in several ranges appears once.
     pub fn numbers_among(
         &self,
         session: &Session,
@@ -129,7 +129,7 @@ fn matching(
             let part = worker.join();
             found.extend(part.unwrap_or_else(|payload| panic::resume_unwind(payload)));
         }
-        // The stable sort merges the sorted runs.
+        // Each thread's matches are already in order, so the stable sort only has to merge them.
         found.sort();
         found
     })

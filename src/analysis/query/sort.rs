@@ -34,7 +34,7 @@ pub(crate) enum Key {
     Real(f64),
     Text(String),
     Bytes(Vec<u8>),
-    /// Compared lexicographically.
+    /// A sort key with several parts, which are compared lexicographically.
     Group(Vec<Key>),
     Missing,
 }
@@ -85,7 +85,7 @@ impl Sort {
             }
         };
         match field {
-            // The same for every exchange.
+            // The `type` field is the same for every exchange, so it gives no order.
             F::Type => Key::Missing,
             // Sort by the displayed text, which also exists for unknown API keys.
             F::Api => {

@@ -13,7 +13,7 @@ use crate::source::session::Entity;
 /// The type of a value, as far as it is known before reading input. Every value is nullable.
 #[derive(Clone, Debug)]
 pub(crate) enum Ty {
-    /// Unknown.
+    /// A type that is not known until the filter is evaluated.
     Any,
     Null,
     Bool,
@@ -76,7 +76,8 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
     let fields = fields.filter(|&field| field.presence() != Presence::Inside && field != F::Type);
     let fields = fields.map(|field| (field.name(), Ty::of(field.ty())));
     let computed = COMPUTED_FIELDS.iter().map(|field| match Entity::named(field.name) {
-        // A condition is applied to each id in turn.
+        // An exchange can name several groups or transactional ids, but a condition sees one string
+        // at a time.
         Some(_) => (field.name, Ty::Text),
         None => (field.name, Ty::of(field.ty)),
     });
@@ -272,7 +273,7 @@ impl Ty {
         }
     }
 
-    /// The description used in error messages.
+    /// Describes the type, for error messages.
     pub(super) fn description(&self) -> &'static str {
         match self {
             Ty::Any => "a value",

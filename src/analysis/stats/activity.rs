@@ -3,7 +3,7 @@
 use super::timeline::Axis;
 use crate::source::session::{Exchange, Index};
 
-/// The exchanges that started in one cell of an axis.
+/// The exchanges that started in one cell of a chart's time axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Interval {
     pub(crate) exchanges: Count,
@@ -11,7 +11,7 @@ pub(crate) struct Interval {
     pub(crate) errors: Count,
 }
 
-/// A number of exchanges, and the first one counted.
+/// A number of exchanges, and the exchange number of the first of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Count {
     pub(crate) value: u64,
@@ -25,7 +25,7 @@ impl Count {
     }
 }
 
-/// Counts `exchanges` in each cell of `axis`.
+/// Counts `exchanges` in each cell of a chart's time axis.
 pub(crate) fn activity(
     index: &Index,
     exchanges: impl Iterator<Item = Exchange>,

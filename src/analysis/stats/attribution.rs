@@ -4,20 +4,21 @@
 use super::tally::Records;
 use crate::source::session::Exchange;
 
-/// Qualifies the tally of a topic or partition.
+/// How much of a topic's or partition's traffic is shared with others, and how many of its produced
+/// records the broker accepted.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Attribution {
     /// Exchanges that also count towards other rows of the table.
     pub(crate) shared_exchanges: u64,
-    /// The full size of their messages.
+    /// The full size of the requests and responses that also count towards other rows.
     pub(crate) shared_bytes: u64,
     /// Produced records that the broker acknowledged without an error.
     pub(crate) accepted: u64,
-    /// Produced records for which it returned an error.
+    /// Produced records for which the broker returned an error.
     pub(crate) failed: u64,
 }
 
-/// One row's part of an exchange.
+/// The records and errors of an exchange that belong to one topic or partition.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Part {
     pub(super) n_records: u64,
@@ -27,7 +28,7 @@ pub(super) struct Part {
 }
 
 impl Attribution {
-    /// Adds this row's part of an exchange that counts towards `n_rows` rows.
+    /// Adds one topic's or partition's share of an exchange that names `n_rows` of them.
     pub(super) fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize) {
         if n_rows > 1 {
             let messages = exchange.request.iter().chain(&exchange.response);

@@ -28,7 +28,7 @@ impl By {
         By::Time,
     ];
 
-    /// The name used in arguments and output.
+    /// The dimension's name, as used in arguments and output.
     pub fn name(self) -> &'static str {
         match self {
             By::Api => "api",
@@ -42,7 +42,8 @@ impl By {
         }
     }
 
-    /// The latency that a row shows. Rows that mix APIs leave out intended waits.
+    /// The latency that a row shows. Rows that mix APIs leave out intended waits, such as the long
+    /// poll of a Fetch.
     pub(crate) fn latency(self, tally: &Tally) -> Option<Quantiles> {
         match self {
             By::Api | By::Error => tally.latency.quantiles(),
@@ -54,14 +55,14 @@ impl By {
 /// The row order, descending. The time table is always chronological.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sort {
-    /// Most exchanges.
+    /// The row with the most exchanges comes first.
     #[default]
     Exchanges,
-    /// Most bytes.
+    /// The row with the most bytes comes first.
     Bytes,
-    /// Highest p99 latency.
+    /// The row with the highest p99 latency comes first.
     Latency,
-    /// Most errors, then most unanswered requests.
+    /// The row with the most errors comes first; unanswered requests break ties.
     Errors,
 }
 

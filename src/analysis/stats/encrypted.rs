@@ -17,7 +17,7 @@ pub struct Encrypted {
     pub client_bytes: u64,
     /// Bytes captured from the server, including TLS overhead.
     pub server_bytes: u64,
-    /// Why it was not decrypted, if known.
+    /// Why the connection was not decrypted, if known.
     pub refusal: Option<DecryptionFailure>,
 }
 

@@ -9,23 +9,24 @@ use super::{
 use crate::analysis::history::{ExchangeFilter, waits::is_intended_wait};
 use crate::source::session::{Entity, Index, Session};
 
-/// The sorted rows for the ids of one kind.
+/// A sorted table with one row per group id, or one per transactional id.
 #[derive(Clone, Debug)]
 pub(crate) struct EntityTable {
     pub(crate) entity: Entity,
     pub(crate) rows: Vec<EntityRow>,
 }
 
-/// The exchanges that name one id.
+/// The exchanges that name one group id or transactional id.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct EntityRow {
     pub(crate) id: String,
     pub(crate) tally: Tally,
-    /// Exchanges that also name other ids.
+    /// Exchanges that also name other groups or transactional ids than this row's.
     pub(crate) shared_exchanges: u64,
 }
 
-/// Counts each exchange that `keep` selects, in full, towards every id that it names.
+/// Counts each exchange that `keep` selects, in full, towards every group id or transactional id
+/// that the exchange names.
 pub(crate) fn entity_table(
     session: &Session,
     index: &Index,

@@ -24,16 +24,16 @@ const MAX_HISTOGRAM_NANOS: u64 = 3_600_000_000_000;
 #[derive(Clone, Debug, Default)]
 pub struct Latencies {
     all: Distribution,
-    /// `None` until there is an intended wait.
+    /// The latencies without intended waits, such as long polls. `None` until such a wait occurs.
     split: Option<Box<Split>>,
     stalls: Stalls,
     n_backwards: u64,
 }
 
-/// Separates intended waits from the other latencies.
+/// Separates intended waits, such as the long poll of a Fetch, from the other latencies.
 #[derive(Clone, Debug)]
 struct Split {
-    /// The number of intended waits by API key.
+    /// The number of responses that the broker held on purpose, by API key.
     waits: BTreeMap<i16, u64>,
     others: Distribution,
 }
@@ -54,7 +54,7 @@ pub struct Quantiles {
     pub p90: u64,
     pub p99: u64,
     pub max: u64,
-    /// If false, `p50`, `p90` and `p99` are accurate to 0.1%.
+    /// Whether the quantiles are exact. Otherwise `p50`, `p90` and `p99` are accurate to 0.1%.
     pub exact: bool,
 }
 
@@ -99,12 +99,12 @@ impl Latencies {
         self.all.quantiles()
     }
 
-    /// The quantiles of the latencies that are not intended waits.
+    /// The quantiles of the latencies that are not intended waits, such as long polls.
     pub(crate) fn without_waits(&self) -> Option<Quantiles> {
         self.split.as_ref().map_or(&self.all, |split| &split.others).quantiles()
     }
 
-    /// The number of intended waits of each API key that has any.
+    /// The number of responses that the broker held on purpose, for each API key that has any.
     pub(crate) fn waits(&self) -> impl Iterator<Item = (i16, u64)> {
         self.split.iter().flat_map(|split| &split.waits).map(|(&key, &n)| (key, n))
     }
@@ -125,7 +125,7 @@ impl Distribution {
             self.samples.push(nanos);
             return;
         }
-        // The constant bounds are valid; if they were not, all samples would be kept.
+        // The histogram's constant bounds are valid; if they were not, all samples would be kept.
         match Histogram::new_with_bounds(1, MAX_HISTOGRAM_NANOS, SIGNIFICANT_DIGITS) {
             Ok(mut histogram) => {
                 for kept in self.samples.drain(..) {
@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn many_latencies_are_approximate_to_a_thousandth() {
         let n = 200_000_u64;
-        // From one microsecond to 36 minutes, sparser at the high end.
+        // The latencies range from one microsecond to 36 minutes, sparser at the high end.
         let value = |rank: u64| 1_000 + rank * rank * 54;
         let mut order: Vec<u64> = (1..=n).collect();
         order.sort_by_key(|rank| rank.wrapping_mul(0x9e37_79b9_7f4a_7c15));

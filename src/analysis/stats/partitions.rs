@@ -36,17 +36,17 @@ pub(super) fn names_partitions(api: ApiKey) -> bool {
 /// A topic name and partition index.
 pub(super) type Partition = (Box<str>, i32);
 
-/// One partition's part of an exchange.
+/// The records and errors that an exchange has for one partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct PartitionCounts {
     pub(super) records: u64,
-    /// Size of its batches on the wire, without decompression.
+    /// Size of the partition's batches on the wire, without decompression.
     pub(super) record_bytes: u64,
     pub(super) has_error: bool,
 }
 
 impl PartitionCounts {
-    /// Adds these counts to a row's part of the exchange.
+    /// Adds a partition's records and errors to the totals of its topic or partition row.
     pub(super) fn add_to(self, part: &mut Part) {
         part.n_records += self.records;
         if self.has_error {
@@ -74,7 +74,8 @@ pub(crate) fn partition_exchanges(
     numbers
 }
 
-/// Counts everything that can be read, including partitions that are only named.
+/// Counts an exchange's records and errors by partition. Reads past damaged bytes, and includes
+/// partitions that a message lists only by index.
 pub(super) struct PartitionCounter<'s>(PartitionReader<'s>);
 
 impl PartitionCounter<'_> {

@@ -16,7 +16,7 @@ pub struct SegmentStats {
     pub records: u64,
     /// Batches whose record count is unknown without decompressing them.
     pub uncounted: u64,
-    /// The first and the last offset.
+    /// The first and the last offset of the log segment.
     pub offsets: Option<(i64, i64)>,
     /// Number of offsets missing between batches.
     pub missing: u64,

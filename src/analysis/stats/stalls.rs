@@ -1,9 +1,11 @@
-//! Counts responses that took much longer to complete than to start, which their latency hides.
+//! Counts responses that took much longer to complete than to start, which latency hides because it
+//! is measured to the first byte.
 
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::Exchange;
 
-/// Half of the shortest delayed ACK on Linux, which is the usual cause.
+/// A stalled response takes at least this long from its first byte to its last. The usual cause is
+/// a delayed ACK, which takes at least twice as long on Linux.
 const MIN_STALL_NANOS: i64 = 20 * MILLISECOND;
 
 /// The stalled responses among some exchanges.

@@ -30,9 +30,9 @@ pub enum Key {
     /// Responses whose request was not captured.
     Orphan,
     Client {
-        /// `None` if null or unknown.
+        /// The client id; `None` if null or unknown.
         client_id: Option<Box<str>>,
-        /// `None` unless the connection reported it.
+        /// The client's software name and version, if the connection reported them in ApiVersions.
         software: Option<Software>,
     },
     Topic(Box<str>),
@@ -44,7 +44,7 @@ pub enum Key {
         code: i16,
         api: Option<i16>,
     },
-    /// The start of the bucket, in nanoseconds since 1970.
+    /// The start of a time bucket, in nanoseconds since 1970.
     Time(i64),
 }
 
@@ -83,7 +83,8 @@ pub struct Stats {
     pub tables: Vec<Table>,
 }
 
-/// Statistics with the attribution of each topic and partition row.
+/// The statistics of a capture, plus the shared traffic and the accepted and failed records of each
+/// topic and partition.
 #[derive(Clone, Debug)]
 pub(crate) struct Report {
     pub(crate) stats: Stats,
@@ -105,7 +106,8 @@ pub fn stats(
     report(session, index, keep, by, sort, max_buckets).stats
 }
 
-/// Like [`stats`], with the attribution of topic and partition rows.
+/// Builds the tables of [`stats`], and counts the shared traffic and the accepted and failed
+/// records of each topic and partition.
 pub(crate) fn report(
     session: &Session,
     index: &Index,
@@ -161,7 +163,7 @@ struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
     keep: ExchangeFilter<'s>,
-    /// By exchange number, whether the latency is an intended wait.
+    /// By exchange number, whether the latency is an intended wait, such as a long poll.
     waits: Vec<bool>,
 }
 
@@ -383,7 +385,7 @@ struct AttributedRow {
 }
 
 impl AttributedRow {
-    /// Adds this row's part of an exchange that counts towards `n_rows` rows.
+    /// Adds one topic's or partition's share of an exchange that names `n_rows` of them.
     fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize, is_wait: bool) {
         let records = Records::counted(exchange, part.n_records);
         self.tally.add_part(exchange, records, part.has_error, is_wait);

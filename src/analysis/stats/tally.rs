@@ -10,11 +10,11 @@ pub struct Tally {
     pub exchanges: u64,
     /// Full size of the requests, including size prefixes and any uncaptured bytes.
     pub request_bytes: u64,
-    /// Full size of the responses, counted the same way.
+    /// Full size of the responses, including size prefixes and any uncaptured bytes.
     pub response_bytes: u64,
     /// Records in Produce requests.
     pub produced: u64,
-    /// Records in all other messages.
+    /// Records in messages other than Produce requests, such as Fetch responses.
     pub fetched: u64,
     /// Requests that expect a response and have none in the capture.
     pub unanswered: u64,

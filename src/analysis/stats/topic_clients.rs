@@ -1,4 +1,4 @@
-//! Who writes to and reads each topic.
+//! Lists the producers, consumers and follower replicas of each topic.
 
 use std::collections::{BTreeMap, BTreeSet};
 

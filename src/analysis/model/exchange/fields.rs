@@ -66,13 +66,13 @@ pub enum FieldValue<'a> {
 /// When a field appears in the JSON line of an exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presence {
-    /// Always.
+    /// The field is in every JSON line.
     Line,
-    /// Only when it is neither null nor false.
+    /// The field appears only when it is neither null nor false.
     Sometimes,
-    /// Inside a nested object.
+    /// The field appears inside a nested object.
     Inside,
-    /// Only when selected as a column.
+    /// The field appears only when selected as a column.
     Asked,
 }
 
@@ -82,7 +82,7 @@ pub enum DecidedBy {
     Kind,
     Status,
     Connection,
-    /// API and version.
+    /// The value depends only on the API and its version.
     Api,
     ClientId,
     Topics,
@@ -185,7 +185,8 @@ macro_rules! fields {
     };
 }
 
-// Variant, name, short column name, column heading; type, presence, determining property; accessor.
+// Each row gives a field's variant, name, short name, heading, type, presence in JSON, the property
+// that determines its value, and its accessor.
 fields! {
     /// The exchange number, from 1 in order of discovery.
     N "n" "n" "n" T::Int, Line, Exchange: |row| V::Int(row.exchange.n.into());
@@ -196,23 +197,23 @@ fields! {
     /// The connection number, from 1.
     Connection "connection" "conn" "conn" T::Int, Line, Connection:
         |row| V::Int(row.exchange.connection.into());
-    /// Address and port.
+    /// The client's address and port.
     Client "client" "client" "client" T::Text, Line, Connection:
         |row| text(row.connection().map(|conn| conn.client.to_string()));
-    /// Address and port.
+    /// The server's address and port.
     Server "server" "server" "server" T::Text, Line, Connection:
         |row| text(row.connection().map(|conn| conn.server.to_string()));
     /// An API exchange or raw SASL tokens.
     Kind "kind" "kind" "kind" T::Text, Line, Kind: |row| text(Some(row.exchange.kind.name()));
-    /// From the request header.
+    /// The API key in the request header.
     ApiKey "api_key" "key" "key" T::Int, Line, Api: |row| int(row.exchange.api.map(|(key, _)| key));
     /// The API name; null for an unknown key.
     Api "api" "api" "API" T::Text, Line, Api:
         |row| text(row.exchange.api.and_then(|(key, _)| ApiKey(key).name()));
-    /// From the request header.
+    /// The API version in the request header.
     Version "version" "v" "v" T::Int, Line, Api:
         |row| int(row.exchange.api.map(|(_, version)| version));
-    /// From the request, or from the response if there is no request.
+    /// The correlation id of the request, or of the response if there is no request.
     CorrelationId "correlation_id" "correlation_id" "correlation id" T::Int, Line, Exchange:
         |row| V::Int(row.exchange.correlation_id.into());
     /// The outcome of matching request and response.
@@ -235,28 +236,28 @@ fields! {
         let sizes = [row.exchange.request, row.exchange.response].into_iter().flatten();
         V::Int(sizes.map(|message| i64::from(message.size)).sum())
     };
-    /// Null if the request was not captured.
+    /// The request; null if it was not captured.
     Request "request" "request" "request" T::Message(Direction::Request), Line, Exchange:
         |row| message(row, Direction::Request);
-    /// Time of the first byte.
+    /// Time of the request's first byte.
     RequestTime "request.time" "request_time" "request time" T::Time, Inside, Exchange:
         |row| time(row.exchange.request.map(|message| message.time));
-    /// Number of the packet with the first byte, from 1.
+    /// Number of the packet with the request's first byte, from 1.
     RequestPacket "request.packet" "request_packet" "request packet" T::Int, Inside, Exchange:
         |row| packet(row.exchange.request.map(|message| message.packet));
-    /// Includes the size prefix.
+    /// The size of the request, including the size prefix.
     RequestSize "request.size" "request_size" "request size" T::Int, Inside, Exchange:
         |row| int(row.exchange.request.map(|message| message.size));
-    /// Null if the response was not captured.
+    /// The response; null if it was not captured.
     Response "response" "response" "response" T::Message(Direction::Response), Line, Exchange:
         |row| message(row, Direction::Response);
-    /// Time of the first byte.
+    /// Time of the response's first byte.
     ResponseTime "response.time" "response_time" "response time" T::Time, Inside, Exchange:
         |row| time(row.exchange.response.map(|message| message.time));
-    /// Number of the packet with the first byte, from 1.
+    /// Number of the packet with the response's first byte, from 1.
     ResponsePacket "response.packet" "response_packet" "response packet" T::Int, Inside, Exchange:
         |row| packet(row.exchange.response.map(|message| message.packet));
-    /// Includes the size prefix.
+    /// The size of the response, including the size prefix.
     ResponseSize "response.size" "response_size" "response size" T::Int, Inside, Exchange:
         |row| int(row.exchange.response.map(|message| message.size));
     /// Number of the packet with the first captured byte, from 1.
@@ -264,10 +265,10 @@ fields! {
         let first = row.exchange.request.or(row.exchange.response);
         packet(first.map(|message| message.packet))
     };
-    /// From the last byte of the request to the first byte of the response.
+    /// The time from the last byte of the request to the first byte of the response.
     LatencyMs "latency_ms" "latency" "latency" T::Span, Line, Exchange:
         |row| span(row.exchange.latency());
-    /// From the last byte of the request to the last byte of the response.
+    /// The time from the last byte of the request to the last byte of the response.
     LatencyLastMs "latency_last_ms" "latency_last" "to last" T::Span, Line, Exchange:
         |row| span(row.exchange.latency_to_last());
     /// The throttle time reported in the response.
@@ -290,7 +291,7 @@ fields! {
     /// Version and cipher suite of a decrypted connection.
     Tls "tls" "tls" "TLS" T::Group(TLS), Sometimes, Connection:
         |row| row.tls().map_or(V::Null, |_| V::Group(TLS));
-    /// For example `TLS 1.3`.
+    /// The TLS version, for example `TLS 1.3`.
     TlsVersion "tls.version" "tls_version" "TLS version" T::Text, Inside, Connection:
         |row| text(row.tls().map(|(version, _)| version.to_string()));
     /// The cipher suite.
@@ -341,7 +342,7 @@ impl ExchangeField {
         self.spec().name
     }
 
-    /// The last component of the name.
+    /// The last component of a field's dotted name: `size` for `request.size`.
     pub fn part(self) -> &'static str {
         let name = self.name();
         name.split_once('.').map_or(name, |(_, part)| part)
@@ -398,7 +399,7 @@ fn int<'a>(number: Option<impl Into<i64>>) -> FieldValue<'a> {
     number.map_or(V::Null, |number| V::Int(number.into()))
 }
 
-/// Saturates; no capture has that many packets.
+/// A packet number as a field value. The conversion saturates, which no real capture reaches.
 fn packet<'a>(number: Option<u64>) -> FieldValue<'a> {
     int(number.map(|number| i64::try_from(number).unwrap_or(i64::MAX)))
 }

@@ -56,14 +56,14 @@ pub struct JsonLine<'a> {
     pub places: Option<&'a [LineColumn]>,
     /// The packets that the bytes came from.
     pub provenance: Option<Json>,
-    /// Capture comments on those packets.
+    /// Capture comments on the packets that carried the message.
     pub comments: Option<Json>,
     /// Whether to include the object tree.
     pub shows_tree: bool,
 }
 
 impl<'a> JsonLine<'a> {
-    /// A line without any of the optional members.
+    /// A message's JSON line without any of the optional members.
     pub fn new(tree: &'a Tree, head: &'a DecodedAs<'a>) -> JsonLine<'a> {
         JsonLine { tree, head, places: None, provenance: None, comments: None, shows_tree: false }
     }

@@ -19,7 +19,8 @@ impl Serialize for Batches<'_> {
         let &Batches(tree, id) = self;
         let is_unread =
             |&child: &NodeId| matches!(role(tree, child), Role::Undecoded | Role::NotCaptured);
-        // Collected in one trailing object, so that array indexes match the batches' paths.
+        // Bytes outside any batch are collected in one trailing object, so that array indexes match
+        // the batches' paths.
         let mut rest = None;
         for child in tree.children(id).filter(is_unread) {
             rest.get_or_insert_with(|| JsonObject::new(tree)).add_unread(child);
@@ -112,7 +113,7 @@ fn integer(tree: &Tree, id: NodeId) -> Option<i64> {
 /// A record, or an uncompressed legacy message.
 pub(super) struct Record {
     id: NodeId,
-    /// From the enclosing batch.
+    /// The base timestamp of the record's batch.
     base_timestamp: Option<i64>,
 }
 
@@ -198,7 +199,7 @@ fn marker(tree: &Tree, key: NodeId) -> Option<String> {
 /// The headers of a record.
 struct Headers {
     ids: Vec<NodeId>,
-    /// The count stored on the wire.
+    /// The number of record headers, as stated on the wire.
     declared_count: Option<i64>,
     /// Whether a header is truncated before its value.
     is_truncated: bool,

@@ -23,7 +23,8 @@ pub(super) const UNDECODED: &str = "_undecoded";
 /// The member that counts uncaptured bytes.
 const NOT_CAPTURED: &str = "_not_captured";
 
-/// Enough for a record batch and most structs, so that the list of members is allocated once.
+/// The initial capacity of a JSON object: enough for a record batch and most structs, so that the
+/// list of members is allocated once.
 const TYPICAL_MEMBERS: usize = 14;
 
 /// An ordered JSON object whose members are serialised lazily.

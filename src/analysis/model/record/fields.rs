@@ -59,7 +59,7 @@ pub(crate) enum RecordValue<'a> {
 enum Scope {
     Provenance,
     Record,
-    /// The record, once its key or value has been decoded.
+    /// The field's value comes from decoding the record's key or value.
     Decoded,
 }
 
@@ -114,7 +114,7 @@ macro_rules! fields {
     };
 }
 
-// Variant, name; type, presence in a JSON line, scope; accessor.
+// Each row gives a field's variant, name, type, presence in a JSON line, scope and accessor.
 fields! {
     |row, record, from|
     Type "type" Text, Line, Provenance: text(Some("record"));
@@ -227,7 +227,7 @@ fn decode_error<'a>(row: &'a RecordRow<'a>, payload: Payload) -> RecordValue<'a>
     text(error.map(String::as_str))
 }
 
-/// The name that the object tree shows, or else the number.
+/// The name of a control record's type, or its number if the type is unknown.
 fn control_name(ControlType(ty): ControlType) -> Cow<'static, str> {
     control_type_name(ty).map_or_else(|| ty.to_string().into(), Cow::Borrowed)
 }

@@ -21,7 +21,8 @@ pub(crate) struct RecordRow<'a> {
     value: OnceLock<Option<Box<Decoded>>>,
     /// The parts of the key and the value that will be read.
     projections: [&'a Projection; 2],
-    /// The key and value as [`RecordRow::parts`] first read them, and the address of the projection.
+    /// A cache of the partly decoded key and value. Each has the address of the projection that
+    /// selected its fields, so that it is reused only for the same projection.
     parts: [OnceLock<(usize, Option<Box<Decoded>>)>; 2],
 }
 
@@ -83,7 +84,8 @@ impl<'a> RecordRow<'a> {
         Some(&self.decoded(payload)?.as_ref().ok()?.fields)
     }
 
-    /// Like [`RecordRow::fields`], but may omit what `kept` does not keep.
+    /// The decoded fields of a record's key or value. Fields outside the projection `kept` may be
+    /// absent.
     pub(crate) fn parts(&self, payload: Payload, kept: &Projection) -> Option<&Json> {
         let (all, parts) = match (payload, &self.parts) {
             (Payload::Key, [parts, _]) => (&self.key, parts),
@@ -125,7 +127,7 @@ impl<'a> RecordRow<'a> {
         matches!(self.decoded(payload), Some(Ok(found)) if found.is_guess)
     }
 
-    /// `None` if the key or value is null or has no known format.
+    /// The record's decoded key or value; `None` if it is null or has no known format.
     pub(super) fn decoded(&self, payload: Payload) -> Option<&Decoded> {
         let (decoded, kept) = match (payload, self.projections) {
             (Payload::Key, [kept, _]) => (&self.key, kept),
@@ -145,7 +147,8 @@ impl<'a> RecordRow<'a> {
         let bytes = self.bytes(payload)?;
         let is_control = record.marks.has(Mark::Control);
         let format = match (self.topic(), payload) {
-            // The key is only the control type, which is a member of its own.
+            // A control record's key holds only the control type, which is shown as a separate
+            // field.
             (_, Payload::Key) if is_control => return None,
             _ if is_control => {
                 control_value_format(&Part { payload, is_control, key: record.key, bytes })
@@ -171,7 +174,7 @@ impl<'a> RecordRow<'a> {
         let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
             structure(found.plan, found.lead, bytes, sink);
         });
-        // The scan has already applied the user's choice to the bytes.
+        // The record scan has already masked any secrets, unless the user chose to show them.
         if !record.marks.has(Mark::Masked) {
             tree.set_secrecy(Secrecy::Show);
         }

@@ -23,7 +23,7 @@ pub(super) fn exchange_alias(name: &str) -> Option<&'static str> {
     (member != name).then_some(member)
 }
 
-/// Like [`exchange_alias`], for the headings of a table of records.
+/// The filter variable that a heading in a table of records stands for, if spelt differently.
 pub(super) fn record_alias(name: &str) -> Option<&'static str> {
     match name {
         "conn" => Some("connection"),
@@ -42,7 +42,8 @@ pub(super) fn expand_aliases(expr: &mut IdedExpr, alias: fn(&str) -> Option<&'st
         match member.map(|member| (member, member.split_once('.'))) {
             Some((_, Some((owner, field)))) => {
                 expr.expr = Expr::Select(SelectExpr {
-                    // The shared id keeps the position of the alias.
+                    // Reusing the alias's expression id makes errors point at the alias in the
+                    // filter's text.
                     operand: Box::new(IdedExpr {
                         id: expr.id,
                         expr: Expr::Ident(owner.to_owned()),

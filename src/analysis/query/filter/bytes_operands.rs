@@ -119,8 +119,8 @@ fn can_match_as_written(text: &str, extent: Extent) -> bool {
     text == HIDDEN || (has_valid_len && text.bytes().all(is_digit))
 }
 
-/// Whether hex digits may well be text, such as a decimal id. Padded integers and hex-encoded ASCII
-/// with a letter among its digits are not.
+/// Whether a string that is valid hex was probably meant as text, such as a decimal id. This is
+/// false for padded integers, and for hex-encoded ASCII with a letter among its digits.
 fn resembles_text(digits: &str) -> bool {
     let is_printable = |pair: &[u8]| matches!(pair, [b'2'..=b'7', _]);
     let is_encoded_ascii = digits.as_bytes().chunks(2).all(is_printable)

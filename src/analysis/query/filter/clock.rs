@@ -20,7 +20,8 @@ const SECOND: i64 = 1_000_000_000;
 pub(super) struct TimeOfDay {
     /// Nanoseconds since midnight.
     nanos: i64,
-    /// Nanoseconds per unit of the last digit, within which times are equal.
+    /// The precision to which a time of day was written, in nanoseconds: one minute for `9:05`,
+    /// which therefore equals 09:05:30.
     precision: i64,
 }
 
@@ -41,8 +42,8 @@ impl TimeOfDay {
     }
 }
 
-/// Replaces the comparisons with the `literals`, which are expression ids, by functions that are
-/// added to `context`.
+/// Replaces each comparison of a timestamp with a time of day by a function that is added to
+/// `context`. `literals` holds the expression ids of the times of day.
 pub(super) fn rewrite(
     expr: &mut IdedExpr,
     literals: &[u64],
@@ -80,7 +81,7 @@ fn collect_conjuncts<'e>(expr: &'e mut IdedExpr, terms: &mut Vec<&'e mut IdedExp
 struct Comparison {
     subject: IdedExpr,
     bound: TimeOfDay,
-    /// The results for a subject before, at and after the bound.
+    /// The comparison's results for a timestamp before, at and after the time of day.
     results: [bool; 3],
 }
 
@@ -116,8 +117,9 @@ impl Comparison {
         })
     }
 
-    /// The time of day that counts as the earliest: the start of the period that the `conjuncts`
-    /// describe, or else half a day before the bound.
+    /// The time at which a day starts for this comparison. In `time > "23:00" && time < "01:00"`
+    /// that is 23:00, the lower bound. For a single bound, the day starts 12 hours before the
+    /// bound.
     fn origin<'c>(&self, conjuncts: impl Iterator<Item = &'c Comparison>) -> i64 {
         let same = conjuncts.filter(|conjunct| is_same_variable(&conjunct.subject, &self.subject));
         let bounds: Vec<_> =
@@ -143,7 +145,7 @@ impl Comparison {
                 _ => after,
             }
         };
-        // The name cannot appear in source text, and the id makes it unique.
+        // The generated function name cannot appear in a filter's text, and the id makes it unique.
         let func_name = format!("@clock{}", expr.id);
         if context.add_function(&func_name, compare).is_ok() {
             expr.expr =

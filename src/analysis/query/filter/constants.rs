@@ -88,7 +88,8 @@ impl ConstantFolder<'_> {
             return None;
         };
         let is_literal = |element: &IdedExpr| matches!(element.expr, Expr::Literal(_));
-        // The evaluator recognises macros by the shorter lists that they expand to.
+        // Lists of fewer than two elements are not folded, because the evaluator recognises
+        // expanded macros by such lists.
         let is_constant = list.elements.len() > 1 && list.elements.iter().all(is_literal);
         is_constant.then(|| Value::resolve(expr, self.context).ok())?
     }
@@ -146,7 +147,8 @@ impl ConstantFolder<'_> {
                 })?;
                 let name = self.name();
                 let matches = move |This(text): This<Arc<String>>| pattern.is_match(&text);
-                // The name is freshly generated, so this is not expected to fail.
+                // The function's name is freshly generated, so registering it is not expected to
+                // fail.
                 if self.context.add_function(&name, matches).is_err() {
                     return Ok(None);
                 }
@@ -166,7 +168,7 @@ impl ConstantFolder<'_> {
         }
     }
 
-    /// Tries `call` on a fixed time, so that only its `zone` can fail.
+    /// Validates the time zone argument of `call` by evaluating the call on a fixed timestamp.
     fn check_time_zone(&mut self, call: &CallExpr, zone: &IdedExpr) -> Result<(), QueryError> {
         let node = |expr| IdedExpr { id: zone.id, expr };
         let epoch = self.constant(Value::Timestamp(DateTime::UNIX_EPOCH.fixed_offset()));

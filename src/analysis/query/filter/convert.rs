@@ -159,7 +159,7 @@ impl SerializeSeq for ListConverter<'_> {
 
 struct MapConverter<'p> {
     projection: &'p Projection,
-    /// The key whose value comes next.
+    /// The map key whose value will be serialised next.
     key: String,
     members: HashMap<CelMapKey<'static>, Box<dyn Val>>,
 }

@@ -13,15 +13,15 @@ use super::{constants::operands, syntax::syntax_error};
 use crate::analysis::query::error::QueryError;
 use crate::source::session::Entity;
 
-/// Starts the name of the variable that lists an entity's ids; it cannot appear in source text. The
-/// list has a single null if there are none.
+/// The prefix of the hidden variable that lists an exchange's group ids or transactional ids. Users
+/// cannot type the prefix. An exchange without such ids has a list with a single null.
 pub(super) const LIST_PREFIX: char = '@';
 
 /// The levels that a macro adds to the syntax tree.
 pub(super) const ADDED_DEPTH: usize = 3;
 
-/// Wraps each condition in the boolean expression `expr` that uses `entity`. Returns whether there
-/// was one.
+/// Wraps each condition of `expr` that uses `group` or `transactional_id` in a macro over all such
+/// ids of the exchange. Returns whether any condition was wrapped.
 pub(super) fn quantify(expr: &mut IdedExpr, entity: Entity, env: &Env) -> Result<bool, QueryError> {
     if !mentions(expr, entity.name()) {
         return Ok(false);

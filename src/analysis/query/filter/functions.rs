@@ -12,11 +12,11 @@ use crate::analysis::query::types::Ty;
 pub(super) enum Param {
     Anything,
     Text,
-    /// A string, list or bytes.
+    /// The parameter accepts a string, list or bytes.
     Sized,
-    /// A timestamp or duration.
+    /// The parameter accepts a timestamp or duration.
     TimeOrDuration,
-    /// A number, or a string to be parsed.
+    /// The parameter accepts a number, or a string to be parsed.
     TextOrNumber,
     TextOrBool,
     TextOrBytes,
@@ -162,7 +162,7 @@ impl Function {
 }
 
 impl Param {
-    /// Whether a value of type `ty` is accepted.
+    /// Whether the parameter accepts a value of type `ty`.
     pub(super) fn accepts(self, ty: &Ty) -> bool {
         match (self, ty) {
             (_, Ty::Any | Ty::Null) | (Param::Anything, _) => true,
@@ -178,7 +178,7 @@ impl Param {
         }
     }
 
-    /// The description used in error messages.
+    /// Describes the types that a parameter accepts, for error messages.
     pub(super) fn description(self) -> &'static str {
         match self {
             Param::Anything => "a value",

@@ -1,7 +1,8 @@
 //! Bounds on a filter's length and depth, which keep recursion over it within the stack.
 //!
-//! The CEL parser limits nested brackets, but recurses once per link of a chain such as `a+b+c`.
-//! So it runs on a stack sized for the text, and only trees of bounded depth leave that thread.
+//! The CEL parser limits nested brackets, but recurses once per operator of a chain such as
+//! `a+b+c`. So the parser runs on a stack sized for the text, and only trees of bounded depth leave
+//! that thread.
 
 use std::{io, panic, thread};
 
@@ -12,10 +13,10 @@ use cel::{
 
 use crate::analysis::query::error::QueryError;
 
-/// The most that Linux allows in one command-line argument.
+/// The maximum length of a filter: the most that Linux allows in one command-line argument.
 const MAX_BYTES: usize = 128 << 10;
 
-/// About ten times the depth of a filter that searches record headers.
+/// The maximum depth of a filter's syntax tree: about ten times that of a search of record headers.
 const MAX_DEPTH: usize = 250;
 
 /// Evaluation up to this depth fits the default 2 MiB stack of a thread.
@@ -30,11 +31,11 @@ pub(super) const MAX_WARNINGS: usize = 10;
 /// Parser stack for the deepest nesting of brackets.
 const BASE_STACK: usize = 32 << 20;
 
-/// Further stack per link of a chain, about eight times what a debug build needs. Only the part
-/// that is used takes memory.
+/// Additional parser stack per operator in a filter, about eight times what a debug build needs.
+/// Only the part that is used takes memory.
 const STACK_PER_OPERATOR: usize = 32 << 10;
 
-/// Every link of a chain contains one of these.
+/// The operators that can be chained, as in `a+b+c`. Each one makes the parser recurse.
 const OPERATORS: [&str; 12] = ["+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "["];
 
 /// Checks the length of `text`, then runs `parse` with enough stack for it.
@@ -49,7 +50,7 @@ pub(super) fn with_parser_stack<T: Send>(
             "the expression is too long: {len} bytes, the limit is {MAX_BYTES}"
         )));
     }
-    // Quoted text counts too: after a syntax error the parser may read it as code.
+    // Operators in quotes count too: after a syntax error the parser may read them as code.
     let n_operators: usize = OPERATORS.iter().map(|operator| text.matches(operator).count()).sum();
     on_stack(n_operators.saturating_mul(STACK_PER_OPERATOR).saturating_add(BASE_STACK), parse)
         .map_err(|error| reject(format!("cannot start the parser thread: {error}")))?
@@ -97,7 +98,8 @@ fn depth(expr: &IdedExpr) -> usize {
             EntryExpr::MapEntry(entry) => vec![&entry.key, &entry.value],
             EntryExpr::StructField(field) => vec![&field.value],
         })),
-        // A sum, because `map` nests the values of its range inside those that its step builds.
+        // The depths of a macro's parts are added, because `map` nests the values of its range
+        // inside those that its step builds.
         Expr::Comprehension(parts) => depth(&parts.iter_range) + depth(&parts.loop_step),
         // The type checker rejects a struct without visiting its fields.
         Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => 0,

@@ -72,7 +72,7 @@ fn error_names() -> Vec<&'static str> {
 
 /// A hint (possibly empty) if `text` is not one of `names`, otherwise `None`.
 fn hint_if_unknown(text: &str, names: &[&str]) -> Option<String> {
-    // Unknown codes have generated names.
+    // Unknown error codes have generated names.
     if names.contains(&text) || text.starts_with(UNKNOWN_ERROR) {
         return None;
     }

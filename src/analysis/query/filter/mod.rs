@@ -62,7 +62,7 @@ pub struct Filter {
     context: Context<'static, 'static>,
     dependencies: Dependencies,
     reads: Reads,
-    /// The kinds of id that it uses.
+    /// Which of the variables `group` and `transactional_id` the filter uses.
     entities: Vec<Entity>,
     warnings: Vec<QueryError>,
 }
@@ -121,13 +121,13 @@ impl Filter {
         self.dependencies.topics
     }
 
-    /// Whether its result is final only at the end of the input.
+    /// Whether the filter's result is final only at the end of the input.
     pub(crate) fn is_provisional(&self) -> bool {
         self.dependencies.provisional
     }
 
-    /// Whether resolving a topic id or a broker's address can change its result. A topic's name also
-    /// decides whether records are decoded as those of an internal topic.
+    /// Whether resolving a topic id or a broker's address can change the filter's result. A topic's
+    /// name also decides whether records are decoded as those of an internal topic.
     pub(crate) fn depends_on_names(&self) -> bool {
         self.dependencies.topics || self.dependencies.provisional || self.dependencies.decoded
     }
@@ -142,7 +142,7 @@ impl Filter {
         self.entities.contains(&entity)
     }
 
-    /// Whether `exchange` would match if `id` were the only one of its kind that it named.
+    /// Whether `exchange` would match if `id` were its only group id or transactional id.
     pub(crate) fn matches_as(
         &self,
         session: &Session,
@@ -176,7 +176,7 @@ impl Filter {
         if !self.dependencies.either_message {
             return self.evaluate(&state, None) == Some(true);
         }
-        // Try `body` as the request's, then as the response's.
+        // Evaluate the filter with `body` bound to the request, then to the response.
         [Direction::Request, Direction::Response]
             .into_iter()
             .filter(|&direction| exchange.message(direction).is_some())

@@ -47,7 +47,8 @@ impl LazyContent {
 
     pub(super) fn embedded(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
         &**self.embedded.get_or_init(|| match self.tree(state) {
-            // A copy, so that a filter that reads only the body decodes no keys or values.
+            // Keys and values are decoded in a copy of the tree, so that a filter that reads only
+            // the body decodes no keys or values.
             Some(tree) => {
                 let mut tree = tree.clone();
                 tree.decode_payload_parts(&state.reads.embedded);
@@ -96,7 +97,7 @@ impl Indexer for GroupVal<'_> {
             return found.ok_or_else(|| ExecutionError::no_such_key(wanted));
         }
         Ok(match (wanted, self.direction) {
-            // Unknown in the first pass, which does not decode.
+            // Message content is unknown while the filter is evaluated on the index alone.
             ("body" | "embedded", Some(_)) if !state.decodes => {
                 return Err(ExecutionError::undeclared_reference("body"));
             }

@@ -1,8 +1,8 @@
-//! Decides `exists` and `all` over an array of a key or value on its decoded fields. Converting each
-//! element to JSON and CEL, and running the evaluator on it, takes several times as long as decoding.
+//! Evaluates `exists` and `all` directly on a decoded array in a record's key or value. Converting
+//! each element to JSON and CEL for the CEL evaluator takes several times as long as decoding.
 //!
-//! Invariant: a decision equals the evaluator's. Anything else, such as a missing member or a
-//! comparison of different types, is left to it.
+//! Invariant: every result equals the CEL evaluator's. Doubtful cases, such as a missing member or
+//! a comparison of different types, are left to that evaluator.
 
 use std::cmp::Ordering;
 
@@ -15,11 +15,11 @@ use super::{constants::operands, record_paths::RecordPaths, references::Step};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::Content;
 
-/// Gives the decoded key or value.
+/// A function that returns a record's decoded key or value.
 pub(super) type Roots<'r, 'c> = &'r dyn Fn(Payload) -> Option<&'c Content>;
 
-/// The quantifiers of a filter that the variables `%0`, `%1` and so on stand for, each with the
-/// expression that it has replaced.
+/// The `exists` and `all` macros of a filter that were replaced by the variables `%0`, `%1` and so
+/// on, each with its original expression.
 #[derive(Default)]
 pub(super) struct Quantifiers(Vec<(Quantifier, IdedExpr)>);
 
@@ -35,10 +35,10 @@ pub(super) struct Quantifier {
     condition: Box<Condition>,
 }
 
-/// A condition on an element of the innermost quantifier.
+/// A condition on one element of the array that the innermost `exists` or `all` ranges over.
 enum Condition {
     Not(Box<Condition>),
-    /// An `||` or an `&&`.
+    /// Conditions joined by `||` or `&&`.
     Junction(Quantity, Vec<Condition>),
     Comparison(Operand, fn(Ordering) -> bool, Operand),
     Nested(Quantifier),
@@ -75,7 +75,8 @@ fn junction(call: &CallExpr) -> Option<Quantity> {
 }
 
 impl Quantifiers {
-    /// Replaces the quantifiers in `expr` that are simple enough, and outside any other macro.
+    /// Replaces each outermost `exists` or `all` in `expr` with a variable, if the macro is simple
+    /// enough to run without the CEL evaluator.
     pub(super) fn extract(&mut self, expr: &mut IdedExpr, paths: &RecordPaths) {
         let Expr::Comprehension(parts) = &expr.expr else {
             return operands(expr).into_iter().for_each(|operand| self.extract(operand, paths));
@@ -91,14 +92,15 @@ impl Quantifiers {
         self.0.is_empty()
     }
 
-    /// What the variable `name` stands for, if it is one of these.
+    /// The `exists` or `all` macro that a generated variable such as `%0` stands for.
     pub(super) fn named(&self, name: &str) -> Option<&(Quantifier, IdedExpr)> {
         self.0.get(name.strip_prefix('%')?.parse::<usize>().ok()?)
     }
 }
 
 impl Quantifier {
-    /// `outer` is the variable of the enclosing quantifier.
+    /// Compiles an `exists` or `all` macro, if it is simple enough. `outer` is the variable of the
+    /// enclosing macro.
     fn of(
         parts: &ComprehensionExpr,
         outer: Option<&str>,
@@ -112,7 +114,7 @@ impl Quantifier {
         })
     }
 
-    /// `None` leaves the decision to the evaluator.
+    /// The result of the `exists` or `all` for one record; `None` if the CEL evaluator must decide.
     pub(super) fn decide(&self, roots: Roots<'_, '_>) -> Option<bool> {
         self.decide_within(&Content::Null, roots)
     }

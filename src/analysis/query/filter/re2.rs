@@ -12,7 +12,8 @@ pub(super) fn compile(pattern: &str) -> Result<Regex, regex::Error> {
         let mut chars = escape.chars();
         let letter = chars.next();
         rest = chars.as_str();
-        // Classes nest in the `regex` crate, so these are valid inside brackets too.
+        // Character classes nest in the `regex` crate, so the ASCII replacements are valid inside
+        // brackets too.
         match letter {
             Some('d') => translated.push_str("[0-9]"),
             Some('D') => translated.push_str("[^0-9]"),
@@ -20,7 +21,7 @@ pub(super) fn compile(pattern: &str) -> Result<Regex, regex::Error> {
             Some('S') => translated.push_str(r"[^\t\n\f\r\x20]"),
             Some('w') => translated.push_str("[0-9A-Za-z_]"),
             Some('W') => translated.push_str("[^0-9A-Za-z_]"),
-            // These keep their backslash, so that inside brackets they remain an error.
+            // Word boundaries keep their backslash, so that inside brackets they remain an error.
             Some('b') if !rest.starts_with('{') => translated.push_str(r"(?-u:\b)"),
             Some('B') => translated.push_str(r"(?-u:\B)"),
             Some('Q') => {

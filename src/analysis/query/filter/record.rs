@@ -96,7 +96,8 @@ impl RecordFilter {
         self.matches_row(&RecordRow::new(record))
     }
 
-    /// Like [`RecordFilter::matches`], sharing a value that it reads whole with other users of `row`.
+    /// Whether the record of `row` matches. A key or value that the filter decodes in full stays
+    /// cached in `row`.
     pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
         if self.requirement.as_ref().is_some_and(|requirement| !requirement.holds(row)) {
             return false;
@@ -110,8 +111,9 @@ impl RecordFilter {
     }
 }
 
-/// Replaces `value.x` with `value_fields.x`, likewise for `key`, and `timestamp` with `record_time`
-/// where it is compared with a time. `bound` holds the variables of the enclosing macros.
+/// Replaces `value.x` with `value_fields.x`, `key.x` with `key_fields.x`, and `timestamp` with
+/// `record_time` where it is compared with a time. `bound` holds the variables of the enclosing
+/// macros.
 fn expand_shorthands(expr: &mut IdedExpr, bound: &[String]) {
     const FIELDS: &[(&str, &str)] = &[("key", "key_fields"), ("value", "value_fields")];
     const TIME: &[(&str, &str)] = &[("timestamp", "record_time")];
@@ -151,7 +153,7 @@ fn is_time(expr: &IdedExpr) -> bool {
 struct Variables<'r> {
     row: &'r RecordRow<'r>,
     filter: &'r RecordFilter,
-    /// The key and the value, once a quantifier has read them.
+    /// The record's decoded key and value, cached when an `exists` or `all` first reads them.
     walked: [OnceLock<Option<Field>>; 2],
 }
 
@@ -165,7 +167,8 @@ impl Variables<'_> {
         root.as_ref().map(|field| &field.content)
     }
 
-    /// The integer or string at the path `name`, so that a filter with a quantifier decodes once.
+    /// The integer or string at the path `name`, taken from the key or value that is decoded for
+    /// `exists` and `all`, so that the record is decoded only once.
     fn scalar(&self, name: &str) -> Option<Box<dyn Val>> {
         let RecordFilter { paths, quantifiers, .. } = self.filter;
         let (payload, steps) = paths.named(name).filter(|_| !quantifiers.is_empty())?;

@@ -18,7 +18,8 @@ pub(super) struct RecordPaths {
 }
 
 impl RecordPaths {
-    /// Analyses `expr`, and replaces its constant paths.
+    /// Replaces each constant path into a record's key or value, such as `value.id`, with a
+    /// variable.
     pub(super) fn extract(expr: &mut IdedExpr) -> RecordPaths {
         let mut paths = RecordPaths::default();
         visit(expr, &mut |expr, usage, scopes| {
@@ -38,7 +39,7 @@ impl RecordPaths {
         paths
     }
 
-    /// The path that the variable `name` stands for, if it is one of these.
+    /// The path into a record's key or value that a generated variable such as `#0` stands for.
     pub(super) fn named(&self, name: &str) -> Option<&(Payload, Vec<Step>)> {
         self.variables.get(name.strip_prefix('#')?.parse::<usize>().ok()?)
     }

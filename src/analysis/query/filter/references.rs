@@ -13,17 +13,17 @@ use crate::source::session::Projection;
 /// What a filter reads of an exchange.
 #[derive(Debug, Default)]
 pub(super) struct Reads {
-    /// The fields that it reads of either body.
+    /// The fields that the filter reads of either body.
     pub(super) body: Projection,
-    /// The parts that it reads of the keys and values in `embedded`.
+    /// The parts that the filter reads of the keys and values in `embedded`.
     pub(super) embedded: value_format::Projection,
-    /// Whether it reads any value other than message content.
+    /// Whether the filter reads any value other than message content.
     pub(super) has_index_values: bool,
 }
 
 impl Reads {
-    /// Analyses `expr`, which is not changed. A value that is used in any way other than selecting
-    /// from it or iterating over it is kept whole.
+    /// Finds what the filter `expr` reads, without changing it. A value must be decoded in full
+    /// unless the filter only selects from it or iterates over it.
     pub(super) fn of(expr: &mut IdedExpr) -> Reads {
         let mut reads = Reads::default();
         visit(expr, &mut |expr, usage, scopes| {
@@ -65,7 +65,8 @@ impl Reads {
     }
 }
 
-/// Keeps what `usage` needs of the part of a key or value at `steps`.
+/// Adds the part of a record's key or value at the path `steps` to the fields to decode, in as much
+/// detail as `usage` requires.
 pub(super) fn keep(root: &mut value_format::Projection, steps: &[Step], usage: Usage) {
     let kept = steps.iter().fold(root, |owner, step| match step {
         Step::Member(name) => owner.keep(name),
@@ -84,9 +85,9 @@ pub(super) fn keep(root: &mut value_format::Projection, steps: &[Step], usage: U
 pub(super) enum Reference {
     /// A value outside the message content.
     Index,
-    /// `request` or `response`.
+    /// A reference to the variable `request` or `response`.
     Message,
-    /// `embedded`, or something in it.
+    /// A reference to the variable `embedded`, or to a path below it.
     Embedded(Vec<Step>),
     /// The value at `path` in a body, or an element of it.
     Field { path: Vec<String>, is_element: bool },
@@ -134,20 +135,20 @@ impl Reference {
 /// How much of a value its enclosing expression depends on.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Usage {
-    /// Whether it exists or is null.
+    /// The expression tests only whether the value exists or is null.
     Presence,
-    /// Its size, or its entries through a macro variable.
+    /// The expression reads the value's size, or its entries through a macro variable.
     Entries,
     Whole,
 }
 
-/// The variables that macros have bound, innermost last. One that ranges over computed values has
-/// no reference.
+/// The variables that macros have bound, innermost last. A variable that ranges over computed
+/// values has no reference.
 #[derive(Default)]
 pub(super) struct Scopes(Vec<(String, Option<Reference>)>);
 
 impl Scopes {
-    /// These and the variables of a macro.
+    /// The variables in scope inside a macro: those of the enclosing macros, and its own.
     pub(super) fn inside(&self, parts: &ComprehensionExpr) -> Scopes {
         let element = self.resolve(&parts.iter_range).map(|range| range.element(Step::Any));
         let own = [(parts.accu_var.clone(), None), (parts.iter_var.clone(), element)];

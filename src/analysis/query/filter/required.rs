@@ -1,4 +1,5 @@
-//! Finds the texts that a record must have to match a filter, so that the others are not decoded.
+//! Finds the strings that a record must contain to match a filter, so that records without them are
+//! not decoded.
 //!
 //! Invariant: if the filter is true for a record, the requirement holds.
 
@@ -16,16 +17,16 @@ use crate::protocol::records::Payload;
 use crate::protocol::value_format::Literal;
 
 pub(super) enum Requirement {
-    /// The bytes of the key or value have a text.
+    /// The raw bytes of the record's key or value must contain this text.
     InBytes(Payload, Box<Literal>),
-    /// One of its decoded strings or member names has.
+    /// A decoded string or member name of the record's key or value must contain this text.
     InFields(Payload, Box<Literal>),
     All(Vec<Requirement>),
     Any(Vec<Requirement>),
 }
 
 impl Requirement {
-    /// `None` if `expr` requires no text.
+    /// The text that a record must contain for `expr` to be true; `None` if there is no such text.
     pub(super) fn of(expr: &IdedExpr, scopes: &Scopes) -> Option<Requirement> {
         match &expr.expr {
             Expr::Call(call) => Requirement::of_call(call, scopes),
@@ -62,7 +63,8 @@ impl Requirement {
         }
     }
 
-    /// That `owner` has `text`, if that is a string literal.
+    /// The requirement that the key or value to which `owner` refers contains `text`, if `text` is
+    /// a string literal.
     fn of_text(owner: &IdedExpr, text: &IdedExpr, scopes: &Scopes) -> Option<Requirement> {
         let text = string(text)?;
         let payload = match &owner.expr {

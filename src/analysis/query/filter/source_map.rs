@@ -24,7 +24,7 @@ impl SourceMap<'_> {
     fn span(&self, expr: &IdedExpr) -> Range<usize> {
         let token = self.token(expr);
         match &expr.expr {
-            // An expanded alias is one token.
+            // An alias that was expanded to a path is a single token in the filter's text.
             Expr::Select(select) if select.operand.id == expr.id => token,
             Expr::Select(select) => self.find_after(token.end, &select.field),
             Expr::Call(call) if !call.func_name.contains(['_', '@']) => {

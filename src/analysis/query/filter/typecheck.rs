@@ -41,7 +41,7 @@ pub(super) fn check(
     check_with(variables(), text, expr, info)
 }
 
-/// Like [`check`], with other variables than those of an exchange.
+/// Type-checks a filter against a given set of variables, such as those of a record.
 pub(super) fn check_with(
     variables: Vec<(&'static str, Ty)>,
     text: &str,
@@ -76,7 +76,7 @@ struct Checker<'e> {
 struct Scope {
     name: String,
     ty: Ty,
-    /// The exchange variable whose elements it ranges over.
+    /// The exchange variable whose elements the macro variable ranges over.
     owner: Option<&'static str>,
 }
 

@@ -50,7 +50,7 @@ impl<'s> EvalState<'s> {
         }
     }
 
-    /// Makes `id` the only one of its kind in the exchange. Call this before evaluating.
+    /// Makes `id` the exchange's only group id or transactional id. Call this before evaluating.
     pub(super) fn assume_id(&self, entity: Entity, id: &str) {
         self.id_cache(entity).get_or_init(|| vec![id.to_owned()]);
     }
@@ -74,7 +74,7 @@ impl<'s> EvalState<'s> {
 /// Resolves variables, binding `body` and `embedded` to one of the messages.
 pub(super) struct Variables<'r> {
     pub(super) state: &'r EvalState<'r>,
-    /// `None` leaves them unknown.
+    /// The message that `body` and `embedded` refer to. `None` leaves both variables unknown.
     pub(super) body: Option<Direction>,
 }
 
@@ -117,8 +117,8 @@ impl VariableResolver for Variables<'_> {
 }
 
 impl<'r> EvalState<'r> {
-    /// The ids that the exchange names, or a single null. They are cheap to decode, so the first
-    /// pass reads them too.
+    /// The exchange's group ids or transactional ids, or a single null. They are cheap to decode,
+    /// so they are available even while message bodies are not.
     fn ids(&'r self, entity: Entity) -> CowVal<'r, 'r> {
         let decode = || self.fields.session.entity_ids(self.fields.exchange, entity);
         match self.id_cache(entity).get_or_init(decode).as_slice() {

@@ -1,4 +1,4 @@
-//! The conditions that an invalid one may have meant, most likely first. They need not compile.
+//! Proposes corrections for an invalid filter condition, most likely first. They need not compile.
 
 use super::{
     lexical::top_level,
@@ -16,15 +16,17 @@ use crate::analysis::query::{
 use crate::protocol::schema::{ApiKey, nearest};
 use crate::source::session::TcpTrouble;
 
-/// An operator precedes those that it contains.
+/// The comparison operators. Longer ones come first, so that `<=` is not read as `<`.
 const COMPARISONS: [&str; 6] = ["==", "!=", "<=", ">=", "<", ">"];
 
 const METHODS: [&str; 4] = ["contains", "startsWith", "endsWith", "matches"];
 
-/// The variables with a closed set of values that can stand alone, like an API's name.
+/// The variables with a fixed set of values. A filter that is only such a value is corrected to a
+/// comparison with the variable.
 const ENUMERATIONS: [&str; 4] = ["status", "kind", "direction", "outcome"];
 
-/// The candidates for `text`, or `None` if it belongs in another kind of filter.
+/// Possible corrections of the condition `text`; `None` if it uses a record field in a filter of
+/// exchanges.
 pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     let is_foreign = |name: &str| !names.has(name) && record_field(name).is_some();
     let Some((left, operator, right)) = split(text) else {
@@ -176,7 +178,7 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
         if let Some(api) = nearest(word, apis()).filter(|_| word.len() > 3) {
             return api_is(api);
         }
-        // Several words, or a misspelt path.
+        // Several words, or a misspelt path, are not taken for a value to search for.
         if word.contains(' ') || word.split('.').next().is_some_and(|root| names.has(root)) {
             return Vec::new();
         }

@@ -48,7 +48,8 @@ pub(super) fn top_level(text: &str) -> String {
     scan(text).0
 }
 
-/// The result of [`top_level`], and the delimiters that would close `text`, innermost last.
+/// Returns `text` with the content of strings and brackets masked, and the closing delimiters that
+/// `text` lacks, innermost last.
 fn scan(text: &str) -> (String, Vec<char>) {
     let mut masked = String::new();
     let mut open = Vec::new();

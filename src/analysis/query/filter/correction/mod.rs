@@ -19,13 +19,13 @@ use self::{
 use super::literal::text_literal;
 use crate::analysis::query::error::QueryError;
 
-/// Longer filters are not typed by hand.
+/// The longest filter for which a correction is sought. Longer filters are not typed by hand.
 const MAX_BYTES: usize = 400;
 
-/// Compilations spent on one filter, which bounds the delay of its error.
+/// The most candidate corrections compiled for one filter, which bounds the delay of its error.
 const MAX_ATTEMPTS: usize = 48;
 
-/// Misspellings corrected in one condition.
+/// The most misspellings that are corrected in one condition.
 const MAX_RESPELLINGS: usize = 4;
 
 /// What other languages call `size()`.
@@ -98,7 +98,7 @@ impl Corrector<'_> {
         all.into_iter().find_map(|candidate| self.respelled(candidate))
     }
 
-    /// Compiles `text`, unless the budget is spent.
+    /// Compiles a candidate correction, unless [`MAX_ATTEMPTS`] have been compiled already.
     fn attempt(&self, text: &str) -> Option<Result<(), QueryError>> {
         let n_attempts = self.n_attempts.replace(self.n_attempts.get() + 1);
         (n_attempts < MAX_ATTEMPTS).then(|| (self.compile)(text))
@@ -120,7 +120,7 @@ impl Corrector<'_> {
                 _ if SIZE_WORDS.contains(&word.as_str()) && before.ends_with('.') => {
                     "size()".to_owned()
                 }
-                // It is close to any short name, and accepts any argument.
+                // Never suggest `dyn`, which is close to any short name and accepts any argument.
                 Some("dyn") => return None,
                 Some(name) if is_word => name.to_owned(),
                 Some(name) => text_literal(name),

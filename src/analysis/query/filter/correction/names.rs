@@ -27,16 +27,16 @@ pub(in crate::analysis::query::filter) struct Names {
     alias: fn(&str) -> Option<&'static str>,
 }
 
-/// A value that a condition is about.
+/// The variable or path that a filter condition tests.
 pub(super) struct Subject {
-    /// The `exists` calls, still open, over the lists that its path passes through.
+    /// An unclosed `exists` call for each list on the path to the tested value.
     quantifiers: Vec<String>,
     pub(super) expr: String,
     pub(super) ty: Ty,
 }
 
 impl Subject {
-    /// Puts `condition` inside the quantifiers.
+    /// Wraps `condition` in an `exists` call for each list on the path to the tested value.
     pub(super) fn quantified(&self, condition: &str) -> String {
         let closers = ")".repeat(self.quantifiers.len());
         format!("{}{condition}{closers}", self.quantifiers.concat())
@@ -56,7 +56,7 @@ impl Names {
         self.variables.iter().any(|(known, _)| *known == name)
     }
 
-    /// The subject that `text` names, ignoring case and separators.
+    /// The variable or path that `text` names, ignoring case and separators.
     pub(super) fn resolve(&self, text: &str) -> Option<Subject> {
         let text = text.strip_prefix("kafka.").unwrap_or(text);
         let wanted = folded(text);
@@ -71,7 +71,7 @@ impl Names {
 
     /// The variable that `text` is a misspelling of.
     pub(super) fn resolve_nearest(&self, text: &str) -> Option<Subject> {
-        // A shorter name is close to almost anything.
+        // A name of one or two letters is close to almost any variable, so it is not corrected.
         let is_plain = text.len() >= 3 && is_identifier(text);
         self.path(nearest(text, self.all()).filter(|_| is_plain)?)
     }
