@@ -84,7 +84,7 @@ fn add_commands(cases: &mut Cases, file: &str) {
     ] {
         let file = file.to_owned();
         cases.add(name, Some((FLOOR, target)), move || {
-            let args = Vec::from_iter(name.split(' ').chain(output).chain([file.as_str()]));
+            let args: Vec<_> = name.split(' ').chain(output).chain([file.as_str()]).collect();
             let time = time(&kafscope(), &args);
             if let Some(output) = output {
                 fs::remove_file(output).unwrap();
@@ -131,7 +131,8 @@ fn add_value_filters(cases: &mut Cases, megabytes: u64) {
         let json = filter(&[&file, "--filter", &cel], n_matches);
         cases.add(&ours, Some((&theirs, target)), json);
         for format in [Format::Avro, Format::Protobuf] {
-            let (file, schema) = (format.capture(megabytes), format.schema());
+            let file = format.capture(megabytes);
+            let schema = format.schema();
             let args = [&file, "--filter", &cel, "--value-schema", &schema];
             let name = format!("{ours}, {format:?}");
             cases.add(&name, Some((&ours, 1.0)), filter(&args, n_matches));
@@ -206,7 +207,8 @@ impl Cases {
                 let verdict = if ratio <= *target { "met" } else { "MISSED" };
                 Some(format!(" {ratio:>6.2}x {name}; target {target}x {verdict}"))
             });
-            let (name, seconds) = (&case.name, case.fastest.as_secs_f64());
+            let name = &case.name;
+            let seconds = case.fastest.as_secs_f64();
             let comparison = comparison.unwrap_or_default();
             println!("  {name:<34} {seconds:>7.3} s{comparison}");
         }
@@ -261,7 +263,7 @@ impl DuckDb {
             DuckDb("duckdb".to_owned(), &["-list", "-noheader", "-c"]),
             DuckDb(python, &["-c", SCRIPT]),
         ];
-        let runs = |it: &DuckDb| succeeds(&it.0, &[it.1, &["SELECT 1"]].concat());
+        let runs = |duckdb: &DuckDb| succeeds(&duckdb.0, &[duckdb.1, &["SELECT 1"]].concat());
         let found = candidates.into_iter().find(runs);
         match &found {
             Some(duckdb) => print!("DuckDB {}", duckdb.query("SELECT version()").1),

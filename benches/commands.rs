@@ -77,7 +77,7 @@ fn versus_list(megabytes: u64) {
         report(&format!("list --filter: {name}"), &usage);
     }
     for command in ["show --filter true --json", "stats", "check", "records"] {
-        report(command, &run(&Vec::from_iter(command.split(' '))));
+        report(command, &run(&command.split(' ').collect::<Vec<_>>()));
     }
 }
 
@@ -93,7 +93,7 @@ fn versus_dump_log_segments(megabytes: u64) {
         ),
     }
     for command in ["records", "records --json"] {
-        let args = Vec::from_iter(command.split(' ').chain([file.as_str()]));
+        let args: Vec<_> = command.split(' ').chain([file.as_str()]).collect();
         let usage = measure(RUNS, &kafscope(), &args);
         let ratio = dump.as_ref().map_or(String::new(), |dump| {
             format!(" {:>6.1}x faster", dump.time.div_duration_f64(usage.time))
@@ -125,6 +125,7 @@ fn downloaded_class_paths() -> Vec<String> {
 }
 
 fn row(name: &str, usage: &Measurement) -> String {
-    let (ms, mib) = (usage.time.as_millis(), usage.memory >> 10);
+    let ms = usage.time.as_millis();
+    let mib = usage.memory >> 10;
     format!("  {name:<42} {ms:>7} ms {mib:>5} MiB")
 }

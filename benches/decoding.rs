@@ -84,12 +84,14 @@ fn compare<T: Reencode>(
     assert_eq!(counts.n_units, message.n_units, "{}", message.title);
     assert_eq!(count(&check), message.n_units, "{}", message.title);
 
-    let (mut ours, mut theirs) = (Samples::default(), Samples::default());
+    let mut ours = Samples::default();
+    let mut theirs = Samples::default();
     for _ in 0..ROUNDS {
         ours.time(|| decode(message, &mut BlackBoxSink));
         theirs.time(|| typed(frame.clone(), message.version));
     }
-    let (mut tree, mut digest) = (Samples::default(), Samples::default());
+    let mut tree = Samples::default();
+    let mut digest = Samples::default();
     for _ in 0..ROUNDS / 20 {
         tree.time(|| {
             let mut builder = Builder::new(Vec::new());
@@ -124,7 +126,8 @@ fn compare<T: Reencode>(
 fn decode<S: Sink>(message: &Message, sink: &mut S) {
     let catalogue = Catalogue::current();
     let frame = black_box(message.frame.as_slice());
-    let (api, version) = (message.api, message.version);
+    let api = message.api;
+    let version = message.version;
     black_box(match message.direction {
         Direction::Request => request(catalogue, Framing::Sized, frame, sink),
         Direction::Response => response(catalogue, Framing::Sized, frame, api, version, sink),

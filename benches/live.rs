@@ -60,7 +60,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 
 fn main() {
     let seconds = number_argument().unwrap_or(600);
-    let rate = env::args().find_map(|it| it.strip_suffix("MB/s")?.parse().ok());
+    let rate = env::args().find_map(|argument| argument.strip_suffix("MB/s")?.parse().ok());
     let bytes_per_second = rate.unwrap_or(200) * 1_000_000;
     let is_named = |name: &str| env::args().any(|argument| argument == name);
     let runs_all = !CASES.iter().any(|(name, _)| is_named(name));
@@ -68,7 +68,7 @@ fn main() {
         println!("Not root: temporary files that are mapped but closed are not counted.");
     }
     let mut dumpcap_loss = None;
-    for (name, line) in CASES.into_iter().filter(|it| runs_all || is_named(it.0)) {
+    for (name, line) in CASES.into_iter().filter(|case| runs_all || is_named(case.0)) {
         let load = Load {
             bytes_per_second: match name {
                 "pipe" => bytes_per_second / PIPE_RATE_DIVISOR,
@@ -136,7 +136,8 @@ fn run(name: &str, line: &str, load: Load) -> Option<(Sent, String)> {
             thread::spawn(move || load.produce(exchanges, listener))
         }
     };
-    let (start, mut samples) = (Instant::now(), Vec::new());
+    let start = Instant::now();
+    let mut samples = Vec::new();
     while !sender.is_finished() && start.elapsed() < load.duration + TIMEOUT {
         samples.extend(sample(pid, &temporary));
         thread::sleep(Duration::from_secs(1));
@@ -148,8 +149,10 @@ fn run(name: &str, line: &str, load: Load) -> Option<(Sent, String)> {
     }
     let n_rows = program.stop();
     let sent = sender.join().unwrap_or_else(|_| panic!("{}", log()));
-    let (megabytes, seconds) = (sent.n_bytes / 1_000_000, load.duration.as_secs());
-    let (rate, n_exchanges) = (megabytes / seconds, sent.n_exchanges);
+    let megabytes = sent.n_bytes / 1_000_000;
+    let seconds = load.duration.as_secs();
+    let rate = megabytes / seconds;
+    let n_exchanges = sent.n_exchanges;
     println!(
         "  sent             {megabytes} MB in {seconds} s, {rate} MB/s, {n_exchanges} exchanges"
     );
@@ -210,9 +213,10 @@ impl Program {
             }
             Program::Tui(mut terminal) => {
                 let screen = terminal.first_frame("the screen", |_| true);
-                let (title, status) = (screen.lines().next(), screen.lines().last());
+                let title = screen.lines().next();
+                let status = screen.lines().last();
                 for line in title.into_iter().chain(status) {
-                    let words = Vec::from_iter(line.split_whitespace());
+                    let words: Vec<_> = line.split_whitespace().collect();
                     println!("  on the screen    {}", words.join(" "));
                 }
                 terminal.send(":quit!\r");
@@ -231,7 +235,7 @@ fn sample(pid: u32, temporary: &Path) -> Option<[u64; 2]> {
     // An unlinked file lives as long as a descriptor or a mapping refers to it.
     let links = ["fd", "map_files"].map(|name| fs::read_dir(format!("/proc/{pid}/{name}")));
     let entries = links.into_iter().chain([fs::read_dir(temporary)]);
-    let paths = entries.flatten().flatten().flatten().map(|it| it.path());
+    let paths = entries.flatten().flatten().flatten().map(|entry| entry.path());
     let files = paths
         .filter(|path| path.read_link().as_ref().unwrap_or(path).starts_with(temporary))
         .flat_map(fs::metadata);

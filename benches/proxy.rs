@@ -41,7 +41,7 @@ fn main() {
     let [produce, fetch, heartbeat] = proxied_exchanges();
     // A consumer has one Fetch in flight per broker.
     for (name, frames, n_in_flight) in [("Produce", produce, MAX_IN_FLIGHT), ("Fetch", fetch, 1)] {
-        let ([direct, proxied], note) = compare(&frames, |it| it.throughput(n_in_flight));
+        let ([direct, proxied], note) = compare(&frames, |client| client.throughput(n_in_flight));
         let percent = 100.0 * proxied / direct;
         println!(
             "{name:<9} {direct:.0} MB/s direct, {proxied:.0} proxied: {percent:.0}%, target 70%{note}"
@@ -57,7 +57,8 @@ fn main() {
 /// The medians of alternating direct and proxied rounds, and a note if recording fell behind.
 fn compare(frames: &Frames, measure: impl Fn(Client) -> f64) -> ([f64; 2], &'static str) {
     let broker = mock_broker(frames[1].clone());
-    let (mut samples, mut note) = ([Vec::new(), Vec::new()], "");
+    let mut samples = [Vec::new(), Vec::new()];
+    let mut note = "";
     for _ in 0..number_argument().unwrap_or(5) {
         samples[0].push(measure(Client::connect(broker, frames)));
         // One proxy per round, so that decoding its backlog does not slow a direct round.
@@ -122,7 +123,8 @@ impl Client {
 
     /// In milliseconds.
     fn median_latency(mut self) -> f64 {
-        let (start, mut times) = (Instant::now(), Vec::new());
+        let start = Instant::now();
+        let mut times = Vec::new();
         while start.elapsed() < ROUND_TIME {
             let sent = Instant::now();
             self.send();
@@ -178,7 +180,8 @@ impl Proxy {
     /// Ends the proxy as Ctrl-C does, and returns the rest of its standard error.
     fn stop(mut self) -> String {
         kill_process(Pid::from_child(&self.child), Signal::INT).unwrap();
-        let (status, log) = (self.child.wait().unwrap(), self.log.join().unwrap());
+        let status = self.child.wait().unwrap();
+        let log = self.log.join().unwrap();
         assert!(status.success(), "{status}: {log}");
         log
     }

@@ -2,8 +2,9 @@
 //! GB. A minimal packet walk is the control for the machine's own scaling.
 //! It first times captures with very many topics, clients or lost segments at two sizes.
 //!
-//! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size, or `-- shapes` for only
-//! the first part. Captures are written to `target/bench`; those over 1 GB are deleted afterwards.
+//! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size, or `-- shapes [N]` for
+//! only the first part, optionally with size N for every shape.
+//! Captures are written to `target/bench`; those over 1 GB are deleted afterwards.
 
 #![allow(
     clippy::expect_used,
@@ -17,6 +18,9 @@
 #[allow(dead_code, reason = "shared with other benchmarks")]
 #[path = "traffic/command.rs"]
 mod command;
+#[allow(dead_code, reason = "shared with the tests")]
+#[path = "../tests/it/support/pty.rs"]
+mod pty;
 mod traffic;
 #[path = "traffic/walk.rs"]
 mod walk;
@@ -29,7 +33,11 @@ use std::{
 };
 
 use command::{kafscope, least_and_median, measure, time};
-use traffic::{Workload, shapes::SHAPES};
+use pty::Terminal;
+use traffic::{
+    Workload,
+    shapes::{Operation, SHAPES},
+};
 
 /// Sizes in megabytes.
 const SIZES: [u64; 4] = [10, 100, 1_000, 10_000];
@@ -51,10 +59,10 @@ fn main() {
     if walk::is_walker() {
         return;
     }
-    compare_shapes();
     if std::env::args().any(|argument| argument == "shapes") {
-        return;
+        return compare_shapes(command::number_argument().map(|n| n as usize));
     }
+    compare_shapes(None);
     let largest = command::number_argument().unwrap_or(10_000);
     for workload in Workload::ALL {
         println!(
@@ -70,7 +78,8 @@ fn main() {
         let sizes = SIZES.into_iter().filter(|&size| size <= largest);
         let files: Vec<_> =
             sizes.map(|size| (size, workload.file(size, size * 1_000_000))).collect();
-        let round = |_| Vec::from_iter(files.iter().map(|(size, file)| time_commands(*size, file)));
+        let round =
+            |_| files.iter().map(|(size, file)| time_commands(*size, file)).collect::<Vec<_>>();
         let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
         for (nth, (megabytes, file)) in files.iter().enumerate() {
             let median =
@@ -89,21 +98,57 @@ fn main() {
 }
 
 /// Prints the time of each shape at one and ten times its size. A linear cost has a ratio of about
-/// 10, and a quadratic one of about 100.
-fn compare_shapes() {
+/// 10, and a quadratic one of about 100. `size` replaces each shape's own size.
+fn compare_shapes(size: Option<usize>) {
     println!(
-        "{:<18} {:<7} {:>7} {:>9} {:>9} {:>6}",
+        "{:<18} {:<20} {:>7} {:>9} {:>9} {:>6}",
         "shape", "command", "n", "n ms", "10n ms", "ratio"
     );
     for shape in SHAPES {
-        let files = [shape.n, 10 * shape.n].map(|n| shape.file(n));
-        let round = |_| files.each_ref().map(|file| time(&kafscope(), &[shape.command, file]));
+        let n = size.unwrap_or(shape.n);
+        let files = [n, 10 * n].map(|n| shape.file(n));
+        let round = |_| files.each_ref().map(|file| time_operation(shape.operation, file));
         let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
         let [small, large] =
             [0, 1].map(|idx| least_and_median(rounds.iter().map(|round| round[idx]))[1]);
-        let (name, command, n, ratio) = (shape.name, shape.command, shape.n, large / small);
-        println!("{name:<18} {command:<7} {n:>7} {small:>9.1} {large:>9.1} {ratio:>6.1}");
+        let name = shape.name;
+        let command = match shape.operation {
+            Operation::Command(line) => line,
+            Operation::GroupsTab => "TUI, tab 5",
+        };
+        let ratio = large / small;
+        println!("{name:<18} {command:<20} {n:>7} {small:>9.1} {large:>9.1} {ratio:>6.1}");
     }
+}
+
+fn time_operation(operation: Operation, file: &str) -> Duration {
+    match operation {
+        Operation::Command(line) => {
+            let args: Vec<_> = line.split(' ').chain([file]).collect();
+            time(&kafscope(), &args)
+        }
+        Operation::GroupsTab => time_groups_tab(file),
+    }
+}
+
+/// The time from starting the TUI until its table of groups shows the `session-timeout` findings.
+fn time_groups_tab(file: &str) -> Duration {
+    let start = Instant::now();
+    let mut terminal = Terminal::shell(&format!("exec '{}' {file}", kafscope()), 200, 50);
+    terminal.first_frame("the end of indexing", |screen| {
+        let text = screen.contents();
+        text.contains("exchange 1 of ") && !text.contains('%')
+    });
+    terminal.send("5");
+    terminal.first_frame("the groups", |screen| {
+        let text = screen.contents();
+        text.contains(" groups (") && text.contains("session-timeout")
+    });
+    let elapsed = start.elapsed();
+    // Ctrl-C, because `q` only leaves the table.
+    terminal.send("\x03");
+    assert!(terminal.end().success());
+    elapsed
 }
 
 /// Times `list`, `show` up to its first byte of output, and the packet walk.

@@ -84,7 +84,8 @@ pub fn fetch(version: i16, n_headers: usize) -> Message {
 pub fn produce(version: i16, codec: Codec) -> Message {
     let values = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [{"Name": "orders",
         "PartitionData": [{"Index": 3, "Records": [batch(0, codec)]}]}]});
-    let (api, direction) = (ApiKey::parse("Produce").unwrap(), Direction::Request);
+    let api = ApiKey::parse("Produce").unwrap();
+    let direction = Direction::Request;
     let catalogue = Catalogue::current();
     let body = body(catalogue.api_plan(api, direction, version).unwrap(), &values).unwrap();
     let frame = request_frame(catalogue, api, version, 7, Some("producer-1"), &body);
@@ -113,7 +114,8 @@ fn response(
     values: &Value,
     (unit, n_units): (&'static str, usize),
 ) -> Message {
-    let (api, direction) = (ApiKey::parse(api).unwrap(), Direction::Response);
+    let api = ApiKey::parse(api).unwrap();
+    let direction = Direction::Response;
     let catalogue = Catalogue::current();
     let body = body(catalogue.api_plan(api, direction, version).unwrap(), values).unwrap();
     let frame = response_frame(catalogue, api, version, 7, &body);

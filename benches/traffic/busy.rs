@@ -71,9 +71,11 @@ impl Format {
     /// are `k0`, `k1` and so on.
     pub fn exchanges(self, n_records: u64) -> impl Iterator<Item = [Vec<u8>; 2]> {
         let values = self.values();
-        let (mut offset, mut id) = (0, 0);
+        let mut offset = 0;
+        let mut id = 0;
         iter::from_fn(move || {
-            let (first, mut records) = (offset, Vec::with_capacity(BATCH_BYTES));
+            let first = offset;
+            let mut records = Vec::with_capacity(BATCH_BYTES);
             while offset < n_records {
                 let value = &values[(offset % N_VALUES) as usize];
                 let record = record(offset - first, &format!("k{offset}"), value);
@@ -137,7 +139,8 @@ impl Event {
 
     fn json(&self) -> Vec<u8> {
         let item = |(sku, qty): &(String, u64)| format!(r#"{{"sku": "{sku}", "qty": {qty}}}"#);
-        let (id, user) = (self.id, &self.user);
+        let id = self.id;
+        let user = &self.user;
         let items = self.items.each_ref().map(item).join(", ");
         format!(r#"{{"id": {id}, "user": "{user}", "items": [{items}]}}"#).into_bytes()
     }

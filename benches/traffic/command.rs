@@ -23,7 +23,7 @@ pub fn kafscope() -> String {
 
 /// The first argument of the benchmark that is a number.
 pub fn number_argument() -> Option<u64> {
-    env::args().skip(1).find_map(|it| it.parse().ok())
+    env::args().skip(1).find_map(|argument| argument.parse().ok())
 }
 
 /// Whether a program is installed and exits with status 0.

@@ -62,7 +62,7 @@ pub fn cluster_capture(megabytes: u64) -> String {
 pub fn log_segment(megabytes: u64) -> String {
     let path = format!("target/bench/segment-{megabytes}/orders-0/00000000000000000000.log");
     write_cached(path, |out| {
-        let hex = |text: String| String::from_iter(text.bytes().map(|byte| format!("{byte:02x}")));
+        let hex = |text: String| text.bytes().map(|byte| format!("{byte:02x}")).collect::<String>();
         let record = |id| {
             let value = json!({"id": id, "customer": "c-1042", "amount": 19.99, "status": "paid"});
             json!({"key": hex(format!("order-{id}")), "value": hex(value.to_string())})

@@ -34,7 +34,7 @@ pub fn proxied_exchanges() -> [[Vec<u8>; 2]; 3] {
     let response = json!({"Responses": [{"Partitions": [
         {"PartitionIndex": 3, "HighWatermark": 6000, "Records": records(1_000_000)}]}]});
     let fetch = Exchange::new("Fetch", 17, &request, &response);
-    [produce, fetch, heartbeat()].map(|it| [it.request(0), it.response(0)])
+    [produce, fetch, heartbeat()].map(|exchange| [exchange.request(0), exchange.response(0)])
 }
 
 #[derive(Clone, Copy)]
@@ -59,7 +59,9 @@ impl Load {
         client.set_nodelay(true).unwrap();
         let mut response = responses[0].clone();
         thread::spawn(move || respond(listener.accept().unwrap().0, responses));
-        let (start, mut sent, mut n_in_flight) = (Instant::now(), Sent::default(), 0);
+        let start = Instant::now();
+        let mut sent = Sent::default();
+        let mut n_in_flight = 0;
         while self.pace(start, sent.n_bytes) {
             let idx = sent.n_exchanges as usize % requests.len();
             let request = &mut requests[idx];
@@ -84,9 +86,11 @@ impl Load {
     pub fn short_connections(self, out: impl Write + 'static) -> Sent {
         let exchanges = Workload::SmallRequests.exchanges();
         let frames = exchanges.iter().zip(0..);
-        let frames = Vec::from_iter(frames.map(|(it, id)| [it.request(id), it.response(id)]));
+        let frames: Vec<_> =
+            frames.map(|(exchange, id)| [exchange.request(id), exchange.response(id)]).collect();
         let mut capture = Capture::new(out);
-        let (start, mut connection) = (Instant::now(), 0);
+        let start = Instant::now();
+        let mut connection = 0;
         while self.pace(start, capture.written) {
             for [request, response] in &frames {
                 capture.send(connection, Request, request);
@@ -113,7 +117,8 @@ impl Load {
 /// Answers each request with the next response, until the client disconnects.
 pub fn respond(mut socket: TcpStream, mut responses: Vec<Vec<u8>>) {
     socket.set_nodelay(true).unwrap();
-    let (mut size, mut request) = ([0; 4], vec![0; 1 << 17]);
+    let mut size = [0; 4];
+    let mut request = vec![0; 1 << 17];
     for idx in (0..responses.len()).cycle() {
         if socket.read_exact(&mut size).is_err() {
             return;
