@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::{
     Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
-    fetch_pauses::FetchPauses, jobs::Jobs,
+    fetch_pauses::FetchPauses,
 };
 use crate::analysis::history::{failure::Failure, periods::Period};
 use crate::protocol::explain::Cluster;
@@ -23,7 +23,6 @@ pub(super) struct GroupsBuilder<'s> {
     pub(super) index: &'s Index,
     pub(super) cluster: std::sync::Arc<Cluster>,
     pub(super) fetch_pauses: FetchPauses,
-    jobs: Jobs,
     groups: Vec<Group>,
     by_id: HashMap<Box<str>, usize>,
     members: HashMap<(usize, Box<str>), usize>,
@@ -39,7 +38,6 @@ impl<'s> GroupsBuilder<'s> {
             index,
             cluster: session.cluster(),
             fetch_pauses: FetchPauses::default(),
-            jobs: Jobs::default(),
             groups: Vec::new(),
             by_id: HashMap::new(),
             members: HashMap::new(),
@@ -221,15 +219,13 @@ impl<'s> GroupsBuilder<'s> {
 
     /// Records that a member left with the exchange's request.
     pub(super) fn leave(&mut self, group: usize, member: Option<usize>, exchange: &Exchange) {
-        let (Some(at), index) = (member, self.index) else {
+        let Some(at) = member else {
             return;
         };
-        let fetches = self.fetch_pauses.leave(index, exchange, group, at);
-        let members = self.groups.get_mut(group).map(|group| &mut group.members);
-        if let Some(member) = members.and_then(|members| members.get_mut(at)) {
-            let commit = member.last_commit.take().and_then(|n| index.exchange(n as usize));
+        let has_received_records = self.fetch_pauses.leave(self.index, exchange, group, at);
+        if let Some(member) = self.member_mut(group, member) {
             member.left = Some(exchange.time());
-            member.has_finished = self.jobs.has_finished(self.session, group, commit, fetches);
+            member.had_only_empty_fetches = has_received_records == Some(false);
         }
     }
 

@@ -183,7 +183,6 @@ fn record_progress(member: &mut Member, request: &Fields, exchange: &Exchange) {
     let partitions = request.rows("Topics").flat_map(|row| row.rows("Partitions"));
     let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
     let sum = offsets.reduce(i64::wrapping_add);
-    member.last_commit = sum.map(|_| exchange.n).or(member.last_commit);
     if sum.is_some() && sum != member.committed {
         member.committed = sum;
         member.progress.push(exchange.time());

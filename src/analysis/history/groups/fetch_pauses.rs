@@ -12,9 +12,6 @@ use crate::source::session::{Exchange, Index};
 /// Twice the default `fetch.max.wait.ms`, for which a closing consumer may wait.
 const GRACE: i64 = 1_000_000_000;
 
-/// How many of a member's fetches are kept to find the log ends: a first one from several brokers.
-const MAX_FIRST_FETCHES: usize = 4;
-
 /// The index of a client id, and the client's address.
 type Client = (Option<usize>, IpAddr);
 
@@ -32,8 +29,8 @@ struct Fetches {
     last_with_records: Option<i64>,
     /// Connections are numbered in order, so a higher number is a new connection.
     newest_connection: u32,
-    /// The first exchanges with records since its last leave.
-    first_with_records: Vec<u32>,
+    /// Whether the client has received records since it last left a group.
+    has_received_records: bool,
     /// A leave with no Fetch after it yet.
     leave: Option<Leave>,
 }
@@ -57,9 +54,7 @@ impl FetchPauses {
         self.outlived.extend(leave.filter(|leave| is_same_consumer && time - leave.time > GRACE));
         fetches.last = time;
         fetches.newest_connection = fetches.newest_connection.max(exchange.connection);
-        if exchange.records > 0 && fetches.first_with_records.len() < MAX_FIRST_FETCHES {
-            fetches.first_with_records.push(exchange.n);
-        }
+        fetches.has_received_records |= exchange.records > 0;
         if exchange.records > 0 && is_intact(index, exchange.connection) {
             fetches.last_with_records = Some(time);
         }
@@ -73,7 +68,7 @@ impl FetchPauses {
         exchange: &Exchange,
         group: usize,
         member: usize,
-    ) -> Option<Vec<Exchange>> {
+    ) -> Option<bool> {
         let fetches = self.clients.get_mut(&client(index, exchange)?)?;
         if fetches.last_with_records.is_some_and(|time| fetches.last - time <= GRACE) {
             fetches.leave = Some(Leave {
@@ -84,8 +79,7 @@ impl FetchPauses {
                 pause: exchange.time() - fetches.last,
             });
         }
-        let first = fetches.first_with_records.drain(..);
-        Some(first.filter_map(|n| index.exchange(n as usize)).collect())
+        Some(std::mem::take(&mut fetches.has_received_records))
     }
 
     /// Adds the pauses to their members.

@@ -13,7 +13,7 @@ use super::{
 use crate::protocol::schema::error_codes::ILLEGAL_GENERATION;
 
 /// Restarts of one member in succession. A deployment and its rollback account for two.
-const MIN_RESTARTS: usize = 3;
+pub(super) const MIN_RESTARTS: usize = 3;
 
 /// Rebalances of the same members within [`STABLE_PERIOD`]. A start-up causes a few, as
 /// subscribed topics are created.

@@ -13,6 +13,7 @@ mod expiry;
 mod fetch_pauses;
 mod heartbeats;
 mod jobs;
+mod log_ends;
 mod loops;
 mod poll_timeouts;
 mod rebalance;
@@ -22,7 +23,12 @@ mod waits;
 use std::{collections::BTreeMap, collections::HashMap, net::IpAddr};
 
 use super::{
-    ExchangeFilter, failure::Failure, periods::Period, topology::Topology, usable::usable_exchange,
+    ExchangeFilter,
+    failure::Failure,
+    offsets::{Detail, Offsets},
+    periods::Period,
+    topology::Topology,
+    usable::usable_exchange,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Index, Session};
@@ -30,6 +36,8 @@ use crate::source::session::{Endpoint, Index, Session};
 pub(crate) use analysis::GroupAnalysis;
 pub use assignment::{Assigned, AssignmentTarget, Task};
 pub(crate) use assignment_periods::{AssignmentPeriod, assignment_periods, generation_assignments};
+pub(crate) use jobs::JobOutcome;
+pub(crate) use log_ends::LogEnds;
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 pub(crate) use waits::{Holdup, MemberWait};
@@ -127,10 +135,9 @@ pub struct Member {
     committed: Option<i64>,
     /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
     fetch_pauses: Vec<Period>,
-    /// The exchange of its last commit.
-    last_commit: Option<u32>,
-    /// It read to the end and committed before it left.
-    has_finished: bool,
+    /// Whether the member's client sent Fetch requests, but received no records before the leave.
+    had_only_empty_fetches: bool,
+    pub(crate) job_outcome: JobOutcome,
     /// The time and exchange of each heartbeat that lists the partitions or tasks it owns.
     ownership_reports: Vec<(i64, u32)>,
     /// The periods in which a Streams coordinator told it that the topics do not fit the topology.
@@ -304,6 +311,22 @@ impl Group {
         self.epochs.iter().filter_map(Epoch::took).sum()
     }
 
+    /// The index of the cluster to which the group's coordinator belongs.
+    pub(crate) fn cluster(&self, topology: &Topology) -> usize {
+        let first_seen = self.members.first().map(|member| member.first);
+        let time = first_seen.or(self.events.first().map(|event| event.time)).unwrap_or(i64::MAX);
+        match self.coordinators.first() {
+            Some(coordinator) if topology.cluster_ids.len() > 1 => {
+                topology.instances.cluster_of(coordinator.endpoint, time)
+            }
+            _ => 0,
+        }
+    }
+
+    fn n_members_left(&self) -> usize {
+        self.members.iter().filter(|member| member.left.is_some()).count()
+    }
+
     /// The index of each epoch, its events, and when the next one begins.
     pub(crate) fn epoch_events(&self) -> impl Iterator<Item = (usize, &[Event], i64)> {
         let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
@@ -320,10 +343,35 @@ impl Group {
 /// Builds the timelines of all groups, by cluster and then in order of first appearance. Two
 /// clusters can each have a group with the same id.
 pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Group> {
-    groups_in(session, index, &Topology::of_brokers(session, index), keep)
+    let mut groups = timelines(session, index, &Topology::of_brokers(session, index), keep);
+    // Collecting offsets decodes most of the capture. Timelines need them only to tell a scheduled
+    // job from a rebalance loop, so skip that work if no group has enough epochs for a loop.
+    let may_loop =
+        |group: &Group| group.epochs.len() >= loops::MIN_RESTARTS && group.n_members_left() > 0;
+    if groups.iter().any(may_loop) {
+        let topology = Topology::of(session, index);
+        let offsets = Offsets::collect(session, index, &topology, keep, Detail::Findings);
+        jobs::add_job_outcomes(&mut groups, &topology, &offsets);
+    }
+    groups
 }
 
+/// Builds the timelines of all groups, with the [`JobOutcome`] of every member that left.
 pub(super) fn groups_in(
+    session: &Session,
+    index: &Index,
+    topology: &Topology,
+    keep: ExchangeFilter<'_>,
+) -> Vec<Group> {
+    let mut groups = timelines(session, index, topology, keep);
+    if groups.iter().any(|group| group.n_members_left() > 0) {
+        let offsets = Offsets::collect(session, index, topology, keep, Detail::Findings);
+        jobs::add_job_outcomes(&mut groups, topology, &offsets);
+    }
+    groups
+}
+
+fn timelines(
     session: &Session,
     index: &Index,
     topology: &Topology,

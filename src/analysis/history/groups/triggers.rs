@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{
-    Epoch, Event, Group, GroupEventKind, GroupKind, JoinRequest, Member,
+    Epoch, Event, Group, GroupEventKind, GroupKind, JobOutcome, JoinRequest, Member,
     expiry::DEFAULT_SESSION_TIMEOUT_MS,
     poll_timeouts::PollTimeout,
     rebalance::{Rebalance, Trigger},
@@ -337,7 +337,11 @@ fn is_job(group: &Group, at: usize, epoch: usize) -> bool {
     let is_alone = group.epochs.get(epoch).is_some_and(|epoch| {
         epoch.members == [at] && epoch.leader.is_none_or(|leader| leader == at)
     });
-    is_alone && group.members.get(at).is_some_and(|member| member.has_finished || member.has_gaps)
+    is_alone
+        && group
+            .members
+            .get(at)
+            .is_some_and(|member| member.job_outcome == JobOutcome::Finished || member.has_gaps)
 }
 
 /// Recognises second rounds for which no member gave a reason. Partitions are meant to have no

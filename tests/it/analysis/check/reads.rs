@@ -274,6 +274,30 @@ fn the_last_member_may_leave_only_after_committing_what_was_waiting() {
 }
 
 #[test]
+fn a_job_is_unfinished_exactly_if_it_leaves_records_that_waited_before_it_joined() {
+    let mut random = Random(56);
+    // The log ends at offset 200 long before the job joins. Offset 199 may be a transaction marker.
+    let offsets = (0..4).map(|_| 101 + random.below(100) as i64);
+    for committed in offsets.chain([198, 199]) {
+        for has_resumed in [false, true] {
+            let mut scene = Scene::new(1);
+            scene.ends[0] = 200;
+            scene.produce();
+            scene.traffic.wait(10 * SECOND);
+            scene.join(&["m"], &[0]);
+            scene.resume(&[if has_resumed { 100 } else { -1 }]);
+            scene.fetch(&[0]);
+            scene.commit(&[0], scene.positions[0] - committed);
+            scene.leave();
+            scene.run(20, |_, _| {});
+            let is_reported =
+                scene.incidents().iter().any(|found| found["kind"] == "unread-records");
+            assert_eq!(is_reported, has_resumed && committed < 199, "{committed} {has_resumed}");
+        }
+    }
+}
+
+#[test]
 fn a_member_may_take_time_for_its_backlog_or_poll_rarely() {
     let holding = |backlog: i64| {
         let mut scene = Scene::new(1);

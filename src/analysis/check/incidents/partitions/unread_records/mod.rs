@@ -17,14 +17,14 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
-    groups::{Group, GroupAnalysis, Member},
+    groups::{Group, GroupAnalysis, LogEnds, Member},
     offsets::{COMMIT_INTERVAL, Offsets},
     periods::Period,
 };
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
-use waits::{LogEnds, Obstacle, Search, Wait};
+use waits::{Obstacle, Search, Wait};
 
 /// Reports one incident for each group and obstacle.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {

@@ -7,8 +7,8 @@ use foldhash::HashMap;
 use super::progress::{Pause, advances, pauses};
 use crate::analysis::history::{
     FetchAttribution, OwnershipPeriod, OwnershipState, PartitionOwners,
-    groups::Member,
-    offsets::{COMMIT_INTERVAL, Log, Offsets, Position, Timeline, latest},
+    groups::{JobOutcome, LogEnds, Member},
+    offsets::{COMMIT_INTERVAL, Offsets, Position, Timeline, latest},
     periods::Period,
 };
 use crate::protocol::event::SECOND;
@@ -52,9 +52,6 @@ pub(super) struct Wait {
     arrived_and_held: (i64, i64),
 }
 
-/// The end of each log over time, computed on first use for either isolation level.
-pub(super) struct LogEnds<'o>(HashMap<Partition, (Vec<&'o Log>, [OnceCell<Timeline>; 2])>);
-
 /// Looks for waits in one group.
 pub(super) struct Search<'s> {
     index: &'s Index,
@@ -66,22 +63,6 @@ pub(super) struct Search<'s> {
     capture: Period,
     /// By host, the times of the commits that advance through a backlog.
     backlog_commits: OnceCell<HashMap<Option<IpAddr>, Vec<i64>>>,
-}
-
-impl<'o> LogEnds<'o> {
-    pub(super) fn of(offsets: &'o Offsets<'_>) -> LogEnds<'o> {
-        let mut ends = LogEnds(HashMap::default());
-        for ((_, partition), log) in &offsets.logs {
-            ends.0.entry(*partition).or_default().0.push(log);
-        }
-        ends
-    }
-
-    fn timeline(&self, partition: Partition, is_read_committed: bool) -> Option<&Timeline> {
-        let (logs, timelines) = self.0.get(&partition)?;
-        let timeline = timelines.get(usize::from(is_read_committed))?;
-        Some(timeline.get_or_init(|| Timeline::of(logs, is_read_committed)))
-    }
 }
 
 impl<'s> Search<'s> {
@@ -206,7 +187,7 @@ impl<'s> Search<'s> {
             OwnershipState::Unassigned => Obstacle::Unassigned,
             _ if self.has_unknown_successor(partition, period) => return None,
             OwnershipState::Silent => Obstacle::SilentOwner,
-            OwnershipState::NoMembers if self.has_finished(duty, (partition, ends)) => return None,
+            OwnershipState::NoMembers if self.may_have_left_on_purpose(duty) => return None,
             OwnershipState::NoMembers => Obstacle::NoMembers,
         };
         let before = latest(&ends.0, first.time.saturating_sub(1)).unwrap_or(first);
@@ -333,28 +314,12 @@ impl<'s> Search<'s> {
         starts.into_iter().flatten().any(|&(time, _)| period.contains(time))
     }
 
-    /// Whether the last member may be a job that is done, or somebody looking at some records.
-    /// Otherwise it was evicted, or it resumed from a committed offset and left before it had
-    /// committed the records that were waiting when it came.
-    fn has_finished(
-        &self,
-        duty: &OwnershipPeriod,
-        (partition, ends): (Partition, &Timeline),
-    ) -> bool {
-        let Some(member) = self.member(duty).filter(|member| member.left.is_some()) else {
-            return false;
-        };
-        let group = self.offsets.groups.get(self.group);
-        let stored = group.and_then(|group| group.stored.get(&partition));
-        let resume = stored.and_then(|stored| latest(&stored.resumes, duty.period.start));
-        let Some(resume) = resume.filter(|it| it.offset >= 0 && it.time >= member.first) else {
-            return true;
-        };
-        let commit = latest(self.offsets.commits(self.group, partition), duty.period.start);
-        let reached = commit.map_or(0, |commit| commit.offset).max(resume.offset);
-        let waiting = latest(&ends.0, member.first.saturating_sub(COMMIT_INTERVAL));
-        // A job does not commit the transaction marker after its last record.
-        waiting.is_none_or(|end| end.offset - 1 <= reached)
+    /// Whether the last owner may be a job that is done, or somebody looking at some records. An
+    /// evicted member is neither.
+    fn may_have_left_on_purpose(&self, duty: &OwnershipPeriod) -> bool {
+        self.member(duty).is_some_and(|member| {
+            member.left.is_some() && member.job_outcome != JobOutcome::Abandoned
+        })
     }
 }
 
