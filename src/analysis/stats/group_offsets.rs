@@ -13,7 +13,7 @@ use crate::source::session::{Endpoint, Partition};
 
 /// The partitions of one group.
 pub(crate) struct GroupOffsets {
-    id: Box<str>,
+    pub(crate) id: Box<str>,
     coordinators: Vec<Endpoint>,
     /// Those that it subscribes to, reads or commits.
     pub(crate) topics: BTreeSet<String>,

@@ -174,21 +174,22 @@ pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
             continue;
         };
         has_all_members &= rebalance.trigger != Trigger::Unknown;
-        events.iter().for_each(|event| owners.assign(event));
+        events.iter().for_each(|event| owners.assign(group, event));
         let members = match group.kind {
             Some(GroupKind::Classic) => {
                 is_fully_synced(epoch, events).then(|| epoch.members.clone())
             }
             Some(GroupKind::Consumer) if has_all_members => {
-                let members: Vec<usize> = owners.by_member.keys().copied().collect();
-                let all = members.iter().filter_map(|&at| group.members.get(at));
-                let end = all.map(|member| member.last).fold(end, i64::min);
-                (end.saturating_sub(epoch.start) >= RECONCILIATION).then_some(members)
+                // Listing the members only for an epoch that lasts a heartbeat interval keeps the cost
+                // linear, because every member sends a heartbeat in such an epoch.
+                let end = owners.by_last_seen.first().map_or(end, |&(last, _)| last.min(end));
+                let is_reconciled = end.saturating_sub(epoch.start) >= RECONCILIATION;
+                is_reconciled.then(|| owners.by_member.keys().copied().collect())
             }
             _ => None,
         };
         rebalance.unowned = members.and_then(|members| owners.unowned(group, &members, epoch));
-        events.iter().for_each(|event| owners.release(event));
+        events.iter().for_each(|event| owners.release(group, event));
     }
 }
 
@@ -211,25 +212,34 @@ fn is_fully_synced(epoch: &Epoch, events: &[Event]) -> bool {
 #[derive(Default)]
 struct Owners<'g> {
     by_member: HashMap<usize, &'g [Assigned]>,
+    /// The time of each current member's last request in the capture, and the member's index.
+    by_last_seen: BTreeSet<(i64, usize)>,
     known: BTreeMap<&'g str, BTreeSet<i32>>,
 }
 
 impl<'g> Owners<'g> {
-    fn assign(&mut self, event: &'g Event) {
+    fn assign(&mut self, group: &Group, event: &'g Event) {
         let Some(assignment) = event.assignment() else {
             return;
         };
-        self.by_member.extend(event.member.map(|at| (at, assignment)));
+        if let Some(at) = event.member
+            && let Some(member) = group.members.get(at)
+        {
+            self.by_member.insert(at, assignment);
+            self.by_last_seen.insert((member.last, at));
+        }
         for (topic, partition) in partitions(assignment) {
             self.known.entry(topic).or_default().insert(partition);
         }
     }
 
-    fn release(&mut self, event: &Event) {
-        if let (GroupEventKind::Left { .. } | GroupEventKind::Gone { .. }, Some(member)) =
-            (&event.what, event.member)
+    fn release(&mut self, group: &Group, event: &Event) {
+        if matches!(event.what, GroupEventKind::Left { .. } | GroupEventKind::Gone { .. })
+            && let Some(at) = event.member
+            && let Some(member) = group.members.get(at)
         {
-            self.by_member.remove(&member);
+            self.by_member.remove(&at);
+            self.by_last_seen.remove(&(member.last, at));
         }
     }
 

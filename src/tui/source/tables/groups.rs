@@ -1,5 +1,7 @@
 //! The table of groups, and the tables of one group's rebalances and events.
 
+use std::collections::HashMap;
+
 use super::{
     TableInput,
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
@@ -31,26 +33,37 @@ const STATE_COLUMNS: [TableColumn; 3] =
 pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let (session, index) = (input.session, input.index);
     let groups = stats::groups(session, index, input.keep);
-    let (mut offsets, mut entries) = (Vec::new(), Vec::new());
+    let mut offsets = Vec::new();
+    let mut entries = Vec::new();
     if !groups.is_empty() {
         let options = Options { extent: Extent::First(1), slow: None };
         let endings = Endings::of(session, index);
         let (found, history) = check_with_history(session, index, &endings, input.keep, options);
-        (offsets, entries) = (stats::group_offsets(&history), found);
+        offsets = stats::group_offsets(&history);
+        entries = found;
     }
     let mut traffic = by_entity(input, Entity::Group);
-    let rows = wording::by_trouble(&groups).into_iter();
-    let mut rows = Vec::from_iter(rows.map(|(trouble, analysis)| {
-        let group = analysis.group;
-        let offsets = offsets.iter().find(|offsets| offsets.is_of(group));
-        let worst = entries.iter().enumerate().find_map(|(rank, entry)| match &entry.root {
-            Root::Incident(incident) => Some((rank, about_group(incident, &group.id)?)),
-            Root::Finding(_) => None,
-        });
-        let mut row = group_row((trouble, &analysis), offsets, worst.map(|(_, it)| it));
-        row.details.extend(traffic.get(&*group.id).cloned());
-        (worst.map_or(usize::MAX, |(rank, _)| rank), row)
-    }));
+    let mut offsets_by_id: HashMap<&str, Vec<&GroupOffsets>> = HashMap::new();
+    for offsets in &offsets {
+        offsets_by_id.entry(&offsets.id).or_default().push(offsets);
+    }
+    let mut worst_by_id = HashMap::new();
+    for (rank, entry) in entries.iter().enumerate() {
+        if let Root::Incident(incident) = &entry.root {
+            index_by_group(incident, rank, &mut worst_by_id);
+        }
+    }
+    let mut rows =
+        Vec::from_iter(wording::by_trouble(&groups).into_iter().map(|(trouble, analysis)| {
+            let group = analysis.group;
+            let mut with_same_id = offsets_by_id.get(&*group.id).into_iter().flatten().copied();
+            let offsets = with_same_id.find(|offsets| offsets.is_of(group));
+            let worst = worst_by_id.get(&*group.id).copied();
+            let mut row =
+                group_row(trouble, &analysis, offsets, worst.map(|(_, incident)| incident));
+            row.details.extend(traffic.get(&*group.id).cloned());
+            (worst.map_or(usize::MAX, |(rank, _)| rank), row)
+        }));
     rows.sort_by_key(|&(rank, _)| rank);
     let mut rows = Vec::from_iter(rows.into_iter().map(|(_, row)| row));
     let mut columns = wording::GROUP_COLUMNS.to_vec();
@@ -74,16 +87,24 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     }
 }
 
-/// The incident, or else the first of its symptoms, that affects a group.
-fn about_group<'a>(incident: &'a Incident, id: &str) -> Option<&'a Incident> {
-    match incident.scope.groups.contains(id) {
-        true => Some(incident),
-        false => incident.symptoms.iter().find_map(|symptom| about_group(symptom, id)),
+/// Stores an incident and its rank under each group that it affects, and then does the same for its
+/// symptoms. Each group keeps the first incident stored.
+fn index_by_group<'a>(
+    incident: &'a Incident,
+    rank: usize,
+    by_id: &mut HashMap<&'a str, (usize, &'a Incident)>,
+) {
+    for id in &incident.scope.groups {
+        by_id.entry(id).or_insert((rank, incident));
+    }
+    for symptom in &incident.symptoms {
+        index_by_group(symptom, rank, by_id);
     }
 }
 
 fn group_row(
-    (trouble, analysis): (Trouble, &GroupAnalysis<'_>),
+    trouble: Trouble,
+    analysis: &GroupAnalysis<'_>,
     offsets: Option<&GroupOffsets>,
     worst: Option<&Incident>,
 ) -> TableRow {
