@@ -10,6 +10,7 @@ use std::{
 use foldhash::{HashMap, HashSet};
 
 use super::{
+    History,
     fetch_attribution::FetchAttribution,
     groups::{AssignmentPeriod, Group, GroupKind, assignment_periods, generation_assignments},
     offsets::{ClientKey, Offsets},
@@ -27,6 +28,7 @@ const MAX_SILENCE: i64 = 10 * SECOND;
 pub(crate) struct PartitionOwners<'h> {
     index: &'h Index,
     group: &'h Group,
+    cluster: usize,
     tenures: Vec<AssignmentPeriod<'h>>,
     /// Indexes into `tenures`, in time order.
     by_partition: HashMap<Partition, Vec<usize>>,
@@ -71,20 +73,22 @@ pub(crate) enum OwnershipState {
 impl<'h> PartitionOwners<'h> {
     /// The duties in each of `groups` whose members own partitions.
     pub(crate) fn of_groups(
-        index: &'h Index,
-        groups: &'h [Group],
-        (offsets, ownership): (&Offsets<'_>, &FetchAttribution<'_>),
+        history: &'h History<'_>,
+        offsets: &Offsets<'_>,
+        ownership: &FetchAttribution<'_>,
     ) -> Vec<PartitionOwners<'h>> {
+        let index = history.index;
         let mut logs: BTreeMap<usize, BTreeSet<Partition>> = BTreeMap::new();
         for &(_, partition) in offsets.logs.keys() {
             logs.entry(partition.topic).or_default().insert(partition);
         }
         let open_servers = open_servers(index);
-        let groups = groups.iter().filter(|it| it.kind != Some(GroupKind::Share));
+        let groups = history.groups().iter().filter(|it| it.kind != Some(GroupKind::Share));
         let duties = groups.map(|group| {
             let mut duties = PartitionOwners {
                 index,
                 group,
+                cluster: group.cluster(&history.topology),
                 tenures: assignment_periods(group),
                 by_partition: HashMap::default(),
                 rosters: HashMap::default(),
@@ -115,6 +119,11 @@ impl<'h> PartitionOwners<'h> {
 
     pub(crate) fn group(&self) -> &'h Group {
         self.group
+    }
+
+    /// Whether a partition is in the group's cluster. Another cluster may use the same group id.
+    pub(crate) fn is_in_cluster(&self, offsets: &Offsets<'_>, partition: Partition) -> bool {
+        offsets.identity(partition).topic.instance.cluster == self.cluster
     }
 
     /// The known states of a partition, in time order.
@@ -170,6 +179,7 @@ impl<'h> PartitionOwners<'h> {
             }
         }
         let mut used = Vec::from_iter(first_uses(self.index, &self.group.id, offsets, ownership));
+        used.retain(|&((_, partition), _)| self.is_in_cluster(offsets, partition));
         used.sort_unstable();
         for ((client, partition), time) in used {
             let tenure = earlier.get(&client).filter(|&&(end, _)| time < end);

@@ -77,7 +77,7 @@ pub(crate) fn group_offsets(history: &History<'_>) -> Vec<GroupOffsets> {
         ends: Ends::new(&offsets),
         end: index.times().map_or(0, |(_, last)| last),
     };
-    let duties = PartitionOwners::of_groups(index, groups, (&offsets, &ownership));
+    let duties = PartitionOwners::of_groups(history, &offsets, &ownership);
     let mut duties = duties.iter().peekable();
     let described = groups.iter().map(|group| {
         let own = duties.next_if(|duties| std::ptr::eq(duties.group(), group));
@@ -102,11 +102,7 @@ impl Reader<'_, '_> {
     fn describe(&mut self, group: &Group, duties: Option<&PartitionOwners<'_>>) -> GroupOffsets {
         let analysis = GroupAnalysis::of(group);
         let coordinators: Vec<_> = group.coordinators.iter().map(|it| it.endpoint).collect();
-        let coordinator = coordinators.last().copied().unwrap_or_default();
-        let cluster = match self.topology.cluster_ids.len() {
-            0 | 1 => 0,
-            _ => self.topology.instances.cluster_of(coordinator, self.end),
-        };
+        let cluster = group.cluster(self.topology);
         let mut owners = self.partitions(group, &analysis, cluster);
         let subscribed = group.members.iter().flat_map(|member| &member.topics);
         let mut topics = BTreeSet::from_iter(subscribed.map(ToString::to_string));

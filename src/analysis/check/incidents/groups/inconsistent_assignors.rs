@@ -28,12 +28,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         |code: &i16| matches!(*code, INCONSISTENT_GROUP_PROTOCOL | UNSUPPORTED_ASSIGNOR);
     let joins = traffic.of_api(ApiKey::JOIN_GROUP);
     let joins = joins.chain(traffic.of_api(ApiKey::CONSUMER_GROUP_HEARTBEAT));
-    let mut by_group: BTreeMap<String, Refusals> = BTreeMap::new();
+    let topology = &traffic.history.topology;
+    let mut by_group: BTreeMap<(usize, String), Refusals> = BTreeMap::new();
     for exchange in joins.filter(|it| traffic.index.errors(it).iter().any(is_refusal)) {
         if let Some(request) = traffic.request(&exchange)
             && let Some(group) = request.text("GroupId")
         {
-            let refusals = by_group.entry(group.to_owned()).or_default();
+            let refusals =
+                by_group.entry((topology.cluster_of(&exchange), group.to_owned())).or_default();
             let names = request.rows("Protocols").filter_map(|row| row.text("Name"));
             let names = names.chain(request.text("ServerAssignor"));
             refusals.assignors.extend(names.map(str::to_owned));
@@ -43,7 +45,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let mut incidents = Vec::new();
     for group in traffic.groups() {
-        let Some(refusals) = by_group.remove(&*group.id) else {
+        let Some(refusals) = by_group.remove(&(group.cluster(topology), group.id.to_string()))
+        else {
             continue;
         };
         let mut protocols = group.epochs.iter().filter_map(|it| it.protocol.as_deref());

@@ -31,8 +31,11 @@ const MEMBERSHIP_APIS: [ApiKey; 6] = [
 /// An evicted member stops fetching within this time: twice `fetch.max.wait.ms`.
 const LAST_FETCH: i64 = SECOND;
 
-/// The refused commits of each client, by group id.
-type Refusals<'a> = BTreeMap<String, BTreeMap<ClientKey<'a>, Vec<Exchange>>>;
+/// The index of a cluster, and a client of that cluster.
+type Client<'a> = (usize, ClientKey<'a>);
+
+/// The refused commits of each client, by cluster index and group id.
+type Refusals<'a> = BTreeMap<(usize, String), BTreeMap<Client<'a>, Vec<Exchange>>>;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let refusals = refusals(traffic);
@@ -42,14 +45,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let (mut member_connections, mut member_clients) = (HashSet::new(), HashSet::new());
     for exchange in MEMBERSHIP_APIS.iter().flat_map(|&api| traffic.of_api(api)) {
         member_connections.insert(exchange.connection);
-        member_clients.insert(traffic.client(&exchange));
+        member_clients.insert(client(traffic, &exchange));
     }
     let fetches = traffic.of_api(ApiKey::FETCH);
-    let last_fetches: HashMap<ClientKey<'_>, i64> =
-        fetches.map(|it| (traffic.client(&it), it.time())).collect();
+    let last_fetches: HashMap<Client<'_>, i64> =
+        fetches.map(|it| (client(traffic, &it), it.time())).collect();
     // An evicted member also commits without a generation, but it stops reading and then rejoins.
     // The fetches of a client id that members use too may be theirs, so its refusals must last.
-    let is_outsider = |(client, commits): &(ClientKey<'_>, Vec<Exchange>)| {
+    let is_outsider = |(client, commits): &(Client<'_>, Vec<Exchange>)| {
         let Some((first, last)) = commits.first().zip(commits.last()) else {
             return false;
         };
@@ -58,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             && !commits.iter().any(|it| member_connections.contains(&it.connection))
             && (!member_clients.contains(client) || last.time() - first.time() > LAST_FETCH)
     };
-    let incidents = refusals.into_iter().filter_map(|(group, by_client)| {
+    let incidents = refusals.into_iter().filter_map(|((_, group), by_client)| {
         let outsiders = by_client.into_iter().filter(is_outsider);
         let commits: Vec<_> = outsiders.flat_map(|(_, commits)| commits).collect();
         incident(traffic, group, &commits)
@@ -74,11 +77,16 @@ fn refusals<'a>(traffic: &Traffic<'a>) -> Refusals<'a> {
             && let Some(group) = request.text("GroupId")
             && request.int("GenerationIdOrMemberEpoch").is_none_or(|generation| generation < 0)
         {
-            let by_client = refusals.entry(group.to_owned()).or_default();
-            by_client.entry(traffic.client(&commit)).or_default().push(commit);
+            let cluster = traffic.history.topology.cluster_of(&commit);
+            let by_client = refusals.entry((cluster, group.to_owned())).or_default();
+            by_client.entry(client(traffic, &commit)).or_default().push(commit);
         }
     }
     refusals
+}
+
+fn client<'a>(traffic: &Traffic<'a>, exchange: &Exchange) -> Client<'a> {
+    (traffic.history.topology.cluster_of(exchange), traffic.client(exchange))
 }
 
 fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Option<Incident> {

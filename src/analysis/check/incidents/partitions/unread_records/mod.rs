@@ -28,12 +28,12 @@ use waits::{Obstacle, Search, Wait};
 
 /// Reports one incident for each group and obstacle.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let accounts = (offsets, traffic.history.fetch_attribution());
+    let attribution = traffic.history.fetch_attribution();
     let log_ends = LogEnds::of(offsets);
     let mut incidents = Vec::new();
-    for duties in PartitionOwners::of_groups(traffic.index, traffic.groups(), accounts) {
+    for duties in PartitionOwners::of_groups(&traffic.history, offsets, attribution) {
         let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
-        for wait in Search::new(traffic.index, accounts, &duties, &log_ends).waits() {
+        for wait in Search::new(traffic.index, offsets, attribution, &duties, &log_ends).waits() {
             if has_unseen_ending(traffic, &duties, &wait) {
                 continue;
             }

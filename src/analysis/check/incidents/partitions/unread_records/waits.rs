@@ -68,7 +68,8 @@ pub(super) struct Search<'s> {
 impl<'s> Search<'s> {
     pub(super) fn new(
         index: &'s Index,
-        (offsets, ownership): (&'s Offsets<'_>, &'s FetchAttribution<'_>),
+        offsets: &'s Offsets<'_>,
+        ownership: &'s FetchAttribution<'_>,
         duties: &'s PartitionOwners<'_>,
         log_ends: &'s LogEnds<'_>,
     ) -> Search<'s> {
@@ -266,6 +267,9 @@ impl<'s> Search<'s> {
     fn backlog_commits(&self) -> HashMap<Option<IpAddr>, Vec<i64>> {
         let mut by_host: HashMap<Option<IpAddr>, Vec<i64>> = HashMap::default();
         for (&partition, commits) in self.offsets.committed.get(self.group).into_iter().flatten() {
+            if !self.duties.is_in_cluster(self.offsets, partition) {
+                continue;
+            }
             let ends = self.timeline(partition);
             for (_, commit) in advances(commits) {
                 let sample = ends.and_then(|ends| ends.sample(commit));
