@@ -11,24 +11,25 @@ use crate::analysis::history::{
 };
 use crate::source::session::{Endpoint, Partition};
 
-/// The partitions of one group.
+/// The owners and offsets of one group's partitions at the end of the capture.
 pub(crate) struct GroupOffsets {
     pub(crate) id: Box<str>,
     coordinators: Vec<Endpoint>,
-    /// Those that it subscribes to, reads or commits.
+    /// The topics that the group subscribes to, reads or commits.
     pub(crate) topics: BTreeSet<String>,
-    /// The highest lag first. Empty for a share group, which neither owns nor commits them.
+    /// The group's partitions, the highest lag first. Empty for a share group, whose members
+    /// neither own partitions nor commit offsets.
     pub(crate) partitions: Vec<PartitionOffsets>,
 }
 
-/// One partition of a group.
+/// A group's owner, offsets and lag in one partition.
 #[derive(Default)]
 pub(crate) struct PartitionOffsets {
-    /// As in `orders-0`.
+    /// The topic and the partition index, as in `orders-0`.
     pub(crate) label: String,
     pub(crate) owner: Owner,
     pub(crate) progress: Progress,
-    /// The lag at its first commit and at its last.
+    /// The lag at the group's first commit in the partition, and at its last.
     pub(crate) trend: Option<(i64, i64)>,
 }
 
@@ -37,7 +38,8 @@ pub(crate) struct PartitionOffsets {
 pub(crate) enum Owner {
     #[default]
     Unknown,
-    /// The name of a member, which is the last owner or a subscriber if the state has no owner.
+    /// The owner's name and state. For a partition without an owner, the name is that of the last
+    /// owner or of a subscriber to the topic.
     Current(String, OwnershipState),
     /// The last known owner. Its successor may not have been captured.
     Former(String),
@@ -47,10 +49,12 @@ impl GroupOffsets {
     /// Whether these are the offsets of `group`. Two clusters can have a group with the same id.
     pub(crate) fn is_of(&self, group: &Group) -> bool {
         let mut coordinators = group.coordinators.iter();
-        self.id == group.id && coordinators.all(|it| self.coordinators.contains(&it.endpoint))
+        self.id == group.id
+            && coordinators.all(|coordinator| self.coordinators.contains(&coordinator.endpoint))
     }
 
-    /// The sum of the known lags, and whether that is all of them; `None` if none is known.
+    /// The sum of the partitions' known lags, and whether every partition's lag is known; `None` if
+    /// no lag is known.
     pub(crate) fn lag(&self) -> Option<(i64, bool)> {
         let lags = || self.partitions.iter().map(|row| row.progress.lag());
         let total = lags().flatten().reduce(i64::saturating_add)?;
@@ -58,38 +62,43 @@ impl GroupOffsets {
     }
 }
 
-/// Reads the whole capture, because a filter could hide the last commit.
+/// Lists the owners and offsets of every group. No filter applies, because it could hide the last
+/// commit.
 pub(crate) fn group_offsets(history: &History<'_>) -> Vec<GroupOffsets> {
-    let (index, topology, groups) = (history.index, &history.topology, history.groups());
-    // The end of a log is after the last batch written, which the history's offsets do not measure.
+    let index = history.index;
+    let topology = &history.topology;
+    let groups = history.groups();
+    // Collect the offsets again with the record counts of Produce requests, which the history
+    // omits. A log ends after the last batch written, and a Produce response has only that batch's
+    // base offset.
     let offsets = Offsets::collect(history.session, index, topology, &|_| true, Detail::Writes);
-    let ownership = FetchAttribution::new(topology, &offsets);
+    let attribution = FetchAttribution::new(topology, &offsets);
     let mut listed: BTreeMap<&Topic, Vec<i32>> = BTreeMap::new();
-    for at in topology.partitions.keys() {
-        listed.entry(&at.topic).or_default().push(at.index);
+    for partition in topology.partitions.keys() {
+        listed.entry(&partition.topic).or_default().push(partition.index);
     }
-    let mut reader = Reader {
+    let mut describer = GroupDescriber {
         topology,
         offsets: &offsets,
-        ownership: &ownership,
+        attribution: &attribution,
         listed,
         growth: offsets.growth(),
         ends: Ends::new(&offsets),
         end: index.times().map_or(0, |(_, last)| last),
     };
-    let duties = PartitionOwners::of_groups(history, &offsets, &ownership);
-    let mut duties = duties.iter().peekable();
+    let owners = PartitionOwners::of_groups(history, &offsets, &attribution);
+    let mut owners = owners.iter().peekable();
     let described = groups.iter().map(|group| {
-        let own = duties.next_if(|duties| std::ptr::eq(duties.group(), group));
-        reader.describe(group, own)
+        let group_owners = owners.next_if(|owners| std::ptr::eq(owners.group(), group));
+        describer.describe(group, group_owners)
     });
     described.collect()
 }
 
-struct Reader<'r, 'a> {
+struct GroupDescriber<'r, 'a> {
     topology: &'r Topology,
     offsets: &'r Offsets<'a>,
-    ownership: &'r FetchAttribution<'a>,
+    attribution: &'r FetchAttribution<'a>,
     /// The partitions that Metadata lists for each topic.
     listed: BTreeMap<&'r Topic, Vec<i32>>,
     growth: BTreeMap<Partition, (Position, Position)>,
@@ -98,30 +107,33 @@ struct Reader<'r, 'a> {
     end: i64,
 }
 
-impl Reader<'_, '_> {
-    fn describe(&mut self, group: &Group, duties: Option<&PartitionOwners<'_>>) -> GroupOffsets {
+impl GroupDescriber<'_, '_> {
+    fn describe(&mut self, group: &Group, owners: Option<&PartitionOwners<'_>>) -> GroupOffsets {
         let analysis = GroupAnalysis::of(group);
-        let coordinators: Vec<_> = group.coordinators.iter().map(|it| it.endpoint).collect();
+        let coordinators: Vec<_> =
+            group.coordinators.iter().map(|coordinator| coordinator.endpoint).collect();
         let cluster = group.cluster(self.topology);
-        let mut owners = self.partitions(group, &analysis, cluster);
+        let mut last_assigned = self.partitions(group, &analysis, cluster);
         let subscribed = group.members.iter().flat_map(|member| &member.topics);
-        let mut topics = BTreeSet::from_iter(subscribed.map(ToString::to_string));
-        topics.extend(owners.keys().map(|at| at.topic.name.to_string()));
+        let mut topics: BTreeSet<_> = subscribed.map(ToString::to_string).collect();
+        topics.extend(last_assigned.keys().map(|partition| partition.topic.name.to_string()));
         if group.kind == Some(GroupKind::Share) {
-            owners.clear();
+            last_assigned.clear();
         }
-        let mut partitions: Vec<_> = owners
+        let mut partitions: Vec<_> = last_assigned
             .into_iter()
-            .map(|(at, owner)| {
-                let topic = self.offsets.reader.number(&at.topic.name, at.topic.instance);
-                let (label, index) = (at.to_string(), at.index);
+            .map(|(partition, owner)| {
+                let topic =
+                    self.offsets.reader.number(&partition.topic.name, partition.topic.instance);
+                let label = partition.to_string();
+                let index = partition.index;
                 let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
                     return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
                 };
                 let progress = self.progress(&group.id, partition);
                 PartitionOffsets {
                     label,
-                    owner: self.owner(&analysis, duties, partition).unwrap_or_default(),
+                    owner: self.owner(&analysis, owners, partition).unwrap_or_default(),
                     trend: self.trend(&group.id, partition, progress),
                     progress,
                 }
@@ -143,23 +155,32 @@ impl Reader<'_, '_> {
             let consumer = Consumer::Group(group.id.to_string());
             (consumer, Partition { topic, index })
         };
-        let flows = self.ownership.flows.range(key(0, i32::MIN)..=key(usize::MAX, i32::MAX));
-        let read = flows.map(|((_, at), _)| self.offsets.identity(*at));
-        let read = read.filter(|at| at.topic == current(&at.topic.name));
-        let mut all = BTreeMap::from_iter(read.map(|at| (at, Owner::Unknown)));
-        for tenure in assignment_periods(group).iter().filter(|it| it.period.end == i64::MAX) {
-            for (name, index) in tenure.partitions() {
-                let (topic, member) = (current(name), analysis.member_name(tenure.member));
+        let read = self
+            .attribution
+            .flows
+            .range(key(0, i32::MIN)..=key(usize::MAX, i32::MAX))
+            .map(|((_, partition), _)| self.offsets.identity(*partition))
+            .filter(|partition| partition.topic == current(&partition.topic.name));
+        let mut all: BTreeMap<_, _> = read.map(|partition| (partition, Owner::Unknown)).collect();
+        for assignment in
+            assignment_periods(group).iter().filter(|assignment| assignment.period.end == i64::MAX)
+        {
+            for (name, index) in assignment.partitions() {
+                let topic = current(name);
+                let member = analysis.member_name(assignment.member);
                 let owner = Owner::Current(member.to_owned(), OwnershipState::Assigned);
                 all.insert(TopicPartition { topic, index }, owner);
             }
         }
         // Members subscribe to whole topics, unlike clients that only commit.
-        let subscribed = group.members.iter().filter(|member| member.left.is_none());
-        let subscribed = subscribed.flat_map(|member| &member.topics);
-        let mut topics = BTreeSet::from_iter(subscribed.map(|name| current(name)));
+        let subscribed = group
+            .members
+            .iter()
+            .filter(|member| member.left.is_none())
+            .flat_map(|member| &member.topics);
+        let mut topics: BTreeSet<_> = subscribed.map(|name| current(name)).collect();
         if group.kind.is_some() {
-            topics.extend(all.keys().map(|at| at.topic.clone()));
+            topics.extend(all.keys().map(|partition| partition.topic.clone()));
         }
         for topic in topics {
             for &index in self.listed.get(&topic).into_iter().flatten() {
@@ -174,17 +195,17 @@ impl Reader<'_, '_> {
         let key = (Consumer::Group(group.to_owned()), partition);
         let end = self.growth.get(&partition).map(|(_, high)| high.offset);
         let nothing = Default::default();
-        let flow = self.ownership.flows.get(&key).unwrap_or(&nothing);
-        Progress::of(self.offsets, (partition, end), Some(group), flow)
+        let positions = self.attribution.flows.get(&key).unwrap_or(&nothing);
+        Progress::of(self.offsets, (partition, end), Some(group), positions)
     }
 
     fn owner(
         &self,
         analysis: &GroupAnalysis<'_>,
-        duties: Option<&PartitionOwners<'_>>,
+        owners: Option<&PartitionOwners<'_>>,
         partition: Partition,
     ) -> Option<Owner> {
-        let last = duties?.of(partition, self.ownership).pop()?;
+        let last = owners?.of(partition, self.attribution).pop()?;
         let name = analysis.member_name(last.member).to_owned();
         match last.state {
             state if last.period.end > self.end => Some(Owner::Current(name, state)),
@@ -193,11 +214,17 @@ impl Reader<'_, '_> {
         }
     }
 
-    fn trend(&mut self, group: &str, partition: Partition, of: Progress) -> Option<(i64, i64)> {
-        let (first, last) = of.committed.filter(|(first, last)| first.n != last.n)?;
-        let mut lag = |at: Position| {
-            let fetcher = self.ownership.fetcher(self.offsets, (group, partition), at.time)?;
-            Some(self.ends.sample(fetcher, partition, at)?.lag)
+    fn trend(
+        &mut self,
+        group: &str,
+        partition: Partition,
+        progress: Progress,
+    ) -> Option<(i64, i64)> {
+        let (first, last) = progress.committed.filter(|(first, last)| first.n != last.n)?;
+        let mut lag = |commit: Position| {
+            let fetcher =
+                self.attribution.fetcher(self.offsets, (group, partition), commit.time)?;
+            Some(self.ends.sample(fetcher, partition, commit)?.lag)
         };
         lag(first).zip(lag(last))
     }

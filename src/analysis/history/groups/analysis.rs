@@ -15,11 +15,11 @@ use crate::source::session::Index;
 #[derive(Clone, Debug)]
 pub(crate) struct GroupAnalysis<'g> {
     pub(crate) group: &'g Group,
-    /// One for each epoch, in the same order.
+    /// The rebalance that started each of the group's epochs, in the order of the epochs.
     pub(crate) rebalances: Vec<Rebalance>,
-    /// Ranges of `rebalances`.
+    /// The rebalance loops, each as a range of indexes into `rebalances`.
     pub(crate) loops: Vec<Range<usize>>,
-    /// In time order.
+    /// The occasions on which a member exceeded `max.poll.interval.ms`, in time order.
     pub(crate) poll_timeouts: Vec<PollTimeout>,
     member_names: Vec<String>,
 }
@@ -39,15 +39,18 @@ impl<'g> GroupAnalysis<'g> {
         }
     }
 
-    /// The lasting waits for a member, in order of their start.
+    /// The periods in which the group waited unusually long for one member, sorted by start.
     pub(crate) fn waits(&self, index: &Index) -> Vec<MemberWait> {
         waits(self.group, index)
     }
 
-    /// Whether a loop was going on at `time`.
+    /// Whether the group was in a rebalance loop at `time`.
     pub(crate) fn is_in_loop(&self, time: i64) -> bool {
-        let epoch = self.group.epochs.partition_point(|epoch| epoch.start < time);
-        let epoch = epoch.min(self.group.epochs.len().saturating_sub(1));
+        let epoch = self
+            .group
+            .epochs
+            .partition_point(|epoch| epoch.start < time)
+            .min(self.group.epochs.len().saturating_sub(1));
         let next = self.loops.partition_point(|range| range.end <= epoch);
         self.loops.get(next).is_some_and(|range| range.contains(&epoch))
     }
@@ -59,7 +62,7 @@ impl<'g> GroupAnalysis<'g> {
 
     /// A one-line description of what triggered the rebalance.
     pub(crate) fn cause(&self, rebalance: &Rebalance) -> String {
-        let member = rebalance.member.map_or("", |at| self.member_name(at));
+        let member = rebalance.member.map_or("", |member_idx| self.member_name(member_idx));
         rebalance.trigger.describe(member)
     }
 
@@ -67,11 +70,11 @@ impl<'g> GroupAnalysis<'g> {
     pub(crate) fn count_causes(&self, rebalances: &[Rebalance]) -> Vec<(String, usize)> {
         let mut counts: HashMap<String, usize> = HashMap::new();
         for rebalance in rebalances {
-            let member = rebalance.member.and_then(|at| self.group.members.get(at));
+            let member = rebalance.member.and_then(|member_idx| self.group.members.get(member_idx));
             let client = member.map_or("", |member| member.client());
             *counts.entry(rebalance.trigger.describe(client)).or_default() += 1;
         }
-        let mut counts = Vec::from_iter(counts);
+        let mut counts: Vec<_> = counts.into_iter().collect();
         counts.sort_by(|a, b| (Reverse(a.1), &a.0).cmp(&(Reverse(b.1), &b.0)));
         counts
     }
@@ -85,14 +88,14 @@ impl<'g> GroupAnalysis<'g> {
 
     /// The number of partitions without an owner in the last epoch whose assignments are known.
     pub(crate) fn n_unowned(&self) -> usize {
-        let mut known = self.rebalances.iter().filter_map(|of| of.unowned.as_ref());
+        let mut known = self.rebalances.iter().filter_map(|rebalance| rebalance.unowned.as_ref());
         let topics = known.next_back().into_iter().flatten();
         topics.map(|topic| topic.partitions.len()).sum()
     }
 }
 
 fn member_names(group: &Group) -> Vec<String> {
-    // The total and the number already named, by client id.
+    // For each client id: how many members have that id, and how many of them are named so far.
     let mut counts: HashMap<&str, (usize, usize)> = HashMap::new();
     for member in &group.members {
         counts.entry(member.client()).or_default().0 += 1;

@@ -78,8 +78,8 @@ pub(super) fn tasks(fields: &Fields) -> Option<Vec<Assigned>> {
 }
 
 fn assigned(of: AssignmentTarget, row: &Fields) -> Assigned {
-    let partitions = row.ints("Partitions");
-    let mut partitions: Vec<i32> = partitions.filter_map(|int| int.try_into().ok()).collect();
+    let mut partitions: Vec<i32> =
+        row.ints("Partitions").filter_map(|int| int.try_into().ok()).collect();
     partitions.sort_unstable();
     Assigned { of, partitions }
 }

@@ -4,83 +4,83 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::{
-    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member,
+    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member, Moment,
     rebalance::{Rebalance, Trigger},
 };
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{defaults::CONSUMER_MAX_HEARTBEAT_INTERVAL, periods::Period};
 use crate::protocol::schema::error_codes::{
     FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID,
 };
 
-/// How long members may take to reconcile an assignment: `group.consumer.max.heartbeat.interval.ms`.
-const RECONCILIATION: i64 = 15_000_000_000;
+/// How long KIP-848 members may take to receive a new assignment: the longest heartbeat interval.
+const RECONCILIATION: i64 = CONSUMER_MAX_HEARTBEAT_INTERVAL;
 
 /// The highest epoch in which a KIP-848 group can have its first member.
 const MAX_INITIAL_EPOCH: i64 = 2;
 
-/// The errors that tell a member that it is no longer one.
-const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID];
+/// The errors with which a coordinator tells a consumer that its membership has ended.
+pub(super) const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID];
 
 /// The period in which a member holds one assignment.
 pub(crate) struct AssignmentPeriod<'g> {
     /// Index into [`Group::members`].
     pub(crate) member: usize,
     pub(crate) period: Period,
-    /// The assignment and its exchange; `None` if it was made before the capture began.
+    /// The assigned partitions; `None` if they were assigned before the capture began.
     pub(crate) assignment: Option<&'g [Assigned]>,
     pub(crate) n: Option<u32>,
-    /// The time and exchange of the JoinGroup request with which it asked for its next one.
-    pub(crate) rejoin: Option<(i64, u32)>,
-    /// The exchange in which it left or learnt of its eviction, if that ended the tenure.
+    /// The JoinGroup request with which the member asked for its next assignment.
+    pub(crate) rejoin: Option<Moment>,
+    /// The exchange in which the member left or learnt of its eviction, if the assignment ended so.
     pub(crate) departure: Option<u32>,
 }
 
 /// A generation of a classic group in which the capture shows every member's assignment.
 pub(crate) struct GenerationAssignments<'g> {
     pub(crate) period: Period,
-    /// The exchange that begins it.
+    /// The first exchange that shows the generation.
     pub(crate) n: u32,
     /// For each topic, the member that subscribes to it and stays longest.
     pub(crate) subscribers: BTreeMap<&'g str, usize>,
 }
 
-/// The tenures of all members, in the order of their start.
+/// The periods in which each member held each of its assignments, sorted by start.
 pub(crate) fn assignment_periods(group: &Group) -> Vec<AssignmentPeriod<'_>> {
     let earlier = group.members.iter().enumerate().filter(|(_, member)| {
         member.last_request.is_some()
             && member.joins.first().is_none_or(|join| !join.is_new && member.first < join.time)
     });
-    let mut tenures =
-        Vec::from_iter(earlier.map(|(member, _)| AssignmentPeriod::new(member, None)));
+    let mut assignments: Vec<_> =
+        earlier.map(|(member, _)| AssignmentPeriod::new(member, None)).collect();
     let mut latest: HashMap<usize, usize> =
-        tenures.iter().map(|tenure| tenure.member).zip(0..).collect();
+        assignments.iter().map(|assignment| assignment.member).zip(0..).collect();
     let is_classic = group.kind == Some(GroupKind::Classic);
     let mut n_superseded = 0;
     for event in &group.events {
         if let GroupEventKind::Began { epoch } = event.what
             && let Some(epoch) = group.epochs.get(epoch).filter(|_| is_classic)
         {
-            for tenure in tenures.iter_mut().skip(n_superseded) {
-                tenure.end_by(epoch.settled.unwrap_or(epoch.start));
+            for assignment in assignments.iter_mut().skip(n_superseded) {
+                assignment.end_by(epoch.settled.unwrap_or(epoch.start));
             }
-            n_superseded = tenures.len();
+            n_superseded = assignments.len();
         }
         let Some(member) = event.member else {
             continue;
         };
-        if let Some(tenure) = latest.get(&member).and_then(|&idx| tenures.get_mut(idx)) {
-            tenure.update(event);
+        if let Some(assignment) = latest.get(&member).and_then(|&idx| assignments.get_mut(idx)) {
+            assignment.update(event);
         }
         if event.assignment().is_some() {
-            latest.insert(member, tenures.len());
-            tenures.push(AssignmentPeriod::new(member, Some(event)));
+            latest.insert(member, assignments.len());
+            assignments.push(AssignmentPeriod::new(member, Some(event)));
         }
     }
-    for tenure in tenures.iter_mut().filter(|_| is_classic) {
-        let member = group.members.get(tenure.member);
-        tenure.rejoin = member.and_then(|member| first_join(member, tenure.period));
+    for assignment in assignments.iter_mut().filter(|_| is_classic) {
+        let member = group.members.get(assignment.member);
+        assignment.rejoin = member.and_then(|member| first_join(member, assignment.period));
     }
-    tenures
+    assignments
 }
 
 impl<'g> AssignmentPeriod<'g> {
@@ -95,12 +95,13 @@ impl<'g> AssignmentPeriod<'g> {
         }
     }
 
-    /// The topics and indexes of its partitions, as far as the assignment names them.
+    /// The topic name and index of each assigned partition; empty if the assignment was not
+    /// captured.
     pub(crate) fn partitions(&self) -> impl Iterator<Item = (&'g str, i32)> + use<'g> {
         partitions(self.assignment.unwrap_or_default())
     }
 
-    /// Applies an event of its member.
+    /// Ends the period if `event` removes the member from the group or replaces its assignment.
     fn update(&mut self, event: &Event) {
         let is_departure = match &event.what {
             GroupEventKind::Left { .. } => true,
@@ -122,25 +123,27 @@ impl<'g> AssignmentPeriod<'g> {
     }
 }
 
-fn first_join(member: &Member, period: Period) -> Option<(i64, u32)> {
+fn first_join(member: &Member, period: Period) -> Option<Moment> {
     let n_earlier = member.joins.partition_point(|join| join.time < period.start);
     let join = member.joins.get(n_earlier)?;
-    (join.time < period.end).then_some((join.time, join.n))
+    (join.time < period.end).then_some(Moment::new(join.time, join.n))
 }
 
-/// The rosters of a classic group, in time order.
+/// The generations of a classic group whose assignments were all captured, in time order.
 pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments<'_>> {
     let epochs = group.epoch_events().filter(|_| group.kind == Some(GroupKind::Classic));
-    let rosters = epochs.filter_map(|(epoch_idx, events, end)| {
+    let generations = epochs.filter_map(|(epoch_idx, events, end)| {
         let epoch = group.epochs.get(epoch_idx)?;
-        let assigned = events.iter().filter(|event| event.assignment().is_some());
-        let assigned: HashSet<usize> = assigned.filter_map(|event| event.member).collect();
+        let assigned: HashSet<usize> = events
+            .iter()
+            .filter(|event| event.assignment().is_some())
+            .filter_map(|event| event.member)
+            .collect();
         if !epoch.is_complete || !epoch.members.iter().all(|idx| assigned.contains(idx)) {
             return None;
         }
-        let members = epoch.members.iter();
         let mut members: Vec<_> =
-            members.filter_map(|&idx| Some((idx, group.members.get(idx)?))).collect();
+            epoch.members.iter().filter_map(|&idx| Some((idx, group.members.get(idx)?))).collect();
         members.sort_by_key(|(_, member)| member.last);
         let mut subscribers = BTreeMap::new();
         for (idx, member) in members {
@@ -154,7 +157,7 @@ pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments
             subscribers,
         })
     });
-    rosters.collect()
+    generations.collect()
 }
 
 /// The topics with which a member joined an epoch.
@@ -165,12 +168,15 @@ fn subscription<'g>(member: &'g Member, epoch: &Epoch) -> impl Iterator<Item = &
 
 /// Fills in [`Rebalance::unowned`] wherever the capture shows every member's assignment.
 pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
-    let mut owners = Owners::default();
+    let mut owners = LatestAssignments::default();
     // No response lists the members of a KIP-848 group. All are known only if the capture has the
     // group's start and the trigger of every epoch.
-    let mut has_all_members = group.epochs.first().is_some_and(|e| e.number <= MAX_INITIAL_EPOCH);
-    for (at, events, end) in group.epoch_events() {
-        let (Some(epoch), Some(rebalance)) = (group.epochs.get(at), rebalances.get_mut(at)) else {
+    let mut has_all_members =
+        group.epochs.first().is_some_and(|epoch| epoch.number <= MAX_INITIAL_EPOCH);
+    for (epoch_idx, events, end) in group.epoch_events() {
+        let (Some(epoch), Some(rebalance)) =
+            (group.epochs.get(epoch_idx), rebalances.get_mut(epoch_idx))
+        else {
             continue;
         };
         has_all_members &= rebalance.trigger != Trigger::Unknown;
@@ -193,7 +199,7 @@ pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
     }
 }
 
-/// Whether the generation was assigned, and each member received either its part or an error.
+/// Whether a generation's SyncGroup phase ended, with an assignment or an error for every member.
 fn is_fully_synced(epoch: &Epoch, events: &[Event]) -> bool {
     let is_outcome = |event: &&Event| match event.what {
         GroupEventKind::Assigned { epoch: number, .. }
@@ -205,28 +211,28 @@ fn is_fully_synced(epoch: &Epoch, events: &[Event]) -> bool {
     let answered: HashSet<usize> = outcomes.filter_map(|event| event.member).collect();
     epoch.is_complete
         && epoch.settled.is_some()
-        && epoch.members.iter().all(|at| answered.contains(at))
+        && epoch.members.iter().all(|member_idx| answered.contains(member_idx))
 }
 
 /// The last assignment of each member, and every partition that was ever assigned.
 #[derive(Default)]
-struct Owners<'g> {
+struct LatestAssignments<'g> {
     by_member: HashMap<usize, &'g [Assigned]>,
     /// The time of each current member's last request in the capture, and the member's index.
     by_last_seen: BTreeSet<(i64, usize)>,
     known: BTreeMap<&'g str, BTreeSet<i32>>,
 }
 
-impl<'g> Owners<'g> {
+impl<'g> LatestAssignments<'g> {
     fn assign(&mut self, group: &Group, event: &'g Event) {
         let Some(assignment) = event.assignment() else {
             return;
         };
-        if let Some(at) = event.member
-            && let Some(member) = group.members.get(at)
+        if let Some(member_idx) = event.member
+            && let Some(member) = group.members.get(member_idx)
         {
-            self.by_member.insert(at, assignment);
-            self.by_last_seen.insert((member.last, at));
+            self.by_member.insert(member_idx, assignment);
+            self.by_last_seen.insert((member.last, member_idx));
         }
         for (topic, partition) in partitions(assignment) {
             self.known.entry(topic).or_default().insert(partition);
@@ -235,25 +241,27 @@ impl<'g> Owners<'g> {
 
     fn release(&mut self, group: &Group, event: &Event) {
         if matches!(event.what, GroupEventKind::Left { .. } | GroupEventKind::Gone { .. })
-            && let Some(at) = event.member
-            && let Some(member) = group.members.get(at)
+            && let Some(member_idx) = event.member
+            && let Some(member) = group.members.get(member_idx)
         {
-            self.by_member.remove(&at);
-            self.by_last_seen.remove(&(member.last, at));
+            self.by_member.remove(&member_idx);
+            self.by_last_seen.remove(&(member.last, member_idx));
         }
     }
 
-    /// The known partitions of subscribed topics that none of `members` has.
+    /// The partitions of subscribed topics that once had an owner, but are assigned to none of
+    /// `members`; `None` if a member's assignment may be missing from the capture.
     fn unowned(&self, group: &Group, members: &[usize], epoch: &Epoch) -> Option<Vec<Assigned>> {
-        let (mut owned, mut subscribed) = (HashSet::new(), HashSet::new());
-        for at in members {
-            let member = group.members.get(*at).filter(|member| !member.has_gaps)?;
-            owned.extend(partitions(self.by_member.get(at)?));
+        let mut owned = HashSet::new();
+        let mut subscribed = HashSet::new();
+        for member_idx in members {
+            let member = group.members.get(*member_idx).filter(|member| !member.has_gaps)?;
+            owned.extend(partitions(self.by_member.get(member_idx)?));
             subscribed.extend(subscription(member, epoch));
         }
         let topics = self.known.iter().filter(|(topic, _)| subscribed.contains(**topic));
         let unowned = topics.filter_map(|(&topic, known)| {
-            let free = known.iter().filter(|&&at| !owned.contains(&(topic, at)));
+            let free = known.iter().filter(|&&index| !owned.contains(&(topic, index)));
             let partitions: Vec<i32> = free.copied().collect();
             let of = AssignmentTarget::Topic(topic.into());
             (!partitions.is_empty()).then_some(Assigned { of, partitions })
@@ -267,5 +275,5 @@ fn partitions(assignment: &[Assigned]) -> impl Iterator<Item = (&str, i32)> {
         AssignmentTarget::Topic(topic) => Some((&**topic, &assigned.partitions)),
         AssignmentTarget::Subtopology { .. } => None,
     });
-    topics.flat_map(|(topic, partitions)| partitions.iter().map(move |&at| (topic, at)))
+    topics.flat_map(|(topic, partitions)| partitions.iter().map(move |&index| (topic, index)))
 }

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{
-    Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
+    Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, Moment, expiry,
     fetch_pauses::FetchPauses,
 };
 use crate::analysis::history::{failure::Failure, periods::Period};
@@ -11,8 +11,13 @@ use crate::protocol::explain::Cluster;
 use crate::protocol::schema::error_codes::{FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID};
 use crate::source::session::{Exchange, Index, Session};
 
-/// Node ids by group, with the host and port that FindCoordinator gave for them.
-type Nodes = HashMap<Box<str>, Vec<(i32, Box<str>, u16)>>;
+/// A broker that a FindCoordinator response named as a group's coordinator.
+#[derive(PartialEq)]
+struct Node {
+    id: i32,
+    host: Box<str>,
+    port: u16,
+}
 
 /// Number of most recent epochs that a delayed response can still refer to.
 const MAX_RECENT_EPOCHS: usize = 2;
@@ -26,9 +31,10 @@ pub(super) struct GroupsBuilder<'s> {
     groups: Vec<Group>,
     by_id: HashMap<Box<str>, usize>,
     members: HashMap<(usize, Box<str>), usize>,
-    /// The group, first exchange and member of each entry in an [`Epoch::members`].
+    /// Keeps [`Epoch::members`] free of duplicates. Each entry holds a group's index, the first
+    /// exchange of one of its epochs, and a member's index.
     enrolled: HashSet<(usize, u32, usize)>,
-    nodes: Nodes,
+    nodes: HashMap<Box<str>, Vec<Node>>,
 }
 
 impl<'s> GroupsBuilder<'s> {
@@ -71,17 +77,16 @@ impl<'s> GroupsBuilder<'s> {
         self.groups.len() - 1
     }
 
-    /// Like [`Self::group`], and also records the exchange's server as a coordinator of the group.
+    /// Returns the index of a group, creating the group if needed, and records the exchange's
+    /// server as a coordinator of the group.
     pub(super) fn coordinated_group(&mut self, id: &str, exchange: &Exchange) -> usize {
         let group = self.group(id);
-        let server = self.index.connection(exchange.connection);
-        let server = server.map(|connection| connection.server);
-        if let (Some(entry), Some(endpoint)) = (self.groups.get_mut(group), server) {
-            let known = entry.coordinators.iter();
-            if !known.clone().any(|known| known.endpoint == endpoint) {
-                let node = None;
-                entry.coordinators.push(Coordinator { endpoint, node });
-            }
+        let server = self.index.connection(exchange.connection).map(|connection| connection.server);
+        if let Some(entry) = self.groups.get_mut(group)
+            && let Some(endpoint) = server
+            && !entry.coordinators.iter().any(|known| known.endpoint == endpoint)
+        {
+            entry.coordinators.push(Coordinator { endpoint, node: None });
         }
         group
     }
@@ -90,8 +95,12 @@ impl<'s> GroupsBuilder<'s> {
         self.groups.get_mut(group)
     }
 
-    pub(super) fn member_mut(&mut self, group: usize, at: Option<usize>) -> Option<&mut Member> {
-        self.groups.get_mut(group)?.members.get_mut(at?)
+    pub(super) fn member_mut(
+        &mut self,
+        group: usize,
+        member_idx: Option<usize>,
+    ) -> Option<&mut Member> {
+        self.groups.get_mut(group)?.members.get_mut(member_idx?)
     }
 
     pub(super) fn set_kind(&mut self, group: usize, kind: GroupKind) {
@@ -100,12 +109,14 @@ impl<'s> GroupsBuilder<'s> {
         }
     }
 
-    /// Like [`Self::member`], and also records that the member sent the exchange's request.
+    /// Returns the index of a member, creating the member if needed, and records that the member
+    /// sent the exchange's request.
     pub(super) fn sender(&mut self, group: usize, id: &str, exchange: &Exchange) -> Option<usize> {
-        let at = self.member(group, id, exchange.time())?;
-        let (connection, index) = (self.index.connection(exchange.connection), self.index);
+        let member_idx = self.member(group, id, exchange.time())?;
+        let connection = self.index.connection(exchange.connection);
+        let index = self.index;
         let group = self.groups.get_mut(group)?;
-        let member = group.members.get_mut(at)?;
+        let member = group.members.get_mut(member_idx)?;
         if let Some(client_id) = exchange.client_id {
             member.client_id = Some(index.name(client_id).into());
         }
@@ -118,10 +129,10 @@ impl<'s> GroupsBuilder<'s> {
             let previous = member.last_request.and_then(|(_, n)| index.exchange(n as usize));
             let since = match previous {
                 // A member that waits for a response is not silent.
-                Some(previous) => previous.response.map(|it| it.time),
+                Some(previous) => previous.response.map(|response| response.time),
                 None => index
                     .times()
-                    .filter(|_| connection.is_some_and(|it| !it.from_start))
+                    .filter(|_| connection.is_some_and(|connection| !connection.from_start))
                     .map(|(start, _)| start),
             };
             let since = since.unwrap_or(exchange.time());
@@ -129,20 +140,20 @@ impl<'s> GroupsBuilder<'s> {
                 Some((exchange.n, Period::new(since, exchange.time())));
         }
         member.last_request = Some((exchange.connection, exchange.n));
-        member.has_gaps =
-            connection.is_some_and(|ends| ends.counts.a.lost + ends.counts.b.lost > 0);
+        member.has_gaps = connection
+            .is_some_and(|connection| connection.counts.a.lost + connection.counts.b.lost > 0);
         let time = exchange.request.map_or(exchange.time(), |request| request.time);
         member.last = member.last.max(time);
         // Exchanges arrive in request order but an epoch starts at a response, so this request may
         // predate an epoch that is already recorded.
         for epoch in group.epochs.iter_mut().rev().take(MAX_RECENT_EPOCHS) {
-            if let Some(last) = epoch.last_seen_before.get_mut(&at)
+            if let Some(last) = epoch.last_seen_before.get_mut(&member_idx)
                 && time < epoch.start
             {
                 *last = time.max(*last);
             }
         }
-        Some(at)
+        Some(member_idx)
     }
 
     /// Returns the index of a member, creating the member if needed; `None` for an empty id.
@@ -150,8 +161,8 @@ impl<'s> GroupsBuilder<'s> {
         if id.is_empty() {
             return None;
         }
-        if let Some(&at) = self.members.get(&(group, id.into())) {
-            return Some(at);
+        if let Some(&member_idx) = self.members.get(&(group, id.into())) {
+            return Some(member_idx);
         }
         let members = &mut self.groups.get_mut(group)?.members;
         members.push(Member { id: id.into(), first: time, last: time, ..Member::default() });
@@ -162,17 +173,17 @@ impl<'s> GroupsBuilder<'s> {
     pub(super) fn event(
         &mut self,
         group: usize,
-        (time, n): (i64, u32),
+        moment: Moment,
         member: Option<usize>,
         what: GroupEventKind,
     ) {
         let Some(group) = self.groups.get_mut(group) else {
             return;
         };
-        group.events.push(Event { time, n, member, what });
-        let at = group.events.len() - 1;
+        group.events.push(Event { time: moment.time, n: moment.n, member, what });
+        let event_idx = group.events.len() - 1;
         if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
-            member.last_event = Some(at);
+            member.last_event = Some(event_idx);
         }
     }
 
@@ -183,8 +194,8 @@ impl<'s> GroupsBuilder<'s> {
         member: Option<usize>,
     ) -> Option<&GroupEventKind> {
         let group = self.groups.get(group)?;
-        let at = group.members.get(member?)?.last_event?;
-        group.events.get(at).map(|event| &event.what)
+        let event_idx = group.members.get(member?)?.last_event?;
+        group.events.get(event_idx).map(|event| &event.what)
     }
 
     /// Adds an event for each error code, merging a repeat into the member's previous event.
@@ -203,7 +214,7 @@ impl<'s> GroupsBuilder<'s> {
                 Some(member) => entry.members.get(member).and_then(|entry| entry.last_event),
                 None => entry.events.len().checked_sub(1),
             };
-            let last = last.and_then(|at| entry.events.get_mut(at));
+            let last = last.and_then(|idx| entry.events.get_mut(idx));
             if let Some(Event {
                 what: GroupEventKind::Failed(before), member: event_member, ..
             }) = last
@@ -212,17 +223,17 @@ impl<'s> GroupsBuilder<'s> {
             {
                 continue;
             }
-            let at = (failure.last_time, failure.last);
-            self.event(group, at, member, GroupEventKind::Failed(failure));
+            let moment = Moment::new(failure.last_time, failure.last);
+            self.event(group, moment, member, GroupEventKind::Failed(failure));
         }
     }
 
-    /// Records that a member left with the exchange's request.
+    /// Records that a member left its group by sending the request of `exchange`.
     pub(super) fn leave(&mut self, group: usize, member: Option<usize>, exchange: &Exchange) {
-        let Some(at) = member else {
+        let Some(member_idx) = member else {
             return;
         };
-        let has_received_records = self.fetch_pauses.leave(self.index, exchange, group, at);
+        let has_received_records = self.fetch_pauses.leave(self.index, exchange, group, member_idx);
         if let Some(member) = self.member_mut(group, member) {
             member.left = Some(exchange.time());
             member.had_only_empty_fetches = has_received_records == Some(false);
@@ -236,14 +247,18 @@ impl<'s> GroupsBuilder<'s> {
         &mut self,
         group: usize,
         number: i64,
-        (time, n): (i64, u32),
+        moment: Moment,
         members: impl IntoIterator<Item = usize>,
     ) -> Option<&mut Epoch> {
         let epochs = &self.groups.get(group)?.epochs;
-        let recent = epochs.iter().enumerate().rev().take(MAX_RECENT_EPOCHS);
-        let mut recent = recent.filter(|(_, epoch)| epoch.number == number);
-        let at = match recent.next() {
-            Some((at, _)) => at,
+        let mut recent = epochs
+            .iter()
+            .enumerate()
+            .rev()
+            .take(MAX_RECENT_EPOCHS)
+            .filter(|(_, epoch)| epoch.number == number);
+        let epoch_idx = match recent.next() {
+            Some((idx, _)) => idx,
             None => {
                 let entry = self.groups.get_mut(group)?;
                 let before = entry.epochs.last().map_or(&[][..], |last| &last.members);
@@ -253,17 +268,17 @@ impl<'s> GroupsBuilder<'s> {
                     .collect();
                 entry.epochs.push(Epoch {
                     number,
-                    start: time,
-                    n,
+                    start: moment.time,
+                    n: moment.n,
                     last_seen_before,
                     ..Epoch::default()
                 });
                 let epoch = entry.epochs.len() - 1;
-                self.event(group, (time, n), None, GroupEventKind::Began { epoch });
+                self.event(group, moment, None, GroupEventKind::Began { epoch });
                 epoch
             }
         };
-        let epoch = self.groups.get_mut(group)?.epochs.get_mut(at)?;
+        let epoch = self.groups.get_mut(group)?.epochs.get_mut(epoch_idx)?;
         let is_new = |member: &usize| self.enrolled.insert((group, epoch.n, *member));
         epoch.members.extend(members.into_iter().filter(is_new));
         Some(epoch)
@@ -272,14 +287,14 @@ impl<'s> GroupsBuilder<'s> {
     /// The most recent member with this group instance id.
     pub(super) fn instance(&self, group: usize, instance_id: &str) -> Option<usize> {
         let members = &self.groups.get(group)?.members;
-        let has = |member: &Member| member.instance_id.as_deref() == Some(instance_id);
-        members.iter().rposition(has)
+        let has_instance_id = |member: &Member| member.instance_id.as_deref() == Some(instance_id);
+        members.iter().rposition(has_instance_id)
     }
 
     /// Records a group's coordinator from a FindCoordinator response.
     pub(super) fn add_coordinator(&mut self, group: &str, node: i32, host: &str, port: u16) {
         let known = self.nodes.entry(group.into()).or_default();
-        let location = (node, host.into(), port);
+        let location = Node { id: node, host: host.into(), port };
         if !known.contains(&location) {
             known.push(location);
         }
@@ -288,11 +303,11 @@ impl<'s> GroupsBuilder<'s> {
 
 /// Finds a coordinator's node id by address and port. A host name matches any address, since the
 /// capture does not resolve names.
-fn node(coordinator: &Coordinator, nodes: &[(i32, Box<str>, u16)]) -> Option<i32> {
+fn node(coordinator: &Coordinator, nodes: &[Node]) -> Option<i32> {
     let endpoint = coordinator.endpoint;
-    let matches_endpoint = |(_, host, port): &&(i32, Box<str>, u16)| {
-        *port == endpoint.port
-            && host.parse().map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
+    let matches_endpoint = |node: &&Node| {
+        node.port == endpoint.port
+            && node.host.parse().map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
     };
-    nodes.iter().rev().find(matches_endpoint).map(|(node, ..)| *node)
+    nodes.iter().rev().find(matches_endpoint).map(|node| node.id)
 }

@@ -2,7 +2,7 @@
 //! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
 
 use super::{
-    Group, GroupEventKind, GroupKind, JoinRequest, Member, assignment::consumer_protocol,
+    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, assignment::consumer_protocol,
     builder::GroupsBuilder,
 };
 use crate::analysis::history::fields::{Fields, fields};
@@ -32,11 +32,14 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
     builder.set_kind(group, GroupKind::Classic);
     let text = |name| {
-        let given = response.as_ref().and_then(|response| response.text(name));
-        let given = given.filter(|text| !text.is_empty());
+        let given = response
+            .as_ref()
+            .and_then(|response| response.text(name))
+            .filter(|text| !text.is_empty());
         non_empty(given.or_else(|| request.text(name)))
     };
-    let (member_id, protocol_type) = (text("MemberId"), text("ProtocolType"));
+    let member_id = text("MemberId");
+    let protocol_type = text("ProtocolType");
     let member = builder.sender(group, member_id.as_deref().unwrap_or_default(), exchange);
     if let Some(entry) = builder.group_mut(group) {
         entry.protocol_type = protocol_type.or(entry.protocol_type.take());
@@ -46,15 +49,15 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     }
     let reason = non_empty(request.text("Reason"));
     let (Some(response), Some(message)) = (response, exchange.response) else {
-        let at = (exchange.time(), exchange.n);
-        builder.event(group, at, member, GroupEventKind::Asked { reason });
+        let moment = Moment::new(exchange.time(), exchange.n);
+        builder.event(group, moment, member, GroupEventKind::Asked { reason });
         return;
     };
-    let at = (message.time, exchange.n);
+    let moment = Moment::new(message.time, exchange.n);
     match response.int("ErrorCode") {
         Some(0) => {}
         Some(code) if code == i64::from(MEMBER_ID_REQUIRED) => {
-            builder.event(group, at, member, GroupEventKind::Named);
+            builder.event(group, moment, member, GroupEventKind::Named);
             return;
         }
         _ => {
@@ -74,7 +77,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         .collect();
     let requested_at = exchange.request.map(|request| request.time);
     let is_complete = !listed.is_empty() && message.is_fully_captured();
-    if let Some(epoch) = builder.epoch(group, number, at, listed.into_iter().chain(member)) {
+    if let Some(epoch) = builder.epoch(group, number, moment, listed.into_iter().chain(member)) {
         epoch.leader = leader.or(epoch.leader);
         epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
         epoch.asked = epoch.asked.into_iter().chain(requested_at).min();
@@ -87,7 +90,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         reason,
         assignment: None,
     };
-    builder.event(group, at, member, what);
+    builder.event(group, moment, member, what);
 }
 
 /// Updates a member from its JoinGroup request.
@@ -129,16 +132,17 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         return;
     }
     let number = request.int("GenerationId").unwrap_or(-1);
-    let at = (message.time, exchange.n);
-    if let Some(epoch) = builder.epoch(group, number, at, None) {
+    let moment = Moment::new(message.time, exchange.n);
+    if let Some(epoch) = builder.epoch(group, number, moment, None) {
         epoch.settled = epoch.settled.max(Some(message.time));
     }
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
-    let what = match response.is_empty("Assignment") {
-        true => GroupEventKind::AssignedNothing { epoch: number },
-        false => GroupEventKind::Assigned { epoch: number, assignment },
+    let what = if response.is_empty("Assignment") {
+        GroupEventKind::AssignedNothing { epoch: number }
+    } else {
+        GroupEventKind::Assigned { epoch: number, assignment }
     };
-    builder.event(group, at, member, what);
+    builder.event(group, moment, member, what);
 }
 
 pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
@@ -147,7 +151,8 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     }
 }
 
-/// Counts a request that produces only error events, and returns the index of its group.
+/// Counts a Heartbeat or OffsetCommit request, and returns the index of its group. Such a request
+/// appears on the timeline only if it fails.
 fn count_request(
     builder: &mut GroupsBuilder<'_>,
     exchange: &Exchange,
@@ -166,7 +171,8 @@ fn count_request(
         }
         record_progress(member, &request, exchange);
     }
-    // These are the most frequent group requests, and the index usually has their error codes.
+    // Heartbeats and commits are frequent, so avoid decoding a response whose error codes are
+    // already in the index.
     if exchange.is_looked_into {
         let index = builder.index;
         builder.errors(group, exchange, member, index.errors(exchange));
@@ -178,7 +184,7 @@ fn count_request(
     Some(group)
 }
 
-/// Records the time of a request that commits other offsets than the previous one.
+/// Records the time of an OffsetCommit whose offsets differ from the member's previous commit.
 fn record_progress(member: &mut Member, request: &Fields, exchange: &Exchange) {
     let partitions = request.rows("Topics").flat_map(|row| row.rows("Partitions"));
     let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
@@ -195,7 +201,7 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     };
     let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
     builder.set_kind(group, GroupKind::Classic);
-    let at = (exchange.time(), exchange.n);
+    let moment = Moment::new(exchange.time(), exchange.n);
     let left = |builder: &mut GroupsBuilder<'_>, row: &Fields| {
         let member_id = row.text("MemberId").unwrap_or_default();
         // An administrator removes static members by their instance ids.
@@ -203,8 +209,8 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
             ("", Some(instance_id)) => builder.instance(group, instance_id),
             (member_id, _) => builder.member(group, member_id, exchange.time()),
         };
-        let errors = response.as_ref().map(|response| leave_errors(response, row));
-        let errors = errors.unwrap_or_default();
+        let errors =
+            response.as_ref().map(|response| leave_errors(response, row)).unwrap_or_default();
         if !errors.is_empty() {
             builder.errors(group, exchange, member, &errors);
             return;
@@ -212,7 +218,7 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         builder.leave(group, member, exchange);
         let what =
             GroupEventKind::Left { reason: non_empty(row.text("Reason")), comes_back: false };
-        builder.event(group, at, member, what);
+        builder.event(group, moment, member, what);
     };
     if request.text("MemberId").is_some() {
         left(builder, &request);
@@ -231,8 +237,8 @@ fn leave_errors(response: &Fields, row: &Fields) -> Vec<i16> {
             .into_iter()
             .all(|name| text(result, name) == text(row, name))
     };
-    let own = response.rows("Members").find(is_same_member);
-    let mut errors = own.map(Fields::errors).unwrap_or_default();
+    let result = response.rows("Members").find(is_same_member);
+    let mut errors = result.map(Fields::errors).unwrap_or_default();
     let top_level = response.int("ErrorCode").unwrap_or(0) as i16;
     if top_level != 0 && !errors.contains(&top_level) {
         errors.push(top_level);
@@ -244,7 +250,8 @@ pub(super) fn offset_commit(builder: &mut GroupsBuilder<'_>, exchange: &Exchange
     count_request(builder, exchange, |group| group.commits += 1);
 }
 
-/// From version 8, one request can cover several groups (KIP-709).
+/// Counts an OffsetFetch and records its errors. From version 8, one request can cover several
+/// groups (KIP-709).
 pub(super) fn offset_fetch(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     let Some((request, response)) = decode_exchange(builder, exchange) else {
         return;

@@ -4,10 +4,8 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{Epoch, Event, Group, GroupEventKind, GroupKind, Member};
-
-/// The broker default for `group.consumer.session.timeout.ms` and its share and streams
-/// equivalents. The configured value does not appear in any message.
-pub(super) const DEFAULT_SESSION_TIMEOUT_MS: i64 = 45_000;
+use crate::analysis::history::defaults::SESSION_TIMEOUT;
+use crate::protocol::event::MILLISECOND;
 
 /// Adds a `Gone` event for each member that appears to have timed out.
 pub(super) fn add_expired_members(group: &mut Group) {
@@ -17,7 +15,7 @@ pub(super) fn add_expired_members(group: &mut Group) {
         None => Vec::new(),
     };
     let is_conclusive = |event: &Event| {
-        let member = event.member.and_then(|at| group.members.get(at));
+        let member = event.member.and_then(|member_idx| group.members.get(member_idx));
         member.is_some_and(|member| !member.has_gaps)
     };
     group.events.extend(expired.into_iter().filter(is_conclusive));
@@ -39,15 +37,15 @@ fn expired_classic(group: &Group) -> Vec<Event> {
         let instances: HashSet<&str> = next
             .members
             .iter()
-            .filter_map(|&at| group.members.get(at)?.instance_id.as_deref())
+            .filter_map(|&member_idx| group.members.get(member_idx)?.instance_id.as_deref())
             .collect();
         let missing = epoch.members.iter().filter(|member| !stays.contains(member));
-        for &at in missing {
-            let Some(member) = group.members.get(at) else {
+        for &member_idx in missing {
+            let Some(member) = group.members.get(member_idx) else {
                 continue;
             };
             let between = epoch.asked.unwrap_or(epoch.start)..=next.start;
-            let mut left = left.get(&at).into_iter().flatten();
+            let mut left = left.get(&member_idx).into_iter().flatten();
             // A static member rejoins under a new member id.
             let is_replaced =
                 member.instance_id.as_deref().is_some_and(|id| instances.contains(id));
@@ -57,9 +55,9 @@ fn expired_classic(group: &Group) -> Vec<Event> {
             expired.push(Event {
                 time: next.start,
                 n: next.n,
-                member: Some(at),
+                member: Some(member_idx),
                 what: GroupEventKind::Gone {
-                    since: last_seen(next, at, member).min(next.start),
+                    since: last_seen(next, member_idx, member).min(next.start),
                     timeout_ms: member.session_timeout_ms,
                 },
             });
@@ -68,29 +66,28 @@ fn expired_classic(group: &Group) -> Vec<Event> {
     expired
 }
 
-/// When the member was last seen before `next` began; it may reappear later.
-fn last_seen(next: &Epoch, at: usize, member: &Member) -> i64 {
-    let last = next.last_seen_before.get(&at).copied().unwrap_or(member.last);
+/// When a member last renewed its session before the generation `next` began.
+fn last_seen(next: &Epoch, member_idx: usize, member: &Member) -> i64 {
+    let last = next.last_seen_before.get(&member_idx).copied().unwrap_or(member.last);
     // A request that is rejected does not renew the session.
     let evicted = member.silence_before_eviction.as_ref();
     evicted.map_or(last, |(_, silence)| last.min(silence.start))
 }
 
-/// Finds members that were silent for longer than the session timeout while others were active.
+/// Finds members that were silent for longer than the session timeout while others were active. No
+/// message of a consumer, share or Streams group has that timeout, so the default is assumed.
 fn expired_heartbeat_based(group: &Group) -> Vec<Event> {
-    let timeout = DEFAULT_SESSION_TIMEOUT_MS * 1_000_000;
-    let end = group.members.iter().map(|member| member.last).max();
-    let end = end.unwrap_or_default();
+    let end = group.members.iter().map(|member| member.last).max().unwrap_or_default();
     let members = group.members.iter().enumerate();
     members
-        .filter(|(_, member)| member.left.is_none() && end - member.last > timeout)
-        .map(|(at, member)| Event {
-            time: member.last + timeout,
+        .filter(|(_, member)| member.left.is_none() && end - member.last > SESSION_TIMEOUT)
+        .map(|(member_idx, member)| Event {
+            time: member.last + SESSION_TIMEOUT,
             n: member.last_event.and_then(|idx| group.events.get(idx)).map_or(0, |event| event.n),
-            member: Some(at),
+            member: Some(member_idx),
             what: GroupEventKind::Gone {
                 since: member.last,
-                timeout_ms: Some(DEFAULT_SESSION_TIMEOUT_MS),
+                timeout_ms: Some(SESSION_TIMEOUT / MILLISECOND),
             },
         })
         .collect()

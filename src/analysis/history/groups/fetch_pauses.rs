@@ -6,20 +6,23 @@
 use std::{collections::HashMap, net::IpAddr};
 
 use super::Group;
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{defaults::FETCH_MAX_WAIT, periods::Period};
 use crate::source::session::{Exchange, Index};
 
-/// Twice the default `fetch.max.wait.ms`, for which a closing consumer may wait.
-const GRACE: i64 = 1_000_000_000;
+/// How long a closing consumer may keep its connections: it may wait for a pending Fetch, so allow
+/// twice `fetch.max.wait.ms`.
+const MAX_CLOSE_TIME: i64 = 2 * FETCH_MAX_WAIT;
 
 /// The index of a client id, and the client's address.
 type Client = (Option<usize>, IpAddr);
 
-/// Follows each client's Fetch requests, which must be added in time order with the leaves.
+/// Measures how long each client had not fetched when it left a group. Fetch requests and leaves
+/// must be added in time order.
 #[derive(Default)]
 pub(super) struct FetchPauses {
     clients: HashMap<Client, Fetches>,
-    /// Leaves after which the consumer used one of its connections.
+    /// The departures from a group after which the consumer fetched again on an existing
+    /// connection.
     outlived: Vec<Leave>,
 }
 
@@ -31,7 +34,7 @@ struct Fetches {
     newest_connection: u32,
     /// Whether the client has received records since it last left a group.
     has_received_records: bool,
-    /// A leave with no Fetch after it yet.
+    /// The client's last departure from a group, if the client has not fetched since.
     leave: Option<Leave>,
 }
 
@@ -48,10 +51,12 @@ impl FetchPauses {
         let Some(client) = client(index, exchange) else {
             return;
         };
-        let (fetches, time) = (self.clients.entry(client).or_default(), exchange.time());
+        let fetches = self.clients.entry(client).or_default();
+        let time = exchange.time();
         let is_same_consumer = exchange.connection <= fetches.newest_connection;
         let leave = fetches.leave.take();
-        self.outlived.extend(leave.filter(|leave| is_same_consumer && time - leave.time > GRACE));
+        self.outlived
+            .extend(leave.filter(|leave| is_same_consumer && time - leave.time > MAX_CLOSE_TIME));
         fetches.last = time;
         fetches.newest_connection = fetches.newest_connection.max(exchange.connection);
         fetches.has_received_records |= exchange.records > 0;
@@ -60,8 +65,8 @@ impl FetchPauses {
         }
     }
 
-    /// Returns the client's first fetches with records since its previous leave; `None` if it has
-    /// never fetched.
+    /// Records that a client left a group. Returns whether the client received records since its
+    /// previous leave; `None` if it has never fetched.
     pub(super) fn leave(
         &mut self,
         index: &Index,
@@ -70,7 +75,7 @@ impl FetchPauses {
         member: usize,
     ) -> Option<bool> {
         let fetches = self.clients.get_mut(&client(index, exchange)?)?;
-        if fetches.last_with_records.is_some_and(|time| fetches.last - time <= GRACE) {
+        if fetches.last_with_records.is_some_and(|time| fetches.last - time <= MAX_CLOSE_TIME) {
             fetches.leave = Some(Leave {
                 group,
                 member,
@@ -82,11 +87,12 @@ impl FetchPauses {
         Some(std::mem::take(&mut fetches.has_received_records))
     }
 
-    /// Adds the pauses to their members.
+    /// Stores on each member the periods from its last Fetch to its leave, if its consumer stayed
+    /// open.
     pub(super) fn finish(self, index: &Index, groups: &mut [Group]) {
         let end = index.times().map_or(i64::MIN, |(_, end)| end);
         let stays_open = |leave: &Leave| {
-            end.saturating_sub(leave.time) > GRACE
+            end.saturating_sub(leave.time) > MAX_CLOSE_TIME
                 && is_intact(index, leave.connection)
                 && index.connection(leave.connection).is_some_and(|connection| {
                     !connection.is_closed_by_client() && !connection.is_closed_by_server()

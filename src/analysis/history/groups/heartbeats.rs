@@ -5,7 +5,7 @@
 //! epoch and, when it changes, a new assignment.
 
 use super::{
-    GroupEventKind, GroupKind, Holdup, JoinRequest, Member, MemberWait,
+    GroupEventKind, GroupKind, Holdup, JoinRequest, Member, MemberWait, Moment,
     assignment::{tasks, topic_partitions},
     builder::GroupsBuilder,
 };
@@ -33,8 +33,10 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
     let response = fields(builder.session, exchange, Direction::Response);
     let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
     builder.set_kind(group, kind);
-    let given = response.as_ref().and_then(|response| response.text("MemberId"));
-    let given = given.filter(|id| !id.is_empty());
+    let given = response
+        .as_ref()
+        .and_then(|response| response.text("MemberId"))
+        .filter(|id| !id.is_empty());
     let member_id = given.or_else(|| request.text("MemberId"));
     let member = builder.sender(group, member_id.unwrap_or_default(), exchange);
     let request_epoch = request.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
@@ -50,7 +52,7 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
                 record_join(member, exchange, request_epoch == JOIN_EPOCH);
             }
             if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
-                member.ownership_reports.push((exchange.time(), exchange.n));
+                member.ownership_reports.push(Moment::new(exchange.time(), exchange.n));
             }
             if leaves {
                 member.epoch = None;
@@ -62,12 +64,12 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         builder.leave(group, member, exchange);
         let what =
             GroupEventKind::Left { reason: None, comes_back: request_epoch == STATIC_LEAVE_EPOCH };
-        builder.event(group, (exchange.time(), exchange.n), member, what);
+        builder.event(group, Moment::new(exchange.time(), exchange.n), member, what);
     }
     let (Some(response), Some(message)) = (response, exchange.response) else {
         if request_epoch == JOIN_EPOCH {
-            let at = (exchange.time(), exchange.n);
-            builder.event(group, at, member, GroupEventKind::Asked { reason: None });
+            let moment = Moment::new(exchange.time(), exchange.n);
+            builder.event(group, moment, member, GroupEventKind::Asked { reason: None });
         }
         return;
     };
@@ -76,10 +78,10 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         return;
     }
     if let Some(entry) = builder.member_mut(group, member) {
-        record_status(entry, member, &response, (message.time, exchange.n));
+        record_status(entry, member, &response, Moment::new(message.time, exchange.n));
     }
     let waited = exchange.latency().unwrap_or(0);
-    handle_response(builder, &sent, &response, (message.time, exchange.n), waited);
+    handle_response(builder, &sent, &response, Moment::new(message.time, exchange.n), waited);
 }
 
 /// The parts of a heartbeat request needed to interpret its response.
@@ -98,7 +100,7 @@ fn handle_response(
     builder: &mut GroupsBuilder<'_>,
     sent: &HeartbeatRequest,
     response: &Fields,
-    at: (i64, u32),
+    moment: Moment,
     waited: i64,
 ) {
     let &HeartbeatRequest { group, member, previous_epoch, .. } = sent;
@@ -109,7 +111,7 @@ fn handle_response(
     if epoch == JOIN_EPOCH {
         let waits = builder.last_event(group, member) == Some(&GroupEventKind::Waits);
         if !waits {
-            builder.event(group, at, member, GroupEventKind::Waits);
+            builder.event(group, moment, member, GroupEventKind::Waits);
         }
         return;
     }
@@ -118,7 +120,7 @@ fn handle_response(
         _ => topic_partitions(response, &builder.cluster),
     };
     if previous_epoch != Some(epoch) {
-        enter_epoch(builder, group, epoch, at, member);
+        enter_epoch(builder, group, epoch, moment, member);
     }
     let what = match (sent.epoch, previous_epoch) {
         (JOIN_EPOCH, _) => {
@@ -129,7 +131,7 @@ fn handle_response(
         }
         _ => return,
     };
-    builder.event(group, at, member, what);
+    builder.event(group, moment, member, what);
 }
 
 /// Updates a member from its heartbeat request. Null fields mean "unchanged".
@@ -145,8 +147,8 @@ fn update_member(member: &mut Member, request: &Fields) {
         member.topics = topics.map(Into::into).collect();
     }
     if let Some(regex) = request.text("SubscribedTopicRegex") {
-        // An empty expression ends the subscription.
-        member.topic_patterns = Vec::from_iter((!regex.is_empty()).then(|| regex.into()));
+        // An empty regular expression ends the subscription by pattern.
+        member.topic_patterns = if regex.is_empty() { Vec::new() } else { vec![regex.into()] };
     }
     if let Some(topology) = request.inner("Topology") {
         let sources = |name| {
@@ -161,11 +163,16 @@ fn update_member(member: &mut Member, request: &Fields) {
 
 /// Records a heartbeat that joins the group or changes the member's subscription.
 fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
-    let names = member.topics.iter().chain(&member.topic_patterns);
-    let mut names: Vec<&str> = names.map(AsRef::as_ref).collect();
+    let mut names: Vec<&str> =
+        member.topics.iter().chain(&member.topic_patterns).map(AsRef::as_ref).collect();
     names.sort_unstable();
-    let known = member.joins.last().and_then(|join| join.subscription.as_ref());
-    let known = known.into_iter().flatten().map(|name| &**name);
+    let known = member
+        .joins
+        .last()
+        .and_then(|join| join.subscription.as_ref())
+        .into_iter()
+        .flatten()
+        .map(|name| &**name);
     if is_new || !known.eq(names.iter().copied()) {
         let subscription = (!names.is_empty()).then(|| names.into_iter().map(Into::into).collect());
         member.joins.push(JoinRequest {
@@ -180,7 +187,12 @@ fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
 }
 
 /// Starts, extends or ends the period in which a Streams coordinator withholds tasks.
-fn record_status(member: &mut Member, at: Option<usize>, response: &Fields, (time, n): (i64, u32)) {
+fn record_status(
+    member: &mut Member,
+    member_idx: Option<usize>,
+    response: &Fields,
+    moment: Moment,
+) {
     let is_about_topics = |row: &&Fields| {
         let code = row.int("StatusCode");
         code.is_some_and(|code| TOPIC_STATUSES.contains(&code))
@@ -188,13 +200,13 @@ fn record_status(member: &mut Member, at: Option<usize>, response: &Fields, (tim
     let status = response.rows("Status").find(is_about_topics);
     let open = member.withheld.last_mut().filter(|wait| !wait.is_over);
     match (status, open) {
-        (Some(_), Some(wait)) => wait.period.end = time,
+        (Some(_), Some(wait)) => wait.period.end = moment.time,
         (None, Some(wait)) => wait.is_over = true,
         (Some(status), None) => member.withheld.push(MemberWait {
-            period: Period::at(time),
+            period: Period::at(moment.time),
             is_over: false,
-            n,
-            member: at,
+            n: moment.n,
+            member: member_idx,
             holdup: Holdup::Topics(status.text("StatusDetail").unwrap_or_default().into()),
         }),
         (None, None) => {}
@@ -206,15 +218,13 @@ fn enter_epoch(
     builder: &mut GroupsBuilder<'_>,
     group: usize,
     epoch: i64,
-    at: (i64, u32),
+    moment: Moment,
     member: Option<usize>,
 ) {
-    if let Some(entry) = builder.epoch(group, epoch, at, member) {
-        entry.settled = entry.settled.max(Some(at.0));
+    if let Some(entry) = builder.epoch(group, epoch, moment, member) {
+        entry.settled = entry.settled.max(Some(moment.time));
     }
-    let members = builder.group_mut(group).map(|group| &mut group.members);
-    let entry = member.and_then(|member| members?.get_mut(member));
-    if let Some(entry) = entry {
+    if let Some(entry) = builder.member_mut(group, member) {
         entry.epoch = Some(epoch);
     }
 }

@@ -20,7 +20,10 @@ mod rebalance;
 mod triggers;
 mod waits;
 
-use std::{collections::BTreeMap, collections::HashMap, net::IpAddr};
+use std::{
+    collections::{BTreeMap, HashMap},
+    net::IpAddr,
+};
 
 use super::{
     ExchangeFilter,
@@ -71,8 +74,8 @@ impl GroupKind {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {
     pub id: Box<str>,
-    /// `None` if no member was seen, since offset commits do not require membership. For a group
-    /// that was converted, the latest kind.
+    /// The latest group protocol in use; `None` if no member was seen, since offset commits do not
+    /// require membership.
     pub kind: Option<GroupKind>,
     /// The protocol type of a classic group, such as `consumer`.
     pub protocol_type: Option<Box<str>>,
@@ -80,7 +83,7 @@ pub struct Group {
     pub coordinators: Vec<Coordinator>,
     pub members: Vec<Member>,
     pub epochs: Vec<Epoch>,
-    /// Sorted by time.
+    /// The group's joins, leaves, assignments and errors, sorted by time.
     pub events: Vec<Event>,
     pub heartbeats: u64,
     pub commits: u64,
@@ -102,56 +105,62 @@ pub struct Member {
     pub client_id: Option<Box<str>>,
     /// The group instance id of a static member (KIP-345).
     pub instance_id: Option<Box<str>>,
-    /// The source address of its last request; `None` if only other members' messages mention it.
+    /// The source address of the member's last request; `None` if none of its requests was
+    /// captured.
     pub host: Option<IpAddr>,
     pub session_timeout_ms: Option<i64>,
-    /// The topic names in its latest subscription.
+    /// The topic names in the member's latest subscription.
     pub topics: Vec<Box<str>>,
-    /// The regular expressions in its latest subscription.
+    /// The regular expressions in the member's latest subscription.
     pub(crate) topic_patterns: Vec<Box<str>>,
-    /// When it was first seen, in nanoseconds since 1970.
+    /// When the member was first seen, in nanoseconds since 1970.
     pub first: i64,
-    /// When it was last seen.
+    /// When the member was last seen.
     pub last: i64,
-    /// When it left.
+    /// When the member left the group; `None` if it never left, or joined again.
     pub left: Option<i64>,
-    /// Its last connection has uncaptured bytes, so missing heartbeats prove nothing.
+    /// Whether the member's last connection has uncaptured bytes, so that missing heartbeats prove
+    /// nothing.
     pub(super) has_gaps: bool,
-    /// Its current member epoch.
+    /// The member epoch that the coordinator last gave the member.
     pub(super) epoch: Option<i64>,
-    /// Index of its last event, into which a repeated error is merged.
+    /// Index of the member's last event, into which a repeated error is merged.
     pub(super) last_event: Option<usize>,
-    /// The rebalance timeout that it announced, which is a consumer's `max.poll.interval.ms`.
+    /// The rebalance timeout that the member announced, which is a consumer's
+    /// `max.poll.interval.ms`.
     pub(crate) rebalance_timeout_ms: Option<i64>,
-    /// The connection and the exchange of its last request.
+    /// The connection number and the exchange number of the member's last request.
     pub(crate) last_request: Option<(u32, u32)>,
-    /// The first request that found it evicted, and the time since the response before that.
+    /// The first exchange in which the coordinator rejected the member as evicted, and the period
+    /// from the member's previous response to that request.
     pub(crate) silence_before_eviction: Option<(u32, Period)>,
-    /// In time order.
+    /// The member's requests to join or to change its subscription, in time order.
     joins: Vec<JoinRequest>,
-    /// When it committed offsets that differ from its previous commit.
+    /// The times at which the member committed offsets that differ from its previous commit.
     progress: Vec<i64>,
-    /// The wrapping sum of the offsets in its last commit.
+    /// The wrapping sum of the offsets in the member's last commit, to detect a change cheaply.
     committed: Option<i64>,
-    /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
+    /// The periods from the member's last Fetch to a leave after which its consumer stayed open, in
+    /// time order.
     fetch_pauses: Vec<Period>,
     /// Whether the member's client sent Fetch requests, but received no records before the leave.
     had_only_empty_fetches: bool,
     pub(crate) job_outcome: JobOutcome,
-    /// The time and exchange of each heartbeat that lists the partitions or tasks it owns.
-    ownership_reports: Vec<(i64, u32)>,
-    /// The periods in which a Streams coordinator told it that the topics do not fit the topology.
+    /// The heartbeats in which the member listed the partitions or tasks that it owns.
+    ownership_reports: Vec<Moment>,
+    /// The periods in which a Streams coordinator assigned the member no tasks, because the topics
+    /// do not fit the topology.
     withheld: Vec<MemberWait>,
 }
 
 impl Member {
-    /// The client id or, if none of its requests has one, the member id.
+    /// The member's client id, or its member id if no request shows a client id.
     pub(crate) fn client(&self) -> &str {
         let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
         client_id.unwrap_or(&self.id)
     }
 
-    /// When the coordinator last heard from it as a member; `None` if that was not captured.
+    /// When the coordinator last accepted a request of the member; `None` if none was captured.
     fn last_accepted(&self) -> Option<i64> {
         self.last_request?;
         match &self.silence_before_eviction {
@@ -160,16 +169,29 @@ impl Member {
         }
     }
 
-    /// The sorted topics and patterns that it subscribed to at `time`.
+    /// The sorted topics and patterns that the member subscribed to at `time`.
     pub(crate) fn subscription_at(&self, time: i64) -> Option<&[Box<str>]> {
         let join = self.join_at(time).filter(|_| !self.has_gaps)?;
         join.subscription.as_deref()
     }
 
-    /// Its last join request at or before `time`.
+    /// The member's last join request at or before `time`.
     fn join_at(&self, time: i64) -> Option<&JoinRequest> {
         let n_earlier = self.joins.partition_point(|join| join.time <= time);
         self.joins.get(n_earlier.checked_sub(1)?)
+    }
+}
+
+/// When something happened in a group, and the number of the exchange that shows it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Moment {
+    pub(crate) time: i64,
+    pub(crate) n: u32,
+}
+
+impl Moment {
+    fn new(time: i64, n: u32) -> Moment {
+        Moment { time, n }
     }
 }
 
@@ -182,7 +204,7 @@ struct JoinRequest {
     /// Whether the sender is not a member yet: it has no member id, or member epoch 0.
     is_new: bool,
     reason: Option<Box<str>>,
-    /// The sorted topics and patterns; `None` if the request does not show them.
+    /// The subscribed topics and patterns, sorted; `None` if the request does not show them.
     subscription: Option<Vec<Box<str>>>,
 }
 
@@ -198,15 +220,15 @@ impl JoinRequest {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Epoch {
     pub number: i64,
-    /// When the first member received it, in nanoseconds since 1970.
+    /// When the first member learnt of the epoch, in nanoseconds since 1970.
     pub start: i64,
-    /// The exchange in which the first member received it.
+    /// The exchange in which the first member learnt of the epoch.
     pub n: u32,
     /// Index into [`Group::members`] of the leader named in a JoinGroup response.
     pub leader: Option<usize>,
     /// The selected protocol; for consumers, the assignor.
     pub protocol: Option<Box<str>>,
-    /// Indexes into [`Group::members`].
+    /// The members of the epoch, as indexes into [`Group::members`].
     pub members: Vec<usize>,
     /// Whether `members` is complete, which requires the leader's JoinGroup response.
     pub is_complete: bool,
@@ -229,11 +251,11 @@ impl Epoch {
 /// An event on a group's timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Event {
-    /// Nanoseconds since 1970.
+    /// The time of the event, in nanoseconds since 1970.
     pub time: i64,
     /// The exchange number.
     pub n: u32,
-    /// Index into [`Group::members`].
+    /// The member that the event concerns, as an index into [`Group::members`].
     pub member: Option<usize>,
     pub what: GroupEventKind,
 }
@@ -268,7 +290,8 @@ pub enum GroupEventKind {
         /// Latency of the response in nanoseconds.
         waited: i64,
         reason: Option<Box<str>>,
-        /// Set for heartbeat-based groups, whose join response can carry an assignment.
+        /// The assignment in the join response. Only consumer, share and Streams groups have one
+        /// there.
         assignment: Option<Vec<Assigned>>,
     },
     /// The first member received a new epoch; `epoch` is an index into [`Group::epochs`].
@@ -285,7 +308,7 @@ pub enum GroupEventKind {
     Moved {
         from: Option<i64>,
         to: i64,
-        /// `None` if unchanged.
+        /// The member's new assignment; `None` if the assignment is unchanged.
         assignment: Option<Vec<Assigned>>,
     },
     /// The member left, or an administrator removed it.
@@ -380,8 +403,9 @@ fn timelines(
     let mut builders = BTreeMap::new();
     let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
     for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
-        let builder = builders.entry(topology.cluster_of(&exchange));
-        let builder = builder.or_insert_with(|| builder::GroupsBuilder::new(session, index));
+        let builder = builders
+            .entry(topology.cluster_of(&exchange))
+            .or_insert_with(|| builder::GroupsBuilder::new(session, index));
         match exchange.api_key() {
             ApiKey::FETCH => builder.fetch_pauses.fetch(index, &exchange),
             ApiKey::OFFSET_COMMIT => classic::offset_commit(builder, &exchange),

@@ -1,24 +1,20 @@
 //! Finds members whose application did not poll within `max.poll.interval.ms`.
 //!
-//! Only Java's classic consumer says so. Any other leaves without a reason, or stops sending
-//! heartbeats if it is static, and joins again at its next poll. A consumer that was closed does
-//! not come back on the same connection or with the same member id. If there is no next poll,
-//! a pause in its fetches may show the stall.
+//! Only Java's classic consumer gives a poll timeout as its reason for leaving. Other consumers
+//! leave without a reason, or stop sending heartbeats if they are static, and join again at their
+//! next poll. A consumer that was closed does not come back on the same connection or with the same
+//! member id. If there is no next poll, a pause in the consumer's fetches may show the stall. A
+//! member's poll interval is the rebalance timeout that it announced.
 
 use std::collections::{HashMap, HashSet};
 
-use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member};
+use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment};
+use crate::analysis::history::defaults::{AUTO_COMMIT_INTERVAL, CLASSIC_HEARTBEAT_INTERVAL};
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 
-/// The default `auto.commit.interval.ms`: how long after the last poll its offsets can be committed
-/// in the background.
-const AUTO_COMMIT_INTERVAL: i64 = 5_000 * MILLISECOND;
-
-/// The default `heartbeat.interval.ms`: how long before it gave up a static member was last seen.
-const HEARTBEAT_INTERVAL: i64 = 3_000 * MILLISECOND;
-
-/// A commit this close to a leave is part of leaving. Also the precision of clients' poll timers.
+/// The precision of clients' poll timers. A commit within this time before a leave is part of
+/// leaving, and does not show that the application was polling.
 const TOLERANCE: i64 = 1_000 * MILLISECOND;
 
 /// One occasion on which a member exceeded its poll interval.
@@ -26,7 +22,7 @@ const TOLERANCE: i64 = 1_000 * MILLISECOND;
 pub(crate) struct PollTimeout {
     /// Index into the group's members.
     pub(crate) member: usize,
-    /// The exchange that shows it, and its time in nanoseconds since 1970.
+    /// The number of the exchange that shows the poll timeout.
     pub(crate) n: u32,
     pub(crate) time: i64,
     pub(crate) sign: PollTimeoutSign,
@@ -39,7 +35,7 @@ pub(crate) struct PollTimeout {
 /// How a poll timeout shows in the capture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PollTimeoutSign {
-    /// The member gave it as its reason for leaving.
+    /// The member gave the poll timeout as its reason for leaving.
     Stated,
     /// The member stalled and left without a reason.
     Left,
@@ -51,24 +47,26 @@ pub(crate) enum PollTimeoutSign {
 
 /// Returns the group's poll timeouts in time order.
 pub(super) fn poll_timeouts(group: &Group) -> Vec<PollTimeout> {
-    let finder = Finder::new(group);
+    let search = PollTimeoutSearch::new(group);
     let mut timeouts = Vec::new();
     let mut stalled_connections = HashSet::new();
     for event in &group.events {
-        let member = event.member.and_then(|at| group.members.get(at));
+        let member = event.member.and_then(|member_idx| group.members.get(member_idx));
         let connection = member.and_then(|member| Some(member.last_request?.0));
         let is_recurrent = connection.is_some() && stalled_connections.contains(&connection);
-        if let Some(timeout) = finder.at_event(event, is_recurrent) {
+        if let Some(timeout) = search.at_event(event, is_recurrent) {
             stalled_connections.insert(connection);
             timeouts.push(timeout);
         }
     }
-    timeouts.extend((0..group.members.len()).filter_map(|at| finder.of_static_member(at)));
+    timeouts.extend(
+        (0..group.members.len()).filter_map(|member_idx| search.of_static_member(member_idx)),
+    );
     timeouts.sort_by_key(|timeout| timeout.time);
     timeouts
 }
 
-struct Finder<'g> {
+struct PollTimeoutSearch<'g> {
     group: &'g Group,
     /// The join requests of new members in time order, by connection.
     new_joins: HashMap<u32, Vec<(&'g JoinRequest, &'g Member)>>,
@@ -76,8 +74,8 @@ struct Finder<'g> {
     rejected: HashSet<usize>,
 }
 
-impl<'g> Finder<'g> {
-    fn new(group: &'g Group) -> Finder<'g> {
+impl<'g> PollTimeoutSearch<'g> {
+    fn new(group: &'g Group) -> PollTimeoutSearch<'g> {
         let mut new_joins: HashMap<u32, Vec<_>> = HashMap::new();
         for member in &group.members {
             for join in member.joins.iter().filter(|join| join.is_new) {
@@ -91,21 +89,22 @@ impl<'g> Finder<'g> {
         for event in &group.events {
             match (&event.what, event.member) {
                 (GroupEventKind::Gone { .. }, _) | (_, None) => continue,
-                (GroupEventKind::Failed(failure), Some(at))
+                (GroupEventKind::Failed(failure), Some(member_idx))
                     if failure.code != REBALANCE_IN_PROGRESS =>
                 {
-                    rejected.insert(at)
+                    rejected.insert(member_idx)
                 }
-                (_, Some(at)) => rejected.remove(&at),
+                (_, Some(member_idx)) => rejected.remove(&member_idx),
             };
         }
-        Finder { group, new_joins, rejected }
+        PollTimeoutSearch { group, new_joins, rejected }
     }
 
-    /// `is_recurrent` says that the member's consumer has timed out before.
+    /// The poll timeout that a member's leave or eviction shows, if any. `is_recurrent` says that
+    /// the same consumer has timed out before, so weaker evidence is enough.
     fn at_event(&self, event: &Event, is_recurrent: bool) -> Option<PollTimeout> {
-        let at = event.member?;
-        let member = self.group.members.get(at)?;
+        let member_idx = event.member?;
+        let member = self.group.members.get(member_idx)?;
         let sign = match &event.what {
             GroupEventKind::Left { reason: Some(reason), .. } => {
                 let phrases = ["poll timeout", "poll interval", "max.poll"];
@@ -125,41 +124,45 @@ impl<'g> Finder<'g> {
                 let waited = event.time - epoch.asked?;
                 // The coordinator's timer starts up to a heartbeat before the first rejoin.
                 let interval = nanos(member.rebalance_timeout_ms?);
-                let has_missed = waited >= (interval - HEARTBEAT_INTERVAL).max(interval / 2);
-                // A killed member is also recent, but has sent nothing during the rebalance.
+                let has_missed =
+                    waited >= (interval - CLASSIC_HEARTBEAT_INTERVAL).max(interval / 2);
+                // A killed member's session may not have expired either, but only a running member
+                // sends heartbeats in the second half of the rebalance.
                 let has_answered = *since - epoch.asked? > waited / 2;
                 (is_alive && has_missed && has_answered)
                     .then_some(PollTimeoutSign::MissedRebalance)?
             }
             _ => return None,
         };
-        Some(self.timeout(at, member, (event.time, event.n), sign))
+        Some(self.timeout(member_idx, member, Moment::new(event.time, event.n), sign))
     }
 
-    /// A static member of a classic group sends no LeaveGroup, and returns with a new member id.
-    fn of_static_member(&self, at: usize) -> Option<PollTimeout> {
-        let member = self.group.members.get(at)?;
+    /// Finds a poll timeout of a static member of a classic group. Such a member sends no
+    /// LeaveGroup: it omits its next heartbeat, and later returns with a new member id.
+    fn of_static_member(&self, member_idx: usize) -> Option<PollTimeout> {
+        let member = self.group.members.get(member_idx)?;
         member.instance_id.as_ref()?;
         let (_, n) = member.last_request?;
         let has_timed_out = self.group.kind == Some(GroupKind::Classic)
             && member.left.is_none()
-            && !self.rejected.contains(&at)
-            && self.has_stalled(member, member.last, HEARTBEAT_INTERVAL + TOLERANCE);
+            && !self.rejected.contains(&member_idx)
+            && self.has_stalled(member, member.last, CLASSIC_HEARTBEAT_INTERVAL + TOLERANCE);
         let sign = PollTimeoutSign::Paused;
-        has_timed_out.then(|| self.timeout(at, member, (member.last, n), sign))
+        has_timed_out.then(|| self.timeout(member_idx, member, Moment::new(member.last, n), sign))
     }
 
     fn timeout(
         &self,
-        at: usize,
+        member_idx: usize,
         member: &Member,
-        (time, n): (i64, u32),
+        moment: Moment,
         sign: PollTimeoutSign,
     ) -> PollTimeout {
+        let Moment { time, n } = moment;
         let rejoin = self.rejoin(member, time);
         let announced_later = rejoin.and_then(|(_, successor)| successor.rebalance_timeout_ms);
         PollTimeout {
-            member: at,
+            member: member_idx,
             n,
             time,
             sign,
@@ -168,8 +171,9 @@ impl<'g> Finder<'g> {
         }
     }
 
-    /// Whether a member that gave up at `time`, or up to `tolerance` later, had made no progress
-    /// for its poll interval and then came back for the same topics.
+    /// Whether a member that dropped out at `time`, or up to `tolerance` later, had committed
+    /// nothing new for its poll interval and then rejoined for the same topics. A commit in the
+    /// background may follow the last poll by `auto.commit.interval.ms`.
     fn has_stalled(&self, member: &Member, time: i64, tolerance: i64) -> bool {
         let Some((rejoin, successor)) = self.rejoin(member, time) else {
             return false;
@@ -182,10 +186,9 @@ impl<'g> Finder<'g> {
         let mut earlier = member.joins.iter().take(earlier);
         let joined = earlier.rfind(|join| join.is_new).map(|join| join.time);
         let membership = time - joined.unwrap_or(member.first);
-        let n_commits = member.progress.partition_point(|&at| at < time - TOLERANCE);
-        let progress = n_commits.checked_sub(1).and_then(|at| member.progress.get(at));
-        let is_idle =
-            progress.is_none_or(|at| time - at + AUTO_COMMIT_INTERVAL + tolerance >= interval);
+        let progress = last_progress(member, time);
+        let is_idle = progress
+            .is_none_or(|commit| time - commit + AUTO_COMMIT_INTERVAL + tolerance >= interval);
         // An application can commit while it works through the records of its first poll.
         let is_first_poll = joined.is_some() && membership <= interval + AUTO_COMMIT_INTERVAL;
         let has_resubscribed =
@@ -199,21 +202,23 @@ impl<'g> Finder<'g> {
     fn left_on_expiry(&self, member: &Member, time: i64) -> bool {
         let epochs = &self.group.epochs;
         let n_earlier = epochs.partition_point(|epoch| epoch.start <= time);
-        let assigned = n_earlier.checked_sub(1).and_then(|at| epochs.get(at)?.settled);
-        let expiry =
-            assigned.zip(member.rebalance_timeout_ms).map(|(at, ms)| at.saturating_add(nanos(ms)));
+        let assigned = n_earlier.checked_sub(1).and_then(|idx| epochs.get(idx)?.settled);
+        let expiry = assigned
+            .zip(member.rebalance_timeout_ms)
+            .map(|(assigned, ms)| assigned.saturating_add(nanos(ms)));
         expiry.is_some_and(|expiry| (expiry..=expiry.saturating_add(TOLERANCE)).contains(&time))
     }
 
-    /// The same consumer's next request to join as a new member, and that member.
+    /// The first request after `time` with which a member's consumer joins anew, under the same
+    /// member id or on the same connection, and the member that the consumer then becomes.
     fn rejoin<'m>(
         &'m self,
         member: &'m Member,
         time: i64,
     ) -> Option<(&'m JoinRequest, &'m Member)> {
         let n_earlier = member.joins.partition_point(|join| join.time <= time);
-        let own = member.joins.iter().skip(n_earlier).find(|join| join.is_new);
-        own.map(|join| (join, member)).or_else(|| {
+        let with_same_id = member.joins.iter().skip(n_earlier).find(|join| join.is_new);
+        with_same_id.map(|join| (join, member)).or_else(|| {
             let (connection, _) = member.last_request?;
             let joins = self.new_joins.get(&connection)?;
             joins.get(joins.partition_point(|(join, _)| join.time <= time)).copied()
@@ -228,13 +233,19 @@ fn has_stopped_fetching(member: &Member, time: i64) -> bool {
     };
     let pauses = &member.fetch_pauses;
     let pause = pauses.get(pauses.partition_point(|pause| pause.end < time));
-    let n_commits = member.progress.partition_point(|&at| at < time - TOLERANCE);
-    let progress = n_commits.checked_sub(1).and_then(|at| member.progress.get(at));
+    let progress = last_progress(member, time);
     pause.is_some_and(|pause| {
         pause.end == time
             && time - pause.start >= (interval - TOLERANCE).max(interval / 2)
-            && progress.is_none_or(|at| at - pause.start <= AUTO_COMMIT_INTERVAL + TOLERANCE)
+            && progress
+                .is_none_or(|commit| commit - pause.start <= AUTO_COMMIT_INTERVAL + TOLERANCE)
     })
+}
+
+/// When a member last committed new offsets before it began to leave at `time`.
+fn last_progress(member: &Member, time: i64) -> Option<i64> {
+    let n_earlier = member.progress.partition_point(|&commit| commit < time - TOLERANCE);
+    member.progress.get(n_earlier.checked_sub(1)?).copied()
 }
 
 fn nanos(ms: i64) -> i64 {

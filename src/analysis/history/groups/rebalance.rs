@@ -10,16 +10,17 @@ pub(crate) struct Rebalance {
     /// Index into the group's epochs.
     pub(crate) epoch: usize,
     pub(crate) trigger: Trigger,
-    /// The member that triggered it, as an index into the group's members.
+    /// The member that triggered the rebalance, as an index into the group's members.
     pub(crate) member: Option<usize>,
     /// The exchange that shows the trigger or, if none does, the new epoch.
     pub(crate) n: u32,
-    /// The time of that exchange, in nanoseconds since 1970.
+    /// When the rebalance was triggered, in nanoseconds since 1970.
     pub(crate) time: i64,
     /// Partitions that had an owner earlier and have none in this epoch; `None` if the capture
     /// does not show every member's assignment.
     pub(crate) unowned: Option<Vec<Assigned>>,
-    /// How many short-lived members in succession a joining member replaces.
+    /// How many short-lived members in succession preceded the joining member. If C joins in place
+    /// of B, which had just replaced A, the count is 2.
     pub(super) n_restarts: usize,
 }
 
@@ -71,7 +72,7 @@ impl Trigger {
         }
     }
 
-    /// A one-line description, with `member` as its subject. Nothing is escaped.
+    /// A one-line description of the trigger, with `member` as its subject. Nothing is escaped.
     pub(super) fn describe(&self, member: &str) -> String {
         match self {
             Self::Joined => format!("{member} joined"),

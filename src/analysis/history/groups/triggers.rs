@@ -3,38 +3,38 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{
-    Epoch, Event, Group, GroupEventKind, GroupKind, JobOutcome, JoinRequest, Member,
-    expiry::DEFAULT_SESSION_TIMEOUT_MS,
+    Epoch, Event, Group, GroupEventKind, GroupKind, JobOutcome, JoinRequest, Member, Moment,
+    assignment_periods::EVICTIONS,
     poll_timeouts::PollTimeout,
     rebalance::{Rebalance, Trigger},
 };
+use crate::analysis::history::defaults::{MAX_POLL_INTERVAL, SESSION_TIMEOUT};
+use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::error_codes::*;
-
-/// Errors that end a membership.
-const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH];
 
 /// A group or a membership that lasts this long is stable: twice the default
 /// `max.poll.interval.ms`.
-pub(super) const STABLE_PERIOD: i64 = 600_000_000_000;
+pub(super) const STABLE_PERIOD: i64 = 2 * MAX_POLL_INTERVAL;
 
 /// A member that joins within the default session timeout of another's departure replaces it.
-const REPLACEMENT_PERIOD: i64 = DEFAULT_SESSION_TIMEOUT_MS * 1_000_000;
+const REPLACEMENT_PERIOD: i64 = SESSION_TIMEOUT;
 
 /// Something a member did that forces a rebalance.
 struct Change {
     kind: ChangeKind,
     trigger: Trigger,
     member: usize,
-    /// Index of the epoch that follows; the number of epochs if none was captured.
+    /// Index of the epoch that follows the change; the number of epochs if none was captured.
     epoch: usize,
-    /// When the coordinator learnt of it.
+    /// When the coordinator learnt of the change.
     time: i64,
     n: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ChangeKind {
-    /// `last_seen` precedes the change if the member's session had to expire first.
+    /// A member left or was evicted. If its session expired, `last_seen` is the start of its
+    /// silence.
     Departure {
         last_seen: i64,
     },
@@ -58,38 +58,40 @@ pub(super) fn rebalances(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Re
     // next assignment, or raise no epoch for it.
     let mut deferred = None;
     let mut rebalances = Vec::new();
-    for (at, epoch) in group.epochs.iter().enumerate() {
-        let start = changes.partition_point(|change| change.epoch < at);
-        let own = changes.iter().skip(start).take_while(|change| change.epoch == at);
-        let mut own: Vec<&Change> = own.collect();
+    for (epoch_idx, epoch) in group.epochs.iter().enumerate() {
+        let start = changes.partition_point(|change| change.epoch < epoch_idx);
+        let mut candidates: Vec<&Change> =
+            changes.iter().skip(start).take_while(|change| change.epoch == epoch_idx).collect();
         if !is_classic {
-            let earlier = deferred.filter(|_| own.is_empty());
-            deferred = own.iter().skip(1).next_back().copied();
-            own.extend(earlier);
-            own.retain(|change| {
+            let earlier = deferred.filter(|_| candidates.is_empty());
+            deferred = candidates.iter().skip(1).next_back().copied();
+            candidates.extend(earlier);
+            candidates.retain(|change| {
                 change.trigger == Trigger::PollTimeout
                     || epoch.start - change.time <= REPLACEMENT_PERIOD
             });
         }
-        rebalances.push(rebalance(at, epoch, &own));
+        rebalances.push(rebalance(epoch_idx, epoch, &candidates));
     }
     rebalances
 }
 
-fn rebalance(at: usize, epoch: &Epoch, changes: &[&Change]) -> Rebalance {
-    let arrivals = changes.iter().filter_map(|change| match change.kind {
-        ChangeKind::Arrival { n_restarts } => Some((change.member, n_restarts)),
-        _ => None,
-    });
-    let arrivals: HashMap<usize, usize> = arrivals.collect();
+fn rebalance(epoch_idx: usize, epoch: &Epoch, changes: &[&Change]) -> Rebalance {
+    let arrivals: HashMap<usize, usize> = changes
+        .iter()
+        .filter_map(|change| match change.kind {
+            ChangeKind::Arrival { n_restarts } => Some((change.member, n_restarts)),
+            _ => None,
+        })
+        .collect();
     // After its last member has left, a group waits for the next join.
-    let was_empty =
-        !arrivals.is_empty() && epoch.members.iter().all(|at| arrivals.contains_key(at));
+    let was_empty = !arrivals.is_empty()
+        && epoch.members.iter().all(|member_idx| arrivals.contains_key(member_idx));
     let is_cause =
         |change: &&&Change| !(was_empty && matches!(change.trigger, Trigger::Left { .. }));
     let cause = changes.iter().find(is_cause);
     Rebalance {
-        epoch: at,
+        epoch: epoch_idx,
         trigger: cause.map_or(Trigger::Unknown, |change| change.trigger.clone()),
         member: cause.map(|change| change.member),
         n: cause.map_or(epoch.n, |change| change.n),
@@ -104,7 +106,8 @@ fn next_epoch(group: &Group, time: i64) -> usize {
     group.epochs.partition_point(|epoch| epoch.start < time)
 }
 
-/// Poll timeouts come first, so that they take precedence over the events that show them.
+/// The leaves and evictions of a group's members. Poll timeouts are listed first, so that a
+/// rebalance is attributed to a poll timeout rather than to the resulting leave.
 fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
     let departure = |trigger, member, time, n| Change {
         kind: ChangeKind::Departure { last_seen: time },
@@ -115,8 +118,8 @@ fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
         n,
     };
     let of_event = |event: &Event| {
-        let at = event.member?;
-        let change = |trigger| departure(trigger, at, event.time, event.n);
+        let member_idx = event.member?;
+        let change = |trigger| departure(trigger, member_idx, event.time, event.n);
         match &event.what {
             GroupEventKind::Left { reason, comes_back: false } => {
                 Some(change(Trigger::Left { reason: reason.clone() }))
@@ -125,7 +128,7 @@ fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
                 Some(change(Trigger::Rejected { api: failure.api, code: failure.code }))
             }
             GroupEventKind::Gone { since, timeout_ms: Some(ms) } => {
-                let expiry = since.saturating_add(ms.saturating_mul(1_000_000));
+                let expiry = since.saturating_add(ms.saturating_mul(MILLISECOND));
                 let has_expired = expiry <= event.time;
                 Some(Change {
                     kind: ChangeKind::Departure { last_seen: *since },
@@ -137,8 +140,9 @@ fn departures(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Change> {
             _ => None,
         }
     };
-    let timeouts = poll_timeouts.iter();
-    let timeouts = timeouts.map(|of| departure(Trigger::PollTimeout, of.member, of.time, of.n));
+    let timeouts = poll_timeouts
+        .iter()
+        .map(|timeout| departure(Trigger::PollTimeout, timeout.member, timeout.time, timeout.n));
     timeouts.chain(group.events.iter().filter_map(of_event)).collect()
 }
 
@@ -159,8 +163,8 @@ fn add_classic_joins(group: &Group, changes: &mut Vec<Change>) {
     for (epoch_idx, epoch) in group.epochs.iter().enumerate() {
         let before: HashSet<&usize> = previous.iter().flat_map(|epoch| &epoch.members).collect();
         let since = previous.map_or(i64::MIN, |epoch| epoch.start);
-        for &at in &epoch.members {
-            let Some(member) = group.members.get(at) else {
+        for &member_idx in &epoch.members {
+            let Some(member) = group.members.get(member_idx) else {
                 continue;
             };
             let join_idx = member.joins.partition_point(|join| join.time <= since);
@@ -170,27 +174,29 @@ fn add_classic_joins(group: &Group, changes: &mut Vec<Change>) {
                 continue;
             }
             let join = join.filter(|join| join.time <= epoch.start);
-            let is_new = !before.contains(&at)
+            let is_new = !before.contains(&member_idx)
                 && (previous.is_some_and(|epoch| epoch.is_complete)
                     || join.is_some_and(|join| join.is_new)
                     || (previous.is_none() && epoch.number <= 1));
             let cause = match join {
                 _ if is_new => {
-                    let place = join.map_or((epoch.start, epoch.n), |join| (join.time, join.n));
-                    Some((ChangeKind::Arrival { n_restarts: 0 }, Trigger::Joined, place))
+                    let moment = join.map_or(Moment::new(epoch.start, epoch.n), |join| {
+                        Moment::new(join.time, join.n)
+                    });
+                    Some((ChangeKind::Arrival { n_restarts: 0 }, Trigger::Joined, moment))
                 }
                 Some(join) => {
                     let earlier = join_idx.checked_sub(1).and_then(|idx| member.joins.get(idx));
-                    let responses = responses.get(&at).map_or(&[][..], Vec::as_slice);
+                    let responses = responses.get(&member_idx).map_or(&[][..], Vec::as_slice);
                     let cause = rejoin_cause(member, join, earlier, responses);
-                    cause.map(|(trigger, place)| (ChangeKind::Rejoin, trigger, place))
+                    cause.map(|(trigger, moment)| (ChangeKind::Rejoin, trigger, moment))
                 }
                 None => None,
             };
-            changes.extend(cause.map(|(kind, trigger, (time, n))| Change {
+            changes.extend(cause.map(|(kind, trigger, Moment { time, n })| Change {
                 kind,
                 trigger,
-                member: at,
+                member: member_idx,
                 epoch: epoch_idx,
                 time,
                 n,
@@ -207,14 +213,15 @@ fn rejoin_cause(
     join: &JoinRequest,
     earlier: Option<&JoinRequest>,
     responses: &[&Event],
-) -> Option<(Trigger, (i64, u32))> {
+) -> Option<(Trigger, Moment)> {
     let n_responses =
         responses.partition_point(|event| event.time <= join.time && event.n != join.n);
-    if let Some(event) = n_responses.checked_sub(1).and_then(|at| responses.get(at))
+    if let Some(event) = n_responses.checked_sub(1).and_then(|idx| responses.get(idx))
         && let GroupEventKind::Failed(failure) = event.what
     {
         let trigger = Trigger::Rejected { api: failure.api, code: failure.code };
-        return (failure.code != REBALANCE_IN_PROGRESS).then_some((trigger, (event.time, event.n)));
+        return (failure.code != REBALANCE_IN_PROGRESS)
+            .then_some((trigger, Moment::new(event.time, event.n)));
     }
     let reason = join.reason.as_deref().unwrap_or_default();
     let says = |phrases: &[&str]| phrases.iter().any(|phrase| reason.contains(phrase));
@@ -230,16 +237,16 @@ fn rejoin_cause(
     {
         Trigger::SubscriptionChanged
     } else if join.reason.is_none() && (member.has_gaps || earlier.is_none()) {
-        // The response that asked it to rejoin may be missing.
+        // The capture may lack the response that told the member to rejoin.
         return None;
     } else {
         Trigger::Requested { reason: join.reason.clone() }
     };
-    Some((trigger, (join.time, join.n)))
+    Some((trigger, Moment::new(join.time, join.n)))
 }
 
 fn add_heartbeat_joins(group: &Group, changes: &mut Vec<Change>) {
-    for (at, member) in group.members.iter().enumerate() {
+    for (member_idx, member) in group.members.iter().enumerate() {
         let earlier = std::iter::once(None).chain(member.joins.iter().map(Some));
         for (join, earlier) in member.joins.iter().zip(earlier) {
             let (kind, trigger) = match earlier {
@@ -250,7 +257,7 @@ fn add_heartbeat_joins(group: &Group, changes: &mut Vec<Change>) {
             changes.push(Change {
                 kind,
                 trigger,
-                member: at,
+                member: member_idx,
                 epoch: next_epoch(group, join.time),
                 time: join.time,
                 n: join.n,
@@ -259,46 +266,61 @@ fn add_heartbeat_joins(group: &Group, changes: &mut Vec<Change>) {
     }
 }
 
-/// The places of departed members, which joining members can take.
+/// The departed members of a group that a joining member may be replacing.
 #[derive(Default)]
 struct Vacancies<'g> {
-    /// Until when each is open, and its restarts so far; `None` once it is taken.
-    places: Vec<Option<(i64, usize)>>,
-    /// Indexes into `places` by client id, and all of them under `None`.
-    stacks: HashMap<Option<&'g str>, Vec<usize>>,
+    /// One vacancy for each departure; `None` once a joining member has filled the vacancy.
+    all: Vec<Option<Vacancy>>,
+    /// The indexes of the vacancies, by the departed member's client id. The key `None` lists all.
+    by_client: HashMap<Option<&'g str>, Vec<usize>>,
+}
+
+struct Vacancy {
+    /// A member that joins by this time replaces the departed member.
+    until: i64,
+    n_restarts: usize,
 }
 
 impl<'g> Vacancies<'g> {
     fn open(&mut self, client: &'g str, until: i64, n_restarts: usize) {
         for key in [Some(client), None] {
-            self.stacks.entry(key).or_default().push(self.places.len());
+            self.by_client.entry(key).or_default().push(self.all.len());
         }
-        self.places.push(Some((until, n_restarts)));
+        self.all.push(Some(Vacancy { until, n_restarts }));
     }
 
-    /// Takes the latest open place of a client id, or of any, and returns its restarts. `time` must
-    /// not decrease between calls.
+    /// Fills the latest open vacancy of a client id, or of any client if `client` is `None`, and
+    /// returns how many restarts preceded the departed member. `time` must not decrease between
+    /// calls.
     fn take(&mut self, client: Option<&'g str>, time: i64) -> Option<usize> {
-        let stack = self.stacks.get_mut(&client)?;
-        std::iter::from_fn(|| stack.pop()).find_map(|at| {
-            let (until, n_restarts) = self.places.get_mut(at)?.take()?;
+        let stack = self.by_client.get_mut(&client)?;
+        std::iter::from_fn(|| stack.pop()).find_map(|idx| {
+            let Vacancy { until, n_restarts } = self.all.get_mut(idx)?.take()?;
             (until >= time).then_some(n_restarts)
         })
     }
 }
 
-/// Drops repeated arrivals and departures, and counts restarts in succession.
+/// When a member joined, in which epoch, and how many short-lived members preceded it.
+struct Arrival {
+    time: i64,
+    epoch: usize,
+    n_restarts: usize,
+}
+
+/// Drops duplicate arrivals and departures of a member, and counts for each arrival how many
+/// short-lived members in succession preceded it.
 ///
-/// Client ids cannot identify an instance: they may be shared, or differ after each restart. So
-/// any arrival can fill a vacancy, although one with the same client id is preferred.
+/// Client ids cannot identify a process: they may be shared, or differ after each restart. So a new
+/// member can replace any departed member, although the same client id is preferred.
 fn track_membership(group: &Group, changes: &mut Vec<Change>) {
     changes.sort_by_key(|change| match change.kind {
         ChangeKind::Departure { last_seen } => last_seen,
         _ => change.time,
     });
     let is_classic = group.kind == Some(GroupKind::Classic);
-    // The arrival time, first epoch and restarts of each present member; `None` once it has departed.
-    let mut states: HashMap<usize, Option<(i64, usize, usize)>> = HashMap::new();
+    // How each member arrived, by member index; `None` once the member has departed.
+    let mut states: HashMap<usize, Option<Arrival>> = HashMap::new();
     let mut vacancies = Vacancies::default();
     changes.retain_mut(|change| {
         let client = group.members.get(change.member).map_or("", Member::client);
@@ -307,8 +329,10 @@ fn track_membership(group: &Group, changes: &mut Vec<Change>) {
             ChangeKind::Departure { last_seen } => {
                 let n_restarts = match states.insert(change.member, None) {
                     Some(None) => return false,
-                    Some(Some((_, epoch, _))) if is_job(group, change.member, epoch) => 0,
-                    Some(Some((since, _, n))) if *last_seen - since <= STABLE_PERIOD => n,
+                    Some(Some(Arrival { epoch, .. })) if is_job(group, change.member, epoch) => 0,
+                    Some(Some(arrival)) if *last_seen - arrival.time <= STABLE_PERIOD => {
+                        arrival.n_restarts
+                    }
                     _ => 0,
                 };
                 let until = change.time.saturating_add(REPLACEMENT_PERIOD);
@@ -318,37 +342,40 @@ fn track_membership(group: &Group, changes: &mut Vec<Change>) {
                 if !is_classic && matches!(states.get(&change.member), Some(Some(_))) {
                     return false;
                 }
-                let own = vacancies.take(Some(client), change.time);
-                let taken = own.or_else(|| vacancies.take(None, change.time));
+                let same_client = vacancies.take(Some(client), change.time);
+                let taken = same_client.or_else(|| vacancies.take(None, change.time));
                 *n_restarts = taken.map_or(0, |n| n + 1);
-                if own.is_some() {
+                if same_client.is_some() {
                     change.trigger = Trigger::Restarted;
                 }
-                states.insert(change.member, Some((change.time, change.epoch, *n_restarts)));
+                let arrival =
+                    Arrival { time: change.time, epoch: change.epoch, n_restarts: *n_restarts };
+                states.insert(change.member, Some(arrival));
             }
         }
         true
     });
 }
 
-/// Whether a member had the group to itself from `epoch` on, and left with its work done. The commit
-/// or the leave that shows it may lie in a gap.
-fn is_job(group: &Group, at: usize, epoch: usize) -> bool {
+/// Whether a member was alone in the group when it joined in `epoch`, and left with its work done.
+/// A member with uncaptured bytes counts as done, since they may hold its commit or its leave.
+fn is_job(group: &Group, member_idx: usize, epoch: usize) -> bool {
     let is_alone = group.epochs.get(epoch).is_some_and(|epoch| {
-        epoch.members == [at] && epoch.leader.is_none_or(|leader| leader == at)
+        epoch.members == [member_idx] && epoch.leader.is_none_or(|leader| leader == member_idx)
     });
     is_alone
         && group
             .members
-            .get(at)
+            .get(member_idx)
             .is_some_and(|member| member.job_outcome == JobOutcome::Finished || member.has_gaps)
 }
 
-/// Recognises second rounds for which no member gave a reason. Partitions are meant to have no
-/// owner between the rounds, so the first round is not flagged for them.
+/// Recognises the second round of a cooperative rebalance (KIP-429) if no member gave a reason for
+/// rejoining. Revoked partitions are meant to have no owner between the rounds, so the first round
+/// does not report them as unowned.
 pub(super) fn mark_second_rounds(group: &Group, rebalances: &mut [Rebalance]) {
-    for (at, epoch) in group.epochs.iter().enumerate() {
-        let Some([first, second]) = rebalances.get_mut(at..at + 2) else {
+    for (epoch_idx, epoch) in group.epochs.iter().enumerate() {
+        let Some([first, second]) = rebalances.get_mut(epoch_idx..epoch_idx + 2) else {
             continue;
         };
         let has_revoked = match &first.unowned {

@@ -18,7 +18,7 @@ const NUMBERS: std::ops::Range<usize> = 2..5;
 
 const MAX_MEMBER_WIDTH: usize = 24;
 
-/// The total lag, which is a lower bound if that of a partition is unknown.
+/// A group's total lag, shown as a lower bound if the lag of any partition is unknown.
 pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
         Some((lag, true)) => TableCell::number(lag.to_string(), lag),
@@ -27,7 +27,7 @@ pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     }
 }
 
-/// The titles, and one aligned line for each partition.
+/// A header line, and one aligned line with the owner and offsets of each of a group's partitions.
 pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
     if offsets.partitions.is_empty() {
         return Vec::new();
@@ -43,19 +43,17 @@ pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
     let lines = rows.into_iter().map(|(cells, tone)| {
         let padded = cells.iter().zip(widths).enumerate().map(|(idx, (cell, width))| {
             let pad = " ".repeat(width - cell.width());
-            match NUMBERS.contains(&idx) {
-                true => format!("{pad}{cell}"),
-                false => format!("{cell}{pad}"),
-            }
+            if NUMBERS.contains(&idx) { format!("{pad}{cell}") } else { format!("{cell}{pad}") }
         });
-        Detail::new("", Vec::from_iter(padded).join("  ").trim_end()).toned(tone)
+        Detail::new("", padded.collect::<Vec<_>>().join("  ").trim_end()).toned(tone)
     });
     lines.collect()
 }
 
 fn cells(row: &PartitionOffsets) -> ([String; TITLES.len()], Tone) {
     let figure = |n: Option<i64>| n.map_or(UNKNOWN.to_owned(), |n| n.to_string());
-    let (progress, (member, tone)) = (row.progress, member(&row.owner));
+    let progress = row.progress;
+    let (member, tone) = member(&row.owner);
     let committed = progress.committed.map(|(_, last)| last.offset);
     let trend = match row.trend {
         Some((first, last)) if first == last => "steady".to_owned(),

@@ -29,9 +29,11 @@ use crate::source::session::Entity;
 const STATE_COLUMNS: [TableColumn; 3] =
     [number_column("lag", "lag", 1), text_column("finding", 24, 1), text_column("topics", 12, 2)];
 
-/// All groups: those with findings in the order of `check`, then the most troubled.
+/// The table of all groups. Groups with findings come first, in the order of `check`. The rest are
+/// ordered by their problems, such as expired members and errors.
 pub(super) fn groups(input: TableInput<'_>) -> TableData {
-    let (session, index) = (input.session, input.index);
+    let session = input.session;
+    let index = input.index;
     let groups = stats::groups(session, index, input.keep);
     let mut offsets = Vec::new();
     let mut entries = Vec::new();
@@ -53,8 +55,9 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
             index_by_group(incident, rank, &mut worst_by_id);
         }
     }
-    let mut rows =
-        Vec::from_iter(wording::by_trouble(&groups).into_iter().map(|(trouble, analysis)| {
+    let mut rows: Vec<_> = wording::by_trouble(&groups)
+        .into_iter()
+        .map(|(trouble, analysis)| {
             let group = analysis.group;
             let mut with_same_id = offsets_by_id.get(&*group.id).into_iter().flatten().copied();
             let offsets = with_same_id.find(|offsets| offsets.is_of(group));
@@ -63,9 +66,10 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
                 group_row(trouble, &analysis, offsets, worst.map(|(_, incident)| incident));
             row.details.extend(traffic.get(&*group.id).cloned());
             (worst.map_or(usize::MAX, |(rank, _)| rank), row)
-        }));
+        })
+        .collect();
     rows.sort_by_key(|&(rank, _)| rank);
-    let mut rows = Vec::from_iter(rows.into_iter().map(|(_, row)| row));
+    let mut rows: Vec<_> = rows.into_iter().map(|(_, row)| row).collect();
     let mut columns = wording::GROUP_COLUMNS.to_vec();
     columns.splice(1..1, STATE_COLUMNS);
     columns.push(text_column("main cause", 30, 11));
@@ -73,7 +77,9 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
         traffic.remove(&*group.id);
     }
     let mentioned = traffic.into_iter();
-    rows.extend(mentioned.map(|(id, it)| mentioned_row(Entity::Group, id, it, columns.len())));
+    rows.extend(
+        mentioned.map(|(id, detail)| mentioned_row(Entity::Group, id, detail, columns.len())),
+    );
     TableData {
         title: match rows.len() {
             0 => "0 groups".to_owned(),
@@ -114,8 +120,7 @@ fn group_row(
     let rebalances = analysis.rebalances.get(n_start_ups..).unwrap_or_default();
     let causes = analysis.count_causes(rebalances);
     let main_cause = causes.first().map(|(cause, _)| escape_str(cause));
-    let causes = causes.iter();
-    let causes = causes.map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
+    let causes = causes.iter().map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
     let target = if !group.epochs.is_empty() {
         RowTarget::Table(TableId::Group(id.clone()))
     } else if !group.events.is_empty() {
@@ -151,16 +156,18 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
     of_group(input, id, |analysis, exchanges| {
         let group = analysis.group;
         let rebalances = analysis.rebalances.iter().zip(&group.epochs);
-        let rows = rebalances.map(|(it, epoch)| rebalance_row(analysis, it, epoch, exchanges));
+        let rows = rebalances
+            .map(|(rebalance, epoch)| rebalance_row(analysis, rebalance, epoch, exchanges));
         let n_rebalances = analysis.n_rebalances();
         let n_start_ups = analysis.rebalances.len() - n_rebalances;
         let start_up = if n_start_ups > 0 { " after start-up" } else { "" };
-        // Members that come and go are routine, so start at the first other cause.
-        let is_routine = |it: &Rebalance| {
+        // Joins and leaves are routine, so put the cursor on the first rebalance with another
+        // cause.
+        let is_routine = |rebalance: &Rebalance| {
             use Trigger::{Joined, Left, SecondRound, Unknown};
-            matches!(it.trigger, Joined | Left { .. } | SecondRound | Unknown)
+            matches!(rebalance.trigger, Joined | Left { .. } | SecondRound | Unknown)
         };
-        let notable = analysis.rebalances.iter().position(|it| !is_routine(it));
+        let notable = analysis.rebalances.iter().position(|rebalance| !is_routine(rebalance));
         let term = wording::epoch_term(group);
         let short_term = match group.kind {
             Some(GroupKind::Classic) | None => "gen",
@@ -188,8 +195,7 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
 pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
     of_group(input, id, |analysis, exchanges| {
         let events = &analysis.group.events;
-        let numbers = exchanges.iter().map(|&(_, n)| n);
-        let numbers = numbers.chain(events.iter().map(|event| event.n));
+        let numbers = exchanges.iter().map(|&(_, n)| n).chain(events.iter().map(|event| event.n));
         let all = ExchangeSet::of_numbers(format!("group {}", escape_str(id)), numbers);
         let rows = events.iter().enumerate();
         TableData {
@@ -200,7 +206,7 @@ pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
                 text_column("member", 12, 1),
                 text_column("event", 44, 0),
             ],
-            rows: Vec::from_iter(rows.map(|(nth, event)| event_row(analysis, nth, event, &all))),
+            rows: rows.map(|(nth, event)| event_row(analysis, nth, event, &all)).collect(),
             placeholder: "no membership changes or errors were captured".to_owned(),
             ..TableData::default()
         }
@@ -222,11 +228,15 @@ fn of_group(
             ..TableData::default()
         };
     };
-    let own = input.index.exchanges().filter(|exchange| {
-        let ids = || input.session.entity_ids(exchange, Entity::Group);
-        (input.keep)(exchange) && ids().iter().any(|named| named == id)
-    });
-    let mut exchanges = Vec::from_iter(own.map(|exchange| (exchange.time(), exchange.n)));
+    let mut exchanges: Vec<_> = input
+        .index
+        .exchanges()
+        .filter(|exchange| {
+            let ids = || input.session.entity_ids(exchange, Entity::Group);
+            (input.keep)(exchange) && ids().iter().any(|named| named == id)
+        })
+        .map(|exchange| (exchange.time(), exchange.n))
+        .collect();
     exchanges.sort_unstable();
     let table = build(&GroupAnalysis::of(group), &exchanges);
     TableData {
@@ -255,8 +265,8 @@ fn rebalance_row(
     let start = rebalance.time.min(epoch.asked.unwrap_or(epoch.start));
     let end = epoch.settled.unwrap_or(epoch.start);
     let first = exchanges.partition_point(|&(time, _)| time < start);
-    let during = exchanges.get(first..).unwrap_or_default().iter();
-    let during = during.take_while(|&&(time, _)| time <= end);
+    let during =
+        exchanges.get(first..).unwrap_or_default().iter().take_while(|&&(time, _)| time <= end);
     let numbers = during.map(|&(_, n)| n).chain([rebalance.n, epoch.n]);
     let term = wording::epoch_term(group);
     let label = format!("{term} {} of {}", epoch.number, escape_str(&group.id));
@@ -309,8 +319,7 @@ fn event_row(
     event: &Event,
     all: &ExchangeSet,
 ) -> TableRow {
-    let member = event.member.map(|at| escape_str(analysis.member_name(at)));
-    let member = member.unwrap_or_default();
+    let member = event.member.map(|at| escape_str(analysis.member_name(at))).unwrap_or_default();
     let what = wording::group_event(analysis, event);
     let mut about = vec![Detail::new("event", format!("{member} {what}").trim_start())];
     let tone = match event.what {

@@ -302,7 +302,8 @@ fn a_leave_without_a_reason_is_a_poll_timeout_only_after_a_stall() {
     let stalled = scenario((100, 60), None, 1);
     assert_eq!(only(&stalled, "poll-timeout")["figures"]["timeouts"], 1);
     assert_eq!(triggers(&stalled), "joined poll-timeout");
-    // A new process, a recent commit, a short membership, and another reason.
+    // No poll timeout is inferred for a new process, after a recent commit, after a short
+    // membership, or if the member gives another reason.
     assert_healthy(&scenario((100, 60), None, 2));
     assert_healthy(&scenario((100, 10), None, 1));
     assert_healthy(&scenario((1, 30), None, 1));
@@ -409,7 +410,8 @@ fn only_frequent_commits_of_single_records_are_noted() {
         (&found["figures"]["commits"], &found["figures"]["records"]),
         (&json!(50), &json!(49))
     );
-    // Too few, batches, no records, and a timer on a quiet topic.
+    // `commit-per-record` ignores a few commits, commits of whole batches, commits without new
+    // records, and timed commits on a quiet topic.
     assert_healthy(&commits(49, 1, SECOND / 10));
     assert_healthy(&commits(60, 20, SECOND / 10));
     assert_healthy(&commits(60, 0, SECOND / 10));

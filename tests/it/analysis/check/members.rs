@@ -70,13 +70,15 @@ impl Members for Traffic {
         self.ask(member, &format!("app-{member}"), ("JoinGroup", 5), &request)
     }
 
-    /// The first member leads.
+    /// Answers the pending JoinGroup requests, and makes the first member the leader.
     fn complete(&mut self, generation: i32, joins: &[(u8, PendingRequest)]) {
         self.wait(1_000);
         let leader = joins[0].0;
         for (member, pending) in joins {
-            let listed = joins.iter().filter(|_| *member == leader);
-            let listed = listed.map(|(member, _)| json!({"MemberId": format!("m{member}")}));
+            let listed = joins
+                .iter()
+                .filter(|_| *member == leader)
+                .map(|(member, _)| json!({"MemberId": format!("m{member}")}));
             let response = json!({"GenerationId": generation, "Leader": format!("m{leader}"),
                 "MemberId": format!("m{member}"), "Members": Json::from_iter(listed)});
             self.answer(pending, &response);
@@ -104,6 +106,7 @@ impl Members for Traffic {
         self.call(member, ("Fetch", 12), json!({}), response);
     }
 
+    /// Sends a heartbeat. `epochs` are the member epochs of the request and the response, and
     /// `owns` is the assignment in the response.
     fn heartbeat(&mut self, member: u8, api: (&str, i16), epochs: [i32; 2], owns: Option<&[i32]>) {
         let id = format!("m{member}");
@@ -137,7 +140,7 @@ impl Members for Traffic {
 fn joined(members: &[u8], session_seconds: u64) -> Traffic {
     let mut traffic = Traffic::new();
     let ask = |&member: &u8| (member, traffic.ask_to_join(member, session_seconds));
-    let joins = Vec::from_iter(members.iter().map(ask));
+    let joins: Vec<_> = members.iter().map(ask).collect();
     traffic.complete(1, &joins);
     traffic.idle(1);
     traffic
@@ -152,7 +155,8 @@ fn leave(traffic: &mut Traffic, member: u8) {
 fn a_rebalance_waits_for_a_killed_member_whenever_the_capture_starts() {
     let mut random = Random(1);
     for has_first_join in [true, false].repeat(3) {
-        let (timeout, restart) = (15 + random.below(45) as u64, random.below(4) as u64);
+        let timeout = 15 + random.below(45) as u64;
+        let restart = random.below(4) as u64;
         let mut traffic = match has_first_join {
             true => joined(&[1], timeout),
             false => Traffic::new(),
@@ -183,7 +187,7 @@ fn a_member_is_not_blamed_for_a_gap_or_a_move_of_its_coordinator() {
         traffic.complete(2, &[(2, join)]);
         traffic
     };
-    assert_healthy(&scenario(|it| it.lose(1, Direction::Request, 60)));
+    assert_healthy(&scenario(|traffic| traffic.lose(1, Direction::Request, 60)));
     assert_healthy(&scenario(|traffic| {
         let request = json!({"GroupId": "g", "MemberId": "m1"});
         traffic.call(1, ("Heartbeat", 3), request, json!({"ErrorCode": 16}));
@@ -363,7 +367,7 @@ fn only_a_client_that_reads_on_without_joining_is_a_non_member() {
     assert_healthy(&scenario(-1, true, true));
 }
 
-/// `n` attempts, `seconds` apart.
+/// Traffic in which a client makes `n` attempts at an operation, `seconds` apart.
 fn attempts(n: usize, seconds: u64, attempt: impl Fn(&mut Traffic)) -> Traffic {
     let mut traffic = Traffic::new();
     for _ in 0..n {
@@ -382,12 +386,12 @@ fn an_operation_fails_however_slowly_it_is_tried() {
     let mut random = Random(2);
     for code in [7, 42].repeat(3) {
         let seconds = 15 + random.below(100) as u64;
-        let traffic = attempts(3, seconds, |it| fail(it, ("UpdateFeatures", 0), code));
+        let traffic = attempts(3, seconds, |traffic| fail(traffic, ("UpdateFeatures", 0), code));
         let phrases = ["client app-1 could not complete UpdateFeatures for"];
         assert_only(&traffic, "persistent-error", &phrases);
     }
     // NOT_COORDINATOR sends the client to a broker that may not be captured.
-    assert_healthy(&attempts(3, 20, |it| fail(it, ("EndTxn", 3), 16)));
+    assert_healthy(&attempts(3, 20, |traffic| fail(traffic, ("EndTxn", 3), 16)));
 }
 
 #[test]
@@ -402,8 +406,8 @@ fn an_error_is_harmless_if_a_fallback_succeeds_or_the_request_only_reads() {
     assert_healthy(&with_fallback(CONSUMER, 35, ("JoinGroup", 5)));
     let unrelated = with_fallback(("EndTxn", 3), 35, ("JoinGroup", 5));
     assert_only(&unrelated, "persistent-error", &["end a transaction"]);
-    assert_healthy(&attempts(20, 1, |it| fail(it, ("DescribeAcls", 2), 54)));
-    let unavailable = attempts(20, 1, |it| fail(it, ("ListGroups", 2), 15));
+    assert_healthy(&attempts(20, 1, |traffic| fail(traffic, ("DescribeAcls", 2), 54)));
+    let unavailable = attempts(20, 1, |traffic| fail(traffic, ("ListGroups", 2), 15));
     assert_only(&unavailable, "persistent-error", &[]);
 }
 
@@ -417,7 +421,7 @@ fn one_final_error_is_enough_if_the_client_gives_up() {
     assert_only(&traffic, "persistent-error", &phrases);
     fail(&mut traffic, ("Heartbeat", 3), 0);
     assert_healthy(&traffic);
-    assert_healthy(&attempts(1, 4, |it| fail(it, ("Heartbeat", 3), 22)));
+    assert_healthy(&attempts(1, 4, |traffic| fail(traffic, ("Heartbeat", 3), 22)));
 }
 
 #[test]

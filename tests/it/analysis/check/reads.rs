@@ -51,7 +51,7 @@ impl Scene {
 
     fn produce(&mut self) {
         let ends = self.ends.iter().enumerate();
-        let acks = Vec::from_iter(ends.map(|(at, end)| json!({"Index": at, "BaseOffset": end})));
+        let acks: Vec<_> = ends.map(|(at, end)| json!({"Index": at, "BaseOffset": end})).collect();
         let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": acks}]});
         self.traffic.exchange(PRODUCER, "shop", ("Produce", 9), &json!({"Acks": -1}), &response);
         self.ends.iter_mut().for_each(|end| *end += 2);
@@ -68,13 +68,16 @@ impl Scene {
     }
 
     fn fetch_messages(&mut self, partitions: &[usize]) -> (Json, Json) {
-        let (mut asked, mut got) = (Vec::new(), Vec::new());
+        let mut asked = Vec::new();
+        let mut got = Vec::new();
         for &at in partitions {
-            let (from, end) = (self.positions[at], self.ends[at]);
+            let from = self.positions[at];
+            let end = self.ends[at];
             let records = vec![json!({}); (end - from) as usize];
-            let batches = Vec::from_iter(
-                (from < end).then(|| json!({"base_offset": from, "records": records})),
-            );
+            let batches: Vec<_> = (from < end)
+                .then(|| json!({"base_offset": from, "records": records}))
+                .into_iter()
+                .collect();
             asked.push(json!({"Partition": at, "FetchOffset": from}));
             got.push(json!({"PartitionIndex": at, "HighWatermark": end, "LastStableOffset": end,
                 "LogStartOffset": 0, "Records": batches}));
@@ -90,7 +93,7 @@ impl Scene {
     fn commit(&mut self, partitions: &[usize], shortfall: i64) {
         let offset = |&at: &usize| json!({"PartitionIndex": at, "CommittedOffset": self.positions[at] - shortfall});
         let request = json!({"MemberId": "m", "GenerationIdOrMemberEpoch": 1, "Topics": [
-            {"Name": "orders", "Partitions": Vec::from_iter(partitions.iter().map(offset))}]});
+            {"Name": "orders", "Partitions": partitions.iter().map(offset).collect::<Vec<_>>()}]});
         self.call(("OffsetCommit", 8), request, json!({}));
     }
 
@@ -98,7 +101,8 @@ impl Scene {
         let offsets = offsets.iter().enumerate();
         let rows =
             offsets.map(|(at, offset)| json!({"PartitionIndex": at, "CommittedOffset": offset}));
-        let response = json!({"Topics": [{"Name": "orders", "Partitions": Vec::from_iter(rows)}]});
+        let response =
+            json!({"Topics": [{"Name": "orders", "Partitions": rows.collect::<Vec<_>>()}]});
         self.call(("OffsetFetch", 7), json!({}), response);
     }
 
@@ -111,11 +115,11 @@ impl Scene {
         let topic = "0000000100066f7264657273";
         let request = json!({"MemberId": "m", "ProtocolType": "consumer", "SessionTimeoutMs": 45_000,
             "Protocols": [{"Name": "range", "Metadata": format!("0000{topic}ffffffff")}]});
-        let members = Vec::from_iter(members.iter().map(|id| json!({"MemberId": id})));
+        let members: Vec<_> = members.iter().map(|id| json!({"MemberId": id})).collect();
         let response = json!({"GenerationId": 1, "MemberId": "m", "Leader": "m", "Members": members,
             "ProtocolType": "consumer", "ProtocolName": "range"});
         self.call(("JoinGroup", 7), request, response);
-        let indexes = Vec::from_iter(partitions.iter().map(|at| format!("{at:08x}"))).concat();
+        let indexes = partitions.iter().map(|at| format!("{at:08x}")).collect::<Vec<_>>().concat();
         let assignment = format!("0000{topic}{:08x}{indexes}ffffffff", partitions.len());
         let request = json!({"MemberId": "m", "GenerationId": 1, "ProtocolType": "consumer"});
         let response = json!({"ProtocolType": "consumer", "Assignment": assignment});
@@ -140,8 +144,11 @@ impl Scene {
 
     /// The findings that are incidents.
     fn incidents(&self) -> Vec<Json> {
-        let all = self.traffic.json(&["check"]).into_iter();
-        all.filter(|finding| finding["advice"].is_string()).collect()
+        self.traffic
+            .json(&["check"])
+            .into_iter()
+            .filter(|finding| finding["advice"].is_string())
+            .collect()
     }
 
     #[track_caller]
@@ -164,13 +171,14 @@ impl Scene {
 fn a_partition_is_unread_exactly_if_its_pause_lasts() {
     let mut random = Random(47);
     for _ in 0..12 {
-        let all = Vec::from_iter(0..2 + random.below(3));
+        let all: Vec<_> = (0..2 + random.below(3)).collect();
         let paused = random.below(all.len());
-        let others = Vec::from_iter(all.iter().copied().filter(|&at| at != paused));
-        let (seconds, resumes) = ([10, 22, 36][random.below(3)], random.below(2) == 0);
+        let others: Vec<_> = all.iter().copied().filter(|&at| at != paused).collect();
+        let seconds = [10, 22, 36][random.below(3)];
+        let resumes = random.below(2) == 0;
         let mut scene = Scene::new(all.len());
         if random.below(2) == 0 {
-            scene.join(&["m"], &Vec::from_iter(0..all.len() as u8));
+            scene.join(&["m"], &(0..all.len() as u8).collect::<Vec<_>>());
         }
         scene.read(2 + random.below(5), &all);
         let repeats_commits = random.below(2) == 0;
@@ -437,11 +445,14 @@ fn a_client_skips_records_if_it_comes_back_in_a_new_group_at_the_end() {
     let scene = returning("billing-c4", true);
     let found = scene.only("new-group-skip", "billing-c4");
     assert_eq!(found["figures"]["skipped_offsets"], 10);
-    let rows = scene.traffic.json(&["stats", "--offsets"]).into_iter();
-    let rows = rows.filter(|row| row["type"] == "offsets");
+    let rows = scene
+        .traffic
+        .json(&["stats", "--offsets"])
+        .into_iter()
+        .filter(|row| row["type"] == "offsets");
     let starts = rows.map(|row| json!([row["group"], row["fetched"]["first"]["offset"]]));
     let expected = json!([["billing-1f", 100], ["billing-c4", 116]]);
-    assert_eq!(json!(Vec::from_iter(starts)), expected);
+    assert_eq!(json!(starts.collect::<Vec<_>>()), expected);
     returning("billing-c4", false).assert_quiet();
 }
 
@@ -512,16 +523,18 @@ fn aborted_records_count_only_for_their_producer_and_without_isolation() {
 
 #[test]
 fn an_inferred_name_is_never_wrong() {
-    let (mut random, mut n_inferred) = (Random(5), 0);
+    let mut random = Random(5);
+    let mut n_inferred = 0;
     for round in 0..10 {
         // Topics with the same start and rate cannot be told apart.
         let n_topics = 2 + random.below(3);
-        let shapes = (0..n_topics).map(|_| (3 * random.below(1 + round), 1 + random.below(2)));
-        let shapes = Vec::from_iter(shapes);
+        let shapes: Vec<_> =
+            (0..n_topics).map(|_| (3 * random.below(1 + round), 1 + random.below(2))).collect();
         let mut traffic = Traffic::new();
         for second in 0..8 {
             for (topic, (start, rate)) in shapes.iter().enumerate() {
-                let (id, offset) = (format!("{:032x}", topic + 2), start + rate * second);
+                let id = format!("{:032x}", topic + 2);
+                let offset = start + rate * second;
                 let id = format!("00000000-0000-0000-0000-{}", &id[20..]);
                 let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "Topics": [
                     {"TopicId": id, "Partitions": [{"FetchOffset": offset}]}]});

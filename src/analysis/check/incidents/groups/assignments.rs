@@ -14,7 +14,7 @@ use crate::protocol::event::counted;
 
 /// A partition that a member received.
 #[derive(Clone, Copy)]
-struct Grant<'g> {
+struct AssignedPartition<'g> {
     topic: &'g str,
     partition: i32,
     generation: i64,
@@ -23,36 +23,41 @@ struct Grant<'g> {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let groups = traffic.groups().iter();
-    let groups = groups.filter(|group| group.protocol_type.as_deref() == Some("consumer"));
+    let groups =
+        traffic.groups().iter().filter(|group| group.protocol_type.as_deref() == Some("consumer"));
     let mut incidents = Vec::new();
     for group in groups {
-        let (mut shared, mut unwanted) = (Vec::new(), Vec::new());
+        let mut shared = Vec::new();
+        let mut unsubscribed = Vec::new();
         for (_, events, end) in group.epoch_events() {
             let mut owners = HashMap::new();
-            for grant in events.iter().flat_map(|event| grants(group, event)) {
-                let key = (grant.generation, grant.topic, grant.partition);
-                let earlier = owners.insert(key, grant).filter(|it| it.is_rival(&grant));
-                shared.extend(earlier.map(|earlier| (earlier, grant)));
-                let held = end.min(grant.member.last) - grant.event.time;
-                unwanted.extend((held >= MIN_SETTLED && grant.is_unwanted()).then_some(grant));
+            for assigned in events.iter().flat_map(|event| partitions(group, event)) {
+                let key = (assigned.generation, assigned.topic, assigned.partition);
+                let earlier = owners
+                    .insert(key, assigned)
+                    .filter(|earlier| earlier.conflicts_with(&assigned));
+                shared.extend(earlier.map(|earlier| (earlier, assigned)));
+                let held = end.min(assigned.member.last) - assigned.event.time;
+                unsubscribed.extend(
+                    (held >= MIN_SETTLED && assigned.is_unsubscribed()).then_some(assigned),
+                );
             }
         }
         incidents.extend(two_owners(traffic, group, &shared));
-        incidents.extend(not_subscribed(traffic, group, &unwanted));
+        incidents.extend(not_subscribed(traffic, group, &unsubscribed));
     }
     incidents
 }
 
-fn grants<'g>(group: &'g Group, event: &'g Event) -> Vec<Grant<'g>> {
-    let member = event.member.and_then(|at| group.members.get(at));
+fn partitions<'g>(group: &'g Group, event: &'g Event) -> Vec<AssignedPartition<'g>> {
+    let member = event.member.and_then(|member_idx| group.members.get(member_idx));
     let (&GroupEventKind::Assigned { epoch, .. }, Some(member)) = (&event.what, member) else {
         return Vec::new();
     };
-    let mut grants = Vec::new();
+    let mut partitions = Vec::new();
     for assigned in event.assignment().unwrap_or_default() {
         if let AssignmentTarget::Topic(topic) = &assigned.of {
-            grants.extend(assigned.partitions.iter().map(|&partition| Grant {
+            partitions.extend(assigned.partitions.iter().map(|&partition| AssignedPartition {
                 topic,
                 partition,
                 generation: epoch,
@@ -61,39 +66,41 @@ fn grants<'g>(group: &'g Group, event: &'g Event) -> Vec<Grant<'g>> {
             }));
         }
     }
-    grants
+    partitions
 }
 
-impl Grant<'_> {
-    /// Whether `later` went to another member while this one was in the group. A static member's
-    /// successor inherits its assignment.
-    fn is_rival(&self, later: &Grant<'_>) -> bool {
+impl AssignedPartition<'_> {
+    /// Whether `later` gives the same partition to a second member while the first is still in the
+    /// group. A static member's successor does not count, because it inherits the assignment.
+    fn conflicts_with(&self, later: &AssignedPartition<'_>) -> bool {
         let instance_id = &self.member.instance_id;
         self.event.member != later.event.member
             && self.member.last > later.event.time
             && (instance_id.is_none() || *instance_id != later.member.instance_id)
     }
 
-    /// The partition in the member's assignment.
+    /// Evidence that points at the partition in the member's SyncGroup response.
     fn cite(&self, traffic: &Traffic<'_>) -> Option<Evidence> {
-        let Grant { topic, partition, .. } = *self;
+        let AssignedPartition { topic, partition, .. } = *self;
         let detail = format!("{} is assigned {topic}-{partition}", self.member.client());
         traffic.cite(self.event.n, FieldRef::response(&[]).in_partition(topic, partition), detail)
     }
 
-    fn is_unwanted(&self) -> bool {
+    fn is_unsubscribed(&self) -> bool {
         let topics = self.member.subscription_at(self.event.time);
-        topics.is_some_and(|topics| topics.binary_search_by(|it| (**it).cmp(self.topic)).is_err())
+        topics.is_some_and(|topics| {
+            topics.binary_search_by(|topic| (**topic).cmp(self.topic)).is_err()
+        })
     }
 }
 
 fn two_owners(
     traffic: &Traffic<'_>,
     group: &Group,
-    shared: &[(Grant<'_>, Grant<'_>)],
+    shared: &[(AssignedPartition<'_>, AssignedPartition<'_>)],
 ) -> Option<Incident> {
     let (first, second) = shared.first()?;
-    let grants: Vec<_> = shared.iter().flat_map(|&(first, second)| [first, second]).collect();
+    let partitions: Vec<_> = shared.iter().flat_map(|&(first, second)| [first, second]).collect();
     Some(Incident {
         summary: format!(
             "partition {}-{} was assigned to both {} and {} in generation {}, so each reads its \
@@ -107,16 +114,22 @@ fn two_owners(
         advice: "replace or upgrade the assignor of the group's leader, which computed this"
             .to_owned(),
         figures: vec![("partitions", shared.len() as i64)],
-        ..incident(traffic, IncidentKind::BrokenGuarantee, group, &grants)
+        ..incident(traffic, IncidentKind::BrokenGuarantee, group, &partitions)
             .naming(second.cite(traffic)?)
     })
 }
 
-fn not_subscribed(traffic: &Traffic<'_>, group: &Group, grants: &[Grant<'_>]) -> Option<Incident> {
-    let first = grants.first()?;
-    let is_like_first = |it: &&Grant<'_>| (it.event.n, it.topic) == (first.event.n, first.topic);
-    let n_partitions = grants.iter().filter(is_like_first).count();
-    let library = library(traffic, grants.iter().map(|grant| grant.member));
+fn not_subscribed(
+    traffic: &Traffic<'_>,
+    group: &Group,
+    partitions: &[AssignedPartition<'_>],
+) -> Option<Incident> {
+    let first = partitions.first()?;
+    let is_like_first = |assigned: &&AssignedPartition<'_>| {
+        (assigned.event.n, assigned.topic) == (first.event.n, first.topic)
+    };
+    let n_partitions = partitions.iter().filter(is_like_first).count();
+    let library = library(traffic, partitions.iter().map(|assigned| assigned.member));
     Some(Incident {
         summary: format!(
             "{} was assigned {} of {}, to which it does not subscribe. The leader's assignor \
@@ -130,7 +143,7 @@ fn not_subscribed(traffic: &Traffic<'_>, group: &Group, grants: &[Grant<'_>]) ->
             library.mention(" with ", Setting::GroupId),
         ),
         figures: vec![("partitions", n_partitions as i64)],
-        ..incident(traffic, IncidentKind::InconsistentAssignors, group, grants)
+        ..incident(traffic, IncidentKind::InconsistentAssignors, group, partitions)
             .naming(first.cite(traffic)?)
     })
 }
@@ -139,12 +152,12 @@ fn incident(
     traffic: &Traffic<'_>,
     kind: IncidentKind,
     group: &Group,
-    grants: &[Grant<'_>],
+    partitions: &[AssignedPartition<'_>],
 ) -> Incident {
-    let by_exchange: HashMap<u32, &Grant<'_>> =
-        grants.iter().rev().map(|it| (it.event.n, it)).collect();
-    let evidence = by_exchange.values().filter_map(|grant| grant.cite(traffic));
-    let mut scope = scope(group, by_exchange.values().map(|grant| grant.member));
-    scope.topics.extend(by_exchange.values().map(|grant| grant.topic.to_owned()));
+    let by_exchange: HashMap<u32, &AssignedPartition<'_>> =
+        partitions.iter().rev().map(|assigned| (assigned.event.n, assigned)).collect();
+    let evidence = by_exchange.values().filter_map(|assigned| assigned.cite(traffic));
+    let mut scope = scope(group, by_exchange.values().map(|assigned| assigned.member));
+    scope.topics.extend(by_exchange.values().map(|assigned| assigned.topic.to_owned()));
     Incident { scope, ..Incident::new(kind, format!("group {}", group.id), evidence.collect()) }
 }

@@ -6,17 +6,18 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence,
+    defaults::CONSUMER_HEARTBEAT_INTERVAL,
     groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Member},
-    periods::Period,
+    periods::{Period, Periods},
 };
-use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
-/// Members learn of a rebalance with their next heartbeat, by default within 5 s.
-pub(super) const AFTERMATH: i64 = 5 * SECOND;
+/// How long a member may take to learn of a rebalance: until its next heartbeat.
+pub(super) const REBALANCE_NOTICE: i64 = CONSUMER_HEARTBEAT_INTERVAL;
 
-/// A new member waits one heartbeat for others to revoke its partitions, and one to receive them.
-pub(super) const MIN_SETTLED: i64 = 2 * AFTERMATH;
+/// An assignment counts as settled after two heartbeat intervals: a new member waits one interval
+/// for others to revoke partitions, and another to receive those partitions.
+pub(super) const MIN_SETTLED: i64 = 2 * CONSUMER_HEARTBEAT_INTERVAL;
 
 /// The errors that rebalances cause.
 const MEMBERSHIP_ERRORS: [i16; 7] = [
@@ -44,12 +45,13 @@ pub(super) fn departure(traffic: &Traffic<'_>, n: u32, detail: String) -> Option
     Some(Evidence::field(&exchange, field, detail))
 }
 
-/// The reason of a member's leave, or else the epoch with which a heartbeat announces it.
+/// The field that shows a member's leave: the reason in LeaveGroup, or a heartbeat's member epoch.
 pub(super) fn leave() -> FieldRef {
     FieldRef::request(&["Reason", "MemberEpoch", "MemberId"])
 }
 
-/// The group, its coordinators, and the client ids and topics of `members`.
+/// The scope of an incident: the group, its coordinators, and the client ids and topics of
+/// `members`.
 pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Member>) -> Scope {
     let mut scope = Scope::default();
     scope.groups.insert(group.id.to_string());
@@ -63,7 +65,7 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
     scope
 }
 
-/// The library of those of `members` whose requests were captured.
+/// The client library that `members` use, judged by their captured requests.
 pub(super) fn library<'m>(
     traffic: &Traffic<'_>,
     members: impl IntoIterator<Item = &'m Member>,
@@ -72,7 +74,8 @@ pub(super) fn library<'m>(
     traffic.library(requests.map(|(connection, _)| connection))
 }
 
-/// `lead` and the setting of the session timeout, which only a classic member chooses itself.
+/// The text `lead`, followed by the name of the session timeout setting. That is a client setting
+/// in a classic group, and a broker setting in other groups.
 pub(super) fn session_timeout_setting(
     lead: &str,
     kind: Option<GroupKind>,
@@ -85,7 +88,8 @@ pub(super) fn session_timeout_setting(
     }
 }
 
-/// Mentions the instance id only to the kinds of group that are known to have static members.
+/// The text `lead`, followed by the library's name for `group.instance.id`; empty unless the group
+/// protocol is known to support static members.
 pub(super) fn static_membership(lead: &str, kind: Option<GroupKind>, library: Library) -> String {
     match kind {
         Some(GroupKind::Classic | GroupKind::Consumer) => {
@@ -101,28 +105,19 @@ pub(super) fn silence(traffic: &Traffic<'_>, member: &Member, period: Period) ->
     Some(Absence { period, client: Some(connection.client.addr), server: Some(connection.server) })
 }
 
-/// The exchanges in `periods` that start a rebalance, or that one disrupted.
+/// The exchanges in `periods` that triggered a rebalance, or that a rebalance made fail or left
+/// unanswered.
 pub(super) fn consequences(
     traffic: &Traffic<'_>,
     analysis: &GroupAnalysis<'_>,
     periods: impl IntoIterator<Item = Period>,
 ) -> Vec<u32> {
-    let mut periods = Vec::from_iter(periods);
-    periods.sort_by_key(|period| period.start);
-    periods.dedup_by(|later, earlier| {
-        let overlaps = later.start <= earlier.end;
-        if overlaps {
-            earlier.end = earlier.end.max(later.end);
-        }
-        overlaps
-    });
-    let is_within = |time: i64| {
-        let period = periods.get(periods.partition_point(|period| period.end <= time));
-        period.is_some_and(|period| period.contains(time))
-    };
-    let triggers = analysis.rebalances.iter().filter(|of| is_within(of.time));
-    let disrupted = periods.iter().flat_map(|&period| disrupted(traffic, analysis.group, period));
-    triggers.map(|of| of.n).chain(disrupted).collect()
+    let periods: Periods = periods.into_iter().collect();
+    let triggers = analysis.rebalances.iter().filter(|rebalance| periods.contains(rebalance.time));
+    let disrupted = periods
+        .within(Period::ALWAYS)
+        .flat_map(|period| disrupted(traffic, analysis.group, period));
+    triggers.map(|rebalance| rebalance.n).chain(disrupted).collect()
 }
 
 /// The group's exchanges in `period` that a rebalance made fail or left unanswered.
@@ -134,7 +129,8 @@ fn disrupted(traffic: &Traffic<'_>, group: &Group, period: Period) -> Vec<u32> {
         match event.what {
             GroupEventKind::Asked { .. } => numbers.push(event.n),
             GroupEventKind::Failed(failure) if MEMBERSHIP_ERRORS.contains(&failure.code) => {
-                // An event stands for a run of errors, of which it names the first and the last.
+                // Repeated errors are merged into one event, which names only the first and the
+                // last exchange.
                 let exchange = |n: u32| traffic.index.exchange(n as usize);
                 let failed =
                     exchange(event.n).map_or(&[][..], |first| traffic.failures(first.connection));
@@ -142,8 +138,8 @@ fn disrupted(traffic: &Traffic<'_>, group: &Group, period: Period) -> Vec<u32> {
                 let run = later
                     .take_while(|&&n| n < failure.last)
                     .filter_map(|&n| exchange(n))
-                    .filter(|seen| traffic.index.errors(seen).contains(&failure.code));
-                numbers.extend(run.map(|seen| seen.n).chain([failure.last]));
+                    .filter(|exchange| traffic.index.errors(exchange).contains(&failure.code));
+                numbers.extend(run.map(|exchange| exchange.n).chain([failure.last]));
             }
             _ => {}
         }

@@ -1,8 +1,9 @@
-//! `idle-consumers`: members of a group have no partitions, and get none before it or the capture ends.
+//! `idle-consumers`: members of a group have no partitions for at least two heartbeat intervals,
+//! and get none before the group shuts down or the capture ends.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{AFTERMATH, MIN_SETTLED, scope};
+use super::evidence::{MIN_SETTLED, REBALANCE_NOTICE, scope};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
@@ -28,28 +29,31 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
     // Each member's number of partitions, and the event that last changed it.
     let mut owned: BTreeMap<usize, (usize, &Event)> = BTreeMap::new();
-    // Partitions move about while a group shuts down.
-    let end = group.members.iter().map(|it| it.last).max()?.saturating_sub(AFTERMATH);
-    let events = group.events.iter().take_while(|it| it.time <= end);
-    for (at, event) in events.filter_map(|it| Some((it.member?, it))) {
+    // Ignore the group's last heartbeat interval, because partitions move about during a shutdown.
+    let end =
+        group.members.iter().map(|member| member.last).max()?.saturating_sub(REBALANCE_NOTICE);
+    let events = group.events.iter().take_while(|event| event.time <= end);
+    for (member_idx, event) in events.filter_map(|event| Some((event.member?, event))) {
         if let GroupEventKind::Left { .. } | GroupEventKind::Gone { .. } = event.what {
-            owned.remove(&at);
+            owned.remove(&member_idx);
         }
         let Some(topics) = event.assignment() else {
             continue;
         };
         let n_partitions = topics.iter().map(|topic| topic.partitions.len()).sum();
-        if owned.get(&at).is_none_or(|&(before, _)| before != n_partitions) {
-            owned.insert(at, (n_partitions, event));
+        if owned.get(&member_idx).is_none_or(|&(before, _)| before != n_partitions) {
+            owned.insert(member_idx, (n_partitions, event));
         }
     }
     let n_partitions: usize = owned.values().map(|(n, _)| n).sum();
-    let idle = owned.iter().filter_map(|(&at, &(n, event))| {
-        let member = group.members.get(at)?;
-        let time = member.last.saturating_sub(event.time);
-        (n == 0 && time >= MIN_SETTLED).then_some((member, event.n, time))
-    });
-    let idle = Vec::from_iter(idle);
+    let idle: Vec<_> = owned
+        .iter()
+        .filter_map(|(&member_idx, &(n, event))| {
+            let member = group.members.get(member_idx)?;
+            let time = member.last.saturating_sub(event.time);
+            (n == 0 && time >= MIN_SETTLED).then_some((member, event.n, time))
+        })
+        .collect();
     let longest = idle.iter().map(|&(.., time)| time).max().filter(|_| n_partitions > 0)?;
     let members = || idle.iter().map(|&(member, ..)| member);
     let evidence = idle.iter().filter_map(|&(member, n, _)| {
@@ -65,12 +69,13 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
             idle.len(),
             counted(owned.len(), "member"),
             duration(longest),
-            list(BTreeSet::from_iter(members().map(|member| member.client()))),
+            list(members().map(|member| member.client()).collect::<BTreeSet<_>>()),
             counted(n_partitions, "partition"),
         ),
-        advice: match n_partitions < owned.len() {
-            true => "add partitions or run fewer members, unless the idle ones are standbys",
-            false => "use an assignor that balances all topics together, such as a sticky one",
+        advice: if n_partitions < owned.len() {
+            "add partitions or run fewer members, unless the idle ones are standbys"
+        } else {
+            "use an assignor that balances all topics together, such as a sticky one"
         }
         .to_owned(),
         scope: scope(group, members()),

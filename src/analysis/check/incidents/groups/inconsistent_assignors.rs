@@ -1,5 +1,6 @@
 //! `inconsistent-assignors`: a member is refused because the group or the broker has none of its
-//! assignors. The error is not retriable, so one is enough.
+//! assignors. INCONSISTENT_GROUP_PROTOCOL and UNSUPPORTED_ASSIGNOR are not retriable, so a single
+//! refusal is reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,18 +27,20 @@ struct Refusals {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_refusal =
         |code: &i16| matches!(*code, INCONSISTENT_GROUP_PROTOCOL | UNSUPPORTED_ASSIGNOR);
-    let joins = traffic.of_api(ApiKey::JOIN_GROUP);
-    let joins = joins.chain(traffic.of_api(ApiKey::CONSUMER_GROUP_HEARTBEAT));
+    let joins =
+        traffic.of_api(ApiKey::JOIN_GROUP).chain(traffic.of_api(ApiKey::CONSUMER_GROUP_HEARTBEAT));
     let topology = &traffic.history.topology;
     let mut by_group: BTreeMap<(usize, String), Refusals> = BTreeMap::new();
-    for exchange in joins.filter(|it| traffic.index.errors(it).iter().any(is_refusal)) {
+    for exchange in joins.filter(|join| traffic.index.errors(join).iter().any(is_refusal)) {
         if let Some(request) = traffic.request(&exchange)
             && let Some(group) = request.text("GroupId")
         {
             let refusals =
                 by_group.entry((topology.cluster_of(&exchange), group.to_owned())).or_default();
-            let names = request.rows("Protocols").filter_map(|row| row.text("Name"));
-            let names = names.chain(request.text("ServerAssignor"));
+            let names = request
+                .rows("Protocols")
+                .filter_map(|row| row.text("Name"))
+                .chain(request.text("ServerAssignor"));
             refusals.assignors.extend(names.map(str::to_owned));
             refusals.protocol_types.extend(request.text("ProtocolType").map(str::to_owned));
             refusals.exchanges.push(exchange);
@@ -49,17 +52,17 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         else {
             continue;
         };
-        let mut protocols = group.epochs.iter().filter_map(|it| it.protocol.as_deref());
-        let own_type = group.protocol_type.as_deref();
-        let (offers, uses) = match own_type
-            .filter(|it| refusals.protocol_types.iter().any(|of| of != it))
+        let mut protocols = group.epochs.iter().filter_map(|epoch| epoch.protocol.as_deref());
+        let protocol_type = group.protocol_type.as_deref();
+        let (offers, uses) = match protocol_type
+            .filter(|used| refusals.protocol_types.iter().any(|offered| offered != used))
         {
-            Some(own) => (format!("protocol type {}", list(&refusals.protocol_types)), Some(own)),
+            Some(used) => (format!("protocol type {}", list(&refusals.protocol_types)), Some(used)),
             None => (list(&refusals.assignors), protocols.next_back()),
         };
         let exchanges = &refusals.exchanges;
         let is_unsupported =
-            |it: &&Exchange| traffic.index.errors(it).contains(&UNSUPPORTED_ASSIGNOR);
+            |exchange: &&Exchange| traffic.index.errors(exchange).contains(&UNSUPPORTED_ASSIGNOR);
         let (reason, advice) = match exchanges.iter().find(is_unsupported) {
             Some(refused) => {
                 let response = traffic.response(refused).unwrap_or_default();
@@ -87,7 +90,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         incidents.push(Incident {
             summary: format!(
                 "{} could not join: it was refused {} with {offers}, {reason}",
-                clients(exchanges.iter().map(|it| traffic.client(it))),
+                clients(exchanges.iter().map(|exchange| traffic.client(exchange))),
                 times(exchanges.len()),
             ),
             advice: advice.to_owned(),

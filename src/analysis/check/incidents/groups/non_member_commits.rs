@@ -14,11 +14,12 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::analysis::history::defaults::FETCH_MAX_WAIT;
+use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
 
-/// Only a member sends these.
+/// The APIs that only a member of a group uses.
 const MEMBERSHIP_APIS: [ApiKey; 6] = [
     ApiKey::JOIN_GROUP,
     ApiKey::SYNC_GROUP,
@@ -29,7 +30,7 @@ const MEMBERSHIP_APIS: [ApiKey; 6] = [
 ];
 
 /// An evicted member stops fetching within this time: twice `fetch.max.wait.ms`.
-const LAST_FETCH: i64 = SECOND;
+const LAST_FETCH: i64 = 2 * FETCH_MAX_WAIT;
 
 /// The index of a cluster, and a client of that cluster.
 type Client<'a> = (usize, ClientKey<'a>);
@@ -42,23 +43,25 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     if refusals.is_empty() {
         return Vec::new();
     }
-    let (mut member_connections, mut member_clients) = (HashSet::new(), HashSet::new());
+    let mut member_connections = HashSet::new();
+    let mut member_clients = HashSet::new();
     for exchange in MEMBERSHIP_APIS.iter().flat_map(|&api| traffic.of_api(api)) {
         member_connections.insert(exchange.connection);
         member_clients.insert(client(traffic, &exchange));
     }
     let fetches = traffic.of_api(ApiKey::FETCH);
     let last_fetches: HashMap<Client<'_>, i64> =
-        fetches.map(|it| (client(traffic, &it), it.time())).collect();
+        fetches.map(|fetch| (client(traffic, &fetch), fetch.time())).collect();
     // An evicted member also commits without a generation, but it stops reading and then rejoins.
-    // The fetches of a client id that members use too may be theirs, so its refusals must last.
+    // If members share the client's id and host, later fetches may be theirs, so the refused
+    // commits themselves must go on for longer than an evicted member would.
     let is_outsider = |(client, commits): &(Client<'_>, Vec<Exchange>)| {
         let Some((first, last)) = commits.first().zip(commits.last()) else {
             return false;
         };
         let reads_on = |time: &i64| time - first.time() > LAST_FETCH;
         last_fetches.get(client).is_some_and(reads_on)
-            && !commits.iter().any(|it| member_connections.contains(&it.connection))
+            && !commits.iter().any(|commit| member_connections.contains(&commit.connection))
             && (!member_clients.contains(client) || last.time() - first.time() > LAST_FETCH)
     };
     let incidents = refusals.into_iter().filter_map(|((_, group), by_client)| {
@@ -72,7 +75,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 fn refusals<'a>(traffic: &Traffic<'a>) -> Refusals<'a> {
     let mut refusals = Refusals::new();
     let commits = traffic.of_api(ApiKey::OFFSET_COMMIT);
-    for commit in commits.filter(|it| traffic.index.errors(it).contains(&UNKNOWN_MEMBER_ID)) {
+    for commit in commits.filter(|commit| traffic.index.errors(commit).contains(&UNKNOWN_MEMBER_ID))
+    {
         if let Some(request) = traffic.request(&commit)
             && let Some(group) = request.text("GroupId")
             && request.int("GenerationIdOrMemberEpoch").is_none_or(|generation| generation < 0)
@@ -92,7 +96,7 @@ fn client<'a>(traffic: &Traffic<'a>, exchange: &Exchange) -> Client<'a> {
 fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Option<Incident> {
     let times = || commits.iter().map(Exchange::time);
     let span = times().max()? - times().min()?;
-    let library = traffic.library(commits.iter().map(|it| it.connection));
+    let library = traffic.library(commits.iter().map(|commit| commit.connection));
     let subject = format!("group {group}");
     let mut scope = traffic.scope(commits);
     scope.groups.insert(group);
@@ -105,7 +109,7 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
         summary: format!(
             "{} committed offsets without joining the group, which has active members. The \
              coordinator refused {}{} with UNKNOWN_MEMBER_ID, so that progress is not saved",
-            clients(commits.iter().map(|it| traffic.client(it))),
+            clients(commits.iter().map(|commit| traffic.client(commit))),
             counted(commits.len(), "commit"),
             over.unwrap_or_default(),
         ),

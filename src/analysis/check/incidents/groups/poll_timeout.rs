@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{AFTERMATH, consequences, departure, leave, library, scope, silence};
+use super::evidence::{REBALANCE_NOTICE, consequences, departure, leave, library, scope, silence};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
@@ -18,16 +18,17 @@ use crate::analysis::history::{
 use crate::protocol::event::MILLISECOND;
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
-    let (group, timeouts) = (analysis.group, &analysis.poll_timeouts);
+    let group = analysis.group;
+    let timeouts = &analysis.poll_timeouts;
     let (first, last) = timeouts.first().zip(timeouts.last())?;
-    let members = timeouts.iter().filter_map(|of| group.members.get(of.member));
-    let members: Vec<&Member> = members.collect();
+    let members: Vec<&Member> =
+        timeouts.iter().filter_map(|timeout| group.members.get(timeout.member)).collect();
     let clients: BTreeSet<&str> = members.iter().map(|member| member.client()).collect();
-    let interval_ms = timeouts.iter().filter_map(|of| of.interval_ms).min();
-    let absence = timeouts.iter().filter_map(|of| of.absence).max();
+    let interval_ms = timeouts.iter().filter_map(|timeout| timeout.interval_ms).min();
+    let absence = timeouts.iter().filter_map(|timeout| timeout.absence).max();
 
     let library = library(traffic, members.iter().copied());
-    let is_stated = timeouts.iter().any(|of| of.sign == PollTimeoutSign::Stated);
+    let is_stated = timeouts.iter().any(|timeout| timeout.sign == PollTimeoutSign::Stated);
     let mut summary = format!(
         "{} {} {}exceeded {}{} and dropped out of the group {}",
         if clients.len() == 1 { "client" } else { "clients" },
@@ -48,21 +49,21 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     ];
 
     // The consumer's late commit fails when it resumes, and its return is another rebalance.
-    let end = last.time.saturating_add(absence.unwrap_or(0)).saturating_add(AFTERMATH);
+    let end = last.time.saturating_add(absence.unwrap_or(0)).saturating_add(REBALANCE_NOTICE);
     let explained_exchanges =
         consequences(traffic, analysis, std::iter::once(Period::new(first.time, end)));
-    // An inferred timeout rests on a poll interval without a commit or a join.
-    let absences = timeouts.iter().filter(|_| !is_stated).filter_map(|of| {
-        let member = group.members.get(of.member)?;
-        let start = of.time.saturating_sub(of.interval_ms?.saturating_mul(MILLISECOND));
-        silence(traffic, member, Period::new(start.max(member.first), of.time))
+    // A poll timeout that no member stated assumes that the capture missed no commit or join during
+    // the poll interval.
+    let absences = timeouts.iter().filter(|_| !is_stated).filter_map(|timeout| {
+        let member = group.members.get(timeout.member)?;
+        let start = timeout.time.saturating_sub(timeout.interval_ms?.saturating_mul(MILLISECOND));
+        silence(traffic, member, Period::new(start.max(member.first), timeout.time))
     });
-    let evidence = timeouts.iter();
-    let evidence = evidence.filter_map(|of| match of.sign {
+    let evidence = timeouts.iter().filter_map(|timeout| match timeout.sign {
         PollTimeoutSign::Stated | PollTimeoutSign::Left => {
-            traffic.cite(of.n, leave(), detail(analysis, of))
+            traffic.cite(timeout.n, leave(), detail(analysis, timeout))
         }
-        _ => departure(traffic, of.n, detail(analysis, of)),
+        _ => departure(traffic, timeout.n, detail(analysis, timeout)),
     });
     let subject = format!("group {}", group.id);
     Some(Incident {
@@ -75,10 +76,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         scope: scope(group, members),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        primary: timeouts.iter().position(|of| of.sign == PollTimeoutSign::Stated),
+        primary: timeouts.iter().position(|timeout| timeout.sign == PollTimeoutSign::Stated),
         periods: timeouts
             .iter()
-            .map(|of| Period::new(of.time, of.time.saturating_add(of.absence.unwrap_or(0))))
+            .map(|timeout| {
+                Period::new(timeout.time, timeout.time.saturating_add(timeout.absence.unwrap_or(0)))
+            })
             .collect(),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())

@@ -1,7 +1,7 @@
 //! `rebalance-loop`: a group keeps rebalancing without becoming stable.
 
 use super::evidence::{
-    AFTERMATH, consequences, departure, leave, library, scope, session_timeout_setting,
+    REBALANCE_NOTICE, consequences, departure, leave, library, scope, session_timeout_setting,
     static_membership,
 };
 use crate::analysis::check::{
@@ -23,20 +23,22 @@ use crate::analysis::history::{
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
-/// Causes named in the summary.
+/// How many of a rebalance loop's most frequent causes the summary names.
 const MAX_NAMED_CAUSES: usize = 2;
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let group = analysis.group;
-    let loops = analysis.loops.iter();
-    let loops = loops.filter_map(|range| analysis.rebalances.get(range.clone()));
+    let loops = analysis.loops.iter().filter_map(|range| analysis.rebalances.get(range.clone()));
     let rebalances: Vec<Rebalance> = loops.flatten().cloned().collect();
     let (first, last) = rebalances.first().zip(rebalances.last())?;
     let end = group.epochs.get(last.epoch)?.start;
     let span = end.saturating_sub(first.time);
     let causes = analysis.count_causes(&rebalances);
-    let named = causes.iter().take(MAX_NAMED_CAUSES);
-    let named: Vec<String> = named.map(|(cause, n)| format!("{cause} ({})", times(*n))).collect();
+    let named: Vec<String> = causes
+        .iter()
+        .take(MAX_NAMED_CAUSES)
+        .map(|(cause, n)| format!("{cause} ({})", times(*n)))
+        .collect();
     let mut summary =
         format!("went through {} in {}", counted(rebalances.len(), "rebalance"), duration(span));
     let n_unowned = analysis.n_unowned();
@@ -44,11 +46,12 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         summary += &format!(", leaving {} without an owner", counted(n_unowned, "partition"));
     }
     summary += &format!(": {}", named.join(", "));
-    let evidence = rebalances.iter();
-    let evidence = evidence.filter_map(|of| cite(traffic, of, analysis.cause(of)));
+    let evidence = rebalances
+        .iter()
+        .filter_map(|rebalance| cite(traffic, rebalance, analysis.cause(rebalance)));
     let has_main_cause = |rebalance: &Rebalance| {
-        let own = analysis.count_causes(std::slice::from_ref(rebalance));
-        own.first().zip(causes.first()).is_some_and(|((own, _), (main, _))| own == main)
+        let cause = analysis.count_causes(std::slice::from_ref(rebalance));
+        cause.first().zip(causes.first()).is_some_and(|((cause, _), (main, _))| cause == main)
     };
     let subject = format!("group {}", group.id);
     Some(Incident {
@@ -64,7 +67,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         explained_exchanges: consequences(
             traffic,
             analysis,
-            std::iter::once(Period::new(first.time, end.saturating_add(AFTERMATH))),
+            std::iter::once(Period::new(first.time, end.saturating_add(REBALANCE_NOTICE))),
         ),
         ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
     })
@@ -95,10 +98,13 @@ fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: String) -> Option<
     traffic.cite(rebalance.n, field, detail)
 }
 
-/// The advice for the most frequent kind of trigger. A fault outranks the joins that follow it.
+/// The advice for the most frequent trigger of the rebalances. Joins do not count, because a member
+/// rejoins after every fault.
 fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>, library: Library) -> String {
     let mut counts = std::collections::BTreeMap::new();
-    for remedy in rebalances.iter().filter_map(|of| remedy(&of.trigger, kind, library)) {
+    for remedy in
+        rebalances.iter().filter_map(|rebalance| remedy(&rebalance.trigger, kind, library))
+    {
         *counts.entry(remedy).or_insert(0_usize) += 1;
     }
     let most_frequent = counts.into_iter().max_by_key(|&(_, n)| n);

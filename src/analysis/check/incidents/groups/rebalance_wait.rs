@@ -1,9 +1,9 @@
-//! `rebalance-wait`: a rebalance or an assignment waits for one member for a lasting time.
+//! `rebalance-wait`: a rebalance or an assignment waits unusually long for one member.
 
 use std::collections::HashSet;
 
 use super::evidence::{
-    AFTERMATH, consequences, departure, library, scope, session_timeout_setting, silence,
+    REBALANCE_NOTICE, consequences, departure, library, scope, session_timeout_setting, silence,
     static_membership,
 };
 use crate::analysis::check::{
@@ -26,27 +26,27 @@ use crate::analysis::history::{
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
-/// Reports the longest wait and counts the others. Those for a member that has a poll timeout, is
-/// among the `evicted` or dies in a loop are left to those findings.
+/// Reports a group's longest wait for a member, and counts the other waits. Omits the waits that
+/// `poll-timeout`, `session-timeout` (the `evicted` members) or `rebalance-loop` already explain.
 pub(super) fn incident(
     traffic: &Traffic<'_>,
     analysis: &GroupAnalysis<'_>,
     evicted: impl Iterator<Item = usize>,
 ) -> Option<Incident> {
     let group = analysis.group;
-    let timed_out = analysis.poll_timeouts.iter().map(|timeout| timeout.member);
-    let timed_out: HashSet<usize> = timed_out.chain(evicted).collect();
+    let timed_out: HashSet<usize> =
+        analysis.poll_timeouts.iter().map(|timeout| timeout.member).chain(evicted).collect();
     let mut waits = analysis.waits(traffic.index);
     waits.retain(|wait| {
         let is_silence = matches!(wait.holdup, Holdup::Session | Holdup::Takeover);
-        let member = wait.member.and_then(|at| group.members.get(at));
+        let member = wait.member.and_then(|member_idx| group.members.get(member_idx));
         let has_moved = member.is_some_and(|member| has_lost_coordinator(traffic, member));
-        let is_explained = wait.member.is_some_and(|at| timed_out.contains(&at))
+        let is_explained = wait.member.is_some_and(|member_idx| timed_out.contains(&member_idx))
             || (is_silence && (has_moved || analysis.is_in_loop(wait.period.end)));
         !is_explained && !is_overdue(traffic, wait)
     });
     let longest = waits.iter().max_by_key(|wait| wait.duration())?;
-    let member = longest.member.and_then(|at| group.members.get(at));
+    let member = longest.member.and_then(|member_idx| group.members.get(member_idx));
     let mut summary = describe(analysis, longest);
     if waits.len() > 1 {
         summary += &format!(". This is the longest of {} waits", waits.len());
@@ -55,15 +55,14 @@ pub(super) fn incident(
         Some(member) => library(traffic, [member]),
         None => library(traffic, &group.members),
     };
-    let evidence = waits.iter();
-    let evidence = evidence.filter_map(|it| cite(traffic, it, describe(analysis, it)));
-    let periods = waits
-        .iter()
-        .map(|it| Period::new(it.period.start, it.period.end.saturating_add(AFTERMATH)));
+    let evidence = waits.iter().filter_map(|wait| cite(traffic, wait, describe(analysis, wait)));
+    let periods = waits.iter().map(|wait| {
+        Period::new(wait.period.start, wait.period.end.saturating_add(REBALANCE_NOTICE))
+    });
     let figures = [
         ("waits", Some(waits.len() as i64)),
         ("longest_ms", Some(longest.duration() / MILLISECOND)),
-        ("session_timeout_ms", member.and_then(|it| it.session_timeout_ms)),
+        ("session_timeout_ms", member.and_then(|member| member.session_timeout_ms)),
     ];
     let incident = Incident {
         summary,
@@ -71,7 +70,7 @@ pub(super) fn incident(
         scope: scope(group, &group.members),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         periods: waits.iter().map(|wait| wait.period).collect(),
-        absences: Vec::from_iter(absence(traffic, longest, member)),
+        absences: absence(traffic, longest, member).into_iter().collect(),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::RebalanceWait,
@@ -87,7 +86,8 @@ pub(super) fn incident(
     ))
 }
 
-/// The late response, or else how long its request may wait, or what ended the wait.
+/// The evidence of a wait for a member: the late response, the timeout of an unanswered JoinGroup,
+/// or the assignment or status in a heartbeat response.
 fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evidence> {
     let exchange = traffic.index.exchange(wait.n as usize)?;
     let field = match wait.holdup {
@@ -101,8 +101,8 @@ fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evid
     Some(Evidence::field(&exchange, field, detail))
 }
 
-/// Whether a member's last request found its coordinator moving. It has not stopped then, and what
-/// follows belongs to that broker's restart or failure.
+/// Whether the last response to a member said that its coordinator was moving. The member's silence
+/// is then due to that broker's restart or failure, and does not show that the member stopped.
 fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
     let last = member.last_request.and_then(|(_, n)| traffic.index.exchange(n as usize));
     let is_move = |code: &i16| {
@@ -114,11 +114,14 @@ fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
 /// Whether a JoinGroup has outlasted its rebalance timeout, so that the coordinator is at fault.
 fn is_overdue(traffic: &Traffic<'_>, wait: &MemberWait) -> bool {
     let request = traffic.index.exchange(wait.n as usize);
-    let pending = request.filter(|it| it.response.is_none());
-    pending.is_some_and(|it| wait.duration() > allowed_wait(traffic.session, traffic.index, &it))
+    let pending = request.filter(|request| request.response.is_none());
+    pending.is_some_and(|request| {
+        wait.duration() > allowed_wait(traffic.session, traffic.index, &request)
+    })
 }
 
-/// What a wait assumes did not happen. A late response shows its wait by itself.
+/// The period in which the capture must have missed nothing for a wait to be real; `None` if a late
+/// response proves the wait by itself.
 fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) -> Option<Absence> {
     let request = traffic.index.exchange(wait.n as usize)?;
     match wait.holdup {
@@ -130,7 +133,7 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
         // A leave would have come in place of the next heartbeat.
         Holdup::Session => {
             let last = member?.last.min(wait.period.start);
-            silence(traffic, member?, Period::new(last, last.saturating_add(AFTERMATH)))
+            silence(traffic, member?, Period::new(last, last.saturating_add(REBALANCE_NOTICE)))
         }
         Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period),
         Holdup::Rejoin | Holdup::Sync | Holdup::Unseen | Holdup::Topics(_) => None,
@@ -138,13 +141,14 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
 }
 
 fn describe(analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
-    let name = wait.member.map_or("", |at| analysis.member_name(at));
-    let member = wait.member.and_then(|at| analysis.group.members.get(at));
+    let name = wait.member.map_or("", |member_idx| analysis.member_name(member_idx));
+    let member = wait.member.and_then(|member_idx| analysis.group.members.get(member_idx));
     let at_least = if wait.is_over { "" } else { "at least " };
     let time = format!("{at_least}{}", duration(wait.duration()));
     let session = || {
-        let timeout = member.and_then(|member| member.session_timeout_ms);
-        let timeout = timeout.map(|ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND))));
+        let timeout = member
+            .and_then(|member| member.session_timeout_ms)
+            .map(|ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND))));
         format!(
             "the session timeout{} of {name}, which stopped without leaving the group",
             timeout.unwrap_or_default()

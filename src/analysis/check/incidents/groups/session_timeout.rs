@@ -1,10 +1,11 @@
 //! `session-timeout`: a member that is still running is evicted because it sent nothing for longer
-//! than its session timeout.
+//! than its session timeout. If the member's join was not captured, the timeout is taken to be
+//! `group.min.session.timeout.ms`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::{
-    AFTERMATH, consequences, departure, library, scope, session_timeout_setting, silence,
+    REBALANCE_NOTICE, consequences, departure, library, scope, session_timeout_setting, silence,
 };
 use crate::analysis::check::incidents::{
     incident::Incident,
@@ -15,24 +16,22 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::{
+    defaults::MIN_SESSION_TIMEOUT,
     groups::{GroupAnalysis, GroupEventKind, Member},
     periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
-
-/// Stands for the timeout of a member whose join was not captured: `group.min.session.timeout.ms`.
-const MIN_SESSION_TIMEOUT: i64 = 6 * SECOND;
+use crate::protocol::event::MILLISECOND;
 
 pub(super) struct Eviction<'g> {
     member: &'g Member,
-    /// The exchange that shows it.
+    /// The number of the exchange that shows the eviction.
     n: u32,
-    silent_since: i64,
-    time: i64,
+    /// From the member's last accepted request until the capture shows its eviction.
+    silence: Period,
 }
 
-/// The evictions by member index, apart from poll timeouts. A member that closed its connection has
-/// stopped.
+/// The running members whose sessions expired, by member index. Omits members that had a poll
+/// timeout, and members that closed their connection and so had stopped.
 pub(super) fn evictions<'g>(
     traffic: &Traffic<'_>,
     analysis: &GroupAnalysis<'g>,
@@ -46,34 +45,31 @@ pub(super) fn evictions<'g>(
         let connection = traffic.endings.connection(connection)?;
         let close = connection.client_close().or(connection.server_close().map(|(time, _)| time));
         // In a crash loop, the connections of dead members can stay open.
-        let is_used_again = connection.last_exchange().is_some_and(|it| it.time() > event.time);
+        let is_used_again = connection.last_exchange().is_some_and(|last| last.time() > event.time);
         let is_open = close.is_none_or(|time| time > event.time);
         let is_running = (is_used_again || is_open && analysis.loops.is_empty())
             && traffic.index.exchange(n as usize)?.response.is_some();
         is_running.then_some((event.member?, event.n, Period::new(since, event.time)))
     });
     let members = group.members.iter().enumerate();
-    let rejected = members.filter_map(|(at, member)| {
+    let rejected = members.filter_map(|(member_idx, member)| {
         let (n, silence) = member.silence_before_eviction?;
-        Some((at, n, silence))
+        Some((member_idx, n, silence))
     });
-    let evictions = gone.chain(rejected).filter_map(|(at, n, silence)| {
-        let member = group.members.get(at)?;
-        let timeout = member.session_timeout_ms.map(|ms| ms.saturating_mul(MILLISECOND));
-        let eviction = Eviction { member, n, silent_since: silence.start, time: silence.end };
-        (eviction.silence() >= timeout.unwrap_or(MIN_SESSION_TIMEOUT)).then_some((at, eviction))
-    });
-    let mut evictions = BTreeMap::from_iter(evictions);
+    let mut evictions: BTreeMap<_, _> = gone
+        .chain(rejected)
+        .filter_map(|(member_idx, n, silence)| {
+            let member = group.members.get(member_idx)?;
+            let timeout = member.session_timeout_ms.map(|ms| ms.saturating_mul(MILLISECOND));
+            let eviction = Eviction { member, n, silence };
+            (eviction.silence.length() >= timeout.unwrap_or(MIN_SESSION_TIMEOUT))
+                .then_some((member_idx, eviction))
+        })
+        .collect();
     for timeout in &analysis.poll_timeouts {
         evictions.remove(&timeout.member);
     }
     evictions
-}
-
-impl Eviction<'_> {
-    fn silence(&self) -> i64 {
-        self.time.saturating_sub(self.silent_since)
-    }
 }
 
 pub(super) fn incident(
@@ -82,20 +78,21 @@ pub(super) fn incident(
     evictions: &BTreeMap<usize, Eviction<'_>>,
 ) -> Option<Incident> {
     let group = analysis.group;
-    let members = || evictions.values().map(|it| it.member);
-    let longest = evictions.values().map(Eviction::silence).max()?;
-    let timeout_ms = members().filter_map(|it| it.session_timeout_ms).min();
+    let members = || evictions.values().map(|eviction| eviction.member);
+    let longest = evictions.values().map(|eviction| eviction.silence.length()).max()?;
+    let timeout_ms = members().filter_map(|member| member.session_timeout_ms).min();
     let timeout = timeout_ms.map(|ms| format!(" of {}", duration(ms.saturating_mul(MILLISECOND))));
-    let periods = evictions
+    let periods = evictions.values().map(|eviction| {
+        Period::new(eviction.silence.start, eviction.silence.end.saturating_add(REBALANCE_NOTICE))
+    });
+    let absences = evictions
         .values()
-        .map(|it| Period::new(it.silent_since, it.time.saturating_add(AFTERMATH)));
-    let absences = evictions.values();
-    let absences = absences
-        .filter_map(|it| silence(traffic, it.member, Period::new(it.silent_since, it.time)));
+        .filter_map(|eviction| silence(traffic, eviction.member, eviction.silence));
     let library = library(traffic, members());
-    let evidence = evictions.iter().filter_map(|(&at, it)| {
-        let (name, silence) = (analysis.member_name(at), duration(it.silence()));
-        departure(traffic, it.n, format!("{name} was evicted after {silence} of silence"))
+    let evidence = evictions.iter().filter_map(|(&member_idx, eviction)| {
+        let name = analysis.member_name(member_idx);
+        let silence = duration(eviction.silence.length());
+        departure(traffic, eviction.n, format!("{name} was evicted after {silence} of silence"))
     });
     let figures = [
         ("timeouts", Some(evictions.len() as i64)),
@@ -105,7 +102,7 @@ pub(super) fn incident(
     Some(Incident {
         summary: format!(
             "the coordinator evicted {} after up to {} without a heartbeat, longer than the session timeout{} ({})",
-            list(BTreeSet::from_iter(members().map(Member::client))),
+            list(members().map(Member::client).collect::<BTreeSet<_>>()),
             duration(longest),
             timeout.unwrap_or_default(),
             times(evictions.len()),
@@ -117,11 +114,8 @@ pub(super) fn incident(
         scope: scope(group, members()),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         absences: absences.collect(),
-        primary: evictions.values().position(|eviction| eviction.silence() == longest),
-        periods: evictions
-            .values()
-            .map(|eviction| Period::new(eviction.silent_since, eviction.time))
-            .collect(),
+        primary: evictions.values().position(|eviction| eviction.silence.length() == longest),
+        periods: evictions.values().map(|eviction| eviction.silence).collect(),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::SessionTimeout,

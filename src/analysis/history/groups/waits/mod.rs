@@ -4,35 +4,34 @@ mod classic;
 mod heartbeats;
 
 use super::{Group, GroupKind};
-use crate::analysis::history::periods::Period;
-use crate::protocol::event::SECOND;
+use crate::analysis::history::{defaults::CONSUMER_HEARTBEAT_INTERVAL, periods::Period};
 use crate::source::session::Index;
 
-/// A healthy rebalance takes one heartbeat to announce and one to hand over. The longest default
-/// interval is the 5 s of `group.consumer.heartbeat.interval.ms`.
-const HEARTBEAT_INTERVAL: i64 = 5 * SECOND;
-const MIN_WAIT: i64 = 2 * HEARTBEAT_INTERVAL;
+/// The shortest wait for a member that is reported. A healthy rebalance takes one heartbeat
+/// interval to announce and another to hand over. KIP-848 groups have the longest default interval.
+const MIN_WAIT: i64 = 2 * CONSUMER_HEARTBEAT_INTERVAL;
 
-/// A lasting wait for an assignment.
+/// A period in which members waited unusually long for their assignments.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct MemberWait {
-    /// In nanoseconds since 1970.
     pub(crate) period: Period,
-    /// Whether the capture shows its end.
+    /// Whether the capture shows the end of the wait.
     pub(crate) is_over: bool,
-    /// The exchange that shows it.
+    /// The number of the exchange that shows the wait.
     pub(crate) n: u32,
-    /// The member that it concerns, as an index into the group's members.
+    /// The member that was waited for, or whose tasks were withheld, as an index into the group's
+    /// members.
     pub(crate) member: Option<usize>,
     pub(crate) holdup: Holdup,
 }
 
-/// What was waited for.
+/// What delayed a rebalance or an assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Holdup {
     /// A rebalance waited for the session of a member that fell silent without leaving.
     Session,
-    /// Only the partitions of such a member waited for its session.
+    /// The partitions of a member that fell silent without leaving went unread until its session
+    /// expired. The rest of the group kept working.
     Takeover,
     /// A rebalance waited for a running member's JoinGroup.
     Rejoin,
@@ -40,7 +39,7 @@ pub(crate) enum Holdup {
     Sync,
     /// A member was slow to acknowledge the loss of partitions.
     Revocation,
-    /// A rebalance waited for none of the captured members.
+    /// A rebalance waited for a member whose requests are not in the capture.
     Unseen,
     /// The coordinator of a Streams group gave this reason for assigning no tasks.
     Topics(Box<str>),
@@ -52,7 +51,7 @@ impl MemberWait {
     }
 }
 
-/// Returns the group's waits in order of their start.
+/// Returns the periods in which a group waited unusually long for one member, sorted by start.
 pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
     let mut waits = match group.kind {
         Some(GroupKind::Classic) => classic::waits(group, index),

@@ -1,5 +1,6 @@
-//! `unread-records`: records are appended to a partition of a topic that a group reads, and nobody
-//! reads them for a lasting time. It is judged by the clock, so it needs no word from the consumer.
+//! `unread-records`: records are appended to a partition of a topic that a group reads, and no
+//! member reads them for a long time. The detector relies on elapsed time and the growth of the
+//! log, so it also works if the consumer sends nothing.
 
 mod progress;
 mod waits;
@@ -17,42 +18,46 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
+    defaults::AUTO_COMMIT_INTERVAL,
     groups::{Group, GroupAnalysis, LogEnds, Member},
-    offsets::{COMMIT_INTERVAL, Offsets},
+    offsets::Offsets,
     periods::Period,
 };
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
-use waits::{Obstacle, Search, Wait};
+use waits::{Obstacle, UnreadSearch, Wait};
 
-/// Reports one incident for each group and obstacle.
+/// Reports one incident for each group and each reason why its records went unread.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let attribution = traffic.history.fetch_attribution();
     let log_ends = LogEnds::of(offsets);
     let mut incidents = Vec::new();
-    for duties in PartitionOwners::of_groups(&traffic.history, offsets, attribution) {
+    for owners in PartitionOwners::of_groups(&traffic.history, offsets, attribution) {
         let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
-        for wait in Search::new(traffic.index, offsets, attribution, &duties, &log_ends).waits() {
-            if has_unseen_ending(traffic, &duties, &wait) {
+        for wait in
+            UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends).waits()
+        {
+            if has_unseen_ending(traffic, &owners, &wait) {
                 continue;
             }
             by_obstacle.entry(wait.obstacle).or_default().push(wait);
         }
         let waits = by_obstacle.values();
-        incidents.extend(waits.filter_map(|waits| incident(traffic, offsets, &duties, waits)));
+        incidents.extend(waits.filter_map(|waits| incident(traffic, offsets, &owners, waits)));
     }
     incidents
 }
 
-/// Whether the capture may have dropped how a member left or came back.
-fn has_unseen_ending(traffic: &Traffic<'_>, duties: &PartitionOwners<'_>, wait: &Wait) -> bool {
-    let member = duties.group().members.get(wait.duty.member);
+/// Whether the capture may have dropped the requests with which a partition's owner left or
+/// rejoined.
+fn has_unseen_ending(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &Wait) -> bool {
+    let member = owners.group().members.get(wait.ownership.member);
     let request = member.and_then(|member| exchange(traffic, member.last_request?.1));
-    let since = wait.duty.period.start;
+    let since = wait.ownership.period.start;
     matches!(wait.obstacle, Obstacle::SilentOwner | Obstacle::NoMembers)
         && traffic.history.capture_gaps().hides(&Absence {
-            period: Period::new(since, since.saturating_add(COMMIT_INTERVAL)),
+            period: Period::new(since, since.saturating_add(AUTO_COMMIT_INTERVAL)),
             client: member.and_then(|member| member.host),
             server: request.map(|request| request.server()),
         })
@@ -61,25 +66,31 @@ fn has_unseen_ending(traffic: &Traffic<'_>, duties: &PartitionOwners<'_>, wait: 
 fn incident(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
-    duties: &PartitionOwners<'_>,
+    owners: &PartitionOwners<'_>,
     waits: &[Wait],
 ) -> Option<Incident> {
-    let group = duties.group();
+    let group = owners.group();
     let longest = waits.iter().max_by_key(|wait| wait.period.length())?;
     let mut evidence = Citations::default();
     let detail = |offset| format!("has unread records before offset {offset}");
-    let [_, last] = longest.signs;
+    let [_, last] = longest.observed_ends;
     evidence.name(last.n, longest.partition, Shown::LogEnd(last.offset), detail(last.offset));
     for wait in waits {
-        for sign in wait.signs {
-            evidence.add(sign.n, wait.partition, Shown::LogEnd(sign.offset), detail(sign.offset));
+        for log_end in wait.observed_ends {
+            evidence.add(
+                log_end.n,
+                wait.partition,
+                Shown::LogEnd(log_end.offset),
+                detail(log_end.offset),
+            );
         }
     }
-    let (kind, subject) = (IncidentKind::UnreadRecords, format!("group {}", group.id));
+    let kind = IncidentKind::UnreadRecords;
+    let subject = format!("group {}", group.id);
     let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(&group.id));
-    let members: BTreeSet<_> = waits.iter().map(|wait| wait.duty.member).collect();
+    let members: BTreeSet<_> = waits.iter().map(|wait| wait.ownership.member).collect();
     let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();
-    let client_ids = members.iter().filter_map(|it| it.client_id.as_deref());
+    let client_ids = members.iter().filter_map(|member| member.client_id.as_deref());
     incident.scope.client_ids = client_ids.map(str::to_owned).collect();
     let requests = members.iter().filter_map(|member| member.last_request);
     let library = traffic.library(requests.map(|(connection, _)| connection));
@@ -87,13 +98,13 @@ fn incident(
     let partitions: BTreeSet<_> = waits.iter().map(|wait| wait.partition).collect();
     let records = waits.iter().map(|wait| wait.n_records).fold(0, i64::saturating_add);
     let period = longest.period.length();
-    let owners = list(BTreeSet::from_iter(members.iter().map(|it| it.client())));
+    let clients = list(members.iter().map(|member| member.client()).collect::<BTreeSet<_>>());
     incident.summary = format!(
         "nobody read {} for {}, while at least {} waited: {}",
-        list(partitions.iter().map(|&at| offsets.reader.label(at))),
+        list(partitions.iter().map(|&partition| offsets.reader.label(partition))),
         duration(period),
         n_records(records),
-        state(traffic, duties, (longest, partitions.len()), &owners),
+        state(traffic, owners, longest, partitions.len(), &clients),
     );
     incident.advice = advice(traffic, longest, &partitions, library);
     incident.figures = vec![
@@ -101,42 +112,46 @@ fn incident(
         ("records", records),
         ("duration_ms", period / MILLISECOND),
     ];
-    incident.periods = Vec::from_iter(waits.iter().map(|wait| wait.period));
-    incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
-    let subjects = partitions.iter().map(|&at| offsets.identity(at));
-    let subjects = subjects.map(Subject::Partition);
-    let subjects: Vec<_> = subjects.chain([Subject::Group(group.id.clone())]).collect();
+    incident.periods = waits.iter().map(|wait| wait.period).collect();
+    incident.absences = absences(traffic, longest, group.members.get(longest.ownership.member)?);
+    let subjects: Vec<_> = partitions
+        .iter()
+        .map(|&partition| offsets.identity(partition))
+        .map(Subject::Partition)
+        .chain([Subject::Group(group.id.clone())])
+        .collect();
     let onset = waits.iter().map(|wait| wait.period.start).min()?;
     Some(incident.after_last_change(traffic, &subjects, onset))
 }
 
-/// What state the partitions were in.
+/// The part of the summary that says why nobody read the partitions.
 fn state(
     traffic: &Traffic<'_>,
-    duties: &PartitionOwners<'_>,
-    (wait, n_partitions): (&Wait, usize),
-    owners: &str,
+    owners: &PartitionOwners<'_>,
+    wait: &Wait,
+    n_partitions: usize,
+    clients: &str,
 ) -> String {
     let (they_are, them) = match n_partitions {
         1 => ("the partition is", "it"),
         _ => ("the partitions are", "them"),
     };
-    let n = wait.duty.n;
+    let n = wait.ownership.n;
     match wait.obstacle {
         Obstacle::Unassigned => format!("{they_are} not assigned to any member"),
         Obstacle::NoMembers => format!(
-            "the group has no members, since {owners} went without finishing (exchange {n})"
+            "the group has no members, since {clients} went without finishing (exchange {n})"
         ),
         Obstacle::SilentOwner => format!(
-            "{they_are} still assigned to {owners}, which stopped without leaving the group (its \
+            "{they_are} still assigned to {clients}, which stopped without leaving the group (its \
              last request is exchange {n})"
         ),
-        Obstacle::Rebalance => match awaited(traffic, duties.group(), wait) {
+        Obstacle::Rebalance => match awaited(traffic, owners.group(), wait) {
             Some(member) => format!("a rebalance is waiting for {}", member.client()),
-            None => format!("{owners} is waiting for a rebalance to end (exchange {n})"),
+            None => format!("{clients} is waiting for a rebalance to end (exchange {n})"),
         },
         Obstacle::NotFetched => format!(
-            "{they_are} assigned to {owners}, which stays in the group but has stopped fetching \
+            "{they_are} assigned to {clients}, which stays in the group but has stopped fetching \
              {them}"
         ),
         Obstacle::FailedFetches => {
@@ -147,18 +162,21 @@ fn state(
                 Some(name) => format!("fail with {name}"),
                 None => "get responses that it never acknowledges".to_owned(),
             };
-            format!("{they_are} assigned to {owners}, whose fetches {outcome} (exchange {n})")
+            format!("{they_are} assigned to {clients}, whose fetches {outcome} (exchange {n})")
         }
         Obstacle::NotProcessed => format!(
-            "{they_are} assigned to {owners}, which still fetches {them} but has stopped committing"
+            "{they_are} assigned to {clients}, which still fetches {them} but has stopped \
+             committing"
         ),
     }
 }
 
 /// The member for which a rebalance was waiting.
 fn awaited<'g>(traffic: &Traffic<'_>, group: &'g Group, wait: &Wait) -> Option<&'g Member> {
-    let holdups = GroupAnalysis::of(group).waits(traffic.index).into_iter();
-    let mut holdups = holdups.filter(|holdup| holdup.period.start < wait.period.end);
+    let mut holdups = GroupAnalysis::of(group)
+        .waits(traffic.index)
+        .into_iter()
+        .filter(|holdup| holdup.period.start < wait.period.end);
     let holdup = holdups.find(|holdup| wait.period.start < holdup.period.end)?;
     group.members.get(holdup.member?)
 }
@@ -171,7 +189,9 @@ fn advice(
 ) -> String {
     let added = &traffic.history.fetch_attribution().added;
     match wait.obstacle {
-        Obstacle::Unassigned if partitions.iter().all(|at| added.contains_key(at)) => {
+        Obstacle::Unassigned
+            if partitions.iter().all(|partition| added.contains_key(partition)) =>
+        {
             let sooner = match library {
                 Library::KafkaGo => library.mention(" with ", Setting::WatchPartitions),
                 _ => library.mention(" with a lower ", Setting::MetadataMaxAge),
@@ -202,7 +222,7 @@ fn advice(
         }
         Obstacle::NotFetched => {
             "resume what the application has paused, or else take a thread dump \
-                                 to see where its handler is blocked; more consumers would not help"
+             to see where its handler is blocked; more consumers would not help"
                 .to_owned()
         }
         Obstacle::FailedFetches => {
@@ -210,15 +230,16 @@ fn advice(
         }
         Obstacle::NotProcessed => {
             "take a thread dump to see where the application is blocked, since \
-                                   its client goes on fetching in the background"
+             its client goes on fetching in the background"
                 .to_owned()
         }
     }
 }
 
-/// The member told its coordinator nothing else, and did not fetch from the partition's broker.
+/// The silences on which the finding rests: the member sent its coordinator only the captured
+/// requests, and did not fetch from the partition's broker.
 fn absences(traffic: &Traffic<'_>, wait: &Wait, member: &Member) -> Vec<Absence> {
-    let [_, last] = wait.signs;
+    let [_, last] = wait.observed_ends;
     let at_broker = (wait.obstacle != Obstacle::Unassigned).then_some(last.n);
     let at_coordinator = member.last_request.map(|(_, n)| n);
     let exchanges = at_broker.into_iter().chain(at_coordinator);
