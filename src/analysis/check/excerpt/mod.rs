@@ -22,9 +22,6 @@ const MARGINS: [i64; 4] = [0, 2, 15, 120];
 /// Each attempt to do without a client reads the capture once.
 const MAX_DROPPED_CLIENTS: usize = 6;
 
-/// The kinds of incidents that redaction can hide by masking keys.
-const COMPARING_KEYS: [&str; 2] = ["partitioner-mismatch", "hot-partition"];
-
 /// Whether an excerpt has the original packets or redacted ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Payloads {
@@ -236,11 +233,11 @@ impl<'s> Search<'s, '_> {
     }
 
     fn loss(&self) -> Loss {
-        let is_of_file = matches!(&self.wanted.root, Root::Finding(it) if it.kind == Kind::Capture);
-        match self.payloads {
-            Payloads::Redacted if COMPARING_KEYS.contains(&self.wanted.kind()) => Loss::Keys,
-            Payloads::Redacted if !is_of_file => Loss::RedactedBytes,
-            _ => Loss::NotInPackets,
+        match (self.payloads, &self.wanted.root) {
+            (Payloads::Original, _) => Loss::NotInPackets,
+            (_, Root::Finding(finding)) if finding.kind == Kind::Capture => Loss::NotInPackets,
+            (_, Root::Incident(incident)) if incident.kind.compares_keys() => Loss::Keys,
+            (Payloads::Redacted, _) => Loss::RedactedBytes,
         }
     }
 }

@@ -9,7 +9,7 @@ use foldhash::HashMap;
 
 use super::{
     incident::{Incident, RecordHarm},
-    kind::IncidentKind,
+    kind::{IncidentKind, Property},
 };
 use crate::analysis::check::findings::Occurrence;
 use crate::analysis::history::periods::Period;
@@ -173,10 +173,10 @@ impl<'i> Candidates<'i> {
         let onset = evidence.get(onset_idx).and_then(|seen| seen.time);
         let precedes = |period: &Period| {
             onset >= Some(period.start.saturating_sub(MAX_LEAD))
-                || cause.kind.shows_late()
-                || kind.is_discontinuity()
+                || cause.kind.has(Property::ShowsLate)
+                || kind.has(Property::Discontinuity)
         };
-        let after = match kind.is_discontinuity() {
+        let after = match kind.has(Property::Discontinuity) {
             true => MAX_NOTICE,
             false => PERIOD_MARGIN,
         };
@@ -196,8 +196,9 @@ impl<'i> Candidates<'i> {
         }
         let others = explained.into_iter().flatten().filter(|idx| !concurrent.contains(idx));
         // These can outlast their cause, so it is enough that they began with it.
-        let is_aftermath =
-            kind.is_discontinuity() || kind.is_lasting() || kind == IncidentKind::ConsumerLag;
+        let is_aftermath = kind.has(Property::Discontinuity)
+            || kind.has(Property::Lasting)
+            || kind == IncidentKind::ConsumerLag;
         is_aftermath && !concurrent.is_empty()
             || (concurrent.len() + others.count()) * 2 > evidence.len()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::kind::{Impact, IncidentKind};
+use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
     evidence::{Evidence, Renumbering},
     findings::Extent,
@@ -83,10 +83,12 @@ impl Incident {
             periods: Vec::new(),
             end: None,
             impact: kind.impact(),
-            records: match kind {
-                IncidentKind::LostRecords | IncidentKind::SkippedRecords => RecordHarm::Lost,
-                IncidentKind::DuplicateWrites => RecordHarm::Duplicated,
-                _ => RecordHarm::Intact,
+            records: if kind.has(Property::LosesRecords) {
+                RecordHarm::Lost
+            } else if kind.has(Property::DuplicatesRecords) {
+                RecordHarm::Duplicated
+            } else {
+                RecordHarm::Intact
             },
             share: 0.0,
             absences: Vec::new(),

@@ -1,292 +1,353 @@
-//! The kinds of incidents, their impact, and which can cause which.
+//! The table of incident kinds: the name, impact, properties and possible effects of each.
+//!
+//! Invariant: the row of a cause precedes the rows of its effects. Incidents are attributed to their
+//! causes in that order, and the earlier kind wins if two could have caused the same incident.
 
 use crate::protocol::event::Severity;
+use Impact::*;
+use IncidentKind::*;
+use Property::*;
 
-/// The kind of an incident. A cause is declared before its effects. The names are part of the JSON
-/// contract.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) enum IncidentKind {
-    Tls,
-    SecurityMismatch,
-    AdvertisedListener,
-    AuthFailures,
-    SaslSessionExpiry,
-    BrokerUnavailable,
-    NotForwarded,
-    SlowBroker,
-    SlowReplication,
-    RequestTooLarge,
-    IdleTimeout,
-    Throttled,
-    NetworkStall,
-    OfflinePartition,
-    LostRecords,
-    BrokenGuarantee,
+/// Declares the enum of incident kinds together with its table, so that no kind can lack a row.
+macro_rules! incident_kinds {
+    ($($kind:ident => $row:expr,)*) => {
+        /// The kind of an incident. Causes sort before their effects.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub(crate) enum IncidentKind {
+            $($kind,)*
+        }
+
+        impl IncidentKind {
+            #[cfg(test)]
+            const ALL: &[IncidentKind] = &[$($kind,)*];
+
+            fn row(self) -> Row {
+                match self {
+                    $($kind => $row,)*
+                }
+            }
+        }
+    };
+}
+
+incident_kinds! {
+    Tls => row("tls", Outage)
+        .causes(&[BrokerUnavailable])
+        .shares(NO_ACCESS_EFFECTS),
+    SecurityMismatch => row("security-mismatch", Outage)
+        .causes(&[AuthFailures, BrokerUnavailable])
+        .shares(NO_ACCESS_EFFECTS),
+    AdvertisedListener => row("advertised-listener", Outage)
+        .causes(&[BrokerUnavailable])
+        .shares(NO_ACCESS_EFFECTS),
+    AuthFailures => row("auth-failures", Outage)
+        .causes(&[BrokerUnavailable])
+        .shares(NO_ACCESS_EFFECTS),
+    SaslSessionExpiry => row("sasl-session-expiry", Outage)
+        .causes(&[IdleTimeout])
+        .shares(DISCONNECT_EFFECTS),
+    BrokerUnavailable => row("broker-unavailable", Outage)
+        .causes(&[
+            SlowBroker,
+            SlowReplication,
+            IdleTimeout,
+            NetworkStall,
+            OfflinePartition,
+            LostRecords,
+        ])
+        .shares(LATE_RESPONSE_EFFECTS),
+    NotForwarded => row("not-forwarded", Outage)
+        .shares(NO_ACCESS_EFFECTS),
+    SlowBroker => row("slow-broker", Outage)
+        .causes(&[SlowReplication, IdleTimeout, NetworkStall])
+        .shares(LATE_RESPONSE_EFFECTS),
+    SlowReplication => row("slow-replication", Outage)
+        .causes(&[IdleTimeout, NetworkStall])
+        .shares(LATE_RESPONSE_EFFECTS),
+    RequestTooLarge => row("request-too-large", Outage)
+        .causes(&[IdleTimeout])
+        .shares(DISCONNECT_EFFECTS),
+    IdleTimeout => row("idle-timeout", Outage)
+        .with(&[Recurring])
+        .shares(DISCONNECT_EFFECTS),
+    Throttled => row("throttled", Delay)
+        .causes(&[NetworkStall, UnreadRecords, ConsumerLag]),
+    // A consumer whose Fetch response never arrives looks stuck, or misses its poll interval.
+    NetworkStall => row("network-stall", Delay)
+        .causes(&[StuckConsumer, PollTimeout])
+        .shares(LATE_RESPONSE_EFFECTS),
+    OfflinePartition => row("offline-partition", Failure)
+        .with(&[Lasting])
+        .causes(&[LostRecords, StaleLeader, ConsumerLag])
+        .shares(NO_LEADER_EFFECTS),
+    LostRecords => row("lost-records", Failure)
+        .with(&[Discontinuity, LosesRecords])
+        .causes(&[BrokenGuarantee])
+        .shares(DAMAGED_LOG_EFFECTS),
+    BrokenGuarantee => row("broken-guarantee", Failure)
+        .with(&[Discontinuity])
+        .shares(DAMAGED_LOG_EFFECTS),
+    TransactionTimeout => row("transaction-timeout", Failure)
+        .with(&[ShowsLate])
+        .causes(&[ProducerFenced, ProduceFailures, HangingTransaction, ConsumerLag, ProducerLeak]),
+    ProducerFenced => row("producer-fenced", Failure)
+        .causes(&[ProduceFailures, ConnectionChurn]),
+    UnknownTopic => row("unknown-topic", Failure)
+        .shares(NO_LEADER_EFFECTS),
+    StaleLeader => row("stale-leader", Failure)
+        .shares(NO_LEADER_EFFECTS),
+    ProduceFailures => row("produce-failures", Failure)
+        .causes(&[DuplicateWrites, MetadataStorm, TinyBatches]),
+    DuplicateWrites => row("duplicate-writes", Failure)
+        .with(&[Recurring, DuplicatesRecords]),
+    HangingTransaction => row("hanging-transaction", Failure)
+        .with(&[Lasting])
+        .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]),
+    OffsetOutOfRange => row("offset-out-of-range", Failure)
+        .with(&[Discontinuity])
+        .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]),
+    InconsistentAssignors => row("inconsistent-assignors", Failure)
+        .causes(&[RebalanceWait])
+        .shares(BLOCKED_CLIENT_EFFECTS),
+    StuckConsumer => row("stuck-consumer", Failure)
+        .with(&[Lasting])
+        .causes(&[PollTimeout, SessionTimeout])
+        .shares(FAILED_MEMBER_EFFECTS),
+    PollTimeout => row("poll-timeout", Failure)
+        .with(&[Recurring, ShowsLate])
+        .causes(&[SessionTimeout])
+        .shares(FAILED_MEMBER_EFFECTS),
+    SessionTimeout => row("session-timeout", Failure)
+        .with(&[Recurring, ShowsLate])
+        .shares(FAILED_MEMBER_EFFECTS),
+    NonMemberCommits => row("non-member-commits", Failure)
+        .causes(&[NoCommits, SkippedRecords]),
+    NoCommits => row("no-commits", Failure)
+        .causes(&[SkippedRecords]),
+    RebalanceLoop => row("rebalance-loop", Failure)
+        .causes(&[RebalanceWait])
+        .shares(BLOCKED_CLIENT_EFFECTS),
+    RebalanceWait => row("rebalance-wait", Failure)
+        .with(&[ShowsLate])
+        .shares(BLOCKED_CLIENT_EFFECTS),
+    SkippedRecords => row("skipped-records", Failure)
+        .with(&[Discontinuity, LosesRecords]),
+    PersistentError => row("persistent-error", Failure)
+        .with(&[Unspecific])
+        .shares(BLOCKED_CLIENT_EFFECTS),
+    UnreadRecords => row("unread-records", Standstill)
+        .with(&[Lasting])
+        .causes(&[HotPartition, ConsumerLag, IdleConsumers]),
+    HotPartition => row("hot-partition", Delay)
+        .with(&[ShowsLate, ComparesKeys])
+        .causes(&[ConsumerLag]),
+    ConsumerLag => row("consumer-lag", Delay),
+    LongWait => row("long-wait", UnexplainedDelay)
+        .with(&[Unspecific]),
+    ConnectionChurn => row("connection-churn", Waste)
+        .causes(&[ProducerLeak, MetadataStorm, TinyBatches, CommitPerRecord]),
+    SkippedBroker => row("skipped-broker", Waste),
+    PartitionerMismatch => row("partitioner-mismatch", Waste)
+        .with(&[ComparesKeys]),
+    NewGroupSkip => row("new-group-skip", Waste),
+    CommitOffByOne => row("commit-off-by-one", Waste),
+    AbortedReads => row("aborted-reads", Waste),
+    MinBytesWait => row("min-bytes-wait", Waste),
+    LingerWait => row("linger-wait", Waste),
+    ProducerLeak => row("producer-leak", Waste),
+    IdleConsumers => row("idle-consumers", Waste)
+        .with(&[Lasting]),
+    MetadataStorm => row("metadata-storm", Waste),
+    CommitPerRecord => row("commit-per-record", Waste),
+    BusyPolling => row("busy-polling", Waste),
+    TinyBatches => row("tiny-batches", Waste),
+}
+
+/// The incidents that can follow when a client cannot connect or log in to a broker.
+const NO_ACCESS_EFFECTS: &[IncidentKind] = &[
+    StaleLeader,
+    ProduceFailures,
+    UnreadRecords,
+    ConsumerLag,
+    ConnectionChurn,
+    MetadataStorm,
+    BusyPolling,
+];
+
+/// The incidents that can follow when responses arrive late or never.
+const LATE_RESPONSE_EFFECTS: &[IncidentKind] = &[
     TransactionTimeout,
-    ProducerFenced,
-    UnknownTopic,
     StaleLeader,
     ProduceFailures,
     DuplicateWrites,
-    HangingTransaction,
-    OffsetOutOfRange,
-    InconsistentAssignors,
-    StuckConsumer,
-    PollTimeout,
     SessionTimeout,
+    RebalanceLoop,
+    RebalanceWait,
+    UnreadRecords,
+    ConsumerLag,
+    ConnectionChurn,
+    MetadataStorm,
+    BusyPolling,
+];
+
+/// The incidents that can follow when a connection is dropped with a request in flight.
+const DISCONNECT_EFFECTS: &[IncidentKind] =
+    &[NetworkStall, LostRecords, ProduceFailures, DuplicateWrites, ConnectionChurn, MetadataStorm];
+
+/// The incidents that can follow when a client does not find a partition's leader.
+const NO_LEADER_EFFECTS: &[IncidentKind] =
+    &[ProduceFailures, UnreadRecords, MetadataStorm, BusyPolling];
+
+/// The incidents that can follow when a partition's log loses or changes records.
+const DAMAGED_LOG_EFFECTS: &[IncidentKind] = &[
+    OffsetOutOfRange,
+    StuckConsumer,
+    SkippedRecords,
+    UnreadRecords,
+    ConnectionChurn,
+    MetadataStorm,
+];
+
+/// The incidents that can follow when a member of a consumer group stalls or is evicted.
+const FAILED_MEMBER_EFFECTS: &[IncidentKind] = &[
     NonMemberCommits,
     NoCommits,
     RebalanceLoop,
     RebalanceWait,
-    SkippedRecords,
-    PersistentError,
     UnreadRecords,
-    HotPartition,
     ConsumerLag,
-    LongWait,
     ConnectionChurn,
-    SkippedBroker,
-    PartitionerMismatch,
-    NewGroupSkip,
-    CommitOffByOne,
-    AbortedReads,
-    MinBytesWait,
-    LingerWait,
-    ProducerLeak,
-    IdleConsumers,
     MetadataStorm,
-    CommitPerRecord,
-    BusyPolling,
-    TinyBatches,
-}
+];
 
-/// What an incident does to its clients, worst first. A cause is at least as bad as its effect.
+/// The incidents that can follow when a rebalance or a failing request blocks a client.
+const BLOCKED_CLIENT_EFFECTS: &[IncidentKind] =
+    &[UnreadRecords, ConsumerLag, ConnectionChurn, MetadataStorm];
+
+/// What an incident does to its clients, worst first. An incident is never listed under a cause
+/// with a milder impact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Impact {
-    /// They cannot get through to a broker that serves them.
+    /// Clients cannot reach a working broker.
     Outage,
-    /// Their operations fail.
+    /// The operations of clients fail.
     Failure,
-    /// Records stay unread.
+    /// Consumers leave records unread.
     Standstill,
-    /// They get their results late.
+    /// Clients get their responses or records late.
     Delay,
-    /// They get them late, and the capture does not show why.
+    /// Clients get their responses late, and the capture does not show why.
     UnexplainedDelay,
-    /// They work, but not as well as they could.
+    /// Clients work, but inefficiently or in a surprising way.
     Waste,
 }
 
+/// A property of a kind of incident that affects how its incidents are verified and ranked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Property {
+    /// The incident is a lasting state, such as a stuck consumer. A recovery would show in all later
+    /// traffic, so a short gap in the capture cannot hide a recovery.
+    Lasting,
+    /// The incident sums up separate events, such as evictions. One proven event is enough.
+    Recurring,
+    /// The incident is a jump in a log or a consumer's position. Its evidence is the state before
+    /// the jump and the state after it, so the evidence may begin long before the cause.
+    Discontinuity,
+    /// The evidence appears only after a period of harm, as when a timeout expires. The effects of
+    /// such an incident may therefore show before the incident does.
+    ShowsLate,
+    /// The incident describes harm without a cause, so it can be an effect of every kind that
+    /// precedes it in the table.
+    Unspecific,
+    LosesRecords,
+    DuplicatesRecords,
+    /// The detector compares record keys, so redaction can hide the incident by masking them.
+    ComparesKeys,
+}
+
 impl IncidentKind {
-    /// The name used in text and JSON output.
+    /// The name of the kind in text and JSON output. Names are part of the JSON contract.
     pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Tls => "tls",
-            Self::SecurityMismatch => "security-mismatch",
-            Self::AdvertisedListener => "advertised-listener",
-            Self::AuthFailures => "auth-failures",
-            Self::SaslSessionExpiry => "sasl-session-expiry",
-            Self::BrokerUnavailable => "broker-unavailable",
-            Self::NotForwarded => "not-forwarded",
-            Self::SkippedBroker => "skipped-broker",
-            Self::OfflinePartition => "offline-partition",
-            Self::SlowBroker => "slow-broker",
-            Self::SlowReplication => "slow-replication",
-            Self::LostRecords => "lost-records",
-            Self::BrokenGuarantee => "broken-guarantee",
-            Self::TransactionTimeout => "transaction-timeout",
-            Self::ProducerFenced => "producer-fenced",
-            Self::UnknownTopic => "unknown-topic",
-            Self::StaleLeader => "stale-leader",
-            Self::RequestTooLarge => "request-too-large",
-            Self::IdleTimeout => "idle-timeout",
-            Self::ProduceFailures => "produce-failures",
-            Self::DuplicateWrites => "duplicate-writes",
-            Self::HangingTransaction => "hanging-transaction",
-            Self::OffsetOutOfRange => "offset-out-of-range",
-            Self::InconsistentAssignors => "inconsistent-assignors",
-            Self::StuckConsumer => "stuck-consumer",
-            Self::PollTimeout => "poll-timeout",
-            Self::SessionTimeout => "session-timeout",
-            Self::RebalanceWait => "rebalance-wait",
-            Self::NonMemberCommits => "non-member-commits",
-            Self::NoCommits => "no-commits",
-            Self::RebalanceLoop => "rebalance-loop",
-            Self::Throttled => "throttled",
-            Self::NetworkStall => "network-stall",
-            Self::UnreadRecords => "unread-records",
-            Self::HotPartition => "hot-partition",
-            Self::ConsumerLag => "consumer-lag",
-            Self::SkippedRecords => "skipped-records",
-            Self::PersistentError => "persistent-error",
-            Self::LongWait => "long-wait",
-            Self::ConnectionChurn => "connection-churn",
-            Self::PartitionerMismatch => "partitioner-mismatch",
-            Self::NewGroupSkip => "new-group-skip",
-            Self::CommitOffByOne => "commit-off-by-one",
-            Self::AbortedReads => "aborted-reads",
-            Self::MinBytesWait => "min-bytes-wait",
-            Self::LingerWait => "linger-wait",
-            Self::ProducerLeak => "producer-leak",
-            Self::IdleConsumers => "idle-consumers",
-            Self::MetadataStorm => "metadata-storm",
-            Self::CommitPerRecord => "commit-per-record",
-            Self::BusyPolling => "busy-polling",
-            Self::TinyBatches => "tiny-batches",
-        }
+        self.row().name
     }
 
-    /// Failures are warnings; wasteful patterns are notes.
+    /// Incidents that do harm are warnings, which make `check` fail. Wasteful patterns are notes.
     pub(crate) fn severity(self) -> Severity {
         match self.impact() {
-            Impact::Waste => Severity::Note,
-            _ => Severity::Warning,
+            Outage | Failure | Standstill | Delay | UnexplainedDelay => Severity::Warning,
+            Waste => Severity::Note,
         }
     }
 
-    /// The impact of an incident, unless its detector finds a worse one.
+    /// The default impact of this kind. A detector may give an incident a worse impact.
     pub(super) fn impact(self) -> Impact {
-        use IncidentKind::*;
-        match self {
-            Throttled | NetworkStall | HotPartition | ConsumerLag => Impact::Delay,
-            UnreadRecords => Impact::Standstill,
-            LongWait => Impact::UnexplainedDelay,
-            _ if self <= IdleTimeout => Impact::Outage,
-            _ if self < ConnectionChurn => Impact::Failure,
-            _ => Impact::Waste,
+        self.row().impact
+    }
+
+    pub(super) fn has(self, property: Property) -> bool {
+        self.row().properties.contains(&property)
+    }
+
+    pub(in crate::analysis::check) fn compares_keys(self) -> bool {
+        self.has(ComparesKeys)
+    }
+
+    /// Whether an incident of this kind can cause an incident of the kind `effect`.
+    pub(super) fn can_cause(self, effect: IncidentKind) -> bool {
+        let row = self.row();
+        row.effects.contains(&effect)
+            || row.shared_effects.contains(&effect)
+            || (effect.has(Unspecific) && self < effect)
+    }
+}
+
+/// The description of one kind of incident.
+struct Row {
+    name: &'static str,
+    impact: Impact,
+    properties: &'static [Property],
+    /// The kinds of incidents that this kind can cause.
+    effects: &'static [IncidentKind],
+    /// Further effects, which this kind of incident has in common with similar kinds.
+    shared_effects: &'static [IncidentKind],
+}
+
+fn row(name: &'static str, impact: Impact) -> Row {
+    Row { name, impact, properties: &[], effects: &[], shared_effects: &[] }
+}
+
+impl Row {
+    fn with(self, properties: &'static [Property]) -> Row {
+        Row { properties, ..self }
+    }
+
+    fn causes(self, effects: &'static [IncidentKind]) -> Row {
+        Row { effects, ..self }
+    }
+
+    fn shares(self, shared_effects: &'static [IncidentKind]) -> Row {
+        Row { shared_effects, ..self }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn causes_precede_their_effects() {
+        for &cause in IncidentKind::ALL {
+            for &effect in IncidentKind::ALL.iter().filter(|&&effect| cause.can_cause(effect)) {
+                assert!(cause < effect, "the row of {cause:?} must precede that of {effect:?}");
+            }
         }
     }
 
-    /// Whether it is a state that lasts. Any traffic that ended it would have gone on, so a short
-    /// blind period cannot hide that.
-    pub(super) fn is_lasting(self) -> bool {
-        use IncidentKind::*;
-        matches!(
-            self,
-            OfflinePartition | HangingTransaction | StuckConsumer | UnreadRecords | IdleConsumers
-        )
-    }
-
-    /// Whether it sums up separate events, of which one is enough to report it.
-    pub(super) fn is_recurring(self) -> bool {
-        use IncidentKind::*;
-        matches!(self, IdleTimeout | DuplicateWrites | PollTimeout | SessionTimeout)
-    }
-
-    /// Whether its evidence compares a log or a position before and after the event.
-    pub(super) fn is_discontinuity(self) -> bool {
-        use IncidentKind::*;
-        matches!(self, LostRecords | BrokenGuarantee | OffsetOutOfRange | SkippedRecords)
-    }
-
-    /// Whether its evidence appears only when it has been doing harm for a while.
-    pub(super) fn shows_late(self) -> bool {
-        use IncidentKind::*;
-        matches!(
-            self,
-            TransactionTimeout | PollTimeout | SessionTimeout | RebalanceWait | HotPartition
-        )
-    }
-
-    /// Whether an incident of this kind can be the cause of one of kind `effect`.
-    pub(super) fn can_cause(self, effect: Self) -> bool {
-        use IncidentKind::*;
-        let effects: &[Self] = match self {
-            _ if self >= effect => return false,
-            SecurityMismatch if effect == AuthFailures => return true,
-            BrokerUnavailable if matches!(effect, OfflinePartition | LostRecords) => return true,
-            // To a consumer, a response that never arrives looks like one that it cannot handle.
-            NetworkStall if matches!(effect, StuckConsumer | PollTimeout) => return true,
-            // These name harm, not its cause, so any failure can account for them.
-            _ if matches!(effect, PersistentError | LongWait) => return true,
-            Tls | SecurityMismatch | AdvertisedListener | AuthFailures | NotForwarded => &[
-                BrokerUnavailable,
-                StaleLeader,
-                ProduceFailures,
-                UnreadRecords,
-                ConsumerLag,
-                ConnectionChurn,
-                MetadataStorm,
-                BusyPolling,
-            ],
-            BrokerUnavailable | SlowBroker | SlowReplication | NetworkStall => &[
-                SlowBroker,
-                SlowReplication,
-                IdleTimeout,
-                NetworkStall,
-                TransactionTimeout,
-                StaleLeader,
-                ProduceFailures,
-                DuplicateWrites,
-                SessionTimeout,
-                RebalanceLoop,
-                RebalanceWait,
-                UnreadRecords,
-                ConsumerLag,
-                ConnectionChurn,
-                MetadataStorm,
-                BusyPolling,
-            ],
-            SaslSessionExpiry | RequestTooLarge | IdleTimeout => &[
-                IdleTimeout,
-                NetworkStall,
-                LostRecords,
-                ProduceFailures,
-                DuplicateWrites,
-                ConnectionChurn,
-                MetadataStorm,
-            ],
-            Throttled => &[NetworkStall, UnreadRecords, ConsumerLag],
-            OfflinePartition => &[
-                LostRecords,
-                StaleLeader,
-                ProduceFailures,
-                UnreadRecords,
-                ConsumerLag,
-                MetadataStorm,
-                BusyPolling,
-            ],
-            LostRecords | BrokenGuarantee => &[
-                BrokenGuarantee,
-                OffsetOutOfRange,
-                StuckConsumer,
-                SkippedRecords,
-                UnreadRecords,
-                ConnectionChurn,
-                MetadataStorm,
-            ],
-            TransactionTimeout => {
-                &[ProducerFenced, ProduceFailures, HangingTransaction, ConsumerLag, ProducerLeak]
-            }
-            ProducerFenced => &[ProduceFailures, ConnectionChurn],
-            UnknownTopic | StaleLeader => {
-                &[ProduceFailures, UnreadRecords, MetadataStorm, BusyPolling]
-            }
-            ProduceFailures => &[DuplicateWrites, MetadataStorm, TinyBatches],
-            HangingTransaction | OffsetOutOfRange => {
-                &[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]
-            }
-            StuckConsumer | PollTimeout | SessionTimeout => &[
-                PollTimeout,
-                SessionTimeout,
-                NonMemberCommits,
-                NoCommits,
-                RebalanceLoop,
-                RebalanceWait,
-                UnreadRecords,
-                ConsumerLag,
-                ConnectionChurn,
-                MetadataStorm,
-            ],
-            NonMemberCommits | NoCommits => &[NoCommits, SkippedRecords],
-            InconsistentAssignors | RebalanceLoop | RebalanceWait | PersistentError => {
-                &[RebalanceWait, UnreadRecords, ConsumerLag, ConnectionChurn, MetadataStorm]
-            }
-            UnreadRecords => &[HotPartition, ConsumerLag, IdleConsumers],
-            HotPartition => &[ConsumerLag],
-            ConnectionChurn => &[ProducerLeak, MetadataStorm, TinyBatches, CommitPerRecord],
-            _ => &[],
-        };
-        effects.contains(&effect)
+    #[test]
+    fn names_are_unique() {
+        let names: BTreeSet<_> = IncidentKind::ALL.iter().map(|kind| kind.name()).collect();
+        assert_eq!(names.len(), IncidentKind::ALL.len());
     }
 }

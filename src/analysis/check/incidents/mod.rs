@@ -31,6 +31,7 @@ use std::{panic::resume_unwind, thread};
 
 use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
 use crate::source::session::{Index, Session};
+use kind::Property;
 use traffic::Traffic;
 
 type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
@@ -71,12 +72,12 @@ pub(super) fn detect<'a>(
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
 fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
-    let is_hidden = |absence| match incident.kind.is_lasting() {
+    let is_hidden = |absence| match incident.kind.has(Property::Lasting) {
         true => traffic.history.capture_gaps().hides_most_of(absence),
         false => traffic.history.capture_gaps().hides(absence),
     };
     let mut absences = incident.absences.iter();
-    match incident.kind.is_recurring() {
+    match incident.kind.has(Property::Recurring) {
         true => !incident.absences.is_empty() && absences.all(is_hidden),
         false => absences.any(is_hidden),
     }
