@@ -1,5 +1,7 @@
 //! Adds to an incident what the history says about its circumstances.
 
+use foldhash::HashMap;
+
 use super::{incident::Incident, phrases::duration, traffic::Traffic};
 use crate::analysis::history::Subject;
 
@@ -21,15 +23,20 @@ impl Incident {
         }
         self
     }
+}
 
-    /// Says so if the name of one of its topics is inferred.
-    pub(super) fn mark_inferred_names(&mut self, traffic: &Traffic<'_>) {
-        let offsets = traffic.history.offsets();
-        for inferred in &offsets.inferred {
-            let name = offsets.topic(inferred.topic).name;
-            if self.scope.topics.contains(&*name) {
-                let id = &inferred.id;
-                self.summary += &format!(" (topic id {id} is inferred to be {name})");
+/// Adds a remark to each incident about a topic whose name was inferred from a consumer's commits,
+/// because no Metadata response names its topic id.
+pub(super) fn mark_inferred_names(incidents: &mut [Incident], traffic: &Traffic<'_>) {
+    let offsets = traffic.history.offsets();
+    let mut ids_by_name: HashMap<_, Vec<_>> = HashMap::default();
+    for inferred in &offsets.inferred {
+        ids_by_name.entry(offsets.topic(inferred.topic).name).or_default().push(&inferred.id);
+    }
+    for incident in incidents {
+        for name in &incident.scope.topics {
+            for id in ids_by_name.get(name.as_str()).into_iter().flatten() {
+                incident.summary += &format!(" (topic id {id} is inferred to be {name})");
             }
         }
     }

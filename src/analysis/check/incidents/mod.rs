@@ -64,9 +64,7 @@ pub(super) fn detect<'a>(
             .collect()
     });
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
-    for incident in &mut incidents {
-        incident.mark_inferred_names(&traffic);
-    }
+    context::mark_inferred_names(&mut incidents, &traffic);
     (incidents, traffic.history)
 }
 
