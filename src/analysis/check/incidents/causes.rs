@@ -56,6 +56,14 @@ pub(super) fn fold(mut incidents: Vec<Incident>) -> Vec<Incident> {
 }
 
 impl Incident {
+    /// Whether two incidents are known to be in different clusters, where equal names of topics,
+    /// groups and clients do not imply any relation.
+    fn is_in_other_cluster_than(&self, other: &Incident) -> bool {
+        !self.clusters.is_empty()
+            && !other.clusters.is_empty()
+            && self.clusters.is_disjoint(&other.clusters)
+    }
+
     /// Makes `effect` a symptom, or returns it if it must be read before its cause.
     fn absorb(&mut self, mut effect: Incident) -> Option<Incident> {
         if effect.kind == IncidentKind::PersistentError {
@@ -163,11 +171,15 @@ impl<'i> Candidates<'i> {
         effect: &Incident,
         explained: Option<&BTreeSet<usize>>,
     ) -> bool {
-        let candidate = self.all.get(cause_idx);
-        let Some(&(cause, period)) = candidate.filter(|it| it.0.impact <= effect.impact) else {
+        let Some(&(cause, period)) = self.all.get(cause_idx) else {
             return false;
         };
-        let (evidence, kind) = (&effect.evidence, effect.kind);
+        let is_milder = cause.impact > effect.impact;
+        if is_milder || cause.is_in_other_cluster_than(effect) {
+            return false;
+        }
+        let evidence = &effect.evidence;
+        let kind = effect.kind;
         // A few early occurrences of a frequent effect may be ordinary ones.
         let onset_idx = evidence.len() / 10;
         let onset = evidence.get(onset_idx).and_then(|seen| seen.time);

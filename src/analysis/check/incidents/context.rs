@@ -3,6 +3,7 @@
 use foldhash::HashMap;
 
 use super::{incident::Incident, phrases::duration, traffic::Traffic};
+use crate::analysis::check::evidence::Evidence;
 use crate::analysis::history::Subject;
 
 impl Incident {
@@ -25,18 +26,41 @@ impl Incident {
     }
 }
 
+/// Records for each incident the clusters of the brokers in its evidence, if the capture has several
+/// clusters. A server that no Metadata response places in a cluster adds nothing.
+pub(super) fn assign_clusters(incidents: &mut [Incident], traffic: &Traffic<'_>) {
+    let topology = &traffic.history.topology;
+    let n_clusters = topology.cluster_ids.len();
+    if n_clusters < 2 {
+        return;
+    }
+    let cluster_of = |piece: &Evidence| {
+        let connection = piece.connection?;
+        let server = traffic.index.connection(connection)?.server;
+        let time = piece.time.or_else(|| Some(traffic.index.timeline(connection)?.start))?;
+        let cluster = topology.instances.cluster_of(server, time);
+        (cluster < n_clusters).then_some(cluster)
+    };
+    for incident in incidents {
+        incident.clusters = incident.evidence.iter().filter_map(cluster_of).collect();
+    }
+}
+
 /// Adds a remark to each incident about a topic whose name was inferred from a consumer's commits,
 /// because no Metadata response names its topic id.
 pub(super) fn mark_inferred_names(incidents: &mut [Incident], traffic: &Traffic<'_>) {
     let offsets = traffic.history.offsets();
     let mut ids_by_name: HashMap<_, Vec<_>> = HashMap::default();
     for inferred in &offsets.inferred {
-        ids_by_name.entry(offsets.topic(inferred.topic).name).or_default().push(&inferred.id);
+        let topic = offsets.topic(inferred.topic);
+        ids_by_name.entry(topic.name).or_default().push((topic.instance.cluster, &inferred.id));
     }
     for incident in incidents {
         for name in &incident.scope.topics {
-            for id in ids_by_name.get(name.as_str()).into_iter().flatten() {
-                incident.summary += &format!(" (topic id {id} is inferred to be {name})");
+            for (cluster, id) in ids_by_name.get(name.as_str()).into_iter().flatten() {
+                if incident.clusters.is_empty() || incident.clusters.contains(cluster) {
+                    incident.summary += &format!(" (topic id {id} is inferred to be {name})");
+                }
             }
         }
     }

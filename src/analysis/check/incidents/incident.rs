@@ -23,6 +23,9 @@ pub(crate) struct Incident {
     /// The setting or action that usually fixes it: an imperative clause.
     pub(crate) advice: String,
     pub(crate) scope: Scope,
+    /// The numbers of the clusters that the evidence comes from. The set is empty if the capture has
+    /// only one cluster, or does not show to which cluster the incident's brokers belong.
+    pub(super) clusters: BTreeSet<usize>,
     /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
     pub(crate) figures: Vec<(&'static str, i64)>,
     /// The fields and segments that prove it, in time order; never empty.
@@ -77,6 +80,7 @@ impl Incident {
             summary: String::new(),
             advice: String::new(),
             scope: Scope::default(),
+            clusters: BTreeSet::new(),
             figures: Vec::new(),
             evidence,
             primary: None,
