@@ -151,13 +151,13 @@ impl FieldRef {
     /// The field in the tree of its message. If the message lacks it, because of its version or a
     /// gap, this is the innermost struct that would have it. `None` only for an empty tree.
     pub(crate) fn find(&self, tree: &Tree) -> Option<NodeId> {
-        self.find_with(tree, &Outermost::default())
+        self.find_with(tree, &StructIndex::default())
     }
 
-    fn find_with(&self, tree: &Tree, outermost: &Outermost) -> Option<NodeId> {
+    pub(super) fn find_with(&self, tree: &Tree, structs: &StructIndex) -> Option<NodeId> {
         let mut scopes = vec![tree.nodes().next()?];
         for (depth, within) in self.within.iter().enumerate() {
-            let known = outermost.0.get(within).filter(|_| depth == 0).cloned();
+            let known = structs.0.get(within).filter(|_| depth == 0).cloned();
             match known.or_else(|| within.narrow(tree, &scopes)) {
                 Some(inner) if inner.is_empty() => {
                     // An error of the whole request or topic replaces those of its parts.
@@ -177,19 +177,19 @@ impl FieldRef {
     }
 
     /// The side and path of the field that [`Self::find`] finds.
-    pub(super) fn place(&self, tree: &Tree, outermost: &Outermost) -> Option<Place> {
-        Some(Place::Field { side: self.side, path: tree.path(self.find_with(tree, outermost)?) })
+    pub(super) fn place(&self, tree: &Tree, structs: &StructIndex) -> Option<Place> {
+        Some(Place::Field { side: self.side, path: tree.path(self.find_with(tree, structs)?) })
     }
 }
 
 /// The structs of a message by topic and by group, so that finding a field for each of thousands of
 /// topics takes linear time.
 #[derive(Default)]
-pub(super) struct Outermost(foldhash::HashMap<Within, Vec<NodeId>>);
+pub(super) struct StructIndex(foldhash::HashMap<Within, Vec<NodeId>>);
 
-impl Outermost {
-    pub(super) fn of(tree: &Tree) -> Outermost {
-        let mut outermost = Outermost::default();
+impl StructIndex {
+    pub(super) fn of(tree: &Tree) -> StructIndex {
+        let mut structs = StructIndex::default();
         for key in fields(tree, &[NodeId::ROOT]) {
             let text = |bytes| Arc::from(String::from_utf8_lossy(bytes));
             let selector = match (tree.node(key).map(|node| node.role), tree.value(key)) {
@@ -201,9 +201,9 @@ impl Outermost {
                 }
                 _ => continue,
             };
-            outermost.0.entry(selector).or_default().extend(owner(tree, key));
+            structs.0.entry(selector).or_default().extend(owner(tree, key));
         }
-        outermost
+        structs
     }
 }
 

@@ -11,8 +11,10 @@ pub(crate) use places::{Places, places};
 pub(crate) use segment::SegmentRef;
 pub(super) use segment::Sign;
 
+use crate::message::tree::{NodeId, Tree};
 use crate::protocol::schema::Direction;
 use crate::source::session::Exchange;
+use field::StructIndex;
 
 /// One piece of evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -89,6 +91,19 @@ impl Evidence {
     pub(super) fn shown_by(self, segment: SegmentRef) -> Evidence {
         let pointer = Pointer::Segment(segment);
         Evidence { pointer, ..self }
+    }
+
+    /// Finds the fields of many pieces of evidence in one decoded message. The topics and groups of
+    /// the message are indexed once for all pieces. Evidence that is a TCP segment gets `None`.
+    pub(crate) fn find_fields(pieces: &[&Evidence], tree: &Tree) -> Vec<Option<NodeId>> {
+        let structs = StructIndex::of(tree);
+        pieces
+            .iter()
+            .map(|piece| match &piece.pointer {
+                Pointer::Field(field) => field.find_with(tree, &structs),
+                Pointer::Segment(_) => None,
+            })
+            .collect()
     }
 
     pub(super) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::{Evidence, FieldRef, Place, Pointer, field::Outermost, segment::packets};
+use super::{Evidence, FieldRef, Place, Pointer, field::StructIndex, segment::packets};
 use crate::message::tree::Tree;
 use crate::parallel::map_in_order;
 use crate::protocol::schema::Catalogue;
@@ -107,8 +107,8 @@ fn find_fields<'w, M: Sync>(
 ) {
     let find = |(message, wanted): &(M, &'w Wanted<'w>)| {
         let tree = decode(message);
-        let outermost = tree.as_ref().map(Outermost::of).unwrap_or_default();
-        let place = |field: &FieldRef| field.place(tree.as_ref()?, &outermost);
+        let structs = tree.as_ref().map(StructIndex::of).unwrap_or_default();
+        let place = |field: &FieldRef| field.place(tree.as_ref()?, &structs);
         Vec::from_iter(wanted.iter().map(|&(idx, field)| (idx, place(field))))
     };
     // Storing cannot fail.

@@ -1,9 +1,12 @@
 //! Lists the evidence of a finding, with links that select the fields in their messages.
 
 use std::{
+    collections::BTreeMap,
     fmt::{self, Write},
     iter,
 };
+
+use foldhash::HashMap;
 
 use super::{node_anchor, tree::n_rows};
 use crate::analysis::check::{Entry, Evidence, Place, Pointer};
@@ -36,7 +39,8 @@ pub(crate) fn message_anchor(n: u32, side: Direction) -> String {
 
 /// The evidence that is listed for a finding: the primary piece, and then the first ones.
 pub(crate) fn listed_evidence(entry: &Entry) -> impl Iterator<Item = &Evidence> {
-    let (all, primary_idx) = (entry.evidence(), entry.primary_idx());
+    let all = entry.evidence();
+    let primary_idx = entry.primary_idx();
     let others = (0..all.len()).filter(move |&idx| idx != primary_idx);
     let order = iter::once(primary_idx).chain(others);
     order.filter_map(|idx| all.get(idx)).take(LISTED_EVIDENCE)
@@ -45,12 +49,56 @@ pub(crate) fn listed_evidence(entry: &Entry) -> impl Iterator<Item = &Evidence> 
 /// The exchanges of the listed evidence, starting with the primary one of each finding.
 pub(crate) fn listed_exchanges(entries: &[Entry]) -> impl Iterator<Item = u32> {
     (0..LISTED_EVIDENCE).flat_map(move |rank| {
-        let entries = entries.iter();
-        entries.filter_map(move |entry| listed_evidence(entry).nth(rank)?.n)
+        entries.iter().filter_map(move |entry| listed_evidence(entry).nth(rank)?.n)
     })
 }
 
+/// The listed evidence of all findings on a page, resolved to fields and packet numbers.
+pub(super) struct ResolvedLinks<'a> {
+    anchor: &'a dyn Fn(u32) -> Option<String>,
+    fields: HashMap<&'a Evidence, FieldLink>,
+    segments: HashMap<&'a Evidence, &'a Place>,
+}
+
+struct FieldLink {
+    path: String,
+    /// The HTML id of the field's row, or of its message if the page omits that row.
+    fragment: String,
+}
+
 impl EvidenceLinks<'_> {
+    /// Locates the listed evidence of all findings. Each message is decoded once, because thousands
+    /// of findings can cite the same Metadata response.
+    pub(super) fn resolve<'e>(&'e self, entries: &'e [Entry]) -> ResolvedLinks<'e> {
+        let mut by_message: BTreeMap<(u32, Direction), Vec<&Evidence>> = BTreeMap::new();
+        for piece in entries.iter().flat_map(listed_evidence) {
+            if let Pointer::Field(field) = &piece.pointer
+                && let Some(n) = piece.n
+            {
+                by_message.entry((n, field.side())).or_default().push(piece);
+            }
+        }
+        let mut fields = HashMap::default();
+        for ((n, side), pieces) in by_message {
+            let Some(tree) = (self.tree)(n, side) else {
+                continue;
+            };
+            for (&piece, node) in pieces.iter().zip(Evidence::find_fields(&pieces, &tree)) {
+                let Some(node) = node else {
+                    continue;
+                };
+                let message = message_anchor(n, side);
+                let has_row = node.idx() < n_rows(&tree, self.truncation);
+                let fragment = if has_row { node_anchor(&message, node) } else { message };
+                fields.insert(piece, FieldLink { path: tree.path(node), fragment });
+            }
+        }
+        let segments = self.segments.iter().map(|(piece, place)| (*piece, place)).collect();
+        ResolvedLinks { anchor: self.anchor, fields, segments }
+    }
+}
+
+impl ResolvedLinks<'_> {
     /// Writes a term and its descriptions for a `dl`, unless the finding has no evidence.
     pub(super) fn write(&self, out: &mut dyn Write, entry: &Entry) -> fmt::Result {
         if entry.evidence().is_empty() {
@@ -87,27 +135,19 @@ impl EvidenceLinks<'_> {
             return (side.name().to_owned(), None);
         };
         let message = format!("#{n} {}", side.name());
-        let tree = (self.tree)(n, side);
-        let Some((tree, node)) = tree.as_ref().and_then(|it| Some((it, field.find(it)?))) else {
-            return (message, (self.anchor)(n));
-        };
-        let fragment = match node.idx() < n_rows(tree, self.truncation) {
-            true => node_anchor(&message_anchor(n, side), node),
-            false => message_anchor(n, side),
-        };
-        let path = escape_unquoted(&tree.path(node));
-        (format!("{message} {path}"), Some(fragment))
+        match self.fields.get(piece) {
+            Some(FieldLink { path, fragment }) => {
+                (format!("{message} {}", escape_unquoted(path)), Some(fragment.clone()))
+            }
+            None => (message, (self.anchor)(n)),
+        }
     }
 
     fn segment(&self, piece: &Evidence) -> String {
-        let packet = self.segments.iter().find_map(|(other, place)| match place {
-            Place::Segment { packet } if *other == piece => Some(packet),
-            _ => None,
-        });
-        let segment = match (packet, piece.time) {
-            (Some(packet), _) => format!("packet {packet}"),
-            (None, Some(time)) => format!("TCP segment at {}", time_of_day(time)),
-            (None, None) => "TCP segment".to_owned(),
+        let segment = match (self.segments.get(piece), piece.time) {
+            (Some(Place::Segment { packet }), _) => format!("packet {packet}"),
+            (_, Some(time)) => format!("TCP segment at {}", time_of_day(time)),
+            (_, None) => "TCP segment".to_owned(),
         };
         match (piece.n, piece.connection) {
             (Some(n), _) => format!("#{n} {segment}"),

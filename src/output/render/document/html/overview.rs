@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{
-    evidence::EvidenceLinks,
+    evidence::{EvidenceLinks, ResolvedLinks},
     severity_class,
     timeline::{Anchor, Figures, linked},
 };
@@ -75,13 +75,13 @@ impl Overview {
     }
 
     pub(crate) fn write(&self, out: &mut dyn Write, links: &EvidenceLinks<'_>) -> fmt::Result {
-        findings(out, &self.entries, links)?;
+        findings(out, &self.entries, &links.resolve(&self.entries))?;
         let anchor = links.anchor;
         self.charts.iter().try_for_each(|charts| charts.write(out, anchor))
     }
 }
 
-fn findings(out: &mut dyn Write, entries: &[Entry], links: &EvidenceLinks<'_>) -> fmt::Result {
+fn findings(out: &mut dyn Write, entries: &[Entry], links: &ResolvedLinks<'_>) -> fmt::Result {
     let summary = match entries.is_empty() {
         true => "none".to_owned(),
         false => entries_summary(entries),
@@ -101,7 +101,7 @@ fn findings(out: &mut dyn Write, entries: &[Entry], links: &EvidenceLinks<'_>) -
     writeln!(out, "</section>")
 }
 
-fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &EvidenceLinks<'_>) -> fmt::Result {
+fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &ResolvedLinks<'_>) -> fmt::Result {
     if entries.is_empty() {
         return Ok(());
     }
