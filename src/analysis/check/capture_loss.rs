@@ -8,10 +8,10 @@ use super::{
 };
 use crate::protocol::event::counted;
 
-/// Replaces the entries about capture loss with one, in the place of the first.
+/// Merges all findings about uncaptured packets into one entry, at the position of the first.
 pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
     let is_cause = |finding: &Cited| matches!(finding.kind, Kind::Gap | Kind::SnapCut);
-    let Some(first_idx) = entries.iter().position(|it| loss(it).is_some_and(is_cause)) else {
+    let Some(first_idx) = entries.iter().position(|entry| loss(entry).is_some_and(is_cause)) else {
         return;
     };
     let merged = entries.extract_if(first_idx.., |entry| loss(entry).is_some());
@@ -24,18 +24,18 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
         severity: Severity::Warning,
         kind: causes().next().map_or(Kind::Gap, |part| part.kind),
         subject: "capture".to_owned(),
-        detail: Vec::from_iter(descriptions.into_iter().flatten()).join(". Also, "),
+        detail: descriptions.into_iter().flatten().collect::<Vec<_>>().join(". Also, "),
         count: causes().map(|part| part.count).sum(),
         occurrences: occurrences.take(limit).collect(),
         removed: None,
     };
-    let evidence = causes().flat_map(|part| part.evidence.iter().cloned());
-    let evidence = evidence.take(limit).collect();
+    let evidence = causes().flat_map(|part| part.evidence.iter().cloned()).take(limit).collect();
     let entry = Entry { parts, ..Entry::from(Cited { finding, evidence }) };
     entries.insert(first_idx, entry);
 }
 
-/// The finding of an entry, if missing packets account for it. Lost framing is a warning only then.
+/// Returns an entry's finding if uncaptured packets caused it. Lost framing is a warning after
+/// uncaptured packets, and an error otherwise.
 fn loss(entry: &Entry) -> Option<&Cited> {
     let Root::Finding(finding) = &entry.root else {
         return None;
@@ -45,7 +45,8 @@ fn loss(entry: &Entry) -> Option<&Cited> {
     (is_loss && finding.severity == Severity::Warning).then_some(finding)
 }
 
-/// `parts` has one finding of a kind for each host.
+/// Says how many hosts had packets dropped or truncated, and how to avoid that. `parts` has one
+/// finding of each kind per host.
 fn describe(kind: Kind, parts: &[Cited]) -> Option<String> {
     let n_hosts = parts.iter().filter(|part| part.kind == kind).count();
     let (what, remedy) = match kind {

@@ -10,7 +10,7 @@ use crate::protocol::schema::ApiKey;
 pub struct RemovedVersions {
     /// API key, version and number of requests.
     pub versions: Vec<(ApiKey, i16, u64)>,
-    /// Sorted by descending number of requests.
+    /// The clients that use these versions, those with the most requests first.
     pub users: Vec<ClientUsage>,
 }
 
@@ -18,14 +18,14 @@ pub struct RemovedVersions {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientUsage {
     pub client: Client,
-    /// Number of its requests that use a removed version.
+    /// The number of the client's requests that use a removed version.
     pub count: u64,
 }
 
 /// A client, identified by client id, software and address.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Client {
-    /// `None` if null or unreadable.
+    /// The client id; `None` if it is null or unreadable.
     pub client_id: Option<String>,
     pub software: Option<Software>,
     pub address: Option<IpAddr>,

@@ -13,11 +13,13 @@ use super::{
     incidents::Causes,
     routine::Routine,
 };
+use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::Direction;
 
-/// How close to a malformed request, in nanoseconds, an unmatched message counts as its symptom.
-const SYMPTOM_WINDOW: i64 = 1_000_000_000;
+/// An unanswered request or unexpected response is a symptom of a malformed request if it follows
+/// on the same connection within this time.
+const SYMPTOM_WINDOW: i64 = SECOND;
 
 /// Collects occurrences and merges those with the same key and cause.
 #[derive(Debug)]
@@ -25,7 +27,8 @@ pub(super) struct Findings {
     extent: Extent,
     findings: Vec<(Cited, Option<Cause>)>,
     by_key: HashMap<(FindingKey, Option<Cause>), usize>,
-    /// `None` if symptoms are to remain ordinary findings.
+    /// The incidents that explain errors and missing responses; `None` if symptoms are not to be
+    /// listed under their causes.
     incidents: Option<Causes>,
     /// The findings about malformed requests, by connection and time.
     bad_requests: BTreeMap<(u32, i64), usize>,
@@ -34,13 +37,13 @@ pub(super) struct Findings {
     /// The finding that accounts for the lost framing of a connection.
     lost_framing: HashMap<u32, usize>,
     by_subject: HashMap<String, About>,
-    /// By exchange number.
+    /// The harmless reasons for errors and missing messages, by exchange number.
     routine: foldhash::HashMap<u32, Routine>,
-    /// By the index of a finding.
+    /// How many occurrences of each finding have a harmless reason, by the index of the finding.
     n_routine: HashMap<usize, RoutineCounts>,
 }
 
-/// An occurrence, and the field or segment that shows it.
+/// One occurrence of a finding, and the field or TCP segment that shows it.
 #[derive(Debug)]
 pub(super) struct Sighting {
     occurrence: Occurrence,
@@ -48,13 +51,12 @@ pub(super) struct Sighting {
 }
 
 impl Sighting {
-    /// Something about a file as a whole, which no field or segment shows.
+    /// An occurrence that concerns a whole file, and so cites no field or TCP segment.
     pub(super) fn of_file(detail: String) -> Sighting {
         Sighting { occurrence: Occurrence { detail, ..Occurrence::default() }, pointer: None }
     }
 }
 
-/// If the detail is empty, that of the finding says what the evidence shows.
 impl From<Evidence> for Sighting {
     fn from(evidence: Evidence) -> Sighting {
         let Evidence { n, connection, batch, time, detail, pointer } = evidence;
@@ -65,25 +67,47 @@ impl From<Evidence> for Sighting {
     }
 }
 
-/// A number of occurrences for each of [`Routine::ALL`].
+/// How many occurrences of a finding have each harmless reason, in the order of [`Routine::ALL`].
 pub(crate) type RoutineCounts = [u64; Routine::ALL.len()];
 
-/// What the subject of a finding names. The released [`Finding`] has it only as text.
+/// The message direction and error code that a finding is about, as typed values. The public
+/// [`Finding`] has them only in the text of its subject.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct About {
     pub(crate) direction: Option<Direction>,
     pub(crate) error_code: Option<ErrorCode>,
-    /// Set if all occurrences are routine.
+    /// The occurrences counted by harmless reason; `None` unless every occurrence has such a
+    /// reason.
     pub(crate) routine: Option<RoutineCounts>,
 }
 
 /// Identifies a finding: severity, kind, subject, and the detail if one subject can have several.
-pub(super) type FindingKey = (Severity, Kind, String, &'static str);
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct FindingKey {
+    pub(super) severity: Severity,
+    pub(super) kind: Kind,
+    pub(super) subject: String,
+    /// Tells apart several findings about one subject; empty if the subject can have only one.
+    detail: &'static str,
+}
+
+impl FindingKey {
+    pub(super) fn new(severity: Severity, kind: Kind, subject: String) -> FindingKey {
+        FindingKey { severity, kind, subject, detail: "" }
+    }
+}
+
+/// A problem that the decoder found in a message, worded as a finding.
+pub(super) struct MessageProblem {
+    pub(super) key: FindingKey,
+    pub(super) evidence: Evidence,
+    pub(super) detail: String,
+}
 
 /// What a finding is a symptom of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Cause {
-    /// An index into the incidents.
+    /// The index of the incident that caused the finding.
     Incident(usize),
     /// The index of an earlier finding that has no cause itself.
     Finding(usize),
@@ -126,13 +150,13 @@ impl Findings {
         severity: Severity,
         kind: Kind,
         subject: String,
-        seen: impl Into<Sighting>,
+        cited: impl Into<Sighting>,
         detail: impl FnOnce() -> String,
     ) {
-        self.add_attributed((severity, kind, subject, ""), seen.into(), detail);
+        self.add_attributed(FindingKey::new(severity, kind, subject), cited.into(), detail);
     }
 
-    /// Like [`Self::add`], but keeps a separate finding for each distinct `cause`.
+    /// Adds an occurrence, and keeps a separate finding for each distinct description in `cause`.
     pub(super) fn add_with_cause(
         &mut self,
         severity: Severity,
@@ -142,41 +166,53 @@ impl Findings {
         cause: &'static str,
     ) {
         let detail = || cause.to_owned();
-        self.add_attributed((severity, kind, subject, cause), evidence.into(), detail);
+        self.add_attributed(
+            FindingKey { severity, kind, subject, detail: cause },
+            evidence.into(),
+            detail,
+        );
     }
 
     /// Adds the error that makes a message malformed, and the problems that follow from it.
     pub(super) fn add_defect(
         &mut self,
-        is_request: bool,
-        (key, evidence, detail): (FindingKey, Evidence, String),
-        consequences: impl Iterator<Item = (FindingKey, Evidence, String)>,
+        direction: Direction,
+        defect: MessageProblem,
+        consequences: impl Iterator<Item = MessageProblem>,
     ) {
-        let (connection, time) = (evidence.connection, evidence.time);
-        let at = self.insert(key.clone(), None, evidence.into(), || detail);
+        let MessageProblem { key, evidence, detail } = defect;
+        let Evidence { connection, time, .. } = evidence;
+        let idx = self.insert(key.clone(), None, evidence.into(), || detail);
         if let Some(connection) = connection {
-            self.first_defects.entry(connection).or_insert(at);
-            if let (true, Some(time)) = (is_request, time) {
-                self.bad_requests.insert((connection, time), at);
+            self.first_defects.entry(connection).or_insert(idx);
+            if direction == Direction::Request
+                && let Some(time) = time
+            {
+                self.bad_requests.insert((connection, time), idx);
             }
         }
-        for (other, evidence, detail) in consequences {
+        for MessageProblem { key: other, evidence, detail } in consequences {
             let is_symptom = self.incidents.is_some() && other != key;
-            let cause = is_symptom.then_some(Cause::Finding(at));
+            let cause = is_symptom.then_some(Cause::Finding(idx));
             self.insert(other, cause, evidence.into(), || detail);
         }
     }
 
-    fn add_attributed(&mut self, key: FindingKey, seen: Sighting, detail: impl FnOnce() -> String) {
-        let (severity, kind, ..) = key;
-        let Occurrence { n, connection, .. } = seen.occurrence;
-        let cause = self.cause(severity, kind, &seen.occurrence);
-        // An incident of the same name says all of it.
+    fn add_attributed(
+        &mut self,
+        key: FindingKey,
+        cited: Sighting,
+        detail: impl FnOnce() -> String,
+    ) {
+        let FindingKey { severity, kind, .. } = key;
+        let Occurrence { n, connection, .. } = cited.occurrence;
+        let cause = self.cause(severity, kind, &cited.occurrence);
+        // A warning about a TLS alert would only repeat the incident that explains the alert.
         if kind == Kind::Tls && severity == Severity::Warning && cause.is_some() {
             return;
         }
         let routine = n.and_then(|n| self.routine.get(&n)).copied();
-        let at = self.insert(key, cause, seen, detail);
+        let idx = self.insert(key, cause, cited, detail);
         let can_be_routine = match kind {
             Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse => true,
             Kind::Incomplete => routine == Some(Routine::CaptureLoss),
@@ -185,29 +221,31 @@ impl Findings {
         if severity == Severity::Note
             && can_be_routine
             && let Some(routine) = routine
-            && let Some(count) = self.n_routine.entry(at).or_default().get_mut(routine as usize)
+            && let Some(count) = self.n_routine.entry(idx).or_default().get_mut(routine as usize)
         {
             *count += 1;
         }
-        if let (Severity::Error, Kind::LostFraming, Some(connection)) = (severity, kind, connection)
+        if severity == Severity::Error
+            && kind == Kind::LostFraming
+            && let Some(connection) = connection
         {
             let root = match cause {
                 Some(Cause::Finding(root)) => root,
-                _ => at,
+                _ => idx,
             };
             self.lost_framing.entry(connection).or_insert(root);
         }
     }
 
-    fn cause(&self, severity: Severity, kind: Kind, seen: &Occurrence) -> Option<Cause> {
+    fn cause(&self, severity: Severity, kind: Kind, occurrence: &Occurrence) -> Option<Cause> {
         let incidents = self.incidents.as_ref()?;
         let defect = match kind {
             Kind::LostFraming if severity == Severity::Error => {
-                seen.connection.and_then(|connection| self.first_defects.get(&connection))
+                occurrence.connection.and_then(|connection| self.first_defects.get(&connection))
             }
-            Kind::Unanswered | Kind::UnexpectedResponse => {
-                self.nearby_bad_request(seen).or_else(|| self.lost_framing.get(&seen.connection?))
-            }
+            Kind::Unanswered | Kind::UnexpectedResponse => self
+                .nearby_bad_request(occurrence)
+                .or_else(|| self.lost_framing.get(&occurrence.connection?)),
             Kind::GivenUp | Kind::NotKafka | Kind::Tls | Kind::Incomplete | Kind::ErrorResponse => {
                 None
             }
@@ -215,17 +253,18 @@ impl Findings {
             _ => return None,
         };
         defect
-            .map(|&at| Cause::Finding(at))
-            .or_else(|| incidents.cause(seen, severity).map(Cause::Incident))
+            .map(|&idx| Cause::Finding(idx))
+            .or_else(|| incidents.cause(occurrence, severity).map(Cause::Incident))
     }
 
-    fn nearby_bad_request(&self, seen: &Occurrence) -> Option<&usize> {
-        let (connection, time) = seen.connection.zip(seen.time)?;
+    fn nearby_bad_request(&self, occurrence: &Occurrence) -> Option<&usize> {
+        let (connection, time) = occurrence.connection.zip(occurrence.time)?;
         let window = (connection, time.saturating_sub(SYMPTOM_WINDOW))..=(connection, time);
-        self.bad_requests.range(window).next_back().map(|(_, at)| at)
+        self.bad_requests.range(window).next_back().map(|(_, idx)| idx)
     }
 
-    /// Returns the index of the finding.
+    /// Adds an occurrence to the finding with this key and cause, which is created if necessary.
+    /// Returns the index of that finding.
     fn insert(
         &mut self,
         key: FindingKey,
@@ -233,11 +272,11 @@ impl Findings {
         Sighting { occurrence, pointer }: Sighting,
         detail: impl FnOnce() -> String,
     ) -> usize {
-        let at = *self.by_key.entry((key, cause)).or_insert_with_key(|(key, _)| {
+        let idx = *self.by_key.entry((key, cause)).or_insert_with_key(|(key, _)| {
             let finding = Finding {
-                severity: key.0,
-                kind: key.1,
-                subject: key.2.clone(),
+                severity: key.severity,
+                kind: key.kind,
+                subject: key.subject.clone(),
                 detail: detail(),
                 count: 0,
                 occurrences: Vec::new(),
@@ -247,7 +286,7 @@ impl Findings {
             self.findings.push((Cited { finding, evidence }, cause));
             self.findings.len() - 1
         });
-        if let Some((Cited { finding, evidence }, _)) = self.findings.get_mut(at) {
+        if let Some((Cited { finding, evidence }, _)) = self.findings.get_mut(idx) {
             finding.count += 1;
             if finding.occurrences.len() < self.extent.limit() {
                 let code = || self.by_subject.get(&finding.subject)?.error_code;
@@ -260,14 +299,14 @@ impl Findings {
                         "" => {
                             code().map_or_else(|| finding.detail.clone(), |code| code.to_string())
                         }
-                        own => own.to_owned(),
+                        detail => detail.to_owned(),
                     },
                     pointer,
                 }));
                 finding.occurrences.push(occurrence);
             }
         }
-        at
+        idx
     }
 
     /// Records that `subject` names a message in `direction`, and perhaps an error code in it.
@@ -285,15 +324,15 @@ impl Findings {
 
     /// Attaches the versions and clients to a removed-version finding.
     pub(super) fn set_removed(&mut self, key: FindingKey, removed: RemovedVersions) {
-        let at = self.by_key.get(&(key, None));
-        if let Some((finding, _)) = at.and_then(|&at| self.findings.get_mut(at)) {
+        let idx = self.by_key.get(&(key, None));
+        if let Some((finding, _)) = idx.and_then(|&idx| self.findings.get_mut(idx)) {
             finding.removed = Some(removed);
         }
     }
 
     /// Whether a finding with this severity, kind and subject exists, other than as a symptom.
     pub(super) fn has(&self, severity: Severity, kind: Kind, subject: &str) -> bool {
-        let key = (severity, kind, subject.into(), "");
+        let key = FindingKey::new(severity, kind, subject.into());
         self.by_key.contains_key(&(key, None))
     }
 
@@ -304,26 +343,29 @@ impl Findings {
         findings
     }
 
-    /// Like [`Self::finish`], without the evidence.
+    /// Returns the findings without their evidence, most severe first, for the public API.
     pub(super) fn finish_released(self) -> Vec<Finding> {
-        Vec::from_iter(self.finish().into_iter().map(|cited| cited.finding))
+        self.finish().into_iter().map(|cited| cited.finding).collect()
     }
 
     /// Returns the findings with their causes, in the order that [`Cause::Finding`] refers to.
     pub(super) fn finish_with_causes(self) -> Vec<(Cited, About, Option<Cause>)> {
-        let findings = self.findings.into_iter().enumerate();
-        let findings = findings.map(|(at, (finding, cause))| {
-            let mut about = self.by_subject.get(&finding.subject).copied().unwrap_or_default();
-            let counts = self.n_routine.get(&at).copied();
-            about.routine = counts.filter(|counts| counts.iter().sum::<u64>() == finding.count);
-            (finding, about, cause)
-        });
-        findings.collect()
+        self.findings
+            .into_iter()
+            .enumerate()
+            .map(|(idx, (finding, cause))| {
+                let mut about = self.by_subject.get(&finding.subject).copied().unwrap_or_default();
+                let counts = self.n_routine.get(&idx).copied();
+                about.routine = counts.filter(|counts| counts.iter().sum::<u64>() == finding.count);
+                (finding, about, cause)
+            })
+            .collect()
     }
 }
 
 /// Orders by descending severity, then kind, then descending count.
 pub(super) fn by_impact(a: &Cited, b: &Cited) -> Ordering {
-    let impact = |of: &Cited| (Reverse(of.severity), of.kind, Reverse(of.count));
+    let impact =
+        |finding: &Cited| (Reverse(finding.severity), finding.kind, Reverse(finding.count));
     (impact(a), &a.subject).cmp(&(impact(b), &b.subject))
 }

@@ -64,10 +64,13 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
     for group in groups {
         let sizes = describe_sizes(&group.sizes);
         for evidence in group.evidence {
-            let (severity, kind) = (Severity::Warning, Kind::NotKafka);
-            findings.add(severity, kind, group.subject.clone(), evidence, || {
-                format!("other connections to this port use Kafka{sizes}")
-            });
+            findings.add(
+                Severity::Warning,
+                Kind::NotKafka,
+                group.subject.clone(),
+                evidence,
+                || format!("other connections to this port use Kafka{sizes}"),
+            );
         }
     }
 }
@@ -93,7 +96,7 @@ fn first_data(connection: u32, detail: String) -> Evidence {
 struct ConnectionGroup {
     subject: String,
     evidence: Vec<Evidence>,
-    /// The distinct values of their first four bytes, read as a size prefix.
+    /// The distinct values of the connections' first four bytes, read as a Kafka size prefix.
     sizes: Vec<i32>,
     distinct: HashSet<i32>,
 }

@@ -145,11 +145,11 @@ impl From<&Evidence> for Occurrence {
     }
 }
 
-/// A finding with its evidence, for which the released [`Finding`] has no room.
+/// A finding with its evidence. The public [`Finding`] struct cannot gain a field for evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cited {
     pub(crate) finding: Finding,
-    /// One piece for each occurrence that was kept, unless it concerns a file as a whole.
+    /// One piece of evidence per stored occurrence; empty for a finding about a whole file.
     pub(crate) evidence: Vec<Evidence>,
 }
 

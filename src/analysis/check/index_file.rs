@@ -23,8 +23,8 @@ pub(crate) fn check_index_file(file: &IndexFile, extent: Extent) -> Vec<Cited> {
             FieldRef::Field(field) => format!("{}.{field}", file.layout().name),
             _ => file.layout().name.to_owned(),
         };
-        let seen = Sighting::of_file(problem.message.clone());
-        findings.add(problem.severity, kind, subject, seen, || problem.message);
+        let occurrence = Sighting::of_file(problem.message.clone());
+        findings.add(problem.severity, kind, subject, occurrence, || problem.message);
     }
     findings.finish()
 }

@@ -7,9 +7,11 @@ const MANUAL: &str = include_str!("../../../docs/FINDINGS.md");
 pub(crate) fn meaning(kind: &str) -> Option<String> {
     let mut matching = rows().filter(|row| row.kinds().any(|name| name == kind)).peekable();
     let table = matching.peek()?.table;
-    let own = matching.filter(|row| row.table == table);
-    let sentences = own.map(|row| format!("{}.", row.meaning.trim_end_matches('.')));
-    Some(Vec::from_iter(sentences).join(" "))
+    let sentences: Vec<_> = matching
+        .filter(|row| row.table == table)
+        .map(|row| format!("{}.", row.meaning.trim_end_matches('.')))
+        .collect();
+    Some(sentences.join(" "))
 }
 
 /// The names of all kinds, in the order of the manual.

@@ -5,7 +5,7 @@
 
 use super::{
     Severity,
-    collector::Findings,
+    collector::{FindingKey, Findings, MessageProblem},
     evidence::{Evidence, FieldRef},
     findings::Kind,
     problems::{PathProblem, ProblemCollector},
@@ -20,6 +20,13 @@ use crate::source::session::{Exchange, Index, Session};
 /// Maximum number of findings to diagnose; one diagnosis can take half a second.
 const MAX_DIAGNOSES: usize = 100;
 
+/// The request or the response of exchange `n`, with its captured size in bytes.
+struct MessageRef {
+    n: u32,
+    direction: Direction,
+    size: u32,
+}
+
 pub(super) fn check(
     session: &Session,
     index: &Index,
@@ -33,17 +40,18 @@ pub(super) fn check(
             .into_iter()
             .filter(move |&direction| exchange.problems > 0 || has_records(&exchange, direction))
             .filter_map(move |direction| {
-                Some((exchange.n, direction, exchange.message(direction)?.captured))
+                let size = exchange.message(direction)?.captured;
+                Some(MessageRef { n: exchange.n, direction, size })
             })
     });
-    let decode = |&(n, direction, _): &(u32, Direction, u32)| {
+    let decode = |&MessageRef { n, direction, .. }: &MessageRef| {
         let mut problems = ProblemCollector::default();
         if let Some(exchange) = index.exchange(n as usize) {
             session.decode_into(Catalogue::current(), &exchange, direction, &mut problems);
         }
         problems.list
     };
-    let report = |&(n, direction, _): &(u32, Direction, u32), mut problems: Vec<PathProblem>| {
+    let report = |&MessageRef { n, direction, .. }: &MessageRef, mut problems: Vec<PathProblem>| {
         if !problems.is_empty()
             && let Some(exchange) = &index.exchange(n as usize)
         {
@@ -52,13 +60,15 @@ pub(super) fn check(
             let has_defect = !is_accepted && move_cause_to_front(&mut problems);
             let mut described = Vec::with_capacity(problems.len());
             for problem in problems {
-                let (severity, kind) = match is_accepted {
-                    true => (Severity::Note, Kind::Irregular),
-                    false => (problem.severity, problem.kind()),
+                let (severity, kind) = if is_accepted {
+                    (Severity::Note, Kind::Irregular)
+                } else {
+                    (problem.severity, problem.kind())
                 };
-                let subject = match problem.path.is_empty() {
-                    true => message_name(exchange, direction),
-                    false => format!("{} at {}", message_name(exchange, direction), problem.path),
+                let subject = if problem.path.is_empty() {
+                    message_name(exchange, direction)
+                } else {
+                    format!("{} at {}", message_name(exchange, direction), problem.path)
                 };
                 findings.describe(&subject, direction, None);
                 let is_new = !findings.has(severity, kind, &subject);
@@ -78,20 +88,21 @@ pub(super) fn check(
                         detail = format!("{detail}; {repair}");
                     }
                 }
-                described.push(((severity, kind, subject, ""), evidence, detail));
+                let key = FindingKey::new(severity, kind, subject);
+                described.push(MessageProblem { key, evidence, detail });
             }
             let mut described = described.into_iter();
             if has_defect && let Some(cause) = described.next() {
-                findings.add_defect(direction == Direction::Request, cause, &mut described);
+                findings.add_defect(direction, cause, &mut described);
             }
-            for ((severity, kind, subject, _), evidence, detail) in described {
-                findings.add(severity, kind, subject, evidence, || detail);
+            for MessageProblem { key, evidence, detail } in described {
+                findings.add(key.severity, key.kind, key.subject, evidence, || detail);
             }
         }
         Ok(())
     };
-    // Reporting cannot fail.
-    let _ = map_in_order(messages, |&(.., size)| size as usize, decode, report);
+    // The result is ignored because the callback that reports findings never fails.
+    let _ = map_in_order(messages, |message| message.size as usize, decode, report);
 }
 
 /// Only Produce requests and the responses of the fetch APIs contain records.
@@ -129,8 +140,8 @@ pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findin
 /// A wrong size or checksum shows that bytes are missing or changed, which explains the rest.
 /// Otherwise decoding went wrong at the first error.
 fn move_cause_to_front(problems: &mut [PathProblem]) -> bool {
-    let errors = problems.iter().enumerate();
-    let errors = errors.filter(|(_, problem)| problem.severity == Severity::Error);
+    let errors =
+        problems.iter().enumerate().filter(|(_, problem)| problem.severity == Severity::Error);
     let cause = errors.min_by_key(|(_, problem)| match problem.code {
         Code::FrameSize => 0,
         Code::Checksum => 1,

@@ -19,12 +19,12 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
     for note in index.notes().iter().filter(is_wanted) {
         let text = note_text(note);
         let Classification { severity, kind, subject, detail } = classify(index, note);
-        let seen = match segment(index, note) {
+        let occurrence = match segment(index, note) {
             Some(segment) => Evidence::segment(segment, None, text.clone()).into(),
             None => Sighting::of_file(text.clone()),
         };
         let detail = || detail.map_or(text, Cow::into_owned);
-        findings.add(severity, kind, subject, seen, detail);
+        findings.add(severity, kind, subject, occurrence, detail);
     }
     if index.n_more_notes() > 0 {
         let detail = || format!("{} more capture notes are not listed", index.n_more_notes());
@@ -68,10 +68,7 @@ fn segment(index: &Index, note: &Note) -> Option<SegmentRef> {
     let numbered = |packet| Some(SegmentRef::numbered(note.connection, packet));
     let sender = |from: &str| {
         let client = index.connection(note.connection?)?.client;
-        Some(match client.to_string() == from {
-            true => Direction::Request,
-            false => Direction::Response,
-        })
+        Some(if client.to_string() == from { Direction::Request } else { Direction::Response })
     };
     let (sign, sender) = match &note.subject {
         Subject::Conflict { packet, .. } => return numbered(*packet),
@@ -161,11 +158,10 @@ fn classify(index: &Index, note: &Note) -> Classification {
 
 /// Lost framing is expected after a gap; without one, the sender is at fault.
 fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
-    match has_gaps(index, note) {
-        true => {
-            (Severity::Warning, "had to resynchronise on the next message after uncaptured bytes")
-        }
-        false => (Severity::Error, "the data sent by this host stopped being valid Kafka messages"),
+    if has_gaps(index, note) {
+        (Severity::Warning, "had to resynchronise on the next message after uncaptured bytes")
+    } else {
+        (Severity::Error, "the data sent by this host stopped being valid Kafka messages")
     }
 }
 

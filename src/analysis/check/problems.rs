@@ -18,7 +18,7 @@ pub(super) struct PathProblem {
 }
 
 impl PathProblem {
-    /// The kind of finding to report it as.
+    /// The kind of finding under which this decoding problem is reported.
     pub(super) fn kind(&self) -> Kind {
         match (self.code, self.severity) {
             (Code::Checksum, _) => Kind::Checksum,
@@ -68,7 +68,8 @@ impl Sink for ProblemCollector {
     }
 
     fn problem(&mut self, problem: Problem) {
-        // Other checks report these, except an unknown version of an embedded structure.
+        // Other checks report unknown APIs, unknown message versions and uncaptured bytes. An
+        // unknown version of an embedded structure is reported only here.
         let is_top_level =
             !self.open.is_empty() && self.open.iter().all(|step| matches!(step, PathStep::Nothing));
         let is_reported_elsewhere = match problem.code {

@@ -28,7 +28,6 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
                  size of {size}"
             )
         };
-        let (severity, kind) = (Severity::Note, Kind::Proxied);
-        findings.add(severity, kind, proxy.addr.to_string(), evidence, detail);
+        findings.add(Severity::Note, Kind::Proxied, proxy.addr.to_string(), evidence, detail);
     }
 }

@@ -9,7 +9,7 @@ use std::{
 use super::{Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_incidents};
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
 
-/// Identifies a finding in both captures. The subject is from the wire and not escaped.
+/// Identifies a finding in both a capture and its redacted copy. The subject is not escaped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Headline {
     pub(crate) kind: &'static str,
@@ -85,9 +85,13 @@ impl fmt::Display for Headline {
 
 /// The distinct kinds of some findings, as a comma-separated list.
 pub(crate) fn kinds(headlines: &[Headline]) -> String {
-    let mut seen = HashSet::new();
-    let kinds = headlines.iter().map(|headline| headline.kind);
-    Vec::from_iter(kinds.filter(|&kind| seen.insert(kind))).join(", ")
+    let mut listed = HashSet::new();
+    let kinds: Vec<_> = headlines
+        .iter()
+        .map(|headline| headline.kind)
+        .filter(|&kind| listed.insert(kind))
+        .collect();
+    kinds.join(", ")
 }
 
 /// The findings of the original capture.
@@ -100,9 +104,9 @@ struct Original {
 impl Original {
     fn check(session: &Session, numbers: Option<&[usize]>) -> Original {
         with_index(session, |index| {
-            let selected = numbers.filter(|it| it.len() < index.len()).map(|numbers| {
+            let selected = numbers.filter(|numbers| numbers.len() < index.len()).map(|numbers| {
                 let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
-                exchanges.map(|it| (it.n, it.connection)).unzip()
+                exchanges.map(|exchange| (exchange.n, exchange.connection)).unzip()
             });
             Original { entries: check_all(session, index), selected }
         })
@@ -112,9 +116,9 @@ impl Original {
     fn relevant(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(|entry| {
             self.selected.as_ref().is_none_or(|(exchanges, connections)| {
-                entry.evidence().iter().any(|seen| match seen.n {
+                entry.evidence().iter().any(|piece| match piece.n {
                     Some(n) => exchanges.contains(&n),
-                    None => seen.connection.is_some_and(|n| connections.contains(&n)),
+                    None => piece.connection.is_some_and(|n| connections.contains(&n)),
                 })
             })
         })
@@ -142,7 +146,7 @@ pub(super) fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
     check_with_incidents(session, index, &|_| true, options)
 }
 
-/// Notes on single messages are routine.
+/// Whether a finding should survive redaction: an incident, a warning or an error.
 fn is_notable(entry: &&Entry) -> bool {
     entry.severity() > Severity::Note || matches!(entry.root, Root::Incident(_))
 }
@@ -150,32 +154,37 @@ fn is_notable(entry: &&Entry) -> bool {
 fn cited_connections<'e>(entries: impl Iterator<Item = &'e Entry>) -> HashSet<u32> {
     let parts = entries.filter(is_notable).flat_map(parts);
     let occurrences = parts.flat_map(|(_, occurrences)| occurrences);
-    let of_connections = occurrences.filter(|seen| seen.n.is_none());
-    of_connections.filter_map(|seen| seen.connection).collect()
+    let of_connections = occurrences.filter(|piece| piece.n.is_none());
+    of_connections.filter_map(|piece| piece.connection).collect()
 }
 
-/// Those of `entries` that `others` have neither as a cause nor as a symptom.
+/// The incidents, warnings and errors among `entries` that the report `others` has neither as a
+/// cause nor as a symptom.
 pub(super) fn absent_from<'e>(
     others: &[Entry],
     entries: impl Iterator<Item = &'e Entry>,
 ) -> Vec<Headline> {
-    let mut known: BTreeSet<Headline> = others.iter().flat_map(parts).map(|it| it.0).collect();
+    let mut known: BTreeSet<Headline> =
+        others.iter().flat_map(parts).map(|(headline, _)| headline).collect();
     let roots = entries.filter(is_notable).map(Headline::of);
-    roots.filter(|it| known.insert(it.clone())).collect()
+    roots.filter(|headline| known.insert(headline.clone())).collect()
 }
 
 /// The cause and the symptoms of an entry, each with its occurrences.
 pub(super) fn parts(entry: &Entry) -> Vec<(Headline, &[Evidence])> {
     let mut parts = vec![(Headline::of(entry), entry.evidence())];
     let findings = entry.findings.iter();
-    parts.extend(findings.map(|it| (headline(it.kind.name(), &it.subject), &*it.evidence)));
+    parts.extend(
+        findings
+            .map(|finding| (headline(finding.kind.name(), &finding.subject), &*finding.evidence)),
+    );
     let mut symptoms: Vec<&Incident> = match &entry.root {
         Root::Incident(incident) => incident.symptoms.iter().collect(),
         Root::Finding(_) => Vec::new(),
     };
-    while let Some(it) = symptoms.pop() {
-        parts.push((headline(it.kind.name(), &it.subject), it.evidence()));
-        symptoms.extend(&it.symptoms);
+    while let Some(symptom) = symptoms.pop() {
+        parts.push((headline(symptom.kind.name(), &symptom.subject), symptom.evidence()));
+        symptoms.extend(&symptom.symptoms);
     }
     parts
 }
@@ -194,15 +203,16 @@ struct Numbering {
 impl Numbering {
     fn new(original: &Index, redacted: &Index) -> Numbering {
         let exchanges = |index: &Index| {
-            let key = |it: &Exchange| {
-                let first = it.request.or(it.response)?;
-                Some((first.source, first.destination, it.correlation_id))
+            let key = |exchange: &Exchange| {
+                let first = exchange.request.or(exchange.response)?;
+                Some((first.source, first.destination, exchange.correlation_id))
             };
-            Vec::from_iter(index.exchanges().map(|it| (key(&it), it.n)))
+            index.exchanges().map(|exchange| (key(&exchange), exchange.n)).collect::<Vec<_>>()
         };
         let connections = |index: &Index| {
-            let keys = index.connections().iter().map(|it| (it.client, it.server));
-            Vec::from_iter(keys.zip(1..))
+            let keys =
+                index.connections().iter().map(|connection| (connection.client, connection.server));
+            keys.zip(1..).collect::<Vec<_>>()
         };
         Numbering {
             exchanges: pair_up(exchanges(original), exchanges(redacted)),
@@ -225,6 +235,5 @@ fn pair_up<K: Eq + std::hash::Hash>(
     for (key, n) in original.into_iter().rev() {
         by_key.entry(key).or_default().push(n);
     }
-    let redacted = redacted.into_iter();
-    redacted.filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?))).collect()
+    redacted.into_iter().filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?))).collect()
 }

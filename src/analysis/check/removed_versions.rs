@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::{
     Severity,
     client::{Client, ClientUsage, RemovedVersions},
-    collector::Findings,
+    collector::{FindingKey, Findings},
     evidence::{Evidence, FieldRef},
     findings::Kind,
 };
@@ -29,7 +29,7 @@ enum Removal {
 }
 
 impl Removal {
-    fn of((key, version): (i16, i16)) -> Option<Removal> {
+    fn of(key: i16, version: i16) -> Option<Removal> {
         match (ApiKey(key), version) {
             (ApiKey::JOIN_GROUP, 0 | 1) => Some(Removal::Restored),
             (
@@ -82,15 +82,16 @@ fn report(removal: Removal, clients: HashMap<Client, Usage>, findings: &mut Find
         let names = list_clients(&users);
         uses.evidence.sort_by_key(|evidence| evidence.n);
         for evidence in uses.evidence {
-            let (kind, subject) = (Kind::RemovedVersion, subject.clone());
-            findings.add(severity, kind, subject, evidence, || format!("{why}; used by {names}"));
+            findings.add(severity, Kind::RemovedVersion, subject.clone(), evidence, || {
+                format!("{why}; used by {names}")
+            });
         }
         let versions = uses.counts.into_iter();
         let removed = RemovedVersions {
             versions: versions.map(|((key, v), n)| (ApiKey(key), v, n)).collect(),
             users,
         };
-        findings.set_removed((severity, Kind::RemovedVersion, subject, ""), removed);
+        findings.set_removed(FindingKey::new(severity, Kind::RemovedVersion, subject), removed);
     }
 }
 
@@ -103,8 +104,10 @@ fn usage_by_client(
     let software = software(session, index, &|_| true);
     let mut clients: BTreeMap<Removal, HashMap<Client, Usage>> = BTreeMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
-        let Some(((key, version), removal)) = exchange.api.zip(exchange.api.and_then(Removal::of))
-        else {
+        let Some((key, version)) = exchange.api else {
+            continue;
+        };
+        let Some(removal) = Removal::of(key, version) else {
             continue;
         };
         let connection = index.connection(exchange.connection);

@@ -13,15 +13,17 @@ use super::{
 use crate::analysis::history::periods::Period;
 use crate::protocol::event::counted;
 
-/// A cause with its symptoms.
+/// One entry of the `check` report: an incident or finding, with its symptoms.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Entry {
     pub(crate) root: Root,
-    /// What the subject of a finding about a capture names.
+    /// The message direction and error code that the finding is about, and whether it is routine.
     pub(crate) about: About,
-    /// The error responses, unanswered requests and so on that follow from it.
+    /// The error responses, unanswered requests and other findings that this entry's cause
+    /// explains.
     pub(crate) findings: Vec<Cited>,
-    /// The findings that the root sums up. JSON and `--all` list them in its place.
+    /// The findings that were merged into this entry, such as the packet loss of each host. JSON
+    /// and `--all` list them separately.
     pub(crate) parts: Vec<Cited>,
 }
 
@@ -51,7 +53,7 @@ impl Entry {
         }
     }
 
-    /// The name of its kind.
+    /// The name of the entry's kind, such as `consumer-lag`.
     pub(crate) fn kind(&self) -> &'static str {
         match &self.root {
             Root::Incident(incident) => incident.kind.name(),
@@ -86,7 +88,7 @@ impl Entry {
         format!("{}: {}", self.subject(), self.summary())
     }
 
-    /// The fields and segments that prove it. A finding about a file as a whole has none.
+    /// The fields and TCP segments that prove the finding. A finding about a whole file has none.
     pub(crate) fn evidence(&self) -> &[Evidence] {
         match &self.root {
             Root::Incident(incident) => incident.evidence(),
@@ -102,36 +104,37 @@ impl Entry {
         }
     }
 
-    /// The evidence of it and of its symptoms that a report of this extent lists.
+    /// The evidence that a report lists for this entry and its symptoms, limited by `extent`.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> Vec<&Evidence> {
-        let mut listed = match &self.root {
+        let mut listed: Vec<_> = match &self.root {
             Root::Incident(root) => std::iter::once(&**root)
                 .chain(&root.symptoms)
                 .flat_map(|incident| incident.listed_evidence(extent).0)
                 .collect(),
-            Root::Finding(finding) => Vec::from_iter(&finding.evidence),
+            Root::Finding(finding) => finding.evidence.iter().collect(),
         };
         listed.extend(self.parts.iter().chain(&self.findings).flat_map(|cited| &cited.evidence));
         listed
     }
 
-    /// When it happened, in time order and in nanoseconds since 1970.
+    /// The periods in which the incident or finding occurred, in time order.
     pub(crate) fn periods(&self) -> Vec<Period> {
         match &self.root {
             Root::Incident(incident) => incident.periods(),
             Root::Finding(finding) => {
-                let times = finding.occurrences.iter().filter_map(|seen| seen.time);
-                Vec::from_iter(times.map(Period::at).reduce(Period::union))
+                let times = finding.occurrences.iter().filter_map(|occurrence| occurrence.time);
+                times.map(Period::at).reduce(Period::union).into_iter().collect()
             }
         }
     }
 
-    /// Whether healthy traffic has such notes too. [`routine_summary`] can stand for all of them.
+    /// Whether this entry is a note that healthy traffic has too, such as a start-up error. Reports
+    /// sum up such notes in one line.
     pub(crate) fn is_routine(&self) -> bool {
         self.about.routine.is_some()
     }
 
-    /// Replaces the numbers of all exchanges and connections that it and its symptoms cite.
+    /// Replaces the numbers of all exchanges and connections that the entry and its symptoms cite.
     pub(crate) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {
         let root = match &mut self.root {
             Root::Incident(incident) => {
@@ -141,9 +144,9 @@ impl Entry {
             Root::Finding(finding) => Some(finding),
         };
         for cited in self.findings.iter_mut().chain(&mut self.parts).chain(root) {
-            for seen in &mut cited.finding.occurrences {
-                seen.n = seen.n.and_then(exchange);
-                seen.connection = seen.connection.and_then(connection);
+            for occurrence in &mut cited.finding.occurrences {
+                occurrence.n = occurrence.n.and_then(exchange);
+                occurrence.connection = occurrence.connection.and_then(connection);
             }
             for piece in &mut cited.evidence {
                 piece.renumber(exchange, connection);
@@ -156,7 +159,7 @@ impl Entry {
 pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
     let parts = Routine::ALL.into_iter().filter_map(|routine| {
         let counts = entries.iter().filter_map(|entry| entry.about.routine);
-        let n: u64 = counts.filter_map(|it| it.get(routine as usize).copied()).sum();
+        let n: u64 = counts.filter_map(|counts| counts.get(routine as usize).copied()).sum();
         (n > 0).then(|| match routine {
             Routine::CaptureEdge => {
                 format!("{} cut by the capture's start or end", counted(n, "exchange"))
@@ -168,7 +171,7 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
             }
         })
     });
-    Some(Vec::from_iter(parts).join(", ")).filter(|text| !text.is_empty())
+    Some(parts.collect::<Vec<_>>().join(", ")).filter(|text| !text.is_empty())
 }
 
 /// Puts each finding under its cause. Within a severity, incidents come first and routine notes last.
@@ -186,15 +189,15 @@ pub(super) fn merge(
         })
         .collect();
     let mut roots: BTreeMap<usize, (Cited, About, Vec<Cited>)> = BTreeMap::new();
-    for (at, (finding, about, cause)) in findings.into_iter().enumerate() {
+    for (idx, (finding, about, cause)) in findings.into_iter().enumerate() {
         let symptoms = cause.and_then(|cause| match cause {
-            Cause::Incident(at) => entries.get_mut(at).map(|entry| &mut entry.findings),
-            Cause::Finding(at) => roots.get_mut(&at).map(|(.., symptoms)| symptoms),
+            Cause::Incident(idx) => entries.get_mut(idx).map(|entry| &mut entry.findings),
+            Cause::Finding(idx) => roots.get_mut(&idx).map(|(.., symptoms)| symptoms),
         });
         match symptoms {
             Some(symptoms) => symptoms.push(finding),
             None => {
-                roots.insert(at, (finding, about, Vec::new()));
+                roots.insert(idx, (finding, about, Vec::new()));
             }
         }
     }

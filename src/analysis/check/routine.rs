@@ -8,7 +8,7 @@ use crate::source::session::{Exchange, Index, Message};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Routine {
-    /// The other half of the exchange lies before or after the capture.
+    /// The request was sent before the capture started, or the response after it ended.
     CaptureEdge,
     /// An error that a client gets when it connects or first finds its coordinator.
     StartUp,
@@ -23,11 +23,13 @@ impl Routine {
         [Routine::CaptureEdge, Routine::StartUp, Routine::Restart, Routine::CaptureLoss];
 }
 
-/// The reason for each exchange that has one, by exchange number.
+/// By exchange number, the harmless reason for each error or missing message that has one.
 pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, Routine> {
     let reason = |exchange: &Exchange| {
-        let (codes, connection) = (index.errors(exchange), index.connection(exchange.connection)?);
-        let (from_client, from_server) = (connection.counts.a, connection.counts.b);
+        let codes = index.errors(exchange);
+        let connection = index.connection(exchange.connection)?;
+        let from_client = connection.counts.a;
+        let from_server = connection.counts.b;
         let is_start_up = |&code: &i16| match code {
             MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
             UNSUPPORTED_VERSION => exchange.api_key() == ApiKey::API_VERSIONS,
@@ -48,12 +50,12 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
             _ => None,
         }
     };
-    let is_unusual = |it: &Exchange| {
+    let is_unusual = |exchange: &Exchange| {
         let is_partial = |message: Message| !message.is_fully_captured();
-        it.request.is_none_or(is_partial)
-            || it.response.map_or(it.answered, is_partial)
-            || !index.errors(it).is_empty()
+        exchange.request.is_none_or(is_partial)
+            || exchange.response.map_or(exchange.answered, is_partial)
+            || !index.errors(exchange).is_empty()
     };
     let unusual = index.exchanges().filter(is_unusual);
-    unusual.filter_map(|it| Some((it.n, reason(&it)?))).collect()
+    unusual.filter_map(|exchange| Some((exchange.n, reason(&exchange)?))).collect()
 }

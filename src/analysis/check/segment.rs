@@ -50,13 +50,13 @@ pub(crate) fn check_logs<'l>(
         }
         order.add_batch(&stored.batch, &mut findings);
         check_batch(&stored.batch, |sink| sink.list = problems, &mut findings);
-        // Decoding has mapped the pages again that the search for batches had released.
+        // Decoding the batch loaded its pages of the file again; releasing them bounds memory use.
         stored.file.content.release_pages(at, at + len);
         n_batches = n;
         Ok(())
     };
     let batches = logs.batches().take_while(|stored| proceed(stored.batch.n));
-    // Reporting cannot fail.
+    // The result is ignored because the callback that reports findings never fails.
     let _ = map_in_order(batches, |stored| stored.batch.len, decode, report);
     order.finish(&mut findings);
     let mut findings = findings.finish();
@@ -83,7 +83,7 @@ fn name_files(Cited { finding, evidence }: &mut Cited, starts: &[StoredBatch<'_>
 
 /// The offset range of a batch. The CRC does not cover the base offset.
 #[derive(Clone, Copy, Debug)]
-struct Offsets {
+struct BatchOffsets {
     batch: Batch,
     first: i64,
     last: i64,
@@ -91,10 +91,10 @@ struct Offsets {
     has_base_offset: bool,
 }
 
-impl Offsets {
-    fn of(batch: &Batch) -> Option<Offsets> {
+impl BatchOffsets {
+    fn of(batch: &Batch) -> Option<BatchOffsets> {
         let overview = batch.overview.as_ref()?;
-        Some(Offsets {
+        Some(BatchOffsets {
             batch: *batch,
             first: overview.base_offset.unwrap_or(overview.last_offset),
             last: overview.last_offset,
@@ -104,26 +104,26 @@ impl Offsets {
 }
 
 /// Checks that offsets increase from batch to batch. A corrupt offset is identified from its
-/// neighbours, and later batches are not compared with it.
+/// neighbours: of batches at 10, 9000 and 12, only the batch at 9000 is reported.
 #[derive(Debug, Default)]
 pub(super) struct OffsetOrder {
-    /// The last trusted offset.
+    /// The last offset of the latest batch that was in order.
     trusted: Option<i64>,
     /// A batch that skips offsets; the next batch shows whether that is a gap or corruption.
-    jump: Option<Offsets>,
+    jump: Option<BatchOffsets>,
     /// The last offset of a batch that went backwards, in case later batches continue from it.
     rewound: Option<i64>,
 }
 
 impl OffsetOrder {
     pub(super) fn add_batch(&mut self, batch: &Batch, findings: &mut Findings) {
-        match Offsets::of(batch).filter(|_| batch.is_batch()) {
+        match BatchOffsets::of(batch).filter(|_| batch.is_batch()) {
             Some(offsets) => self.add(offsets, findings),
             None => self.skip(),
         }
     }
 
-    fn add(&mut self, next: Offsets, findings: &mut Findings) {
+    fn add(&mut self, next: BatchOffsets, findings: &mut Findings) {
         if let Some(jump) = self.jump.take() {
             let is_between = self.trusted.is_some_and(|trusted| next.first > trusted);
             if next.first <= jump.first && is_between {
@@ -164,11 +164,12 @@ impl OffsetOrder {
     }
 
     /// Reports the offsets missing before a batch.
-    fn report_gap(&mut self, jump: Offsets, findings: &mut Findings) {
+    fn report_gap(&mut self, jump: BatchOffsets, findings: &mut Findings) {
         if let Some(trusted) = self.trusted
             && jump.has_base_offset
         {
-            let (from, to) = (trusted.saturating_add(1), jump.first.saturating_sub(1));
+            let from = trusted.saturating_add(1);
+            let to = jump.first.saturating_sub(1);
             let detail = format!("offsets {from} to {to} are missing");
             let cause = "offsets are missing between batches: removed by compaction, or lost";
             let subject = "offsets".to_owned();
@@ -188,7 +189,8 @@ impl OffsetOrder {
 }
 
 fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
-    let (kind, cause) = (Kind::OffsetOrder, "offsets do not increase from batch to batch");
+    let kind = Kind::OffsetOrder;
+    let cause = "offsets do not increase from batch to batch";
     let subject = "offsets".to_owned();
     findings.add_with_cause(
         Severity::Error,
@@ -212,9 +214,10 @@ pub(super) fn check_batch(
     let mut problems = ProblemCollector::default();
     decode(&mut problems);
     for problem in problems.list {
-        let subject = match problem.path.is_empty() {
-            true => "batch".to_owned(),
-            false => format!("batch at {}", problem.path),
+        let subject = if problem.path.is_empty() {
+            "batch".to_owned()
+        } else {
+            format!("batch at {}", problem.path)
         };
         let detail = format!("[{}] {}", problem.code, problem.message);
         let field = FieldRef::problem(Direction::Request, problem.code, Some(problem.span));
@@ -228,7 +231,8 @@ fn report_bad_ending(batch: &Batch, ending: Ending, findings: &mut Findings) {
     let len = n_bytes(batch.len as u64);
     let detail = match ending {
         Ending::Cut => {
-            let (kind, subject) = (Kind::Incomplete, "last batch".to_owned());
+            let kind = Kind::Incomplete;
+            let subject = "last batch".to_owned();
             let detail = format!("only {} bytes are present", batch.len);
             let cause = "the file ends in the middle of the batch";
             findings.add_with_cause(
@@ -253,9 +257,8 @@ fn report_bad_ending(batch: &Batch, ending: Ending, findings: &mut Findings) {
             batch.at
         ),
     };
-    let (kind, subject) = (Kind::Malformed, "batch".to_owned());
     let evidence = cite(batch, FieldRef::request(SIZE).in_batch(), detail.clone());
-    findings.add(Severity::Error, kind, subject, evidence, || detail);
+    findings.add(Severity::Error, Kind::Malformed, "batch".to_owned(), evidence, || detail);
 }
 
 fn cite(batch: &Batch, field: FieldRef, detail: String) -> Evidence {

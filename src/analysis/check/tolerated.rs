@@ -13,10 +13,10 @@ use crate::source::session::{Connection, Exchange, Index, Session};
 /// What a broker answers to a request that it cannot parse.
 const REJECTIONS: [i16; 3] = [CORRUPT_MESSAGE, UNSUPPORTED_VERSION, INVALID_REQUEST];
 
-/// API key and version, path and message.
+/// Identifies a deviation from the protocol: API key and version, field path and problem text.
 type Deviation = (Option<(i16, i16)>, String, String);
 
-/// The deviations accepted so far.
+/// The deviations from the protocol that brokers have accepted so far in the capture.
 #[derive(Default)]
 pub(super) struct Tolerated(HashSet<Deviation>);
 
@@ -56,10 +56,7 @@ pub(super) fn explanation(
 ) -> Option<String> {
     let accepted = format!("the broker accepted the request: Kafka {}", leniency(problem)?);
     let outline = Outline::of_request(session, exchange);
-    Some(match outline.is_empty() {
-        true => accepted,
-        false => format!("{accepted}, so it read {outline}"),
-    })
+    Some(if outline.is_empty() { accepted } else { format!("{accepted}, so it read {outline}") })
 }
 
 /// How Kafka's parser handles a problem, if it tolerates it.

@@ -1,4 +1,5 @@
-//! Describes a field by its name and by what encloses it, which holds in every version of a message.
+//! Describes a field by its name and its enclosing structs, such as "`ErrorCode` in partition 2 of
+//! topic orders". Unlike a path, such a description is valid in every version of a message.
 
 use std::sync::Arc;
 
@@ -20,7 +21,7 @@ const ABORT: i64 = 0;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct FieldRef {
     side: Direction,
-    /// What encloses it, outermost first.
+    /// The selectors of the structs that enclose the field, outermost first.
     within: Vec<Within>,
     target: Target,
 }
@@ -28,7 +29,7 @@ pub(crate) struct FieldRef {
 /// Selects structs by one of their fields.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Within {
-    /// By name or id.
+    /// The struct of a topic, selected by topic name or topic id.
     Topic(Arc<str>),
     Partition(i32),
     Group(Arc<str>),
@@ -41,15 +42,17 @@ enum Within {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Target {
-    /// The first that is not null or an empty array. Without names, the struct that encloses it.
+    /// The first field with one of these names, preferring a field that is neither null nor an
+    /// empty array. An empty list of names selects the enclosing struct.
     Named(Names),
-    /// The one that has this value, also in a batch, or else like `Named`.
+    /// The field with one of these names and this value, which may be inside a record batch. If no
+    /// field has the value, the name alone decides.
     Holding(Names, i64),
     /// The type of a control record that aborts a transaction.
     AbortMarker,
-    /// This error code, or else any but 0.
+    /// The error code field with this value; `None` selects the first non-zero error code.
     Error(Option<i16>),
-    /// The field of a problem with this code, if possible the one with this span.
+    /// The field at which the decoder reported a problem with this code, preferably at this span.
     Problem(Code, Option<Span>),
 }
 
@@ -58,7 +61,7 @@ impl FieldRef {
         FieldRef { side, within: Vec::new(), target }
     }
 
-    /// A field of the request. A stored batch counts as one.
+    /// A field of the request, or of a batch in a log segment.
     pub(in crate::analysis::check) fn request(names: Names) -> FieldRef {
         FieldRef::new(Direction::Request, Target::Named(names))
     }
@@ -67,7 +70,7 @@ impl FieldRef {
         FieldRef::new(Direction::Response, Target::Named(names))
     }
 
-    /// Of these fields of the response, the one that states `value`.
+    /// The response field that has one of these names and holds `value`.
     pub(in crate::analysis::check) fn holding(names: Names, value: i64) -> FieldRef {
         FieldRef::new(Direction::Response, Target::Holding(names, value))
     }
@@ -76,7 +79,7 @@ impl FieldRef {
         FieldRef::new(Direction::Response, Target::AbortMarker).in_batch()
     }
 
-    /// The field of the response with this error code, or else with any.
+    /// The response field with this error code; `None` selects the first non-zero error code.
     pub(in crate::analysis::check) fn error(code: impl Into<Option<i16>>) -> FieldRef {
         FieldRef::new(Direction::Response, Target::Error(code.into()))
     }
@@ -89,7 +92,8 @@ impl FieldRef {
         FieldRef::new(side, Target::Problem(code, span))
     }
 
-    /// The header field that says what a message is, if the message itself is the evidence.
+    /// The field to cite if a whole exchange is the evidence: the request's API key, or the
+    /// response's correlation id if the request was not captured.
     pub(in crate::analysis::check) fn identity(exchange: &Exchange) -> FieldRef {
         match exchange.request {
             Some(_) => FieldRef::request(&["request_api_key"]),
@@ -109,12 +113,13 @@ impl FieldRef {
         self.enclosed(Within::Partition(partition)).in_topic(topic)
     }
 
-    /// In the part about this group, if the message can be about several.
+    /// Restricts the search for the field to one group, in messages that list several groups.
     pub(in crate::analysis::check) fn in_group(self, id: impl Into<Arc<str>>) -> FieldRef {
         self.enclosed(Within::Group(id.into()))
     }
 
-    /// In the struct that has an integer field with this value, such as a node or producer id.
+    /// Restricts the search for the field to the struct that has an integer field with this value,
+    /// such as a node id or producer id.
     pub(in crate::analysis::check) fn beside_int(
         self,
         names: Names,
@@ -123,12 +128,12 @@ impl FieldRef {
         self.inside(Within::Int(names, value.into()))
     }
 
-    /// In a batch. Without this or [`Self::in_record`], records are not searched.
+    /// Searches for the field inside record batches, which are skipped by default.
     pub(in crate::analysis::check) fn in_batch(self) -> FieldRef {
         self.inside(Within::Batches)
     }
 
-    /// In the record with this ordinal, as a scan of the message counts them.
+    /// Restricts the search for the field to one record, given by its position in the message.
     pub(in crate::analysis::check) fn in_record(self, ordinal: u32) -> FieldRef {
         self.inside(Within::Record(ordinal))
     }
@@ -143,13 +148,13 @@ impl FieldRef {
         self
     }
 
-    /// The message that has the field.
+    /// Whether the field is in the request or the response.
     pub(crate) fn side(&self) -> Direction {
         self.side
     }
 
-    /// The field in the tree of its message. If the message lacks it, because of its version or a
-    /// gap, this is the innermost struct that would have it. `None` only for an empty tree.
+    /// Finds the field in a decoded message. If the message lacks the field, because of its version
+    /// or missing bytes, returns the innermost enclosing struct. `None` only for an empty tree.
     pub(crate) fn find(&self, tree: &Tree) -> Option<NodeId> {
         self.find_with(tree, &StructIndex::default())
     }
@@ -160,7 +165,8 @@ impl FieldRef {
             let known = structs.0.get(within).filter(|_| depth == 0).cloned();
             match known.or_else(|| within.narrow(tree, &scopes)) {
                 Some(inner) if inner.is_empty() => {
-                    // An error of the whole request or topic replaces those of its parts.
+                    // A response that rejects a whole request or topic may omit the partitions, so
+                    // the error code of the enclosing struct is cited.
                     let error = matches!(self.target, Target::Error(_));
                     let found = error.then(|| self.target.find(tree, &scopes)).flatten();
                     return found.or_else(|| nearest(tree, &scopes));
@@ -208,12 +214,14 @@ impl StructIndex {
 }
 
 impl Within {
-    /// The structs in `scopes` that it selects; `None` if none has the field to select by.
+    /// The structs below `scopes` that match this selector. Returns `None` if the message has no
+    /// field to select by there, such as a group id.
     fn narrow(&self, tree: &Tree, scopes: &[NodeId]) -> Option<Vec<NodeId>> {
         let is_batch = |id: &NodeId| {
             tree.node(*id).is_some_and(|node| matches!(node.role, Role::Batch | Role::Message))
         };
-        let (mut selected, mut undecided) = (Vec::new(), Vec::new());
+        let mut selected = Vec::new();
+        let mut undecided = Vec::new();
         match self {
             Within::Batches => selected.extend(subtrees(tree, scopes).filter(is_batch)),
             &Within::Record(ordinal) => selected.extend(record_node(tree, ordinal)),
@@ -243,7 +251,8 @@ impl Within {
             })
     }
 
-    /// `None` for a topic id without a known name, which the analysis may have inferred.
+    /// Whether the field `key` has the selected value. Returns `None` for a topic id without a
+    /// known name, which may be the selected topic if that topic's name was inferred.
     fn matches(&self, tree: &Tree, key: NodeId) -> Option<bool> {
         Some(match (self, tree.value(key)?) {
             (Within::Topic(topic), Value::Uuid(id)) => {
@@ -283,11 +292,12 @@ impl Target {
                     && wanted.map_or(code != 0, |wanted| code == i64::from(wanted))
             }),
             Target::Problem(code, span) => {
-                let mut alike = tree.problems().iter().filter(|found| found.problem.code == code);
-                let exact = alike.clone().find(|found| Some(found.problem.span) == span);
-                let found = exact.or_else(|| alike.next())?;
+                let mut same_code =
+                    tree.problems().iter().filter(|found| found.problem.code == code);
+                let exact = same_code.clone().find(|found| Some(found.problem.span) == span);
+                let found = exact.or_else(|| same_code.next())?;
                 let Span { buffer, at, .. } = found.problem.span;
-                // Bytes that are missing at the top level have no field but the one before them.
+                // If a message ends early at its top level, its last field is cited.
                 let enclosing = || Some(found.node).filter(|&id| !tree.path(id).is_empty());
                 tree.at(buffer, at)
                     .or_else(enclosing)
@@ -315,7 +325,8 @@ fn fields<'t>(tree: &'t Tree, scopes: &'t [NodeId]) -> impl Iterator<Item = Node
     })
 }
 
-/// The struct that a field belongs to. An element of an array stands for itself.
+/// The struct that contains a field. An array element, such as a topic name in a list of names, is
+/// returned itself.
 fn owner(tree: &Tree, field: NodeId) -> Option<NodeId> {
     if tree.node(field)?.index.is_some() {
         return Some(field);
@@ -326,7 +337,8 @@ fn owner(tree: &Tree, field: NodeId) -> Option<NodeId> {
     })
 }
 
-/// The first of `scopes`, or in place of the whole message the field that identifies it.
+/// The node to cite in place of a missing field: the first enclosing struct. If that is the whole
+/// message, its API key or correlation id is cited.
 fn nearest(tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
     let scope = *scopes.first()?;
     if !tree.path(scope).is_empty() {

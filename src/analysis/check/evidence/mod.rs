@@ -1,6 +1,7 @@
 //! Evidence: the field or TCP segment that proves a finding, and what it shows.
 //!
-//! A pointer only describes its place. Nothing is decoded until somebody asks where it is.
+//! Evidence stores only a description of its field or segment. The message is decoded when an
+//! output needs the exact path.
 
 mod field;
 mod places;
@@ -19,7 +20,7 @@ use field::StructIndex;
 /// One piece of evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Evidence {
-    /// The exchange number, from 1. A field is in this exchange, or else in `batch`.
+    /// The number of the cited exchange, from 1; `None` for a stored batch or a bare TCP segment.
     pub(crate) n: Option<u32>,
     /// The connection number, from 1.
     pub(crate) connection: Option<u32>,
@@ -27,7 +28,7 @@ pub(crate) struct Evidence {
     pub(crate) batch: Option<u64>,
     /// Nanoseconds since 1970.
     pub(crate) time: Option<i64>,
-    /// A few words on what it shows, such as `committed 120, log end 640`.
+    /// A few words on what the evidence shows, such as `committed 120, log end 640`.
     pub(crate) detail: String,
     pub(crate) pointer: Pointer,
 }
@@ -39,17 +40,18 @@ pub(crate) enum Pointer {
     Segment(SegmentRef),
 }
 
-/// Where a pointer leads.
+/// The resolved location of a piece of evidence: a field path or a packet number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Place {
-    /// `path` is written like that of a problem: `Topics[0].Partitions[2].ErrorCode`.
+    /// A field of a message, with a path such as `Topics[0].Partitions[2].ErrorCode`.
     Field { side: Direction, path: String },
-    /// `packet` counts from 1, over all inputs.
+    /// A TCP segment, by its packet number. Packets are numbered from 1 across all input files.
     Segment { packet: u64 },
 }
 
 impl Evidence {
-    /// A field of an exchange. If its message was not captured, the other one stands for it.
+    /// Cites a field of a request or response. If that message was not captured, cites the header
+    /// of the exchange's other message.
     pub(super) fn field(exchange: &Exchange, field: FieldRef, detail: String) -> Evidence {
         let field = match exchange.message(field.side()) {
             Some(_) => field,
@@ -65,7 +67,7 @@ impl Evidence {
         }
     }
 
-    /// A segment of a connection, at `time` if that is known.
+    /// Cites a TCP segment, with its time if that is known.
     pub(super) fn segment(segment: SegmentRef, time: Option<i64>, detail: String) -> Evidence {
         Evidence {
             n: None,
@@ -77,7 +79,8 @@ impl Evidence {
         }
     }
 
-    /// The segment with which a late response arrived, or else the request that got none.
+    /// Cites the TCP segment with which a late response arrived. For an unanswered request, cites
+    /// the request's first segment.
     pub(super) fn wait(exchange: &Exchange, detail: String) -> Evidence {
         let field = Evidence::field(exchange, FieldRef::identity(exchange), detail);
         let sides = [Direction::Response, Direction::Request];
@@ -87,7 +90,7 @@ impl Evidence {
         }
     }
 
-    /// The same evidence about an exchange, but with a segment as its place.
+    /// Points this evidence at a TCP segment, and keeps its exchange, time and description.
     pub(super) fn shown_by(self, segment: SegmentRef) -> Evidence {
         let pointer = Pointer::Segment(segment);
         Evidence { pointer, ..self }

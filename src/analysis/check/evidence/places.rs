@@ -1,5 +1,5 @@
-//! Finds the places of many pieces of evidence at once. Each message is decoded once, on all cores,
-//! and the packets are read at most once.
+//! Resolves many pieces of evidence to field paths and packet numbers at once. Each message is
+//! decoded once, on all cores, and the packets are read at most once.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
 use crate::source::session::{Index, Session};
 
-/// The fields that are wanted of one message, each with the index of its evidence.
+/// The fields to find in one message, each with the index of the evidence that cites it.
 type Wanted<'e> = Vec<(usize, &'e FieldRef)>;
 
-/// The places of some evidence.
+/// The field path or packet number of each piece of evidence in a report.
 #[derive(Debug, Default)]
 pub(crate) struct Places<'e>(HashMap<&'e Evidence, Place>);
 
@@ -27,8 +27,10 @@ impl<'e> Places<'e> {
     pub(crate) fn in_logs(logs: &Logs, evidence: &[&'e Evidence]) -> Self {
         let wanted = fields_by(evidence, |piece, _| piece.batch);
         let last = wanted.keys().next_back().copied();
-        let batches = logs.batches().take_while(|stored| Some(stored.batch.n) <= last);
-        let batches = batches.filter_map(|stored| Some((stored, wanted.get(&stored.batch.n)?)));
+        let batches = logs
+            .batches()
+            .take_while(|stored| Some(stored.batch.n) <= last)
+            .filter_map(|stored| Some((stored, wanted.get(&stored.batch.n)?)));
         let mut places = vec![None; evidence.len()];
         find_fields(
             batches,
@@ -49,7 +51,7 @@ impl<'e> Places<'e> {
     }
 }
 
-/// The place of each piece in a capture.
+/// Resolves each piece of evidence in a capture to a field path or packet number.
 pub(crate) fn places(
     session: &Session,
     index: &Index,
@@ -109,9 +111,9 @@ fn find_fields<'w, M: Sync>(
         let tree = decode(message);
         let structs = tree.as_ref().map(StructIndex::of).unwrap_or_default();
         let place = |field: &FieldRef| field.place(tree.as_ref()?, &structs);
-        Vec::from_iter(wanted.iter().map(|&(idx, field)| (idx, place(field))))
+        wanted.iter().map(|&(idx, field)| (idx, place(field))).collect::<Vec<_>>()
     };
-    // Storing cannot fail.
+    // The result is ignored because the callback that stores the paths never fails.
     let _ = map_in_order(
         messages,
         |(message, _)| size(message),

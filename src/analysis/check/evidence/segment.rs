@@ -1,5 +1,5 @@
-//! Describes a TCP segment by what it shows. The index has no segments, so finding one that starts
-//! no message means reading the packets again.
+//! Describes a TCP segment by a feature, such as "the first RST on connection 3". The index stores
+//! only the first packet of each message, so finding any other segment reads the capture again.
 
 use std::{cmp::Reverse, ops::ControlFlow};
 
@@ -33,18 +33,18 @@ struct Search {
     since: i64,
 }
 
-/// What a segment shows.
+/// The feature by which a TCP segment is searched for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::analysis::check) enum Sign {
     Any,
     Data,
-    /// Data that belongs to no message.
+    /// TCP payload that is not part of any Kafka message.
     Unframed,
     /// FIN or RST.
     Close,
     Retransmission,
     ZeroWindow,
-    /// It follows a gap, if possible one of this many bytes.
+    /// The segment follows uncaptured bytes, preferably a gap of exactly this length.
     AfterGap(u64),
     Truncated,
 }
@@ -59,7 +59,7 @@ impl SegmentRef {
         SegmentRef::next(connection, sign, sender, i64::MIN)
     }
 
-    /// Like [`Self::first`], from a time on.
+    /// The first TCP segment of a connection that shows `sign` at or after the time `since`.
     pub(in crate::analysis::check) fn next(
         connection: u32,
         sign: Sign,
@@ -73,13 +73,13 @@ impl SegmentRef {
         }
     }
 
-    /// The last new data from one end, such as a fatal alert.
+    /// The last TCP segment with new data from `sender`, such as a fatal TLS alert.
     pub(in crate::analysis::check) fn last_data(
         index: &Index,
         connection: u32,
         sender: Direction,
     ) -> SegmentRef {
-        let client = index.connection(connection).map(|it| it.client_end());
+        let client = index.connection(connection).map(|connection| connection.client_end());
         let end = client.map(|client| match sender {
             Direction::Request => client,
             Direction::Response => client.other(),
@@ -98,29 +98,31 @@ impl SegmentRef {
         SegmentRef { connection, locator }
     }
 
-    /// The segment with which a message starts, or ends if the rest of it took longer to come.
+    /// The first TCP segment of a message. For a response whose transfer took longer than the wait
+    /// for its first byte, this is the last segment.
     pub(super) fn of_message(exchange: &Exchange, side: Direction) -> Option<SegmentRef> {
         let message = exchange.message(side)?;
         let is_rest_late = side == Direction::Response
             && exchange
                 .latency()
                 .is_some_and(|wait| message.last_time - message.time > wait.max(0));
-        Some(match is_rest_late {
-            true => SegmentRef::next(exchange.connection, Sign::Data, side, message.last_time),
-            false => SegmentRef {
+        Some(if is_rest_late {
+            SegmentRef::next(exchange.connection, Sign::Data, side, message.last_time)
+        } else {
+            SegmentRef {
                 connection: Some(exchange.connection),
                 locator: Locator::Message(Some(exchange.n), side),
-            },
+            }
         })
     }
 
-    /// The number of its connection; `None` for a packet that was not read as TCP.
+    /// The number of the segment's connection; `None` for a packet that was not read as TCP.
     pub(crate) fn connection(&self) -> Option<u32> {
         self.connection
     }
 
-    /// The packet number, from 1. If the capture lacks the segment, it is the nearest one of its
-    /// connection. This may read the whole capture again.
+    /// The segment's packet number, from 1. If no segment fits the description, returns a nearby
+    /// packet of the same connection. This may read the whole capture again.
     pub(crate) fn packet(&self, session: &Session, index: &Index) -> Option<u64> {
         packets(session, index, [self].into_iter()).pop()?
     }
@@ -133,14 +135,14 @@ impl SegmentRef {
     }
 }
 
-/// The packet number of each segment, found in one pass.
+/// Finds the packet number of each TCP segment, reading the capture at most once.
 pub(super) fn packets<'s>(
     session: &Session,
     index: &Index,
     segments: impl Iterator<Item = &'s SegmentRef>,
 ) -> Vec<Option<u64>> {
     let mut packets = Vec::new();
-    let mut watches: HashMap<u32, Watch> = HashMap::default();
+    let mut by_connection: HashMap<u32, ConnectionSearches> = HashMap::default();
     for (idx, segment) in segments.enumerate() {
         packets.push(match segment.locator {
             Locator::Packet(packet) => Some(packet),
@@ -149,50 +151,47 @@ pub(super) fn packets<'s>(
                 .and_then(|exchange| Some(exchange.message(side)?.packet)),
             Locator::Search(search) => {
                 if let Some(connection) = segment.connection {
-                    watches.entry(connection).or_default().waiting.push((idx, search));
+                    by_connection.entry(connection).or_default().waiting.push((idx, search));
                 }
                 None
             }
         });
     }
-    if watches.is_empty() {
+    if by_connection.is_empty() {
         return packets;
     }
-    for watch in watches.values_mut() {
-        watch.waiting.sort_by_key(|(_, search)| Reverse(search.since));
+    for searches in by_connection.values_mut() {
+        searches.waiting.sort_by_key(|(_, search)| Reverse(search.since));
     }
     let mut record = |idx: usize, packet: Option<u64>| {
         if let Some(slot) = packets.get_mut(idx) {
             *slot = packet;
         }
     };
-    let connections: Vec<_> = watches.keys().copied().collect();
+    let connections: Vec<_> = by_connection.keys().copied().collect();
     session.visit_segments(index, connections, &|| false, &mut |segment| {
-        if let Some(watch) = watches.get_mut(&segment.connection) {
-            watch.observe(&segment, &mut record);
-            if watch.waiting.is_empty() && watch.open.is_empty() {
-                watches.remove(&segment.connection);
+        if let Some(searches) = by_connection.get_mut(&segment.connection) {
+            searches.observe(&segment, &mut record);
+            if searches.waiting.is_empty() && searches.open.is_empty() {
+                by_connection.remove(&segment.connection);
             }
         }
-        match watches.is_empty() {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
-        }
+        if by_connection.is_empty() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
-    for watch in watches.values() {
-        for &(idx, _) in &watch.waiting {
-            record(idx, watch.last_packet);
+    for searches in by_connection.values() {
+        for &(idx, _) in &searches.waiting {
+            record(idx, searches.last_packet);
         }
     }
     packets
 }
 
-/// The searches in one connection, each with the index of its result.
+/// The unfinished searches for TCP segments of one connection, each with the index of its result.
 #[derive(Default)]
-struct Watch {
-    /// Those that have not begun, latest first.
+struct ConnectionSearches {
+    /// The searches whose start time is after the current packet, latest first.
     waiting: Vec<(usize, Search)>,
-    /// Those that have, with the fit of the best segment so far.
+    /// The running searches, each with how well its best segment so far matches.
     open: Vec<(usize, Search, Option<Fit>)>,
     /// The sender and length of the gaps since the last packet.
     gaps: Vec<(Direction, u64)>,
@@ -206,7 +205,7 @@ enum Fit {
     Exact,
 }
 
-impl Watch {
+impl ConnectionSearches {
     fn observe(&mut self, segment: &TcpSegment, record: &mut impl FnMut(usize, Option<u64>)) {
         let Some(packet) = segment.packet else {
             self.gaps.push((segment.direction, segment.analysis.len));
@@ -249,15 +248,12 @@ impl Search {
             Sign::Truncated => has(|flag| matches!(flag, Truncated(_))),
             // An acknowledgment from the other end can reveal a gap too.
             Sign::AfterGap(wanted) => {
-                let own = gaps.iter().filter(|&&(direction, _)| is_sender(direction));
-                let fits =
-                    own.map(|&(_, len)| if len == wanted { Fit::Exact } else { Fit::Similar });
+                let sender_gaps = gaps.iter().filter(|&&(direction, _)| is_sender(direction));
+                let fits = sender_gaps
+                    .map(|&(_, len)| if len == wanted { Fit::Exact } else { Fit::Similar });
                 return fits.max().unwrap_or(Fit::SameConnection);
             }
         };
-        match shows_sign && is_sender(segment.direction) {
-            true => Fit::Exact,
-            false => Fit::SameConnection,
-        }
+        if shows_sign && is_sender(segment.direction) { Fit::Exact } else { Fit::SameConnection }
     }
 }

@@ -7,28 +7,27 @@ use std::{
 
 use crate::analysis::check::{Entry, Root};
 use crate::analysis::history::periods::Period;
+use crate::protocol::event::SECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index};
 
-const NANOS_PER_SECOND: i64 = 1_000_000_000;
-
 /// The APIs that name a connection's client library and SASL mechanism.
-const INTRODUCTIONS: [ApiKey; 2] = [ApiKey::API_VERSIONS, ApiKey::SASL_HANDSHAKE];
+const HANDSHAKE_APIS: [ApiKey; 2] = [ApiKey::API_VERSIONS, ApiKey::SASL_HANDSHAKE];
 
-/// About the bytes of the packets around an exchange, or of a connection without any.
+/// The estimated size of the packet headers of one exchange, or of one connection's handshake.
 const OVERHEAD_BYTES: u64 = 200;
 
-/// A saving of less than one part in this many is not worth another pass over the capture.
+/// A smaller excerpt is tried only if it saves 1/20 of the size, since each try reads the capture.
 const MIN_SAVING: u64 = 20;
 
-/// A part of a capture.
+/// A candidate for an excerpt: some exchanges and connections of a capture.
 pub(super) struct Cut {
     /// Exchange numbers, ascending.
     pub(super) exchanges: Vec<usize>,
     /// The connections whose TCP events during `period` are kept too.
     pub(super) connections: BTreeSet<u32>,
     pub(super) period: Period,
-    /// An estimate of the size.
+    /// The estimated size of the excerpt in bytes.
     n_bytes: u64,
 }
 
@@ -38,22 +37,24 @@ pub(super) enum Edge {
     End,
 }
 
-/// Makes cuts that contain the evidence of a finding.
+/// Builds candidate excerpts that contain the evidence of a finding.
 pub(super) struct Cutter<'a> {
     index: &'a Index,
     entry: &'a Entry,
-    /// The exchanges that are cited.
+    /// The exchanges in the finding's evidence.
     exchanges: Vec<Exchange>,
-    /// Their connections, and those that are cited themselves.
+    /// The connections of all exchanges and TCP segments in the finding's evidence.
     connections: BTreeSet<u32>,
 }
 
-/// The numbers of the exchanges that a finding cites, or else of those on its connections.
+/// The numbers of the exchanges that a finding cites. If the finding cites only connections,
+/// returns all exchanges on those connections.
 pub(crate) fn cited_exchanges(index: &Index, entry: &Entry) -> Vec<usize> {
     let cutter = Cutter::new(index, entry);
-    match cutter.exchanges.is_empty() {
-        true => cutter.cut(&cutter.connections, Period::ALWAYS).exchanges,
-        false => cutter.exchanges.iter().map(|it| it.n as usize).collect(),
+    if cutter.exchanges.is_empty() {
+        cutter.cut(&cutter.connections, Period::ALWAYS).exchanges
+    } else {
+        cutter.exchanges.iter().map(|exchange| exchange.n as usize).collect()
     }
 }
 
@@ -67,8 +68,8 @@ impl<'a> Cutter<'a> {
     pub(super) fn new(index: &'a Index, entry: &'a Entry) -> Cutter<'a> {
         let pieces = entry.evidence().iter();
         let numbers: BTreeSet<u32> = pieces.clone().filter_map(|piece| piece.n).collect();
-        let exchanges = numbers.iter().filter_map(|&n| index.exchange(n as usize));
-        let exchanges: Vec<Exchange> = exchanges.collect();
+        let exchanges: Vec<Exchange> =
+            numbers.iter().filter_map(|&n| index.exchange(n as usize)).collect();
         let connections = pieces
             .filter_map(|piece| piece.connection)
             .chain(exchanges.iter().map(|exchange| exchange.connection))
@@ -76,7 +77,8 @@ impl<'a> Cutter<'a> {
         Cutter { index, entry, exchanges, connections }
     }
 
-    /// The cited exchanges and connections, and the [`INTRODUCTIONS`] on them.
+    /// The smallest excerpt: the cited exchanges and connections, with the ApiVersions and
+    /// SaslHandshake exchanges of those connections.
     pub(super) fn evidence(&self) -> Cut {
         let pieces = self.entry.evidence().iter();
         let connections: BTreeSet<u32> =
@@ -84,25 +86,27 @@ impl<'a> Cutter<'a> {
         let cited: HashSet<u32> = self.exchanges.iter().map(|exchange| exchange.n).collect();
         let exchanges = self.index.exchanges().filter(|exchange| {
             cited.contains(&exchange.n)
-                || INTRODUCTIONS.contains(&exchange.api_key())
+                || HANDSHAKE_APIS.contains(&exchange.api_key())
                     && self.connections.contains(&exchange.connection)
         });
         assemble(exchanges, connections, Period::ALWAYS)
     }
 
-    /// Ever more connections, for the whole time: the cited ones, those of the same clients, those
-    /// that use the same topics, and all that lead to a broker's port.
+    /// Successively larger excerpts that span the whole capture. The first has the cited
+    /// connections. The next ones add the connections of the same clients, those that use the same
+    /// topics, and all connections to a broker's port.
     pub(super) fn widenings(&self) -> Vec<Cut> {
         let index = self.index;
         let client_id = |exchange: &Exchange| Some(index.name(exchange.client_id?));
         let mut client_ids: HashSet<&str> = self.exchanges.iter().filter_map(client_id).collect();
-        let topics = self.exchanges.iter().flat_map(|exchange| index.topics(exchange));
-        let mut topics: HashSet<&str> = topics.collect();
+        let mut topics: HashSet<&str> =
+            self.exchanges.iter().flat_map(|exchange| index.topics(exchange)).collect();
         if let Root::Incident(incident) = &self.entry.root {
             client_ids.extend(incident.scope.client_ids.iter().map(String::as_str));
             topics.extend(incident.scope.topics.iter().map(String::as_str));
         }
-        let (mut of_clients, mut of_topics) = (BTreeSet::new(), BTreeSet::new());
+        let mut of_clients = BTreeSet::new();
+        let mut of_topics = BTreeSet::new();
         for exchange in index.exchanges() {
             if client_id(&exchange).is_some_and(|id| client_ids.contains(id)) {
                 of_clients.insert(exchange.connection);
@@ -122,9 +126,10 @@ impl<'a> Cutter<'a> {
         cuts
     }
 
-    /// `cut` with only so many seconds before or after the evidence.
+    /// Shortens an excerpt so that it starts `seconds` before the evidence, or ends `seconds` after
+    /// the evidence.
     pub(super) fn trimmed(&self, cut: &Cut, edge: Edge, seconds: i64) -> Cut {
-        let margin = seconds * NANOS_PER_SECOND;
+        let margin = seconds * SECOND;
         let Period { start, end } = self.evidence_period();
         let period = match edge {
             Edge::Start => Period::new(start.saturating_sub(margin), cut.period.end),
@@ -137,36 +142,39 @@ impl<'a> Cutter<'a> {
     pub(super) fn uncited_clients(&self, cut: &Cut) -> Vec<BTreeSet<u32>> {
         let mut clients: BTreeMap<Option<&str>, (u64, BTreeSet<u32>)> = BTreeMap::new();
         let exchanges = cut.exchanges.iter().filter_map(|&n| self.index.exchange(n));
-        for exchange in exchanges.filter(|it| !self.connections.contains(&it.connection)) {
+        for exchange in
+            exchanges.filter(|exchange| !self.connections.contains(&exchange.connection))
+        {
             let client_id = exchange.client_id.map(|id| self.index.name(id));
             let (n_bytes, connections) = clients.entry(client_id).or_default();
             *n_bytes += size(&exchange);
             connections.insert(exchange.connection);
         }
-        let mut clients = Vec::from_iter(clients.into_values());
+        let mut clients: Vec<_> = clients.into_values().collect();
         clients.sort_by_key(|&(n_bytes, _)| Reverse(n_bytes));
-        let clients = clients.into_iter();
-        clients.map(|(_, connections)| connections).collect()
+        clients.into_iter().map(|(_, connections)| connections).collect()
     }
 
     pub(super) fn without(&self, cut: &Cut, connections: &BTreeSet<u32>) -> Cut {
         self.cut(&(&cut.connections - connections), cut.period)
     }
 
-    /// What happened on these connections during `period`.
+    /// The excerpt with the traffic of these connections during `period`.
     fn cut(&self, connections: &BTreeSet<u32>, period: Period) -> Cut {
         let exchanges: Vec<Exchange> = self
             .index
             .exchanges()
-            .filter(|it| connections.contains(&it.connection) && period.overlaps(duration(it)))
+            .filter(|exchange| {
+                connections.contains(&exchange.connection) && period.overlaps(period_of(exchange))
+            })
             .collect();
-        // Without its exchanges, a connection would pass for one on which nothing was sent.
+        // An uncited connection whose exchanges all lie outside the period is omitted, because it
+        // would look like a connection on which nothing was sent.
         let is_attempt = |n: u32| {
             self.index.connection(n).is_some_and(|connection| connection.n_exchanges == 0)
-                && self
-                    .index
-                    .timeline(n)
-                    .is_none_or(|it| period.overlaps(Period::new(it.start, it.end)))
+                && self.index.timeline(n).is_none_or(|timeline| {
+                    period.overlaps(Period::new(timeline.start, timeline.end))
+                })
         };
         let kept = connections
             .iter()
@@ -189,11 +197,11 @@ impl<'a> Cutter<'a> {
     }
 
     fn evidence_period(&self) -> Period {
-        let own = match &self.entry.root {
+        let incident_period = match &self.entry.root {
             Root::Incident(incident) => incident.period(),
             Root::Finding(_) => None,
         };
-        let periods = self.exchanges.iter().map(duration).chain(own);
+        let periods = self.exchanges.iter().map(period_of).chain(incident_period);
         let times = self.entry.evidence().iter().filter_map(|piece| piece.time);
         times.map(Period::at).chain(periods).reduce(Period::union).unwrap_or(Period::ALWAYS)
     }
@@ -217,8 +225,8 @@ fn assemble(
     cut
 }
 
-/// The times of the first and the last byte.
-fn duration(exchange: &Exchange) -> Period {
+/// The period from the first to the last byte of an exchange.
+fn period_of(exchange: &Exchange) -> Period {
     let last = exchange.response.or(exchange.request);
     let start = exchange.time();
     Period::new(start, last.map_or(start, |message| message.last_time))
@@ -226,5 +234,5 @@ fn duration(exchange: &Exchange) -> Period {
 
 fn size(exchange: &Exchange) -> u64 {
     let messages = exchange.request.iter().chain(&exchange.response);
-    OVERHEAD_BYTES + messages.map(|it| u64::from(it.captured)).sum::<u64>()
+    OVERHEAD_BYTES + messages.map(|message| u64::from(message.captured)).sum::<u64>()
 }

@@ -1,8 +1,8 @@
 //! Finds a small part of a capture that shows one finding.
 //!
-//! Each candidate is written and checked like any capture, so the search knows nothing about what a
-//! detector needs. It widens from the evidence to all connections until the finding is intact, then
-//! trims the period and drops clients for as long as it stays so.
+//! Each candidate excerpt is written and checked like any capture, so the search need not know what
+//! a detector reads. The search starts with the evidence and adds connections until `check` reports
+//! the same finding. It then shortens the period and drops clients while the finding is unchanged.
 
 mod cut;
 
@@ -19,7 +19,7 @@ use cut::{Cut, Cutter, Edge};
 /// The seconds to keep before and after the evidence, in the order in which they are tried.
 const MARGINS: [i64; 4] = [0, 2, 15, 120];
 
-/// Each attempt to do without a client reads the capture once.
+/// How many clients the search tries to drop from an excerpt. Each try reads the capture once.
 const MAX_DROPPED_CLIENTS: usize = 6;
 
 /// Whether an excerpt has the original packets or redacted ones.
@@ -32,11 +32,11 @@ pub(crate) enum Payloads {
 /// The part of a capture that shows a finding best.
 pub(crate) struct FindingExcerpt<'s> {
     pub(crate) packets: Packets<'s>,
-    /// The numbers of its exchanges in the original.
+    /// The numbers that the excerpt's exchanges have in the original capture.
     pub(crate) exchanges: Vec<usize>,
-    /// Why `check` does not report the finding for it.
+    /// Why `check` does not report the finding in the excerpt; `None` if it does.
     pub(crate) loss: Option<Loss>,
-    /// Its findings that the original lacks.
+    /// The findings that the excerpt has and the original capture lacks.
     pub(crate) added: Vec<Headline>,
     fidelity: Fidelity,
 }
@@ -54,16 +54,16 @@ pub(crate) enum Loss {
     NotInPackets,
 }
 
-/// How well an excerpt shows a finding, most important first.
+/// How well an excerpt reproduces a finding. The fields are compared in order of importance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Fidelity {
     is_reported: bool,
     invents_nothing: bool,
-    /// It is a cause rather than a symptom, and has the same advice.
+    /// The excerpt reports the finding as a cause, not a symptom, and with the same advice.
     has_same_conclusion: bool,
-    /// How many of its [`figures`] are the same.
+    /// How many of the finding's counts and durations are unchanged in the excerpt.
     n_same_figures: usize,
-    /// Its summary differs at most in numbers, such as those of exchanges.
+    /// The finding's summary in the excerpt differs at most in digits, such as exchange numbers.
     has_same_words: bool,
 }
 
@@ -72,12 +72,14 @@ pub(crate) fn findings(session: &Session) -> Vec<Entry> {
     with_index(session, |index| check_all(session, index))
 }
 
-/// Tells a finding from the others, and stays the same while the capture grows.
+/// A key that identifies a finding, and stays the same while a live capture grows.
 pub(crate) fn identity(entry: &Entry) -> String {
     match &entry.root {
         // The summary of an incident changes with its evidence.
         Root::Incident(_) => format!("{} {}", entry.kind(), entry.subject()),
-        Root::Finding(it) => format!("{} {} {}", entry.kind(), it.subject, it.detail),
+        Root::Finding(finding) => {
+            format!("{} {} {}", entry.kind(), finding.subject, finding.detail)
+        }
     }
 }
 
@@ -90,7 +92,7 @@ pub(crate) fn excerpt_of<'s>(
     options: WriteOptions<'_>,
 ) -> io::Result<FindingExcerpt<'s>> {
     with_index(session, |index| {
-        let search = Search { session, index, findings, wanted, payloads, options };
+        let search = ExcerptSearch { session, index, findings, wanted, payloads, options };
         search.run()
     })
 }
@@ -112,7 +114,7 @@ impl fmt::Display for Loss {
     }
 }
 
-struct Search<'s, 'a> {
+struct ExcerptSearch<'s, 'a> {
     session: &'s Session,
     index: &'a Index,
     findings: &'a [Entry],
@@ -121,13 +123,13 @@ struct Search<'s, 'a> {
     options: WriteOptions<'a>,
 }
 
-/// The best cut so far.
-struct Best<'s> {
+/// A selection of traffic, and the checked excerpt that was written from it.
+struct Candidate<'s> {
     cut: Cut,
     excerpt: FindingExcerpt<'s>,
 }
 
-impl<'s> Search<'s, '_> {
+impl<'s> ExcerptSearch<'s, '_> {
     fn run(&self) -> io::Result<FindingExcerpt<'s>> {
         let cutter = Cutter::new(self.index, self.wanted);
         let full = Fidelity {
@@ -145,7 +147,8 @@ impl<'s> Search<'s, '_> {
         for cut in cutter.widenings() {
             let wider = self.attempt(cut)?;
             if wider.excerpt.loss.is_none() && wider.excerpt.fidelity > best.excerpt.fidelity {
-                (best, is_widened) = (wider, true);
+                best = wider;
+                is_widened = true;
             }
             if best.excerpt.fidelity == full {
                 break;
@@ -157,7 +160,7 @@ impl<'s> Search<'s, '_> {
         Ok(best.excerpt)
     }
 
-    fn narrow(&self, cutter: &Cutter<'_>, best: &mut Best<'s>) -> io::Result<()> {
+    fn narrow(&self, cutter: &Cutter<'_>, best: &mut Candidate<'s>) -> io::Result<()> {
         for edge in [Edge::End, Edge::Start] {
             for seconds in MARGINS {
                 if self.accept(cutter.trimmed(&best.cut, edge, seconds), best)? {
@@ -173,7 +176,7 @@ impl<'s> Search<'s, '_> {
     }
 
     /// Replaces `best` if `cut` is clearly smaller and shows the finding as well.
-    fn accept(&self, cut: Cut, best: &mut Best<'s>) -> io::Result<bool> {
+    fn accept(&self, cut: Cut, best: &mut Candidate<'s>) -> io::Result<bool> {
         if !cut.is_clearly_smaller_than(&best.cut) {
             return Ok(false);
         }
@@ -185,8 +188,8 @@ impl<'s> Search<'s, '_> {
         Ok(is_as_good)
     }
 
-    /// Writes a cut and checks the result.
-    fn attempt(&self, cut: Cut) -> io::Result<Best<'s>> {
+    /// Writes a candidate excerpt, runs `check` on it, and rates how well it shows the finding.
+    fn attempt(&self, cut: Cut) -> io::Result<Candidate<'s>> {
         let (packets, entries) = match self.payloads {
             Payloads::Redacted => self.redacted(&cut)?,
             Payloads::Original => self.original(&cut)?,
@@ -204,7 +207,7 @@ impl<'s> Search<'s, '_> {
             added,
             fidelity,
         };
-        Ok(Best { cut, excerpt })
+        Ok(Candidate { cut, excerpt })
     }
 
     fn redacted(&self, cut: &Cut) -> io::Result<(Packets<'s>, Vec<Entry>)> {
@@ -242,7 +245,7 @@ impl<'s> Search<'s, '_> {
     }
 }
 
-/// How well `entries` report `wanted`, regardless of what else they report.
+/// Rates how well an excerpt's findings reproduce the finding `wanted`, ignoring unrelated ones.
 fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
     let headline = Headline::of(wanted);
     let of_entry = |entry: &Entry| {
@@ -267,7 +270,7 @@ fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
     entries.iter().map(of_entry).max().unwrap_or_default()
 }
 
-/// The numbers that a finding states, by name. Cutting too much would make them untrue.
+/// The counts and durations that a finding states, by name. Too small an excerpt changes them.
 fn figures(entry: &Entry) -> BTreeSet<(&'static str, i64)> {
     let mut figures = BTreeSet::from([("count", entry.count() as i64)]);
     if let Root::Incident(incident) = &entry.root {

@@ -1,4 +1,9 @@
-//! Attributes symptoms to their cause.
+//! Lists each incident under the incident that caused it.
+//!
+//! The table of kinds must allow the pair, and both must be in one cluster. The cause must then
+//! cite most of the effect's exchanges or connections, or affect the same client, topic, group or
+//! transactional id at the same time. For example, if a broker is down from 10 s to 40 s, the
+//! failed writes of its producers from 11 s to 41 s are a symptom of the outage.
 
 use std::{
     cmp::Reverse,
@@ -12,22 +17,26 @@ use super::{
     kind::{IncidentKind, Property},
 };
 use crate::analysis::check::findings::Occurrence;
-use crate::analysis::history::periods::Period;
-use crate::protocol::event::{SECOND, Severity};
+use crate::analysis::history::{
+    defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
+    periods::Period,
+};
+use crate::protocol::event::Severity;
 
-/// How far outside the period of its cause a symptom may lie: the clients' longest default
-/// backoff between retries (`reconnect.backoff.max.ms`, `retry.backoff.max.ms`).
-const PERIOD_MARGIN: i64 = SECOND;
+/// How far outside the period of its cause a symptom may lie. Clients notice a recovery only at
+/// their next retry, at most `retry.backoff.max.ms` or `reconnect.backoff.max.ms` later.
+const PERIOD_MARGIN: i64 = RETRY_BACKOFF_MAX;
 
-/// How long before its cause the evidence of an effect may begin, since it opens with the last good
-/// state: `auto.commit.interval.ms`.
-const MAX_LEAD: i64 = 5 * SECOND;
+/// How long before its cause the evidence of an effect may begin. Evidence often starts with the
+/// last good state, such as an offset commit that is up to `auto.commit.interval.ms` old.
+const MAX_LEAD: i64 = AUTO_COMMIT_INTERVAL;
 
-/// How long after its cause a client may take to notice a discontinuity (`request.timeout.ms`).
-const MAX_NOTICE: i64 = 30 * SECOND;
+/// How long after its cause a jump in offsets may show, because a client may first wait
+/// `request.timeout.ms` for a failed broker.
+const MAX_NOTICE: i64 = REQUEST_TIMEOUT;
 
-/// Moves each incident under the root of the chain that caused it. Their evidence must be in time
-/// order.
+/// Moves each incident into the symptoms of its root cause, and returns the root causes. The
+/// evidence of each incident must be in time order.
 pub(super) fn fold(mut incidents: Vec<Incident>) -> Vec<Incident> {
     incidents.sort_by(|a, b| {
         let precedence = |incident: &Incident| (incident.kind, Reverse(incident.evidence.len()));
@@ -48,8 +57,8 @@ pub(super) fn fold(mut incidents: Vec<Incident>) -> Vec<Incident> {
             Some(root) => root.absorb(incident),
             None => Some(incident),
         };
-        let own_idx = separate.is_some().then_some(roots.len());
-        root_of.extend(own_idx.or(root_idx));
+        let new_root_idx = separate.is_some().then_some(roots.len());
+        root_of.extend(new_root_idx.or(root_idx));
         roots.extend(separate);
     }
     roots
@@ -64,21 +73,23 @@ impl Incident {
             && self.clusters.is_disjoint(&other.clusters)
     }
 
-    /// Makes `effect` a symptom, or returns it if it must be read before its cause.
+    /// Makes `effect` a symptom of this incident. Returns `effect` instead if it matters more than
+    /// its cause, and so must remain a finding of its own.
     fn absorb(&mut self, mut effect: Incident) -> Option<Incident> {
         if effect.kind == IncidentKind::PersistentError {
-            // Its errors are listed under the cause in any case.
-            let failed = effect.evidence.iter().filter_map(|seen| seen.n);
+            // The error responses are listed under the cause, so a `persistent-error` symptom would
+            // only repeat them.
+            let failed = effect.evidence.iter().filter_map(|piece| piece.n);
             self.explained_exchanges.extend(failed);
             return None;
         }
-        // A stall passes, but what it did to the records stays.
+        // Lost or duplicated records matter more than the network stall that caused them.
         if self.kind == IncidentKind::NetworkStall && effect.records > RecordHarm::Intact {
             effect.summary += &format!(". The cause was a network stall ({})", self.subject);
             return Some(effect);
         }
         if let Some(harm) = self.further_harm(&effect) {
-            let (subject, summary) = (&effect.subject, &effect.summary);
+            let Incident { subject, summary, .. } = &effect;
             self.summary += &format!(". As a result, {harm} ({subject}: {summary})");
             self.advice += &format!("; also {}", effect.advice);
             self.records = self.records.max(effect.records);
@@ -87,7 +98,8 @@ impl Incident {
         None
     }
 
-    /// What an effect did to records, if that is worse than what this incident names.
+    /// Says that `effect` lost, skipped or duplicated records, unless this incident already reports
+    /// harm to records that is at least as bad.
     fn further_harm(&self, effect: &Incident) -> Option<&'static str> {
         match (effect.kind, effect.records) {
             (_, records) if records <= self.records => None,
@@ -100,11 +112,12 @@ impl Incident {
     }
 }
 
-/// The possible causes, indexed so that an effect meets only those related to it.
+/// The incidents that may be causes, indexed so that an effect is compared only with incidents that
+/// share an exchange, a connection or a name with it.
 #[derive(Default)]
 struct Candidates<'i> {
     all: Vec<(&'i Incident, Option<Period>)>,
-    /// Ascending indices into `all`.
+    /// The incidents of each kind that concern each subject, as ascending indices into `all`.
     by_subject: HashMap<(IncidentKind, SharedSubject<'i>), Vec<usize>>,
 }
 
@@ -120,51 +133,54 @@ enum SharedSubject<'i> {
 }
 
 impl<'i> Candidates<'i> {
-    /// `kinds` are those of all incidents.
+    /// Adds a possible cause. It is indexed only if it can cause one of `kinds`, the kinds of
+    /// incidents that the capture has.
     fn push(&mut self, cause: &'i Incident, kinds: &BTreeSet<IncidentKind>) {
         if kinds.iter().any(|&effect| cause.kind.can_cause(effect)) {
-            let cited = cause.evidence.iter().filter_map(|seen| seen.n);
+            let cited = cause.evidence.iter().filter_map(|piece| piece.n);
             let exchanges = cited.chain(cause.explained_exchanges.iter().copied());
             let connections = cause.explained_connections.iter().copied();
             let subjects = exchanges
                 .map(SharedSubject::Exchange)
                 .chain(connections.map(SharedSubject::Connection));
-            for subject in subjects.chain(parties(cause)) {
-                let linked = self.by_subject.entry((cause.kind, subject)).or_default();
-                if linked.last() != Some(&self.all.len()) {
-                    linked.push(self.all.len());
+            for subject in subjects.chain(affected_names(cause)) {
+                let related = self.by_subject.entry((cause.kind, subject)).or_default();
+                if related.last() != Some(&self.all.len()) {
+                    related.push(self.all.len());
                 }
             }
         }
         self.all.push((cause, cause.period()));
     }
 
-    /// The first candidate that accounts for `effect`.
+    /// The index of the first incident that qualifies as the cause of `effect`.
     fn cause_of(&self, effect: &'i Incident, kinds: &BTreeSet<IncidentKind>) -> Option<usize> {
-        // Candidates are sorted by kind.
+        // Incidents are sorted by kind, so the first kind with a match has the first cause.
         let mut kinds = kinds.iter().filter(|kind| kind.can_cause(effect.kind));
         kinds.find_map(|&kind| {
-            let linked =
+            let related =
                 |subject| self.by_subject.get(&(kind, subject)).into_iter().flatten().copied();
             let mut explained: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
-            for (evidence_idx, seen) in effect.evidence.iter().enumerate() {
+            for (evidence_idx, piece) in effect.evidence.iter().enumerate() {
                 let subjects = [
-                    seen.n.map(SharedSubject::Exchange),
-                    seen.connection.map(SharedSubject::Connection),
+                    piece.n.map(SharedSubject::Exchange),
+                    piece.connection.map(SharedSubject::Connection),
                 ];
-                for cause_idx in subjects.into_iter().flatten().flat_map(linked) {
+                for cause_idx in subjects.into_iter().flatten().flat_map(related) {
                     explained.entry(cause_idx).or_default().insert(evidence_idx);
                 }
             }
             let is_cause = |idx: &usize| self.is_cause(*idx, effect, explained.get(idx));
             let explicit = explained.keys().copied().find(is_cause);
-            let concurrent = parties(effect).filter_map(|party| linked(party).find(is_cause));
+            let concurrent = affected_names(effect).filter_map(|name| related(name).find(is_cause));
             concurrent.chain(explicit).min()
         })
     }
 
-    /// Whether a candidate accounts for most of the evidence of `effect`: explicitly, as for the
-    /// indices in `explained`, or by affecting the same party first and at the same time.
+    /// Whether an incident explains more than half of the evidence of `effect`. It explains the
+    /// pieces whose exchange or connection it cites (their indices are in `explained`). If it began
+    /// first and affects the same client, topic, group or transactional id, it also explains all
+    /// pieces during its period.
     fn is_cause(
         &self,
         cause_idx: usize,
@@ -180,25 +196,23 @@ impl<'i> Candidates<'i> {
         }
         let evidence = &effect.evidence;
         let kind = effect.kind;
-        // A few early occurrences of a frequent effect may be ordinary ones.
+        // The first tenth of an effect's evidence is ignored when dating its start, because healthy
+        // traffic also has a few such events, such as Metadata requests.
         let onset_idx = evidence.len() / 10;
-        let onset = evidence.get(onset_idx).and_then(|seen| seen.time);
+        let onset = evidence.get(onset_idx).and_then(|piece| piece.time);
         let precedes = |period: &Period| {
             onset >= Some(period.start.saturating_sub(MAX_LEAD))
                 || cause.kind.has(Property::ShowsLate)
                 || kind.has(Property::Discontinuity)
         };
-        let after = match kind.has(Property::Discontinuity) {
-            true => MAX_NOTICE,
-            false => PERIOD_MARGIN,
-        };
+        let after = if kind.has(Property::Discontinuity) { MAX_NOTICE } else { PERIOD_MARGIN };
         let concurrent = period
             .filter(precedes)
             .map(|Period { start, end }| {
                 let start = Some(start.saturating_sub(PERIOD_MARGIN));
                 let end = Some(end.saturating_add(after));
-                evidence.partition_point(|seen| seen.time < start)
-                    ..evidence.partition_point(|seen| seen.time <= end)
+                evidence.partition_point(|piece| piece.time < start)
+                    ..evidence.partition_point(|piece| piece.time <= end)
             })
             .filter(|range| !range.is_empty() && cause.scope.overlaps(&effect.scope))
             .unwrap_or_default();
@@ -207,7 +221,8 @@ impl<'i> Candidates<'i> {
             return false;
         }
         let others = explained.into_iter().flatten().filter(|idx| !concurrent.contains(idx));
-        // These can outlast their cause, so it is enough that they began with it.
+        // Lag, lasting states and jumps in offsets can outlast their cause, so one piece of
+        // evidence during the cause is enough.
         let is_aftermath = kind.has(Property::Discontinuity)
             || kind.has(Property::Lasting)
             || kind == IncidentKind::ConsumerLag;
@@ -216,7 +231,7 @@ impl<'i> Candidates<'i> {
     }
 }
 
-fn parties(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
+fn affected_names(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
     let scope = &incident.scope;
     scope
         .client_ids
@@ -227,7 +242,8 @@ fn parties(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
         .chain(scope.transactional_ids.iter().map(|id| SharedSubject::TransactionalId(id)))
 }
 
-/// The incident that accounts for each exchange and connection, as an index and its severity.
+/// For each exchange and connection, the index and severity of the incident that explains its
+/// errors and missing responses.
 #[derive(Debug, Default)]
 pub(in crate::analysis::check) struct Causes {
     by_exchange: HashMap<u32, (usize, Severity)>,
@@ -235,13 +251,13 @@ pub(in crate::analysis::check) struct Causes {
 }
 
 impl Causes {
-    /// Where several of `incidents` account for something, the first is its cause.
+    /// If several incidents explain the same exchange or connection, the first incident wins.
     pub(in crate::analysis::check) fn of(incidents: &[Incident]) -> Causes {
         let mut causes = Causes::default();
-        for (at, root) in incidents.iter().enumerate() {
-            let cause = (at, root.kind.severity());
+        for (idx, root) in incidents.iter().enumerate() {
+            let cause = (idx, root.kind.severity());
             for incident in std::iter::once(root).chain(&root.symptoms) {
-                let evidence = incident.evidence.iter().filter_map(|seen| seen.n);
+                let evidence = incident.evidence.iter().filter_map(|piece| piece.n);
                 for n in evidence.chain(incident.explained_exchanges.iter().copied()) {
                     causes.by_exchange.entry(n).or_insert(cause);
                 }
@@ -253,17 +269,19 @@ impl Causes {
         causes
     }
 
-    /// The cause of an occurrence. A symptom is never hidden under a less severe incident.
+    /// The index of the incident that explains an occurrence of a finding. A symptom is never
+    /// listed under a less severe incident.
     pub(in crate::analysis::check) fn cause(
         &self,
-        seen: &Occurrence,
+        occurrence: &Occurrence,
         severity: Severity,
     ) -> Option<usize> {
         let causes = [
-            seen.n.and_then(|n| self.by_exchange.get(&n)),
-            seen.connection.and_then(|n| self.by_connection.get(&n)),
+            occurrence.n.and_then(|n| self.by_exchange.get(&n)),
+            occurrence.connection.and_then(|n| self.by_connection.get(&n)),
         ];
-        let eligible = causes.into_iter().flatten().filter(|(_, of)| *of >= severity);
-        eligible.map(|&(at, _)| at).min()
+        let eligible =
+            causes.into_iter().flatten().filter(|(_, cause_severity)| *cause_severity >= severity);
+        eligible.map(|&(idx, _)| idx).min()
     }
 }

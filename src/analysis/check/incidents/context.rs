@@ -1,4 +1,5 @@
-//! Adds to an incident what the history says about its circumstances.
+//! Adds context to incidents: the preceding change in the cluster or group, the clusters that they
+//! concern, and which topic names are inferred.
 
 use foldhash::HashMap;
 
@@ -7,8 +8,8 @@ use crate::analysis::check::evidence::Evidence;
 use crate::analysis::history::Subject;
 
 impl Incident {
-    /// Appends what last changed for `subjects` before the harm began at `onset`, as a fact and not
-    /// as its cause.
+    /// Appends to the summary the last change to `subjects`, such as a leader move, before the harm
+    /// began at `onset`. The change is stated as a fact, not as the cause.
     pub(super) fn after_last_change(
         mut self,
         traffic: &Traffic<'_>,

@@ -1,4 +1,4 @@
-//! The result of a detector.
+//! An incident: the failure or wasteful pattern that a detector reports.
 
 use std::collections::BTreeSet;
 
@@ -16,11 +16,11 @@ use crate::analysis::history::{
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Incident {
     pub(crate) kind: IncidentKind,
-    /// What it happened to, such as `topic orders` or `group billing`.
+    /// What the incident affects, such as `topic orders` or `group billing`.
     pub(crate) subject: String,
     /// What happened, with the numbers: a clause without a final full stop.
     pub(crate) summary: String,
-    /// The setting or action that usually fixes it: an imperative clause.
+    /// The setting or action that usually fixes the incident, as an imperative clause.
     pub(crate) advice: String,
     pub(crate) scope: Scope,
     /// The numbers of the clusters that the evidence comes from. The set is empty if the capture has
@@ -28,26 +28,27 @@ pub(crate) struct Incident {
     pub(super) clusters: BTreeSet<usize>,
     /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
     pub(crate) figures: Vec<(&'static str, i64)>,
-    /// The fields and segments that prove it, in time order; never empty.
+    /// The fields and TCP segments that prove the incident, in time order; never empty.
     pub(crate) evidence: Vec<Evidence>,
-    /// The index of the evidence that the summary names; `None` for the earliest.
+    /// The index of the primary evidence, which the summary quotes; `None` for the earliest piece.
     pub(super) primary: Option<usize>,
-    /// When it did harm, if its detector knows more than the times of the evidence.
+    /// The periods in which the incident did harm. If empty, the times of the evidence are used.
     pub(super) periods: Vec<Period>,
-    /// When it ended, if that was after its last evidence began.
+    /// When the incident ended, if that is later than the time of its last evidence.
     pub(super) end: Option<i64>,
     pub(super) impact: Impact,
-    /// Includes the harm of its symptoms.
+    /// The worst harm that the incident or any of its symptoms did to records.
     pub(super) records: RecordHarm,
     /// The share of the traffic that a note affects, from 0 to 1.
     pub(super) share: f64,
-    /// What it assumes did not happen. It stands only if the capture would have shown that.
+    /// The traffic that the detector assumes was never sent, such as heartbeats. The incident is
+    /// dropped if the capture could have missed that traffic.
     pub(super) absences: Vec<Absence>,
-    /// Further exchanges whose errors or missing responses it accounts for.
+    /// Exchanges beyond the evidence whose errors or missing responses the incident explains.
     pub(super) explained_exchanges: Vec<u32>,
-    /// Connections on which it accounts for every error and missing response.
+    /// Connections on which the incident explains every error and missing response.
     pub(super) explained_connections: Vec<u32>,
-    /// The incidents that it caused.
+    /// The incidents that this incident caused.
     pub(crate) symptoms: Vec<Incident>,
 }
 
@@ -60,14 +61,14 @@ pub(super) enum RecordHarm {
     Lost,
 }
 
-/// Whom an incident affects.
+/// The clients, topics, groups, transactional ids and brokers that an incident affects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Scope {
     pub(crate) client_ids: BTreeSet<String>,
     pub(crate) topics: BTreeSet<String>,
     pub(crate) groups: BTreeSet<String>,
     pub(crate) transactional_ids: BTreeSet<String>,
-    /// Addresses as `host:port`.
+    /// Broker addresses as `host:port`.
     pub(crate) brokers: BTreeSet<String>,
 }
 
@@ -102,7 +103,8 @@ impl Incident {
         }
     }
 
-    /// Makes `piece` the primary evidence. It takes the place of any other in its exchange.
+    /// Makes `piece` the primary evidence, which the summary quotes. It replaces an existing piece
+    /// of evidence from the same exchange.
     pub(super) fn naming(mut self, piece: Evidence) -> Incident {
         let is_same_exchange = |other: &Evidence| other.n.is_some() && other.n == piece.n;
         let idx = self
@@ -118,7 +120,7 @@ impl Incident {
         self
     }
 
-    /// Makes the evidence in exchange `n` the primary.
+    /// Makes the evidence in exchange `n` the primary evidence, which the summary quotes.
     pub(super) fn naming_exchange(self, n: u32) -> Incident {
         let primary = self.evidence.iter().position(|piece| piece.n == Some(n));
         Incident { primary, ..self }
@@ -140,21 +142,20 @@ impl Incident {
         self.primary.unwrap_or(0)
     }
 
-    /// The first pieces and the primary one, with the index of that among them.
+    /// The evidence that a report lists: the first pieces, up to the limit of `extent`, and the
+    /// primary piece. Also returns the index of the primary piece in that list.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> (Vec<&Evidence>, usize) {
-        let (limit, primary) = (extent.limit(), self.primary_idx());
+        let limit = extent.limit();
+        let primary = self.primary_idx();
         let beyond = self.evidence.get(primary).filter(|_| primary >= limit);
         (self.evidence.iter().take(limit).chain(beyond).collect(), primary.min(limit))
     }
 
-    /// The separate times at which it happened, in time order.
+    /// The disjoint periods in which the incident did harm, in time order.
     pub(crate) fn periods(&self) -> Vec<Period> {
-        let merged = Periods::from_iter(self.periods.iter().copied());
-        let separate = Vec::from_iter(merged.within(Period::ALWAYS));
-        match separate.is_empty() {
-            true => Vec::from_iter(self.period()),
-            false => separate,
-        }
+        let merged: Periods = self.periods.iter().copied().collect();
+        let separate: Vec<_> = merged.within(Period::ALWAYS).collect();
+        if separate.is_empty() { self.period().into_iter().collect() } else { separate }
     }
 
     pub(in crate::analysis::check) fn renumber(
@@ -170,15 +171,15 @@ impl Incident {
         }
     }
 
-    /// From the first evidence to its end, in nanoseconds since 1970.
+    /// The period from the incident's first evidence to the end of the incident.
     pub(crate) fn period(&self) -> Option<Period> {
-        let times = || self.evidence.iter().filter_map(|seen| seen.time);
+        let times = || self.evidence.iter().filter_map(|piece| piece.time);
         Some(Period::new(times().min()?, times().max().max(self.end)?))
     }
 }
 
 impl Scope {
-    /// Whether both name the same client, topic, group or transactional id.
+    /// Whether two scopes have a client id, topic, group or transactional id in common.
     pub(super) fn overlaps(&self, other: &Scope) -> bool {
         !(self.client_ids.is_disjoint(&other.client_ids)
             && self.topics.is_disjoint(&other.topics)

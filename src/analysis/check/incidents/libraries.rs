@@ -17,9 +17,9 @@ pub(super) enum Library {
     KafkaJs,
     KafkaPython,
     Aiokafka,
-    /// It names itself, and is none of the above.
+    /// The client names its software in ApiVersions, but that library is not recognised.
     Other,
-    /// It may be any library, or several.
+    /// The capture does not identify the library, or the clients use different libraries.
     Unknown,
 }
 

@@ -1,7 +1,9 @@
 //! Detects operational incidents: failures and wasteful patterns in well-formed traffic.
 //!
-//! Each detector is a function from [`Traffic`] to incidents and knows nothing of the others;
-//! `causes` then folds symptoms under their cause, and `ranking` orders the rest. The thresholds are listed in docs/FINDINGS.md.
+//! A detector is a function from [`Traffic`] to incidents. Families of detectors are independent.
+//! Within a family, `slow_brokers`, `not_forwarded` and `hot_partition` also take the results of
+//! other detectors. Afterwards `causes` lists symptoms under their cause, and `ranking` orders the
+//! causes. Each threshold is a constant in its detector.
 //!
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
@@ -56,10 +58,10 @@ pub(super) fn detect<'a>(
     let mut incidents: Vec<Incident> = thread::scope(|scope| {
         let threads = families.map(|detectors| {
             let run = |detect: &Detector| detect(&traffic);
-            scope.spawn(move || Vec::from_iter(detectors.iter().flat_map(run)))
+            scope.spawn(move || detectors.iter().flat_map(run).collect::<Vec<_>>())
         });
-        let threads = threads.into_iter();
         threads
+            .into_iter()
             .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
             .collect()
     });
@@ -71,14 +73,18 @@ pub(super) fn detect<'a>(
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
 fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
-    let is_hidden = |absence| match incident.kind.has(Property::Lasting) {
-        true => traffic.history.capture_gaps().hides_most_of(absence),
-        false => traffic.history.capture_gaps().hides(absence),
+    let is_hidden = |absence| {
+        if incident.kind.has(Property::Lasting) {
+            traffic.history.capture_gaps().hides_most_of(absence)
+        } else {
+            traffic.history.capture_gaps().hides(absence)
+        }
     };
     let mut absences = incident.absences.iter();
-    match incident.kind.has(Property::Recurring) {
-        true => !incident.absences.is_empty() && absences.all(is_hidden),
-        false => absences.any(is_hidden),
+    if incident.kind.has(Property::Recurring) {
+        !incident.absences.is_empty() && absences.all(is_hidden)
+    } else {
+        absences.any(is_hidden)
     }
 }
 
@@ -90,7 +96,7 @@ pub(super) fn rank(
 ) -> Vec<Incident> {
     incidents.retain(|incident| {
         incident.evidence.iter().any(|evidence| match evidence.n {
-            Some(n) => index.exchange(n as usize).is_some_and(|seen| keep(&seen)),
+            Some(n) => index.exchange(n as usize).is_some_and(|exchange| keep(&exchange)),
             None => true,
         })
     });

@@ -36,8 +36,8 @@ pub(super) fn occasions(lengths: &[i64]) -> String {
 pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     const MAX_LISTED: usize = 3;
     let mut names = names.into_iter();
-    let listed = names.by_ref().take(MAX_LISTED);
-    let listed: Vec<String> = listed.map(|name| name.to_string()).collect();
+    let listed: Vec<String> =
+        names.by_ref().take(MAX_LISTED).map(|name| name.to_string()).collect();
     match (listed.as_slice(), names.count()) {
         ([first @ .., last], 0) if !first.is_empty() => format!("{} and {last}", first.join(", ")),
         (_, 0) => listed.concat(),

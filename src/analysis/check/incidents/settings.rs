@@ -18,22 +18,22 @@ pub(super) enum Setting {
     Kerberos,
     IdleTimeout,
     ReceiveBuffer,
-    /// Sets TCP_NODELAY, where that is up to the application.
+    /// The setting that enables TCP_NODELAY, in libraries that leave this to the application.
     NoDelay,
     MetadataMaxAge,
-    /// Rebalances when partitions are added, where that is optional.
+    /// The setting that makes a group rebalance when partitions are added, if that is optional.
     WatchPartitions,
     AutoCreateTopics,
     BatchSize,
     Linger,
     Compression,
-    /// Waits for all in-sync replicas.
+    /// The setting that makes a producer wait for all in-sync replicas.
     AcksAll,
     Idempotence,
-    /// Hashes keys with murmur2, as Java does by default.
+    /// The setting that partitions keys by murmur2, as the Java producer does by default.
     JavaPartitioner,
     TransactionTimeout,
-    /// Asks for `read_committed`.
+    /// The setting that selects the `read_committed` isolation level.
     IsolationLevel,
     GroupId,
     FetchMinBytes,
@@ -42,14 +42,14 @@ pub(super) enum Setting {
     MaxPollRecords,
     /// The rebalance timeout that a member announces.
     PollInterval,
-    /// Only classic groups let the client choose it.
+    /// A member's session timeout, which the client can choose only in a classic group.
     SessionTimeout,
     InstanceId,
 }
 
 impl Library {
-    /// `lead` followed by the name of a setting; empty if the library lacks it. An unrecognised
-    /// library gets the names in Java and librdkafka, marked as theirs.
+    /// The text `lead` followed by this library's name for a setting; empty if the library lacks
+    /// the setting. For an unrecognised library, gives the labelled names in Java and librdkafka.
     pub(super) fn mention(self, lead: &str, setting: Setting) -> String {
         let names = match self {
             Library::Other | Library::Unknown => {

@@ -18,14 +18,14 @@ use crate::protocol::schema::Direction;
 /// The pieces of evidence that are listed for a finding.
 pub(crate) const LISTED_EVIDENCE: usize = 5;
 
-/// What a page can tell about the evidence that it lists.
+/// What an HTML page needs to link the evidence of findings to messages and packets.
 pub(crate) struct EvidenceLinks<'a> {
     /// The fragment that shows an exchange, if the page has one.
     pub(crate) anchor: &'a dyn Fn(u32) -> Option<String>,
     /// The tree of a message, if the page shows it.
     pub(crate) tree: &'a dyn Fn(u32, Direction) -> Option<Tree>,
     pub(crate) truncation: Truncation,
-    /// The places of the evidence that is a TCP segment, if they are known.
+    /// The packet numbers of the evidence that cites TCP segments, if they are known.
     pub(crate) segments: Vec<(&'a Evidence, Place)>,
 }
 
@@ -125,7 +125,7 @@ impl ResolvedLinks<'_> {
         write!(out, "</dd>")
     }
 
-    /// Names the place of a piece, and returns the fragment that comes closest to it.
+    /// Returns the label of a piece of evidence, and the HTML id of its field, message or exchange.
     fn place(&self, piece: &Evidence) -> (String, Option<String>) {
         let Pointer::Field(field) = &piece.pointer else {
             return (self.segment(piece), piece.n.and_then(self.anchor));
