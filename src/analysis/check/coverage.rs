@@ -1,6 +1,6 @@
 //! What `check` could examine, so that a quiet result is not taken for more than it is.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::IpAddr};
 
 use super::{
     Severity,
@@ -9,11 +9,11 @@ use super::{
 };
 use crate::analysis::history::{
     periods::Period,
-    topology::{Node, Topology},
+    topology::{Topology, canonical},
 };
 use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
-use crate::source::session::{Endpoint, Index, Session};
+use crate::source::session::{Endpoint, Index, Session, host_address};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage {
@@ -45,8 +45,8 @@ pub(crate) struct Loss {
 /// Reports each [`Loss`], so that the result cannot be taken for an all-clear.
 pub(super) fn check(session: &Session, index: &Index, findings: &mut Findings) {
     for loss in Coverage::losses(session, index) {
-        let (subject, seen) = (loss.subject.to_owned(), Sighting::of_file(String::new()));
-        findings.add(loss.severity, Kind::Capture, subject, seen, || loss.text);
+        let sighting = Sighting::of_file(String::new());
+        findings.add(loss.severity, Kind::Capture, loss.subject.to_owned(), sighting, || loss.text);
     }
 }
 
@@ -78,61 +78,71 @@ impl Coverage {
     }
 
     pub(crate) fn of(session: &Session, index: &Index) -> Coverage {
-        let (cluster, encrypted) = (session.cluster(), encrypted(index));
-        let decoded = index.connections().iter().filter(|it| it.n_exchanges > 0);
-        let hidden = encrypted.iter().filter_map(|it| index.connection(it.connection));
-        let counts = || decoded.clone().flat_map(|it| [it.counts.a, it.counts.b]);
-        let n_missing_bytes = counts().map(|it| it.lost).sum();
-        let n_encrypted_bytes = encrypted.iter().map(|it| it.client_bytes + it.server_bytes).sum();
-
-        let servers =
-            BTreeSet::from_iter(decoded.clone().map(|it| (it.server.addr, it.server.port)));
-        let all = servers.iter().copied().chain(hidden.map(|it| (it.server.addr, it.server.port)));
-        let all = BTreeSet::from_iter(all);
         let topology = Topology::of_brokers(session, index);
-        let seen: BTreeSet<_> = all
-            .iter()
-            .filter_map(|&(addr, port)| {
-                Some(Node {
-                    cluster: topology.instances.cluster_of(Endpoint { addr, port }, i64::MAX),
-                    id: cluster.node(addr, port)?.into(),
-                })
-            })
-            .collect();
+        let cluster = session.cluster();
+        let encrypted = encrypted(index);
+        let decoded = index.connections().iter().filter(|connection| connection.n_exchanges > 0);
+        let counts =
+            || decoded.clone().flat_map(|connection| [connection.counts.a, connection.counts.b]);
+        let n_missing_bytes = counts().map(|sent| sent.lost).sum();
+        let n_encrypted_bytes =
+            encrypted.iter().map(|tls| tls.client_bytes + tls.server_bytes).sum();
+
+        let encrypted_numbers: BTreeSet<_> = encrypted.iter().map(|tls| tls.connection).collect();
+        let mut with_traffic = BTreeSet::new();
+        let mut unidentified = BTreeSet::new();
+        for (connection, n) in index.numbered_connections() {
+            let server = connection.server;
+            let node = topology.broker_of(n, server, i64::MAX);
+            if connection.n_exchanges > 0 || encrypted_numbers.contains(&n) {
+                with_traffic.extend(node);
+            }
+            if connection.n_exchanges > 0 && node.is_none() {
+                unidentified.insert(Endpoint { addr: canonical(server.addr), ..server });
+            }
+        }
         let listed = topology.brokers.addresses.keys();
         let mut unseen_brokers: Vec<_> = listed
             .clone()
-            .filter(|node| !seen.contains(node))
+            .filter(|node| !with_traffic.contains(node))
             .filter_map(|node| i32::try_from(node.id).ok())
             .collect();
         // Responses other than Metadata name brokers too.
-        let known: BTreeSet<_> = listed.chain(&seen).map(|node| node.id).collect();
+        let known: BTreeSet<_> = listed.chain(&with_traffic).map(|node| node.id).collect();
         unseen_brokers.extend(cluster.node_ids().filter(|&id| !known.contains(&id.into())));
         unseen_brokers.sort_unstable();
-        let n_listed_brokers = seen.len() + unseen_brokers.len();
-        // A broker that is advertised by name cannot be matched, only counted.
-        let is_named = |&id: &i32| {
-            let mut addresses = cluster.addresses(id).iter();
-            addresses.any(|it| it.host.parse::<std::net::IpAddr>().is_err())
+        let n_listed_brokers = with_traffic.len() + unseen_brokers.len();
+        // A server without a node id may be any broker that advertises a host name or shares the
+        // server's address. Such brokers are counted, but not listed as lacking traffic.
+        let is_uncertain = |&id: &i32| {
+            cluster.addresses(id).iter().any(|address| {
+                let server =
+                    host_address(&address.host).map(|addr| Endpoint { addr, port: address.port });
+                address.host.parse::<IpAddr>().is_err()
+                    || server.is_some_and(|server| unidentified.contains(&server))
+            })
         };
-        let n_named = unseen_brokers.iter().filter(|id| is_named(id)).count();
-        let unmatched = servers.iter().filter(|&&(addr, port)| cluster.node(addr, port).is_none());
+        let n_uncertain = unseen_brokers.iter().filter(|id| is_uncertain(id)).count();
         let n_seen_brokers = match n_listed_brokers {
-            0 => servers.len(),
-            _ => seen.len() + unmatched.count().min(n_named),
+            0 => unidentified.len(),
+            _ => with_traffic.len() + unidentified.len().min(n_uncertain),
         };
-        unseen_brokers.retain(|id| !is_named(id));
+        unseen_brokers.retain(|id| !is_uncertain(id));
         Coverage {
             period: index.times().map(|(start, end)| Period::new(start, end)),
             n_listed_brokers,
             n_seen_brokers,
             unseen_brokers,
-            n_bytes: counts().map(|it| it.bytes).sum::<u64>() + n_missing_bytes + n_encrypted_bytes,
+            n_bytes: counts().map(|sent| sent.bytes).sum::<u64>()
+                + n_missing_bytes
+                + n_encrypted_bytes,
             n_encrypted_bytes,
             n_missing_bytes,
             n_encrypted_connections: encrypted.len(),
             n_one_sided_connections: decoded
-                .filter(|it| it.counts.a.packets == 0 || it.counts.b.packets == 0)
+                .filter(|connection| {
+                    connection.counts.a.packets == 0 || connection.counts.b.packets == 0
+                })
                 .count(),
         }
     }

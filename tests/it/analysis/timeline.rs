@@ -56,7 +56,7 @@ fn a_join_and_the_requests_queued_behind_it_raise_nothing() {
 }
 
 #[test]
-fn lost_packets_are_a_blind_period_that_shows_without_colour() {
+fn lost_packets_are_a_capture_gap_that_shows_without_colour() {
     let (mut net, mut sockets) = cluster(1);
     for second in 0..=N_SECONDS {
         let captured = net.file.len();
@@ -123,4 +123,27 @@ fn a_wait_that_another_broker_may_have_caused_is_drawn_lower() {
         let lane = text.lines().find(|line| line.contains(label)).unwrap();
         assert!(lane.matches(bars).count() > 20 && lane.ends_with("8.00 s"), "{text}");
     }
+}
+
+#[test]
+fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
+    let mut n_compared = 0;
+    for entry in std::fs::read_dir("tests/data/incidents").unwrap() {
+        let path = entry.unwrap().path().display().to_string();
+        if !path.contains(".pcap") {
+            continue;
+        }
+        let mut lanes = lines(&kafscope(&["stats", "--timeline", "--json", &path], ""));
+        lanes.retain(|line| line["type"] == "lane");
+        let has_lane = |kind: &str, id: &Json| {
+            lanes.iter().any(|lane| lane["kind"] == kind && lane["id"] == *id)
+        };
+        for row in lines(&kafscope(&["list", "--json", "--columns", "server,broker", &path], "")) {
+            let has_id = !row["broker"].is_null();
+            assert_eq!(has_lane("broker", &row["broker"]), has_id, "{path}: {row}");
+            assert_eq!(has_lane("server", &row["server"]), !has_id, "{path}: {row}");
+            n_compared += 1;
+        }
+    }
+    assert!(n_compared > 1_000);
 }

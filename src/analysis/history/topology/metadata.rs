@@ -25,6 +25,9 @@ const BODY_AT: usize = 8;
 /// The first version with a cluster id (KIP-78).
 const CLUSTER_ID_VERSION: i16 = 2;
 
+/// The cluster number of a server that none of a capture's several clusters lists.
+pub(super) const UNKNOWN_CLUSTER: usize = usize::MAX;
+
 /// A broker: the number of its cluster within the capture, and its node id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Node {
@@ -166,7 +169,7 @@ impl Reader<'_> {
         let number = self.cluster_ids.len();
         self.cluster_ids.push(id.to_owned());
         // Among several clusters, a server that none of them lists is not assumed to be in any.
-        self.instances.other_cluster = if number == 0 { 0 } else { usize::MAX };
+        self.instances.other_cluster = if number == 0 { 0 } else { UNKNOWN_CLUSTER };
         number
     }
 

@@ -7,6 +7,7 @@
 mod admin;
 mod brokers;
 mod metadata;
+mod node_ids;
 mod topics;
 
 use std::sync::Arc;
@@ -20,6 +21,7 @@ pub(crate) use metadata::{Listener, MetadataSnapshot, Node};
 pub(crate) use topics::{LeaderMove, PartitionState, Topic, TopicPartition};
 
 use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};
+use node_ids::{NodeIds, canonical_server};
 
 /// What Metadata responses and administrative requests say about the clusters.
 #[derive(Default)]
@@ -36,6 +38,7 @@ pub(crate) struct Topology {
     /// The successful ones, in time order.
     pub(crate) actions: Vec<AdminAction>,
     pub(crate) instances: Arc<TopicInstances>,
+    node_ids: NodeIds,
 }
 
 impl Topology {
@@ -53,6 +56,7 @@ impl Topology {
             moves,
             actions,
             instances: Arc::new(instances),
+            node_ids: NodeIds::of(session, index),
         }
     }
 
@@ -65,6 +69,7 @@ impl Topology {
             brokers: Brokers::of(&snapshots),
             snapshots,
             instances: Arc::new(instances),
+            node_ids: NodeIds::of(session, index),
             ..Topology::default()
         }
     }
@@ -118,17 +123,36 @@ impl Topology {
         Some((snapshot, by_host.find(|same| same.len() > 1)?.to_vec()))
     }
 
-    /// The broker at `server`. Among several that Metadata lists with its port, it is the one that
-    /// leaves the cluster first after `time`.
+    /// The broker at `server`; `None` if several brokers may have that address. `time` selects the
+    /// cluster, in case one cluster replaced another at the address.
     pub(crate) fn broker_at(&self, server: Endpoint, time: i64) -> Option<Node> {
-        let listeners = self.first_listing(server)?.listeners_at(server);
-        if let [only] = listeners.as_slice() {
-            return Some(only.node);
+        self.with_cluster(self.node_ids.at(server)?, server, time)
+    }
+
+    /// The broker that serves connection `n` to `server`. The connection's TLS server name can
+    /// identify the broker even if all brokers share the address.
+    pub(crate) fn broker_of(&self, n: u32, server: Endpoint, time: i64) -> Option<Node> {
+        self.with_cluster(self.node_ids.of_connection(n)?, server, time)
+    }
+
+    /// Adds the cluster to the node id of `server`. A server that sent no Metadata and is advertised
+    /// by host name belongs to the only cluster that lists its node id with its port.
+    fn with_cluster(&self, id: i32, server: Endpoint, time: i64) -> Option<Node> {
+        let id = i64::from(id);
+        let known = [server, canonical_server(server)]
+            .into_iter()
+            .map(|server| self.instances.cluster_of(server, time))
+            .find(|&cluster| cluster != metadata::UNKNOWN_CLUSTER);
+        if let Some(cluster) = known {
+            return Some(Node { cluster, id });
         }
-        let departures = listeners.iter().filter_map(|listener| {
-            let omitted = self.brokers.first_omission(listener.node, time)?;
-            Some((omitted, listener.node))
-        });
-        departures.min().map(|(_, node)| node)
+        let mut listed =
+            (0..self.cluster_ids.len()).map(|cluster| Node { cluster, id }).filter(|node| {
+                self.brokers
+                    .addresses
+                    .get(node)
+                    .is_some_and(|addresses| addresses.contains(&(None, server.port)))
+            });
+        listed.next().filter(|_| listed.next().is_none())
     }
 }

@@ -64,11 +64,15 @@ impl Timeline {
 
 /// The connections to brokers, each with its lane.
 fn broker_connections<'a>(history: &History<'a>) -> Vec<(LaneId, &'a TcpConnection<'a>)> {
-    let mut nodes = BTreeMap::new();
+    let topology = &history.topology;
     let connections = history.endings.connections.iter().filter_map(|connection| {
         let server = connection.info.server;
-        let node = nodes.entry(server);
-        let id = match *node.or_insert_with(|| history.topology.broker_at(server, i64::MIN)) {
+        let mut node = topology.broker_of(connection.n, server, i64::MIN);
+        if connection.exchange_numbers.is_empty() {
+            // A failed attempt has no TLS server name, but other connections to its address may.
+            node = node.or_else(|| topology.broker_at(server, i64::MIN));
+        }
+        let id = match node {
             Some(node) => LaneId::Broker(node),
             None if connection.is_kafka || history.session.ports().contains(&server.port) => {
                 LaneId::Server(server)

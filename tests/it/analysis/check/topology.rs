@@ -6,9 +6,10 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     batch_builder::{compress, message},
     capture_builder::{Traffic, lines},
-    network_scene::{METADATA, Network, metadata},
+    network_scene::{METADATA, Network, SERVER, metadata},
     payload::hex,
     program::kafscope,
+    random::Random,
 };
 
 fn json_of(net: &Network, command: &[&str]) -> Vec<Json> {
@@ -128,7 +129,7 @@ fn produce(traffic: &mut Traffic, records: Json, base_offset: i64) {
 }
 
 /// The named members of each row of `stats --offsets`.
-fn account(traffic: &Traffic, pointers: &[&str]) -> Json {
+fn offset_rows(traffic: &Traffic, pointers: &[&str]) -> Json {
     let rows = traffic.json(&["stats", "--offsets"]).into_iter();
     let members = |row: Json| Json::from_iter(pointers.iter().map(|at| json!(row.pointer(at))));
     rows.map(members).collect()
@@ -153,7 +154,7 @@ fn a_name_stands_for_a_new_topic_after_a_deletion_or_with_a_new_id() {
             }
         }
         let members = ["/recreations", "/acknowledged", "/log_end"];
-        assert_eq!(account(&traffic, &members), json!([[0, 5, 5], [1, 2, 2]]));
+        assert_eq!(offset_rows(&traffic, &members), json!([[0, 5, 5], [1, 2, 2]]));
         let findings = traffic.json(&["check"]);
         assert!(!findings.iter().any(|found| found["figures"].is_object()), "{findings:?}");
     }
@@ -169,7 +170,7 @@ fn a_compressed_message_set_counts_as_its_messages() {
     for offset in [0, 10, 20] {
         produce(&mut traffic, json!(hex(&wrapper)), offset);
     }
-    assert_eq!(account(&traffic, &["/produced", "/log_end"]), json!([[30, 30]]));
+    assert_eq!(offset_rows(&traffic, &["/produced", "/log_end"]), json!([[30, 30]]));
 }
 
 fn commit(traffic: &mut Traffic, api: (&str, i16), offset: i64, errors: [i16; 2]) {
@@ -186,7 +187,7 @@ fn commit(traffic: &mut Traffic, api: (&str, i16), offset: i64, errors: [i16; 2]
 
 #[test]
 fn an_offset_is_committed_if_its_partition_succeeds_and_its_transaction_commits() {
-    let committed = |traffic: &Traffic| account(traffic, &["/committed/last/offset"]);
+    let committed = |traffic: &Traffic| offset_rows(traffic, &["/committed/last/offset"]);
     let mut traffic = Traffic::new();
     commit(&mut traffic, ("OffsetCommit", 2), 10, [0, 0]);
     commit(&mut traffic, ("OffsetCommit", 2), 20, [0, 12]);
@@ -197,4 +198,57 @@ fn an_offset_is_committed_if_its_partition_succeeds_and_its_transaction_commits(
         traffic.exchange(1, "app", ("EndTxn", 0), &end, &json!({}));
         assert_eq!(committed(&traffic), json!([[expected], [expected]]));
     }
+}
+
+/// Metadata in which every broker advertises a host name and port 9092.
+fn with_host_names(brokers: &[i32], leader: i32) -> Json {
+    let mut response = metadata(brokers, leader);
+    for broker in response["Brokers"].as_array_mut().unwrap() {
+        broker["Host"] = json!(format!("kafka-{}.example", broker["NodeId"]));
+    }
+    response
+}
+
+#[test]
+fn a_stall_is_not_attributed_to_another_broker_that_leaves() {
+    let mut random = Random(56);
+    for _ in 0..6 {
+        let mut ids: Vec<i32> = (1..=3 + random.below(4) as i32).collect();
+        let first = random.below(ids.len());
+        ids.rotate_left(first);
+        let mut net = Network::new();
+        let mut sockets: Vec<_> = ids.iter().map(|&id| net.connect(id as u8, 9092)).collect();
+        for socket in &mut sockets {
+            net.exchange(socket, METADATA, &with_host_names(&ids, ids[1]));
+        }
+        let held = net.ask(&mut sockets[0], ("ApiVersions", 0), &json!({}));
+        net.packet(&mut sockets[0], SERVER, ".", &[]);
+        net.wait(random.below(8_000) as u64);
+        ids.pop();
+        net.exchange(&mut sockets[1], METADATA, &with_host_names(&ids, ids[1]));
+        net.wait(4_000);
+        net.packet(&mut sockets[0], SERVER, ".", &held);
+
+        let subject = format!("the broker at 10.0.1.{}:9092", ids[0]);
+        assert_eq!(net.only("slow-broker")["subject"], subject);
+        let timeline = json_of(&net, &["stats", "--timeline"]);
+        assert_eq!(timeline.iter().filter(|line| line["kind"] == "server").count(), sockets.len());
+    }
+}
+
+#[test]
+fn a_crash_of_a_broker_with_a_host_name_has_its_failover_but_no_node_id() {
+    let mut net = Network::new();
+    let mut sockets = [1, 2].map(|broker| net.connect(broker, 9092));
+    for socket in &mut sockets {
+        net.exchange(socket, METADATA, &with_host_names(&[1, 2], 2));
+    }
+    net.wait(1_000);
+    net.packet(&mut sockets[1], SERVER, "R.", &[]);
+    net.refuse(2, 9092, 5);
+    net.wait(8_500);
+    net.exchange(&mut sockets[0], METADATA, &with_host_names(&[1], 1));
+    let finding = net.only("broker-unavailable");
+    assert_eq!(finding["subject"], "the broker at 10.0.1.2:9092");
+    assert_eq!(finding["figures"]["failover_ms"], 9_000);
 }

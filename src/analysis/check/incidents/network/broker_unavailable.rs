@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{
-    connections::{Connections, TcpConnection, canonical, outcome, scope_of},
+    connections::{Connections, TcpConnection, broker_name, canonical, outcome, scope_of},
     offline_partition,
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
@@ -240,11 +240,9 @@ fn own_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) -> Ve
 }
 
 fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>) -> Incident {
-    let servers = list(&outage.servers);
-    let subject = match outage.node {
-        Some(node) => format!("broker {} at {servers}", node.id),
-        None => format!("broker at {servers}"),
-    };
+    let topology = &traffic.history.topology;
+    let node = outage.servers.iter().find_map(|&server| topology.broker_at(server, outage.start));
+    let subject = broker_name(node, &list(&outage.servers));
     let (n_interrupted, n_attempts) = (outage.interrupted.len(), outage.attempts.len());
     let mut figures =
         vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
@@ -289,7 +287,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     let mut advice = advice(outage).to_owned();
     let leaderless = failover.stranded.keys().filter_map(|&partition| {
         let end = outage.recovered.unwrap_or(i64::MAX);
-        let state = traffic.history.topology.state_at(partition, end)?;
+        let state = topology.state_at(partition, end)?;
         (!state.has_leader()).then_some((partition, state))
     });
     let leaderless = Vec::from_iter(leaderless);

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 pub(super) use crate::analysis::check::incidents::connections::scope_of;
 use crate::analysis::check::incidents::traffic::Traffic;
 pub(super) use crate::analysis::history::endings::TcpConnection;
+use crate::analysis::history::topology::Node;
 pub(super) use crate::analysis::history::topology::canonical;
 use crate::source::session::{Endpoint, Handshake};
 
@@ -62,5 +63,13 @@ pub(super) fn outcome(attempts: &[&TcpConnection<'_>]) -> &'static str {
         "timed out"
     } else {
         "failed"
+    }
+}
+
+/// A broker as the subject of a finding, with its node id if the capture settles the id.
+pub(super) fn broker_name(node: Option<Node>, addresses: &str) -> String {
+    match node {
+        Some(node) => format!("broker {} at {addresses}", node.id),
+        None => format!("the broker at {addresses}"),
     }
 }

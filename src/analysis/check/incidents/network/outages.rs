@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::connections::{Connections, TcpConnection, is_broker};
-use crate::analysis::history::topology::{Node, Topology};
+use crate::analysis::history::{
+    periods::Period,
+    topology::{Node, Topology},
+};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
 
@@ -19,7 +22,8 @@ pub(super) const RECONNECT_BACKOFF: i64 = SECOND;
 
 /// A period in which one broker was out of service.
 pub(super) struct Outage<'c> {
-    /// `None` if Metadata does not identify it.
+    /// The broker whose partitions and registration show whether the outage was planned. If the
+    /// address does not identify a broker, this is the [`departed_broker`], which is never named.
     pub(super) node: Option<Node>,
     pub(super) servers: BTreeSet<Endpoint>,
     /// The first sign of it.
@@ -152,7 +156,11 @@ impl<'c> Port<'c> {
         if attempts.is_empty() && !(self.was_up && interrupted.iter().any(has_open_request)) {
             return None;
         }
-        let node = topology.broker_at(self.server, start);
+        let mut node = topology.broker_at(self.server, start);
+        if node.is_none() && !attempts.is_empty() {
+            let period = Period::new(start, recovered.unwrap_or(i64::MAX));
+            node = departed_broker(topology, self.server, period);
+        }
         // Without an earlier connection, only Metadata shows that this is a broker that was up.
         let is_confirmed = |node: Node| {
             let last_attempt = attempts.last().map_or(start, |connection| connection.tcp.start);
@@ -168,6 +176,25 @@ impl<'c> Port<'c> {
             interrupted,
             attempts,
         })
+    }
+}
+
+/// Among the brokers that may be at `server`, the first to be missing from Metadata during an
+/// outage of that server; `None` if several go missing at once.
+fn departed_broker(topology: &Topology, server: Endpoint, outage: Period) -> Option<Node> {
+    let mut departures: Vec<_> = topology
+        .first_listing(server)?
+        .listeners_at(server)
+        .iter()
+        .filter_map(|listener| {
+            let time = topology.brokers.first_omission(listener.node, outage.start)?;
+            outage.contains(time).then_some((time, listener.node))
+        })
+        .collect();
+    departures.sort_unstable();
+    match departures.as_slice() {
+        [(first, _), (second, _), ..] if first == second => None,
+        departures => departures.first().map(|&(_, node)| node),
     }
 }
 

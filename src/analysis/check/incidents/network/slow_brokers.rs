@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     broker_unavailable::{failover_errors, has_error},
-    connections::Connections,
+    connections::{Connections, broker_name},
     delays::{self, Delay, MIN_DELAY},
     outages::unanswered,
 };
@@ -247,10 +247,8 @@ impl<'c, 'a> Context<'c, 'a> {
         }
         let servers: BTreeSet<_> = delays.iter().map(|it| it.server).collect();
         let node = |&at: &Endpoint| self.topology.broker_at(at, first);
-        let subject = list(servers.iter().map(|at| match node(at) {
-            Some(node) => format!("broker {} at {at}", node.id),
-            None => format!("broker at {at}"),
-        }));
+        let subject =
+            list(servers.iter().map(|server| broker_name(node(server), &server.to_string())));
         let lengths: Vec<_> = episodes.iter().map(|(_, start, end)| end - start).collect();
         let occasions = occasions(&lengths);
         let what = match kind {

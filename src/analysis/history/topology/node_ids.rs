@@ -1,0 +1,48 @@
+//! The node id behind each connection and server address, as [`Session::broker_of`] finds it.
+
+use foldhash::HashMap;
+
+use crate::source::session::{Endpoint, Index, Session, canonical};
+
+#[derive(Default)]
+pub(super) struct NodeIds {
+    by_connection: HashMap<u32, i32>,
+    /// The node id at each [`canonical`] address. The value is `None` if connections to the address
+    /// reach different nodes, as behind a proxy that routes by the TLS server name.
+    by_server: HashMap<Endpoint, Option<i32>>,
+}
+
+impl NodeIds {
+    pub(super) fn of(session: &Session, index: &Index) -> NodeIds {
+        let mut ids = NodeIds::default();
+        let mut cache = HashMap::default();
+        for (connection, n) in index.numbered_connections() {
+            let server_name = index.server_name(n);
+            let id = *cache
+                .entry((connection.server, server_name))
+                .or_insert_with(|| session.broker_of(index, n));
+            ids.by_connection.extend(id.map(|id| (n, id)));
+            // A connection without a TLS server name, such as a refused attempt, does not
+            // contradict the name that other connections to the same address used.
+            if id.is_some() || server_name.is_some() {
+                let common = ids.by_server.entry(canonical_server(connection.server)).or_insert(id);
+                if *common != id {
+                    *common = None;
+                }
+            }
+        }
+        ids
+    }
+
+    pub(super) fn of_connection(&self, n: u32) -> Option<i32> {
+        self.by_connection.get(&n).copied()
+    }
+
+    pub(super) fn at(&self, server: Endpoint) -> Option<i32> {
+        *self.by_server.get(&canonical_server(server))?
+    }
+}
+
+pub(super) fn canonical_server(server: Endpoint) -> Endpoint {
+    Endpoint { addr: canonical(server.addr), ..server }
+}
