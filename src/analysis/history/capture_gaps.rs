@@ -114,6 +114,11 @@ impl CaptureGaps {
         self.drops.within(period).next().is_some()
     }
 
+    /// Until when the unanswered requests of a connection are known to have waited.
+    pub(crate) fn waited_until(&self, connection: &TcpConnection<'_>) -> i64 {
+        connection.tcp.close.map_or_else(|| self.watched_until(connection), |(time, ..)| time)
+    }
+
     /// Until when a connection is known to have stayed open and silent after its last packet.
     pub(crate) fn watched_until(&self, connection: &TcpConnection<'_>) -> i64 {
         let last = span(connection).end;

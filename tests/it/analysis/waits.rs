@@ -223,3 +223,24 @@ fn the_table_keeps_replicated_writes_apart() {
     let expected = [json!(["other", 3, 0.0]), json!(["replicated", 1, 3_000.0])];
     assert_eq!(Vec::from_iter(rows.iter().map(figures)), expected);
 }
+
+#[test]
+fn the_timeline_and_the_findings_both_excuse_throttling() {
+    for (throttle_ms, broker_ms) in [(0, 4_000), (6_000, 4_000), (6_000, 10)] {
+        let mut net = Network::new();
+        let mut socket = connect(&mut net, 1);
+        let bodies = [json!({"Acks": 1}), json!({"ThrottleTimeMs": throttle_ms})];
+        let throttled = ask(&mut net, &mut socket, PRODUCE, bodies);
+        answer(&mut net, &mut socket, 1, &throttled);
+        net.wait(throttle_ms / 2);
+        let response = produce(&mut net, &mut socket, 1);
+        answer(&mut net, &mut socket, throttle_ms / 2 + broker_ms, &response);
+
+        let timeline = lines(&kafscope(&["stats", "--timeline", "--json", "-"], &net.file));
+        let lane = timeline.iter().find(|line| line["kind"] == "broker").unwrap();
+        let peak =
+            lane["values"].as_array().unwrap().iter().filter_map(Json::as_f64).fold(0.0, f64::max);
+        assert!((peak - broker_ms as f64).abs() < 5.0, "{lane}");
+        assert_eq!(json!(net.findings()).to_string().contains("slow-broker"), broker_ms > 3_000);
+    }
+}

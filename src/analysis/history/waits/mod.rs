@@ -5,8 +5,10 @@
 //! to the broker is [`WaitPart::Unknown`].
 
 mod requests;
+mod unintended;
 
 pub(crate) use requests::{RequestClass, allowed_wait, is_intended_wait};
+pub(crate) use unintended::UnintendedWait;
 
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Index, Session};

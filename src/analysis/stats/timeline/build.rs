@@ -93,7 +93,7 @@ fn period(
 ) -> Option<Period> {
     let (mut first, mut last, mut is_filtered) = (i64::MAX, i64::MIN, false);
     for (_, connection) in connections {
-        let given_up = waits::given_up(history, connection);
+        let given_up = history.capture_gaps().waited_until(connection);
         for exchange in connection.exchanges() {
             if keep(&exchange) {
                 first = first.min(exchange.time());
@@ -137,7 +137,7 @@ impl Builder<'_, '_> {
         let (history, keep, slots) = (self.history, self.keep, self.slots);
         let draft = self.drafts.entry(id.clone()).or_default();
         draft.servers.insert(connection.info.server);
-        draft.connections.insert(connection.n, waits::given_up(history, connection));
+        draft.connections.insert(connection.n, history.capture_gaps().waited_until(connection));
         waits::measure(history, connection, |exchange, sample| {
             if keep(exchange) {
                 let key = (slots.cell_at(sample.start), sample.height > 0);
@@ -177,7 +177,9 @@ impl Builder<'_, '_> {
             let starts = fetches.flat_map(BTreeMap::values).flatten();
             for connection in starts.filter_map(|&(_, n)| history.endings.connection(n)) {
                 draft.servers.insert(connection.info.server);
-                draft.connections.insert(connection.n, waits::given_up(history, connection));
+                draft
+                    .connections
+                    .insert(connection.n, history.capture_gaps().waited_until(connection));
             }
             self.drafts.insert(LaneId::Group(id.to_owned()), draft);
         }

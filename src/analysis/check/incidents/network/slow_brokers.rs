@@ -324,6 +324,7 @@ impl<'c, 'a> Context<'c, 'a> {
 
 /// A wait and its split, e.g. `Fetch took 5.5 s (intended 500 ms, broker 5 s)`.
 fn cite(Delay { exchange, wait, .. }: &Delay) -> Evidence {
+    let wait = wait.whole;
     let parts = WaitPart::ALL.into_iter().filter_map(|(part, name, _)| {
         let nanos = wait.part(part).filter(|&it| it > wait.total() / 100)?;
         Some(format!("{name} {}", duration(nanos)))
