@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use crate::analysis::history::{
     fields::{Fields, fields, fields_except},
     usable::usable_exchange,
@@ -55,11 +57,14 @@ pub(super) fn actions(
             continue;
         };
         let time = exchange.time();
+        let resources: HashMap<_, _> =
+            request.rows("Resources").map(|row| (resource_key(row), row)).collect();
         for (row_idx, result) in response.rows(array).enumerate() {
             let name = result.text("Name").or(result.text("ResourceName"));
+            let resource = resources.get(&resource_key(result)).copied();
             if result.errors().is_empty()
                 && let Some(name) = name
-                && let Some(operation) = operation(exchange.api_key(), &request, result)
+                && let Some(operation) = operation(exchange.api_key(), resource, result)
             {
                 actions.push(AdminAction {
                     n: exchange.n,
@@ -86,11 +91,14 @@ fn decode(session: &Session, exchange: &Exchange) -> Option<(Fields, Fields)> {
     (is_dry_run != Some(true)).then_some((request, response))
 }
 
-fn operation(api: ApiKey, request: &Fields, result: &Fields) -> Option<AdminOperation> {
+fn resource_key(row: &Fields) -> (Option<i64>, Option<&str>) {
+    (row.int("ResourceType"), row.text("ResourceName"))
+}
+
+/// The operation that one result of a response confirms. For a change of configuration, `resource`
+/// is the matching entry of the request.
+fn operation(api: ApiKey, resource: Option<&Fields>, result: &Fields) -> Option<AdminOperation> {
     let settings = || {
-        let mut resources = request.rows("Resources");
-        let resource =
-            resources.find(|row| row.text("ResourceName") == result.text("ResourceName"));
         let configs = resource.into_iter().flat_map(|row| row.rows("Configs"));
         Vec::from_iter(configs.filter_map(|row| Some(row.text("Name")?.to_owned())))
     };

@@ -5,7 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     Span, Timeline,
@@ -243,7 +243,9 @@ impl Builder<'_, '_> {
 
     fn finish(mut self) -> Timeline {
         let drafts = std::mem::take(&mut self.drafts).into_iter();
-        let mut lanes: Vec<_> = drafts.filter_map(|(id, draft)| self.lane(id, draft)).collect();
+        let alarms = Alarms::of(&self.spans);
+        let mut lanes: Vec<_> =
+            drafts.filter_map(|(id, draft)| self.lane(id, draft, &alarms)).collect();
         // Among the lanes that no finding names, only a peak beyond the least scale gives priority.
         lanes.sort_by_key(|lane| {
             let peak = lane.peak.map_or(0, |peak| peak.height);
@@ -254,22 +256,14 @@ impl Builder<'_, '_> {
     }
 
     /// `None` if the lane has nothing to show.
-    fn lane(&self, id: LaneId, draft: Draft) -> Option<Lane> {
+    fn lane(&self, id: LaneId, draft: Draft, alarms: &Alarms<'_>) -> Option<Lane> {
         let hidden = draft.servers.iter().flat_map(|&server| {
             let absence = Absence { period: self.period, client: None, server: Some(server) };
             Vec::from_iter(self.history.capture_gaps().hidden(&absence))
         });
         let capture_gaps = Periods::from_iter(hidden);
-        let addresses: Vec<_> = draft.servers.iter().map(Endpoint::to_string).collect();
-        let is_named = |span: &Span| match &id {
-            LaneId::Group(id) => span.groups.contains(id),
-            // A finding about a group names its coordinator too.
-            _ => span.groups.is_empty() && addresses.iter().any(|at| span.brokers.contains(at)),
-        };
-        let spans = self.spans.iter().enumerate();
-        let spans = spans.filter(|(_, span)| span.is_alarm() && is_named(span));
         let lane = Lane {
-            spans: spans.map(|(span_idx, _)| span_idx).collect(),
+            spans: alarms.naming(&id, &draft.servers),
             id,
             peak: draft.samples.values().copied().max_by_key(Sample::rank),
             samples: draft.samples.into_values().collect(),
@@ -280,5 +274,43 @@ impl Builder<'_, '_> {
         let is_capture_gap = lane.capture_gaps.within(self.period).next().is_some();
         let has_content = lane.peak.is_some() || !lane.marks.is_empty() || !lane.spans.is_empty();
         (has_content || is_capture_gap).then_some(lane)
+    }
+}
+
+/// The indexes of the warnings and errors, by the group id or broker address that they name.
+#[derive(Default)]
+struct Alarms<'s> {
+    by_group: HashMap<&'s str, Vec<usize>>,
+    by_address: HashMap<&'s str, Vec<usize>>,
+}
+
+impl<'s> Alarms<'s> {
+    fn of(spans: &'s [Span]) -> Alarms<'s> {
+        let mut alarms = Alarms::default();
+        for (span_idx, span) in spans.iter().enumerate().filter(|(_, span)| span.is_alarm()) {
+            for group in &span.groups {
+                alarms.by_group.entry(group.as_str()).or_default().push(span_idx);
+            }
+            // A finding about a group also names the coordinator, which is not at fault.
+            if span.groups.is_empty() {
+                for address in &span.brokers {
+                    alarms.by_address.entry(address.as_str()).or_default().push(span_idx);
+                }
+            }
+        }
+        alarms
+    }
+
+    /// The ascending indexes of the findings that name a lane's group, or its broker's `servers`.
+    fn naming(&self, lane: &LaneId, servers: &BTreeSet<Endpoint>) -> Vec<usize> {
+        if let LaneId::Group(id) = lane {
+            return self.by_group.get(id.as_str()).cloned().unwrap_or_default();
+        }
+        let indexes: BTreeSet<_> = servers
+            .iter()
+            .filter_map(|server| self.by_address.get(server.to_string().as_str()))
+            .flatten()
+            .collect();
+        indexes.into_iter().copied().collect()
     }
 }
