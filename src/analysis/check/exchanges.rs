@@ -1,7 +1,7 @@
 //! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
 //! or version.
 
-use std::{cell::LazyCell, collections::HashMap};
+use std::collections::HashMap;
 
 use super::{
     Severity,
@@ -11,26 +11,24 @@ use super::{
     findings::Kind,
 };
 use crate::analysis::history::{
-    CaptureGaps, ExchangeFilter,
-    endings::{Endings, Outcome, Reason, TcpConnection},
+    ExchangeFilter, History,
+    endings::{Outcome, Reason, TcpConnection},
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Close, Exchange, Index, Kind as ExchangeKind, Session, Status};
+use crate::source::session::{Close, Exchange, Index, Kind as ExchangeKind, Status};
 
 /// Nanoseconds allowed for processing and transit after a response is due.
 const GRACE_NANOS: i64 = 1_000_000_000;
 
 pub(super) fn check(
-    session: &Session,
-    index: &Index,
-    endings: &Endings<'_>,
+    history: &History<'_>,
     keep: ExchangeFilter<'_>,
     slow: Option<i64>,
     findings: &mut Findings,
 ) {
+    let History { session, index, endings, .. } = *history;
     let activity = Activity::of(index);
-    let blind = LazyCell::new(|| CaptureGaps::of(session, index, endings));
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -42,7 +40,7 @@ pub(super) fn check(
         if let Some(due) = due
             && let Some(connection) = endings.connection(exchange.connection)
         {
-            let watched_until = || blind.watched_until(connection);
+            let watched_until = || history.capture_gaps().watched_until(connection);
             report_unanswered(connection, &activity, &exchange, due, watched_until, findings);
         }
         let anomaly = match exchange.status {

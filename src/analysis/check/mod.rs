@@ -73,7 +73,7 @@ pub fn check(
     let endings = Endings::of(session, index);
     let mut findings = collector::Findings::new(options.extent);
     messages::check(session, index, keep, &mut findings);
-    collect(session, index, &endings, keep, options.slow, &mut findings);
+    collect(&History::new(session, index, &endings), keep, options.slow, &mut findings);
     findings.finish_released()
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn check_with_history<'a>(
     let incidents = incidents::rank(detected, index, keep);
     findings.set_incidents(incidents::Causes::of(&incidents));
     findings.set_routine(routine::by_exchange(index, endings));
-    collect(session, index, endings, keep, options.slow, &mut findings);
+    collect(&history, keep, options.slow, &mut findings);
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);
     (entries, history)
@@ -113,18 +113,17 @@ pub(crate) fn check_with_history<'a>(
 
 /// Runs the checks whose findings can be symptoms of a malformed message or an incident.
 fn collect(
-    session: &Session,
-    index: &Index,
-    endings: &Endings<'_>,
+    history: &History<'_>,
     keep: ExchangeFilter<'_>,
     slow: Option<i64>,
     findings: &mut collector::Findings,
 ) {
+    let History { session, index, .. } = *history;
     messages::check_completeness(index, keep, findings);
     coverage::check(session, index, findings);
     notes::check(index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);
-    exchanges::check(session, index, endings, keep, slow, findings);
+    exchanges::check(history, keep, slow, findings);
     removed_versions::check(session, index, keep, findings);
 }
