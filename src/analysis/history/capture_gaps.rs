@@ -1,7 +1,9 @@
-//! Where and when the capture was blind: dropped packets, connections that it cannot read, hosts
-//! that it does not cover, and its edges.
+//! Where and when the capture may have missed traffic: dropped packets, unreadable connections,
+//! hosts that are not covered, and the time before the capture began.
 //!
-//! Invariant: silence is evidence only where this module finds the capture sighted.
+//! Invariant: a missing message is evidence only outside these gaps. If a connection's sequence
+//! numbers jump between packets at 10 s and 25 s, a lack of heartbeats in those 15 s proves
+//! nothing.
 
 use std::net::IpAddr;
 
@@ -24,43 +26,42 @@ const MAX_REACTION: i64 = SECOND;
 /// Traffic that a conclusion assumes did not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Absence {
-    /// If it outlasts the capture, the conclusion holds up to the capture's end.
+    /// When the traffic was absent. Any part after the end of the capture is ignored.
     pub(crate) period: Period,
-    /// The host that would have sent or received it; `None` for any that is captured.
+    /// The client host of the absent traffic; `None` for any captured host.
     pub(crate) client: Option<IpAddr>,
-    /// Its peer; `None` for any that is captured.
+    /// The server of the absent traffic; `None` for any captured server.
     pub(crate) server: Option<Endpoint>,
 }
 
 pub(crate) struct CaptureGaps {
-    /// From the first to the last packet.
+    /// From the first to the last packet of the capture.
     capture: Period,
     /// When the capture dropped packets, which can hit any connection.
     drops: Periods,
     by_parties: HashMap<Parties, Visibility>,
     /// When the capture covers each host.
     hosts: HashMap<IpAddr, Period>,
-    /// The hosts that take part in every connection, as the one that was captured does.
+    /// The hosts that take part in every connection. The capture was probably taken on one of them.
     vantage_points: Vec<IpAddr>,
 }
 
 /// A client host and a server; `None` for any.
 type Parties = (Option<IpAddr>, Option<Endpoint>);
 
-/// What the capture shows of the connections between some parties.
+/// What the capture shows of the connections between a client host and a server.
 struct Visibility {
-    /// When one of them lost data or could not be read.
+    /// When any of the connections has missing packets or could not be read.
     unseen: Periods,
-    /// When sequence numbers would reveal a drop on any of them. Earlier, one may have been opened
-    /// unseen; later, one may have been closed unseen.
+    /// The period in which TCP sequence numbers would reveal a dropped packet on any of the
+    /// connections. Outside this period, a drop may hide the opening or closing of a connection.
     verified: Period,
 }
 
 impl CaptureGaps {
     pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> CaptureGaps {
         let spans = endings.connections.iter().map(span);
-        let capture = spans.reduce(Period::union);
-        let capture = capture.unwrap_or(Period::at(0));
+        let capture = spans.reduce(Period::union).unwrap_or(Period::at(0));
         let is_relevant = |connection: &&TcpConnection<'_>| {
             connection.is_kafka || connection.info.protocol.is_none()
         };
@@ -70,17 +71,18 @@ impl CaptureGaps {
         for connection in &connections {
             let [client, server] = ends(connection);
             let server = Endpoint { addr: server, ..connection.info.server };
-            let (own_unseen, own_verified) = (unseen(connection, &hosts), verified(connection));
+            let connection_unseen = unseen(connection, &hosts);
+            let connection_verified = verified(connection);
             for client in [Some(client), None] {
                 for server in [Some(server), None] {
                     let entry = by_parties.entry((client, server));
                     let (unseen, verified) = entry.or_insert((Vec::new(), Period::ALWAYS));
-                    unseen.extend_from_slice(&own_unseen);
-                    *verified = verified.intersection(own_verified);
+                    unseen.extend_from_slice(&connection_unseen);
+                    *verified = verified.intersection(connection_verified);
                 }
             }
         }
-        let sights = by_parties.into_iter().map(|(parties, (unseen, verified))| {
+        let visibilities = by_parties.into_iter().map(|(parties, (unseen, verified))| {
             let unseen = Periods::from_iter(unseen);
             (parties, Visibility { unseen, verified })
         });
@@ -91,25 +93,26 @@ impl CaptureGaps {
         CaptureGaps {
             capture,
             drops: drops(index, &endings.connections),
-            by_parties: sights.collect(),
+            by_parties: visibilities.collect(),
             hosts,
             vantage_points,
         }
     }
 
-    /// Whether the capture may have missed the traffic of an absence.
+    /// Whether the capture may have missed traffic that a conclusion assumes to be absent.
     pub(crate) fn hides(&self, absence: &Absence) -> bool {
         self.hidden(absence).next().is_some()
     }
 
-    /// Whether it may have missed it for most of the period.
+    /// Whether gaps in the capture cover more than half of the period in which traffic seems
+    /// absent.
     pub(crate) fn hides_most_of(&self, absence: &Absence) -> bool {
-        let hidden = Periods::from_iter(self.hidden(absence));
+        let hidden: Periods = self.hidden(absence).collect();
         let hidden = hidden.within(Period::ALWAYS).map(|part| part.length());
         hidden.fold(0, i64::saturating_add) > self.period(absence).length() / 2
     }
 
-    /// Whether it dropped packets of any connection within `period`.
+    /// Whether the capture dropped packets of any connection within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
         self.drops.within(period).next().is_some()
     }
@@ -127,24 +130,24 @@ impl CaptureGaps {
         }
         let next_drop = self.drops.within(Period::new(last, i64::MAX)).next();
         let hosts = ends(connection).map(|host| self.hosts.get(&host).map(|covered| covered.end));
-        let limits = hosts.into_iter().flatten();
-        let limits = limits.chain(next_drop.map(|drop| drop.start));
+        let limits = hosts.into_iter().flatten().chain(next_drop.map(|drop| drop.start));
         limits.fold(self.capture.end, i64::min)
     }
 
-    /// The parts of its period in which the capture was blind. They may overlap.
+    /// The periods in which the capture may have missed the absent traffic. They may overlap.
     pub(crate) fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
         let period = self.period(absence);
         let client = absence.client.map(canonical);
         let server =
             absence.server.map(|server| Endpoint { addr: canonical(server.addr), ..server });
-        let sight = self.by_parties.get(&(client, server));
-        let uncovered = outside(period, self.covered((client, server)));
-        // An unnamed client may have come and gone within a drop.
-        let verified = sight.filter(|_| client.is_some());
-        let unverified = outside(period, verified.map(|sight| sight.verified));
+        let visibility = self.by_parties.get(&(client, server));
+        let uncovered = outside(period, self.covered(client, server));
+        // Sequence numbers vouch only for known clients. Some other client may have connected and
+        // left while the capture was dropping packets.
+        let verified = visibility.filter(|_| client.is_some());
+        let unverified = outside(period, verified.map(|visibility| visibility.verified));
         let dropped = unverified.flat_map(|part| self.drops.within(part));
-        let unseen = sight.map(|sight| sight.unseen.within(period));
+        let unseen = visibility.map(|visibility| visibility.unseen.within(period));
         uncovered.chain(dropped).chain(unseen.into_iter().flatten())
     }
 
@@ -153,8 +156,8 @@ impl CaptureGaps {
         Period::new(start, end.min(self.capture.end).max(start))
     }
 
-    /// When the capture would show a connection between the parties; `None` if never.
-    fn covered(&self, (client, server): Parties) -> Option<Period> {
+    /// When the capture would show a connection between `client` and `server`; `None` if never.
+    fn covered(&self, client: Option<IpAddr>, server: Option<Endpoint>) -> Option<Period> {
         self.by_parties.get(&(client, None))?;
         self.by_parties.get(&(None, server))?;
         let named: Vec<_> = client.into_iter().chain(server.map(|server| server.addr)).collect();
@@ -168,7 +171,7 @@ impl CaptureGaps {
 }
 
 impl TcpConnection<'_> {
-    /// Whether the capture may have dropped some of its packets within `period`.
+    /// Whether the capture may have dropped packets of this connection within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
         let jumps = &self.tcp.jumps;
         let next = jumps.get(jumps.partition_point(|jump| *jump.end() < period.start));
@@ -181,8 +184,8 @@ fn ends(connection: &TcpConnection<'_>) -> [IpAddr; 2] {
     [connection.info.client, connection.info.server].map(|end| canonical(end.addr))
 }
 
-/// From the first to the last packet of a connection. One that is still being indexed lasts to the
-/// end of the capture.
+/// From the first to the last packet of a connection. A connection that is still being indexed
+/// lasts to the end of the capture.
 fn span(connection: &TcpConnection<'_>) -> Period {
     if connection.is_finished() {
         return Period::new(connection.tcp.start, connection.tcp.end);
@@ -195,9 +198,9 @@ fn is_open(connection: &TcpConnection<'_>) -> bool {
     matches!(connection.ending.outcome, Outcome::Open | Outcome::Connecting)
 }
 
-/// When the capture covers each host. One that appears in the middle of its connections may have
-/// been active before. One that disappears in the middle of them, without a sign of trouble, is no
-/// longer captured.
+/// The period in which the capture covers each host. A host whose first packet comes late and in
+/// the middle of a connection was not covered before. A host whose open connections all fall silent
+/// together, without a sign of trouble, is not covered afterwards.
 fn covered_hosts(
     session: &Session,
     connections: &[&TcpConnection<'_>],
@@ -231,8 +234,10 @@ fn covered_hosts(
         });
         Some(Period::new(since.unwrap_or(i64::MIN), if has_vanished { last } else { i64::MAX }))
     };
-    let hosts = by_host.into_iter();
-    hosts.filter_map(|(host, connections)| Some((host, covered(&connections)?))).collect()
+    by_host
+        .into_iter()
+        .filter_map(|(host, connections)| Some((host, covered(&connections)?)))
+        .collect()
 }
 
 /// When the capture is known to lack the messages of a connection.
@@ -240,13 +245,15 @@ fn unseen(connection: &TcpConnection<'_>, hosts: &HashMap<IpAddr, Period>) -> Ve
     let mut unseen: Vec<Period> = connection.tcp.jumps.iter().map(Period::from).collect();
     let is_encrypted = connection.is_kafka && connection.info.n_exchanges == 0;
     if is_encrypted || connection.tcp.is_one_sided {
-        let Period { start: first, end: last } = span(connection);
-        unseen.push(Period::new(first, last));
+        unseen.push(span(connection));
     }
     if connection.info.counts.a.lost > 0 {
-        // Truncated records hide nothing that a Produce request does not show by being there.
-        let requests = connection.exchanges().filter(|it| it.api_key() != ApiKey::PRODUCE);
-        let requests = requests.filter_map(|exchange| exchange.request);
+        // A truncated request is a gap, unless it is a Produce request: the records are cut off,
+        // but the request still shows that the producer was active.
+        let requests = connection
+            .exchanges()
+            .filter(|exchange| exchange.api_key() != ApiKey::PRODUCE)
+            .filter_map(|exchange| exchange.request);
         let truncated = requests.filter(|request| !request.is_fully_captured());
         unseen.extend(truncated.map(|request| Period::new(request.time, request.last_time)));
     }
@@ -258,15 +265,16 @@ fn unseen(connection: &TcpConnection<'_>, hosts: &HashMap<IpAddr, Period>) -> Ve
     unseen
 }
 
-/// See [`Visibility::verified`].
+/// The period in which the sequence numbers of a connection would reveal a dropped packet.
 fn verified(connection: &TcpConnection<'_>) -> Period {
     let Period { start: first, end: last } = span(connection);
     let start = (connection.tcp.handshake == Handshake::NotCaptured).then_some(first);
     Period::new(start.unwrap_or(i64::MIN), if is_open(connection) { last } else { i64::MAX })
 }
 
-/// When packets were dropped. Each connection that lost some bounds the time between two of its
-/// packets, and a busy one bounds it more tightly than the idle ones around it.
+/// When the capture dropped packets. A jump in sequence numbers places a drop between two packets
+/// of a connection, and the narrowest period wins: jumps from 5 s to 20 s on an idle connection and
+/// from 11 s to 12 s on a busy connection give 11 s to 12 s.
 fn drops(index: &Index, connections: &[TcpConnection<'_>]) -> Periods {
     let jumps =
         connections.iter().flat_map(|connection| connection.tcp.jumps.iter().map(Period::from));
@@ -278,15 +286,16 @@ fn drops(index: &Index, connections: &[TcpConnection<'_>]) -> Periods {
         latest_start = latest_start.max(Some(bound.start));
         is_tightest
     });
-    Periods::from_iter(bounds)
+    bounds.into_iter().collect()
 }
 
-/// The pauses before connections that begin with a SYN-ACK or with their first request, or that
-/// appear only to be closed by their client, as one does that was opened a moment earlier.
+/// The pauses in traffic during which the capture dropped a TCP handshake. Such a connection begins
+/// with a SYN-ACK or an ApiVersions request, or its client closes it right after it appears.
 fn missed_handshakes(index: &Index, connections: &[TcpConnection<'_>]) -> Vec<Period> {
     let has_handshake =
         |connection: &&TcpConnection<'_>| connection.tcp.handshake == Handshake::Completed;
-    let Some(first_seen) = connections.iter().filter(has_handshake).map(|it| it.tcp.start).min()
+    let Some(first_handshake) =
+        connections.iter().filter(has_handshake).map(|connection| connection.tcp.start).min()
     else {
         return Vec::new();
     };
@@ -300,13 +309,13 @@ fn missed_handshakes(index: &Index, connections: &[TcpConnection<'_>]) -> Vec<Pe
             }
             _ => connection.tcp.lacks_syn && connection.info.counts.a.packets > 0,
         };
-        lacks_syn && connection.tcp.start > first_seen
+        lacks_syn && connection.tcp.start > first_handshake
     });
-    let starts = Vec::from_iter(missed.map(|connection| connection.tcp.start));
+    let starts: Vec<_> = missed.map(|connection| connection.tcp.start).collect();
     if starts.is_empty() {
         return Vec::new();
     }
-    let times = Vec::from_iter(index.exchanges_by_time().map(|exchange| exchange.time()));
+    let times: Vec<_> = index.exchanges_by_time().map(|exchange| exchange.time()).collect();
     let pause_before = |start: i64| {
         let previous = times.partition_point(|&time| time < start).checked_sub(1)?;
         Some(Period::new(*times.get(previous)?, start))
@@ -322,7 +331,7 @@ fn lacks_acknowledgment(connection: &TcpConnection<'_>) -> bool {
     is_unexplained && (acks.is_measured || acks.has_bare)
 }
 
-/// The parts of `period` before and after `known`; all of it if there is none.
+/// The parts of `period` before and after `known`; the whole period if `known` is `None`.
 fn outside(period: Period, known: Option<Period>) -> impl Iterator<Item = Period> + use<> {
     let Period { start, end } = period;
     let parts = match known {

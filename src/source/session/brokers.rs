@@ -9,7 +9,8 @@ use super::{Endpoint, Index, Session};
 use crate::protocol::explain::Address;
 
 impl Session {
-    /// The node id of the broker that serves a connection. A later message may still name it.
+    /// The node id of the broker that serves a connection. While the capture is being indexed, a
+    /// later message may still supply a missing id.
     pub(crate) fn broker_of(&self, index: &Index, connection: u32) -> Option<i32> {
         let server = index.connection(connection)?.server;
         self.broker_at(index, server, index.server_name(connection))
@@ -23,7 +24,8 @@ impl Session {
         server_name: Option<&str>,
     ) -> Option<i32> {
         let cluster = self.cluster();
-        let listeners = Vec::from_iter(cluster.listeners_on(server.port));
+        let listeners: Vec<_> = cluster.listeners_on(server.port).collect();
+        // Returns `None` if no listener matches, and `Some(None)` if those of several nodes do.
         let nodes = |is_match: &dyn Fn(&Address) -> bool| {
             let matching = listeners.iter().filter(|(_, address)| is_match(address));
             let mut nodes = matching.map(|&(node, _)| node);
@@ -31,8 +33,8 @@ impl Session {
             Some(nodes.all(|node| node == first).then_some(first))
         };
         let named = |name: &str| nodes(&|address| address.host.eq_ignore_ascii_case(name));
-        // A host name cannot be resolved, but its port identifies it unless another server, such as
-        // a bootstrap address, has that port too.
+        // A capture cannot resolve an advertised host name. The port still identifies the broker,
+        // unless another server, such as a bootstrap address, uses the same port.
         let by_port = || {
             let is_sole = index.is_sole_server_on_port(server);
             nodes(&|address| is_sole && host_address(&address.host).is_none())
@@ -57,7 +59,8 @@ pub(crate) fn host_address(host: &str) -> Option<IpAddr> {
     }
 }
 
-/// The same address for both loopback addresses, and for an IPv4 address and its IPv6 mapping.
+/// Normalises an address for comparison: `::1` becomes 127.0.0.1, and an IPv4-mapped IPv6 address
+/// becomes its IPv4 address.
 pub(crate) fn canonical(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),

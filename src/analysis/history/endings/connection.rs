@@ -9,7 +9,8 @@ use crate::source::session::{
     Close, Connection, Exchange, Handshake, Index, Protocol, Session, StallCause, Timeline,
 };
 
-/// The time of two retransmissions at Linux's minimum timeout, which doubles.
+/// How long data must stay unacknowledged for a connection to count as abandoned: two
+/// retransmissions at Linux's minimum timeout, after 200 ms and another 400 ms.
 const MIN_ABANDONED: i64 = 600 * MILLISECOND;
 
 /// The timeline of a connection that is still being indexed.
@@ -23,7 +24,8 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) tcp: &'a Timeline,
     pub(crate) index: &'a Index,
     pub(crate) exchange_numbers: Vec<u32>,
-    /// It has exchanges, or is TLS to a port or host name of Kafka.
+    /// Whether the connection has Kafka exchanges, or is TLS to a port or host name typical of
+    /// Kafka.
     pub(crate) is_kafka: bool,
     pub(crate) ending: Ending,
 }
@@ -43,10 +45,10 @@ impl<'a> TcpConnection<'a> {
                         || is_kafka_address(index.server_name(n), info.server.port)),
             ending: Ending::default(),
         };
-        let mut connections = Vec::from_iter(index.numbered_connections().map(connection));
+        let mut connections: Vec<_> = index.numbered_connections().map(connection).collect();
         for exchange in index.numbers().filter_map(|n| index.exchange_inlined(n)) {
             let position = index.connection_position(exchange.connection);
-            if let Some(connection) = position.and_then(|it| connections.get_mut(it)) {
+            if let Some(connection) = position.and_then(|position| connections.get_mut(position)) {
                 connection.exchange_numbers.push(exchange.n);
             }
         }
@@ -59,20 +61,22 @@ impl<'a> TcpConnection<'a> {
     }
 
     fn find_ending(&self, capture_start: i64) -> Ending {
-        let open = || self.exchanges().rev().take_while(|it| it.response.is_none());
-        let pending = open().filter(|it| it.answered).last();
-        let (last_sent, heard) =
-            (*self.tcp.last_data.of(self.info.client_end()), self.last_heard());
+        let open = || self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
+        let pending = open().filter(|exchange| exchange.answered).last();
+        let last_sent = *self.tcp.last_data.of(self.info.client_end());
+        let heard = self.last_heard();
         // Requests with `acks=0` and encrypted ones are not known to await a response.
         let cause = pending.or_else(|| open().next());
-        let sent = cause.map(|it| it.time()).or(last_sent.filter(|_| last_sent > heard));
+        let sent =
+            cause.map(|exchange| exchange.time()).or(last_sent.filter(|_| last_sent > heard));
         let is_abandoned = self.is_abandoned(sent);
         let is_rejected =
             |&sent: &i64| self.server_close().is_some_and(|(time, _)| time - sent <= MAX_REACTION);
         let sent = sent.filter(|sent| pending.is_some() || is_abandoned || is_rejected(sent));
         let closed = self.tcp.close.map(|(time, ..)| time);
         let end = sent.into_iter().chain(closed).min().filter(|_| self.is_established());
-        let earlier = self.exchanges().rev().filter_map(|it| Some(it.request?.last_time));
+        let earlier =
+            self.exchanges().rev().filter_map(|exchange| Some(exchange.request?.last_time));
         let previous = earlier.chain(last_sent).find(|&time| Some(time) < end);
         let active = previous.max(heard).or(self.info.from_start.then_some(self.tcp.start));
         Ending {
@@ -87,7 +91,7 @@ impl<'a> TcpConnection<'a> {
                 _ if self.info.is_closed_by_server() => Outcome::Server(Close::Fin),
                 _ => Outcome::Open,
             },
-            pending: pending.map(|it| it.n),
+            pending: pending.map(|exchange| exchange.n),
             sent,
             idle: end
                 .filter(|_| self.is_finished() && (closed.is_some() || is_abandoned))
@@ -100,24 +104,29 @@ impl<'a> TcpConnection<'a> {
     /// Whether the client was still retransmitting what it `sent` when the connection or the
     /// capture ended.
     fn is_abandoned(&self, sent: Option<i64>) -> bool {
-        let (client, server) = (self.info.counts.a, self.info.counts.b);
-        let is_last_act = self.tcp.stalls.last().is_some_and(|stall| {
+        let client = self.info.counts.a;
+        let server = self.info.counts.b;
+        let ends_in_retransmission = self.tcp.stalls.last().is_some_and(|stall| {
             (stall.cause, stall.sender) == (StallCause::Retransmission, self.info.client_end())
                 && Some(stall.start) >= sent
                 && (stall.end == self.tcp.end || client.close.is_some() && server.close.is_none())
         });
-        // On a connection that was never heard, even the first captured copy may be a repeat.
-        (client.retransmits >= 2 && is_last_act || client.retransmits > 0 && server.packets == 0)
+        // If no packet of the server was captured, one retransmission is enough, because the first
+        // captured copy of the data may already have been a retransmission.
+        (client.retransmits >= 2 && ends_in_retransmission
+            || client.retransmits > 0 && server.packets == 0)
             && self.last_heard() < sent
             && sent.is_some_and(|sent| self.tcp.end - sent >= MIN_ABANDONED)
     }
 
-    /// Whether its timeline and counts are final.
+    /// Whether indexing has finished with the connection, so that its TCP events and counts are
+    /// final.
     pub(crate) fn is_finished(&self) -> bool {
         *self.tcp != *UNFINISHED
     }
 
-    /// The request that was left unanswered, or else the last one.
+    /// The last exchange that matters to the connection's end: the oldest request left unanswered,
+    /// or else the final exchange.
     pub(crate) fn last_exchange(&self) -> Option<Exchange> {
         let n = self.ending.pending.or(self.exchange_numbers.last().copied())?;
         self.index.exchange(n as usize)
@@ -127,18 +136,19 @@ impl<'a> TcpConnection<'a> {
     /// answered no later request.
     pub(crate) fn last_unacknowledged(&self) -> Option<Exchange> {
         let (closed, _) = self.server_close()?;
-        let mut open = self.exchanges().rev().take_while(|it| it.response.is_none());
-        open.find(|it| it.api_key() == ApiKey::PRODUCE && !it.answered && it.time() <= closed)
+        let mut open = self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
+        open.find(|exchange| {
+            exchange.api_key() == ApiKey::PRODUCE && !exchange.answered && exchange.time() <= closed
+        })
     }
 
-    /// Whether no response came after this exchange's request.
+    /// Whether neither this request nor any later request on the connection was answered.
     pub(crate) fn is_pending(&self, exchange: &Exchange) -> bool {
         self.ending.pending.is_some_and(|n| n <= exchange.n)
     }
 
     pub(crate) fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
-        let numbers = self.exchange_numbers.iter();
-        numbers.filter_map(|&n| self.index.exchange(n as usize))
+        self.exchange_numbers.iter().filter_map(|&n| self.index.exchange(n as usize))
     }
 
     pub(crate) fn is_established(&self) -> bool {
@@ -157,7 +167,8 @@ impl<'a> TcpConnection<'a> {
         self.tcp.start.saturating_sub(wait)
     }
 
-    /// Whether it looks as it would without the proxy: it did not fail there, or only in TCP.
+    /// Whether the connection looks as it would without kafscope's proxy: either the proxy
+    /// forwarded it, or the broker refused it or let it time out.
     pub(crate) fn is_like_direct(&self) -> bool {
         let cause = self.tcp.reset_cause.as_ref();
         cause.is_none_or(|cause| self.has_failed() && !cause.is_skipped)
@@ -200,11 +211,12 @@ impl<'a> TcpConnection<'a> {
 
 /// Whether TLS to this server name and port is Kafka by convention.
 fn is_kafka_address(name: Option<&str>, port: u16) -> bool {
-    // Aiven assigns a port to each project. On 443, such a name may be that of a web console.
+    // Aiven assigns a port to each project, so only the host name identifies Kafka. On port 443, a
+    // host name with "kafka" may belong to a web console.
     let is_kafka = |name: &str| name.contains("kafka") || name.ends_with(".aivencloud.com");
-    // Kafka's own ports are also those of Confluent Cloud, Event Hubs and MSK, and local clusters
-    // put a digit before them. The others are Google's mTLS port, MSK's public and multi-VPC
-    // ports, and DigitalOcean's.
+    // Ports 9092 to 9098 are used by Kafka, Confluent Cloud, Event Hubs and MSK, and by local
+    // clusters with a leading digit, as in 19092. 9192 is Google's mTLS port; 9194 to 9198 and
+    // 14001 to 14100 are MSK's public and multi-VPC ports; 25073 is DigitalOcean's.
     matches!(port % 10_000, 9092..=9098)
         || matches!(port, 9192 | 9194..=9198 | 14_001..=14_100 | 25_073)
         || port != 443 && name.is_some_and(is_kafka)

@@ -12,19 +12,21 @@ use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Kind, Session};
 
-/// Without a declared lifetime, this many closes at different times must agree on one.
+/// If no response declares the lifetime of SASL sessions, this many closes at different times must
+/// agree on a lifetime.
 const MIN_UNDECLARED: usize = 3;
 
 /// The last SASL session of a connection. Ages are measured from its login.
 struct SaslSession {
     login: Exchange,
-    /// The greatest age at which the broker certainly accepted a request.
+    /// The greatest age of the SASL session at which the broker certainly accepted a request.
     served: i64,
-    /// The age at which the broker closed the connection on a request, and the time.
+    /// If the broker closed the connection on a request: the SASL session's age, and the time.
     refused: Option<(i64, i64)>,
 }
 
-/// Marks such endings among the connections to one server.
+/// Marks the connections to one server that ended on an expired SASL session or unsupported
+/// version.
 pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) {
     if connections.iter().all(|connection| refusal_time(connection).is_none()) {
         return;
@@ -36,8 +38,8 @@ pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) 
     }
 }
 
-/// Whether an ApiVersions response lists a version of an API; `None` if it lists nothing.
-pub(super) fn offers(response: &Fields, (key, version): (i16, i16)) -> Option<bool> {
+/// Whether an ApiVersions response lists a version of an API; `None` if the response lists no APIs.
+pub(super) fn offers(response: &Fields, key: i16, version: i16) -> Option<bool> {
     let mut apis = response.rows("ApiKeys").peekable();
     apis.peek()?;
     Some(apis.any(|api| {
@@ -47,11 +49,15 @@ pub(super) fn offers(response: &Fields, (key, version): (i16, i16)) -> Option<bo
     }))
 }
 
-/// When the server turned to a request on which it closed the connection.
+/// If the server closed the connection in reaction to a request, when it began to read that
+/// request.
 fn refusal_time(connection: &TcpConnection<'_>) -> Option<i64> {
     let (closed, _) = connection.server_close()?;
-    let sent = connection.ending.sent.filter(|&sent| sent <= closed);
-    let sent = sent.or_else(|| Some(connection.last_unacknowledged()?.time()))?;
+    let sent = connection
+        .ending
+        .sent
+        .filter(|&sent| sent <= closed)
+        .or_else(|| Some(connection.last_unacknowledged()?.time()))?;
     let due = sent.max(connection.last_heard().unwrap_or(sent));
     (closed.saturating_sub(due) <= MAX_REACTION).then_some(due)
 }
@@ -63,28 +69,30 @@ fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {
 
 fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
     let sessions: Vec<_> = connections.iter().map(SaslSession::of).collect();
-    // SaslAuthenticate 0 has no field for the lifetime, which applies nevertheless.
+    // SaslAuthenticate v0 has no field for the session's lifetime, but the broker still enforces
+    // it.
     let declared = |sasl: &SaslSession| {
         let ms = response(session, &sasl.login)?.int("SessionLifetimeMs")?;
         Some(ms.saturating_mul(MILLISECOND))
     };
-    let lifetimes = sessions.iter().map(|sasl| declared(sasl.as_ref()?));
-    let lifetimes = Vec::from_iter(lifetimes);
-    let of_listener = lifetimes.iter().flatten().copied().filter(|&it| it > 0).max();
+    let lifetimes: Vec<_> = sessions.iter().map(|sasl| declared(sasl.as_ref()?)).collect();
+    let of_listener = lifetimes.iter().flatten().copied().filter(|&lifetime| lifetime > 0).max();
     let undeclared = || {
         let all = sessions.iter().zip(&lifetimes);
         all.filter_map(|(sasl, lifetime)| sasl.as_ref().filter(|_| lifetime.is_none()))
     };
     let served = undeclared().map(|sasl| sasl.served).max().unwrap_or(0);
     let refusals = undeclared().filter_map(|sasl| sasl.refused);
-    let refusals = Vec::from_iter(refusals.filter(|&(age, _)| age > served.max(SECOND)));
+    let refusals: Vec<_> = refusals.filter(|&(age, _)| age > served.max(SECOND)).collect();
     let occasions: BTreeSet<_> =
         refusals.iter().map(|(_, time)| time / (2 * MAX_REACTION)).collect();
     let inferred = refusals.iter().map(|&(age, _)| age).min();
-    // A client that was never served has another problem.
+    // A lifetime is inferred only if some request was served in its second half. A client whose
+    // requests always fail has another problem.
     let inferred = inferred.filter(|&age| occasions.len() >= MIN_UNDECLARED && served > age / 2);
-    let reason = |(sasl, own): (&Option<SaslSession>, &Option<i64>)| {
-        let (sasl, declared) = (sasl.as_ref()?, own.or(of_listener));
+    let reason = |(sasl, of_connection): (&Option<SaslSession>, &Option<i64>)| {
+        let sasl = sasl.as_ref()?;
+        let declared = of_connection.or(of_listener);
         let lifetime = declared.or(inferred).filter(|&lifetime| lifetime > 0)?;
         (sasl.served <= lifetime && sasl.refused?.0 >= lifetime)
             .then_some(Reason::SessionExpired { lifetime, is_declared: declared.is_some() })
@@ -99,13 +107,14 @@ impl SaslSession {
             exchange.kind == Kind::SaslToken
                 || matches!(api, ApiKey::SASL_AUTHENTICATE | ApiKey::SASL_HANDSHAKE)
         })?;
-        // The session began between the request and its response.
+        // The SASL session began at some time between the login request and its response.
         let accepted = login.response.filter(|_| connection.index.errors(&login).is_empty())?;
-        let answered =
-            connection.exchanges().rfind(|it| it.request.is_some() && it.response.is_some());
+        let answered = connection
+            .exchanges()
+            .rfind(|exchange| exchange.request.is_some() && exchange.response.is_some());
         Some(SaslSession {
             login,
-            served: answered.map_or(0, |it| it.time().saturating_sub(accepted.time)),
+            served: answered.map_or(0, |exchange| exchange.time().saturating_sub(accepted.time)),
             refused: refusal_time(connection).map(|time| (time.saturating_sub(login.time()), time)),
         })
     }
@@ -114,21 +123,24 @@ impl SaslSession {
 fn unoffered_versions(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
     let handshake = |connection: &TcpConnection<'_>| {
         let opening = connection.exchanges().take(2);
-        opening
-            .filter(|it| it.api_key() == ApiKey::API_VERSIONS)
-            .find(|it| it.response.is_some() && connection.index.errors(it).is_empty())
+        opening.filter(|exchange| exchange.api_key() == ApiKey::API_VERSIONS).find(|exchange| {
+            exchange.response.is_some() && connection.index.errors(exchange).is_empty()
+        })
     };
-    // Some clients never ask, but every connection to a listener gets the same answer.
+    // Some clients never send ApiVersions, but any other connection to the listener shows its
+    // versions.
     let of_listener =
         LazyCell::new(|| response(session, &connections.iter().rev().find_map(handshake)?));
     let reason = |connection: &TcpConnection<'_>| {
         refusal_time(connection)?;
-        let api = connection.ending.pending.and(connection.last_exchange())?.api?;
-        let own = handshake(connection).and_then(|it| response(session, &it));
-        let is_offered = offers(own.as_ref().or_else(|| of_listener.as_ref())?, api)?;
-        (!is_offered).then_some(match super::is_removed(api) {
-            true => Reason::RemovedVersion,
-            false => Reason::UnofferedVersion,
+        let (key, version) = connection.ending.pending.and(connection.last_exchange())?.api?;
+        let of_connection = handshake(connection).and_then(|exchange| response(session, &exchange));
+        let is_offered =
+            offers(of_connection.as_ref().or_else(|| of_listener.as_ref())?, key, version)?;
+        (!is_offered).then_some(if super::is_removed((key, version)) {
+            Reason::RemovedVersion
+        } else {
+            Reason::UnofferedVersion
         })
     };
     connections.iter().map(reason).collect()

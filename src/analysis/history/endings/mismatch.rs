@@ -1,4 +1,7 @@
 //! Recognises connections on which the client's `security.protocol` is not that of the listener.
+//!
+//! The signs are a TLS alert in reply to plaintext, ILLEGAL_SASL_STATE, and a close after a
+//! ClientHello or after the first request that needs authentication.
 
 use std::fmt;
 
@@ -7,7 +10,8 @@ use crate::analysis::history::{fields::fields, usable::usable_exchange};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
 use crate::source::session::{Exchange, Protocol, Session};
 
-/// The ports of other services, on which a rejected ClientHello says nothing about Kafka.
+/// Ports up to this number belong to other services, so a ClientHello that is rejected there says
+/// nothing about Kafka.
 const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
 /// The content types of TLS records, which precede the major version 3 (RFC 8446 section 5.1).
@@ -23,7 +27,7 @@ pub(crate) enum Mismatch {
     UnexpectedSasl,
 }
 
-/// What the successful connections to a port show about it.
+/// The security protocols that a port is seen to serve on its successful connections.
 #[derive(Default)]
 struct Listener {
     serves_tls: bool,
@@ -32,7 +36,7 @@ struct Listener {
     serves_without_sasl: bool,
 }
 
-/// Marks the mismatches among the connections to one server.
+/// Marks the connections to one server that failed on a mismatch of security protocols.
 pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) {
     let listener = Listener::of(connections);
     for connection in connections.iter_mut().filter(|connection| connection.ending.reason.is_none())
@@ -72,11 +76,14 @@ impl Listener {
             listener.serves_tls |= connection.has_tls_session();
             listener.serves_plaintext |= connection.info.tls.is_none()
                 && connection.exchanges().any(|exchange| exchange.response.is_some());
-            // Only the requests need to be complete, since authentication comes first.
+            // Gaps in the responses do not matter: the first request after ApiVersions shows
+            // whether the client used SASL.
             if let Some(first) = first_request(connection)
                 && connection.info.from_start
                 && connection.info.counts.a.lost == 0
-                && connection.exchanges().any(|it| it.n >= first.n && it.response.is_some())
+                && connection
+                    .exchanges()
+                    .any(|exchange| exchange.n >= first.n && exchange.response.is_some())
                 && !connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
             {
                 listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
@@ -97,19 +104,22 @@ fn first_request(connection: &TcpConnection<'_>) -> Option<Exchange> {
 }
 
 fn tls_rejection(connection: &TcpConnection<'_>, listener: &Listener) -> Option<(Mismatch, bool)> {
-    let (info, client) = (connection.info, connection.info.client_end());
-    let (sent, received) =
-        (*connection.tcp.head.of(client), *connection.tcp.head.of(client.other()));
+    let info = connection.info;
+    let client = connection.info.client_end();
+    let sent = *connection.tcp.head.of(client);
+    let received = *connection.tcp.head.of(client.other());
     let is_dropped = connection.is_server_silent() && connection.server_close().is_some();
     Some(if matches!(sent?, [TLS_HANDSHAKE, 3, _]) {
-        // A broker reads the record header as a size above socket.request.max.bytes.
+        // A plaintext broker reads a TLS record header as a request size above
+        // `socket.request.max.bytes`, and closes the connection.
         let may_be_broker = listener.serves_plaintext || info.server.port > MAX_WELL_KNOWN_PORT;
         if !is_dropped || !may_be_broker || listener.serves_tls {
             return None;
         }
         (Mismatch::TlsToPlaintext, listener.serves_plaintext)
     } else if matches!(received, Some([TLS_ALERT, 3, _])) {
-        // The alert can arrive before the request is recognised; a size prefix starts with zero.
+        // The TLS alert can arrive before the client's bytes are recognised as Kafka. Two leading
+        // zero bytes are then taken for a request's size prefix.
         let is_frame = info.protocol == Some(Protocol::TlsAlert) && matches!(sent?, [0, 0, _]);
         if info.n_exchanges == 0 && !is_frame {
             return None;
@@ -137,10 +147,13 @@ fn sasl_rejection(
         }
         (Mismatch::UnexpectedSasl, true)
     } else {
-        // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
+        // A write with `acks=0` never gets a response, so a close after such a write counts only if
+        // other connections show that the port uses SASL.
         let is_dropped = connection.is_fully_captured()
             && connection.server_close().is_some()
-            && connection.exchanges().all(|it| it.n < first.n || it.response.is_none())
+            && connection
+                .exchanges()
+                .all(|exchange| exchange.n < first.n || exchange.response.is_none())
             && (first.answered || listener.serves_sasl);
         let is_suspect = (is_dropped || is_illegal)
             && !listener.serves_without_sasl
@@ -153,8 +166,8 @@ fn sasl_rejection(
     })
 }
 
-/// Whether the broker would have understood a request, since it also closes the connection on one
-/// that is malformed or has an unsupported version.
+/// Whether a request is well-formed and has a version that the broker supports. Otherwise the
+/// broker would close the connection even without SASL.
 fn is_supported(
     session: &Session,
     connection: &TcpConnection<'_>,
@@ -173,6 +186,6 @@ fn is_supported(
         return listener.serves_sasl || ApiKey(key) == ApiKey::METADATA;
     };
     let usable = usable_exchange(session, &handshake);
-    let response = usable.and_then(|it| fields(session, &it, Direction::Response));
-    response.and_then(|response| offers(&response, (key, version))) == Some(true)
+    let response = usable.and_then(|usable| fields(session, &usable, Direction::Response));
+    response.and_then(|response| offers(&response, key, version)) == Some(true)
 }

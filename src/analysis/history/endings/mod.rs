@@ -16,11 +16,11 @@ pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::HANDOVER_ERRORS;
 pub(crate) use tls::{TlsCause, TlsFailure};
 
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::periods::{Period, Periods};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Close, Exchange, Index, Session};
 
-/// A close that is a reaction to data follows it within this time.
+/// The longest time between a peer receiving data and closing the connection because of that data.
 const MAX_REACTION: i64 = SECOND;
 
 /// The connections of a capture with their endings.
@@ -28,8 +28,8 @@ pub(crate) struct Endings<'a> {
     index: &'a Index,
     /// In the order of their numbers.
     pub(crate) connections: Vec<TcpConnection<'a>>,
-    /// The periods in which leaders move because of a controlled restart; sorted and disjoint.
-    restarts: Vec<Period>,
+    /// The periods in which leaders move because of a controlled restart.
+    restarts: Periods,
 }
 
 /// The end of one connection.
@@ -40,7 +40,8 @@ pub(crate) struct Ending {
     pub(crate) pending: Option<u32>,
     /// When the client sent data to which no response followed.
     pub(crate) sent: Option<i64>,
-    /// Nanoseconds without data before `sent` or the close, whichever came first.
+    /// For how many nanoseconds the connection carried no data before the unanswered data or the
+    /// close, whichever came first.
     pub(crate) idle: Option<i64>,
     /// The connection was already idle when the capture began, so `idle` is a lower bound.
     pub(crate) is_idle_partial: bool,
@@ -74,15 +75,7 @@ impl<'a> Endings<'a> {
             reasons::explain(connections);
         }
         connections.sort_by_key(|connection| connection.n);
-        restarts.sort_by_key(|period| period.start);
-        restarts.dedup_by(|later, earlier| {
-            let overlaps = later.start <= earlier.end;
-            if overlaps {
-                *earlier = Period::new(earlier.start, later.end.max(earlier.end));
-            }
-            overlaps
-        });
-        Endings { index, connections, restarts }
+        Endings { index, connections, restarts: restarts.into_iter().collect() }
     }
 
     /// Connection `n`, counting from 1.
@@ -99,9 +92,8 @@ impl<'a> Endings<'a> {
             });
         };
         let errors = self.index.errors(exchange);
-        let n_over = self.restarts.partition_point(|period| period.end < response.time);
         !errors.is_empty()
-            && self.restarts.get(n_over).is_some_and(|period| period.contains(response.time))
+            && self.restarts.contains(response.time)
             && errors.iter().all(|&code| restarts::is_expected(code))
     }
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::{Reason, TcpConnection};
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{defaults::REQUEST_TIMEOUT, periods::Period};
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 
@@ -12,7 +12,7 @@ use crate::protocol::explain::ErrorCode;
 pub(crate) const HANDOVER_ERRORS: &[&str] =
     &["NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH", "NOT_COORDINATOR"];
 
-/// The errors with which its successors ask for time.
+/// The errors that a new leader or coordinator returns while it is still taking over.
 const TAKEOVER_ERRORS: &[&str] = &[
     "LEADER_NOT_AVAILABLE",
     "COORDINATOR_LOAD_IN_PROGRESS",
@@ -21,11 +21,20 @@ const TAKEOVER_ERRORS: &[&str] = &[
     "OFFSET_NOT_AVAILABLE",
 ];
 
-/// How long a client may take to follow a leader (`request.timeout.ms`).
-const MAX_HANDOVER: i64 = 30 * SECOND;
+/// The longest time between a broker handing over its partitions and stopping. A client may take
+/// `request.timeout.ms` to follow a leader.
+const MAX_HANDOVER: i64 = REQUEST_TIMEOUT;
 
-/// Partitions are handed over, and sockets closed, one after another within this time.
+/// A stopping broker hands over its partitions, and later closes its sockets, one after another.
+/// Each of the two steps is assumed to take at most this long.
 const SPREAD: i64 = SECOND;
+
+/// A time at which a server stopped serving all of its connections.
+struct Stop {
+    time: i64,
+    /// When the server next served a new connection.
+    back: Option<i64>,
+}
 
 /// Whether a controlled restart causes this error.
 pub(super) fn is_expected(code: i16) -> bool {
@@ -36,56 +45,61 @@ fn is_among(code: i16, names: &[&str]) -> bool {
     ErrorCode(code).name().is_some_and(|name| names.contains(&name))
 }
 
-/// Marks the connections to one server, in time order, that its shutdowns closed or refused.
-/// Returns the periods of its restarts.
+/// Marks the connections that a broker's controlled shutdowns closed or refused, and returns the
+/// periods of those restarts. `connections` are those to one server, in time order.
 pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
     let stops = stops(connections);
     if stops.is_empty() {
         return Vec::new();
     }
-    // The times of its handover errors (`true`) and of the records that it served.
-    let mut acts = Vec::new();
+    let mut handover_times = BTreeSet::new();
+    let mut record_times = Vec::new();
     for connection in &*connections {
-        acts.extend(connection.exchanges().filter_map(|exchange| {
-            let mut errors = connection.index.errors(&exchange).iter();
-            let is_handover = errors.any(|&code| is_among(code, HANDOVER_ERRORS));
-            (is_handover || exchange.records > 0).then_some((exchange.response?.time, is_handover))
-        }));
-    }
-    acts.sort_unstable();
-    let is_controlled = |&(stop, _): &(i64, Option<i64>)| {
-        let before = acts.get(..acts.partition_point(|act| act.0 <= stop + SPREAD));
-        let latest = before.unwrap_or_default().iter().rev();
-        let mut last_records = i64::MIN;
-        let mut recent = latest.take_while(|&&(time, is_handover)| {
-            if !is_handover {
-                last_records = last_records.max(time);
+        for exchange in connection.exchanges() {
+            let time = exchange.response.map(|response| response.time);
+            let errors = connection.index.errors(&exchange);
+            if errors.iter().any(|&code| is_among(code, HANDOVER_ERRORS)) {
+                handover_times.extend(time);
+            } else if exchange.records > 0 {
+                record_times.extend(time);
             }
-            time >= stop - MAX_HANDOVER && time + SPREAD >= last_records
-        });
-        recent.any(|act| act.1)
+        }
+    }
+    record_times.sort_unstable();
+    // A stop is controlled if the broker sent a client elsewhere shortly before, and then served no
+    // more records.
+    let is_controlled = |stop: &Stop| {
+        let end = stop.time + SPREAD;
+        handover_times.range(..=end).next_back().is_some_and(|&handover| {
+            let n_earlier = record_times.partition_point(|&time| time <= handover + SPREAD);
+            handover >= stop.time - MAX_HANDOVER
+                && record_times.get(n_earlier).is_none_or(|&time| time > end)
+        })
     };
     let shutdowns: Vec<_> = stops.into_iter().filter(is_controlled).collect();
     for connection in connections {
         let failed = connection.has_failed().then_some(connection.tcp.start);
         let time = connection.server_close().map(|(time, _)| time).or(failed);
-        let earlier = shutdowns.partition_point(|&(stop, _)| Some(stop) <= time);
-        // A connection whose FIN the capture lacks is reset later, when it is used.
-        if let Some(&(_, back)) = earlier.checked_sub(1).and_then(|at| shutdowns.get(at))
-            && back.is_none_or(|back| connection.tcp.start < back)
+        let earlier = shutdowns.partition_point(|stop| Some(stop.time) <= time);
+        // A connection that was opened before the broker returned ended because of the shutdown,
+        // even if the capture shows only a later reset.
+        if let Some(stop) = earlier.checked_sub(1).and_then(|stop_idx| shutdowns.get(stop_idx))
+            && stop.back.is_none_or(|back| connection.tcp.start < back)
         {
             connection.ending.reason = Some(Reason::Shutdown);
         }
     }
-    let period = |&(stop, back): &(i64, Option<i64>)| {
-        Period::new(stop - MAX_HANDOVER, back.unwrap_or(stop) + MAX_HANDOVER)
+    let period = |stop: &Stop| {
+        Period::new(stop.time - MAX_HANDOVER, stop.back.unwrap_or(stop.time) + MAX_HANDOVER)
     };
     shutdowns.iter().map(period).collect()
 }
 
-/// When the server closed a connection and fell silent on all, and when it served a new one again.
-fn stops(connections: &[TcpConnection<'_>]) -> Vec<(i64, Option<i64>)> {
-    let (mut stops, mut closes, mut last_heard) = (Vec::new(), BTreeSet::<i64>::new(), i64::MIN);
+/// Finds each time that a server closed a connection and fell silent on all other connections.
+fn stops(connections: &[TcpConnection<'_>]) -> Vec<Stop> {
+    let mut stops = Vec::new();
+    let mut closes = BTreeSet::<i64>::new();
+    let mut last_heard = i64::MIN;
     let served = connections.iter().filter(|connection| connection.last_heard().is_some());
     for connection in served.map(Some).chain([None]) {
         let back = connection.map(|connection| connection.tcp.start);
@@ -95,7 +109,7 @@ fn stops(connections: &[TcpConnection<'_>]) -> Vec<(i64, Option<i64>)> {
             closes.pop_first();
             stop = stop.or((time + SPREAD >= last_heard && is_past(time + SPREAD)).then_some(time));
         }
-        stops.extend(stop.map(|stop| (stop, back)));
+        stops.extend(stop.map(|time| Stop { time, back }));
         closes.extend(connection.and_then(TcpConnection::server_close).map(|(time, _)| time));
         last_heard =
             last_heard.max(connection.and_then(TcpConnection::last_heard).unwrap_or(i64::MIN));

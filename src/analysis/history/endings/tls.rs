@@ -9,14 +9,15 @@ use crate::source::session::{Alert, Peer, Version};
 /// with Java's 16 bytes of padding. Every handshake message and Kafka request is longer.
 const ALERT_LENS: [u16; 2] = [19, 35];
 
-/// A record with a certificate is longer than this; a key exchange or a first request is not.
+/// A TLS record with a certificate has more than this many bytes; a key exchange or a first Kafka
+/// request has fewer.
 const MIN_CERTIFICATE_LEN: u16 = 300;
 
 /// A failed TLS connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct TlsFailure {
     pub(crate) is_from_client: bool,
-    /// `None` if the failure is inferred.
+    /// The alert, if it could be read. Otherwise the failure is inferred from record sizes.
     pub(crate) alert: Option<Alert>,
     /// Whether there was an alert, readable or not.
     pub(crate) has_alert: bool,
@@ -44,16 +45,16 @@ impl TlsFailure {
         let facts = connection.info.tls.unwrap_or_default();
         let is_tls13 = facts.chosen.is_some_and(|(version, _)| version == Version::TLS13);
         let is_client = |record: &(Peer, u16)| record.0 == Peer::Client;
-        let sent = Vec::from_iter(outline.encrypted().filter(is_client).map(|it| it.1));
-        let has_certificate = match is_tls13 {
-            true => sent.iter().any(|&len| len > MIN_CERTIFICATE_LEN),
-            false => {
-                outline.handshake().filter(is_client).skip(1).any(|it| it.1 > MIN_CERTIFICATE_LEN)
-            }
+        let sent: Vec<_> = outline.encrypted().filter(is_client).map(|(_, len)| len).collect();
+        let has_certificate = if is_tls13 {
+            sent.iter().any(|&len| len > MIN_CERTIFICATE_LEN)
+        } else {
+            outline.handshake().filter(is_client).skip(1).any(|(_, len)| len > MIN_CERTIFICATE_LEN)
         };
-        let client_certificate = match has_certificate {
-            true => TlsCause::ClientCertificate,
-            false => TlsCause::NoClientCertificate,
+        let client_certificate = if has_certificate {
+            TlsCause::ClientCertificate
+        } else {
+            TlsCause::NoClientCertificate
         };
         let failure = |is_from_client, has_alert, cause| TlsFailure {
             is_from_client,
@@ -62,7 +63,7 @@ impl TlsFailure {
             cause,
         };
         if let Some((from, alert)) = outline.alert {
-            // The codes are those of RFC 8446 section 6.
+            // The alert codes are defined in RFC 8446 section 6.
             let cause = match (from, alert.description) {
                 (_, 70) => TlsCause::Version,
                 (Peer::Client, 48) => TlsCause::UnknownCa,
@@ -84,8 +85,12 @@ impl TlsFailure {
         }
         let is_alert = |len: &u16| is_tls13 && !facts.is_decrypted && ALERT_LENS.contains(len);
         let is_only_alert = |lens: &[u16]| matches!(lens, [len] if is_alert(len));
-        let replies = outline.encrypted().skip_while(|it| !is_client(it));
-        let replies = Vec::from_iter(replies.filter(|it| !is_client(it)).map(|it| it.1));
+        let replies: Vec<_> = outline
+            .encrypted()
+            .skip_while(|record| !is_client(record))
+            .filter(|record| !is_client(record))
+            .map(|(_, len)| len)
+            .collect();
         if is_only_alert(&sent) {
             return Some(failure(true, true, TlsCause::BrokerCertificate));
         }
@@ -94,7 +99,7 @@ impl TlsFailure {
             return Some(failure(false, true, client_certificate));
         }
         // Node.js verifies the certificate after the handshake, and closes without an alert.
-        let has_certificate = !is_tls13 || outline.encrypted().any(|it| !is_client(&it));
+        let has_certificate = !is_tls13 || outline.encrypted().any(|record| !is_client(&record));
         let is_unused = sent.iter().filter(|len| !is_alert(len)).count() <= usize::from(is_tls13);
         let is_prompt = connection.last_heard().is_some_and(|heard| closed - heard <= MAX_REACTION);
         (has_certificate && is_unused && is_prompt && connection.client_close().is_some())

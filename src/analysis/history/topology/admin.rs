@@ -15,16 +15,16 @@ use crate::source::session::{Exchange, Index, Session, TopicInstances};
 const TOPIC_RESOURCE: i64 = 2;
 const BROKER_RESOURCE: i64 = 4;
 
-/// An operation that a cluster accepted.
+/// An administrative operation that a cluster accepted.
 pub(crate) struct AdminAction {
     pub(crate) n: u32,
-    /// When it was requested.
+    /// The time of the request.
     pub(crate) time: i64,
     pub(crate) cluster: usize,
     /// The name of the topic, or the id of the broker.
     pub(crate) name: Arc<str>,
     pub(crate) operation: AdminOperation,
-    /// The path of its result in the response.
+    /// The path of the operation's result in the response, such as `Topics[0]`.
     pub(crate) field: String,
 }
 
@@ -33,12 +33,13 @@ pub(crate) enum AdminOperation {
     CreateTopic,
     DeleteTopic,
     DeleteRecords,
-    /// With the names of the settings. Their values may be secret.
+    /// A change of a topic's configuration, with the names of the settings. The values are omitted
+    /// because they may be secret.
     AlterTopic(Vec<String>),
     AlterBroker(Vec<String>),
 }
 
-/// The actions in time order.
+/// The successful administrative operations of a capture, in time order.
 pub(super) fn actions(
     session: &Session,
     index: &Index,
@@ -81,12 +82,12 @@ pub(super) fn actions(
     actions
 }
 
-/// The request and the response, unless the request only asks for validation.
+/// Decodes an administrative request and its response; `None` for a dry run (`ValidateOnly`).
 fn decode(session: &Session, exchange: &Exchange) -> Option<(Fields, Fields)> {
     let usable = usable_exchange(session, exchange)?;
     let request = fields(session, &usable, Direction::Request)?;
     let is_dry_run = request.flag("ValidateOnly").or(request.flag("validateOnly"));
-    // A CreateTopics response repeats every setting of the topic.
+    // Skip `Configs`, in which a CreateTopics response lists every setting of the topic.
     let response = fields_except(session, &usable, Direction::Response, Some("Configs"))?;
     (is_dry_run != Some(true)).then_some((request, response))
 }
@@ -100,7 +101,7 @@ fn resource_key(row: &Fields) -> (Option<i64>, Option<&str>) {
 fn operation(api: ApiKey, resource: Option<&Fields>, result: &Fields) -> Option<AdminOperation> {
     let settings = || {
         let configs = resource.into_iter().flat_map(|row| row.rows("Configs"));
-        Vec::from_iter(configs.filter_map(|row| Some(row.text("Name")?.to_owned())))
+        configs.filter_map(|row| Some(row.text("Name")?.to_owned())).collect()
     };
     Some(match (api, result.int("ResourceType")) {
         (ApiKey::CREATE_TOPICS, _) => AdminOperation::CreateTopic,

@@ -1,4 +1,4 @@
-//! Where Metadata lists each broker, and when it omits one.
+//! The addresses at which Metadata lists each broker, and the times at which a broker is missing.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,14 +10,15 @@ use foldhash::HashMap;
 use super::metadata::{MetadataSnapshot, Node};
 use crate::source::session::Endpoint;
 
-/// An index of the brokers in all views.
+/// An index of the brokers in all Metadata responses.
 #[derive(Default)]
 pub(crate) struct Brokers {
     /// The addresses of each broker: its port and, unless it has a host name, its IP address.
     pub(crate) addresses: BTreeMap<Node, BTreeSet<(Option<IpAddr>, u16)>>,
-    /// The index of the first view with each address.
+    /// For each advertised address, the index of the first Metadata response that lists the
+    /// address.
     listings: HashMap<(Option<IpAddr>, u16), usize>,
-    /// The times of the views that omit each broker.
+    /// For each broker, the times of its cluster's Metadata responses that do not list the broker.
     omissions: HashMap<Node, Vec<i64>>,
 }
 
@@ -46,15 +47,16 @@ impl Brokers {
         brokers
     }
 
-    /// The time of the first view from `time` on that omits `node`.
+    /// The time of the first Metadata response, at or after `time`, that does not list broker
+    /// `node`.
     pub(crate) fn first_omission(&self, node: Node, time: i64) -> Option<i64> {
         let times = self.omissions.get(&node)?;
-        times.get(times.partition_point(|&at| at < time)).copied()
+        times.get(times.partition_point(|&omitted| omitted < time)).copied()
     }
 
     pub(super) fn first_listing(&self, server: Endpoint) -> Option<usize> {
         let addresses = [Some(server.addr), None].map(|address| (address, server.port));
-        let listings = addresses.iter().filter_map(|at| self.listings.get(at));
+        let listings = addresses.iter().filter_map(|address| self.listings.get(address));
         listings.min().copied()
     }
 }

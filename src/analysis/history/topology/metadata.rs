@@ -16,13 +16,14 @@ use crate::source::session::{
     Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
 };
 
-/// A connection's repeats of one response update the partitions only this often.
+/// If a connection keeps receiving the same Metadata response, only one response per interval
+/// updates the partitions' states.
 const REPEAT_INTERVAL: i64 = SECOND;
 
-/// The size prefix and the correlation id.
+/// The bytes before the content of a response: the size prefix and the correlation id.
 const BODY_AT: usize = 8;
 
-/// The first version with a cluster id (KIP-78).
+/// The first version of Metadata whose response has a cluster id (KIP-78).
 const CLUSTER_ID_VERSION: i16 = 2;
 
 /// The cluster number of a server that none of a capture's several clusters lists.
@@ -39,14 +40,14 @@ pub(crate) struct Node {
 pub(crate) struct MetadataSnapshot {
     pub(crate) exchange: Exchange,
     pub(crate) time: i64,
-    /// The [`canonical`] address that received it.
+    /// The [`canonical`] address of the client that received the response.
     pub(crate) client: IpAddr,
-    /// Whether its connection received the same body just before.
+    /// Whether the same connection received an identical response within [`REPEAT_INTERVAL`].
     pub(super) is_repeat: bool,
     body: Arc<Body>,
 }
 
-/// The content of a response, in wire order.
+/// The brokers and topics of a Metadata response, in wire order.
 struct Body {
     cluster: usize,
     listeners: Vec<Listener>,
@@ -58,7 +59,7 @@ pub(crate) struct Listener {
     pub(crate) node: Node,
     pub(crate) host: String,
     pub(crate) port: u16,
-    /// `None` for a host name, which a capture cannot resolve.
+    /// The IP address; `None` if the broker advertises a host name, which a capture cannot resolve.
     pub(crate) address: Option<IpAddr>,
 }
 
@@ -71,15 +72,16 @@ pub(crate) struct TopicRow {
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct PartitionRow {
     pub(crate) index: i32,
-    /// Negative if there is none.
+    /// The leader's node id, which is negative if the partition has no leader.
     pub(crate) leader: i64,
     pub(crate) epoch: Option<i64>,
     pub(crate) replicas: Arc<[i64]>,
-    /// Sorted.
+    /// The node ids of the in-sync replicas, in ascending order.
     pub(crate) isr: Arc<[i64]>,
 }
 
-/// Returns the cluster ids and the views in time order, and adds the servers to `instances`.
+/// Returns the cluster ids and the Metadata responses in time order, and records the cluster of
+/// each server in `instances`.
 pub(super) fn snapshots(
     session: &Session,
     index: &Index,
@@ -88,11 +90,14 @@ pub(super) fn snapshots(
     let answered = index
         .exchanges()
         .filter(|exchange| exchange.api_key() == ApiKey::METADATA && exchange.response.is_some());
-    let mut exchanges = Vec::from_iter(answered.map(|exchange| {
-        // A response without a cluster id belongs to the cluster that the others show.
-        let lacks_id = exchange.api < Some((ApiKey::METADATA.0, CLUSTER_ID_VERSION));
-        (lacks_id, exchange.response.map(|got| got.time), exchange.n)
-    }));
+    let mut exchanges: Vec<_> = answered
+        .map(|exchange| {
+            // Responses too old to have a cluster id are read last, when newer responses have shown the
+            // cluster of their server.
+            let lacks_id = exchange.api < Some((ApiKey::METADATA.0, CLUSTER_ID_VERSION));
+            (lacks_id, exchange.response.map(|response| response.time), exchange.n)
+        })
+        .collect();
     exchanges.sort_unstable();
     let mut reader = Reader {
         session,
@@ -102,8 +107,7 @@ pub(super) fn snapshots(
         last_new: HashMap::default(),
         node_lists: HashSet::default(),
     };
-    let exchanges = exchanges.into_iter();
-    let exchanges = exchanges.filter_map(|(.., n)| index.exchange(n as usize));
+    let exchanges = exchanges.into_iter().filter_map(|(.., n)| index.exchange(n as usize));
     let mut snapshots: Vec<_> =
         exchanges.filter_map(|exchange| reader.snapshot(exchange)).collect();
     snapshots.sort_by_key(|snapshot| snapshot.time);
@@ -114,9 +118,9 @@ struct Reader<'r> {
     session: &'r Session,
     instances: &'r mut TopicInstances,
     cluster_ids: Vec<String>,
-    /// By the hash of their version and bytes.
+    /// The decoded responses, by the hash of their version and bytes.
     bodies: HashMap<u64, Arc<Body>>,
-    /// The hash and time of each connection's last view that is not a repeat.
+    /// For each connection, the hash and time of the last Metadata response that was not a repeat.
     last_new: HashMap<u32, (u64, i64)>,
     node_lists: HashSet<Arc<[i64]>>,
 }
@@ -124,7 +128,8 @@ struct Reader<'r> {
 impl Reader<'_> {
     fn snapshot(&mut self, exchange: Exchange) -> Option<MetadataSnapshot> {
         let response = usable_exchange(self.session, &exchange)?.response?;
-        let (time, frame) = (response.time, self.session.frame(&response));
+        let time = response.time;
+        let frame = self.session.frame(&response);
         let hash = FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..)));
         let last = self.last_new.get(&exchange.connection);
         let is_repeat = last
@@ -143,7 +148,8 @@ impl Reader<'_> {
         }
         let body = Arc::clone(self.bodies.get(&hash)?);
         let listed = body.listeners.iter().filter_map(|listener| {
-            let (addr, port) = (listener.address?, listener.port);
+            let addr = listener.address?;
+            let port = listener.port;
             Some(Endpoint { addr, port })
         });
         for server in listed.chain([response.source]) {
@@ -188,7 +194,7 @@ impl Reader<'_> {
     }
 
     fn partition(&mut self, row: &Fields) -> Option<PartitionRow> {
-        let mut isr = Vec::from_iter(row.ints("IsrNodes"));
+        let mut isr: Vec<_> = row.ints("IsrNodes").collect();
         isr.sort_unstable();
         Some(PartitionRow {
             index: row.int("PartitionIndex")?.try_into().ok()?,
@@ -222,7 +228,8 @@ impl MetadataSnapshot {
         &self.body.topics
     }
 
-    /// Whether the view is of the cluster of `node` and does not list it.
+    /// Whether this Metadata response describes the cluster of `node` and does not list that
+    /// broker.
     pub(crate) fn omits(&self, node: Node) -> bool {
         let mut nodes = self.listeners().iter().map(|listener| listener.node);
         !self.listeners().is_empty()
@@ -230,12 +237,14 @@ impl MetadataSnapshot {
             && nodes.all(|other| other != node)
     }
 
-    /// The listeners that `server` may be: those with its address, or else the host names with its
-    /// port.
+    /// The advertised listeners that `server` may be: those with its IP address and port or, if
+    /// there are none, all host names with its port.
     pub(crate) fn listeners_at(&self, server: Endpoint) -> Vec<&Listener> {
         let with = |address: Option<IpAddr>| -> Vec<&Listener> {
-            let listeners = self.listeners().iter();
-            listeners.filter(|at| (at.address, at.port) == (address, server.port)).collect()
+            self.listeners()
+                .iter()
+                .filter(|listener| (listener.address, listener.port) == (address, server.port))
+                .collect()
         };
         let exact = with(Some(server.addr));
         if exact.is_empty() { with(None) } else { exact }
@@ -244,7 +253,8 @@ impl MetadataSnapshot {
 
 impl Listener {
     fn of(cluster: usize, row: &Fields) -> Option<Listener> {
-        let (id, host) = (row.int("NodeId")?, row.text("Host")?);
+        let id = row.int("NodeId")?;
+        let host = row.text("Host")?;
         Some(Listener {
             node: Node { cluster, id },
             host: host.to_owned(),

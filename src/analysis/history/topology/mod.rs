@@ -1,8 +1,8 @@
 //! The clusters in a capture over time: their brokers and topics, and the leader and replicas of
 //! each partition.
 //!
-//! Invariant: things are identified as Kafka does. A cluster and a topic have an id, and two with the
-//! same name or address are not the same.
+//! Invariant: clusters and topics are identified by id, as in Kafka. Two clusters at one address,
+//! or two topics with one name, are kept apart.
 
 mod admin;
 mod brokers;
@@ -26,16 +26,16 @@ use node_ids::{NodeIds, canonical_server};
 /// What Metadata responses and administrative requests say about the clusters.
 #[derive(Default)]
 pub(crate) struct Topology {
-    /// The id of each cluster that has one, by its number.
+    /// The cluster ids in order of appearance. A cluster's position in this list is its number.
     pub(crate) cluster_ids: Vec<String>,
-    /// In time order.
+    /// The Metadata responses, in time order.
     pub(crate) snapshots: Vec<MetadataSnapshot>,
     pub(crate) brokers: Brokers,
     /// The successive states of each partition.
     pub(crate) partitions: HashMap<TopicPartition, Vec<PartitionState>>,
-    /// In time order.
+    /// The changes of partition leaders, in time order.
     pub(crate) moves: Vec<LeaderMove>,
-    /// The successful ones, in time order.
+    /// The successful administrative operations, in time order.
     pub(crate) actions: Vec<AdminAction>,
     pub(crate) instances: Arc<TopicInstances>,
     node_ids: NodeIds,
@@ -60,7 +60,8 @@ impl Topology {
         }
     }
 
-    /// Only the clusters and their brokers, which take much less to read.
+    /// Reads only the clusters and their brokers, which is much faster than following every
+    /// partition.
     pub(crate) fn of_brokers(session: &Session, index: &Index) -> Topology {
         let mut instances = TopicInstances::default();
         let (cluster_ids, snapshots) = metadata::snapshots(session, index, &mut instances);
@@ -87,7 +88,7 @@ impl Topology {
         Topic { name: name.into(), instance: self.instances.named(cluster, name, time) }
     }
 
-    /// The views from `time` on.
+    /// The Metadata responses at or after `time`.
     pub(crate) fn snapshots_from(&self, time: i64) -> &[MetadataSnapshot] {
         let first = self.snapshots.partition_point(|snapshot| snapshot.time < time);
         self.snapshots.get(first..).unwrap_or_default()
@@ -100,18 +101,23 @@ impl Topology {
     }
 
     /// The state of a partition at `time`, or its first known state if that is later.
-    pub(crate) fn state_at(&self, at: &TopicPartition, time: i64) -> Option<&PartitionState> {
-        let states = self.partitions.get(at)?;
+    pub(crate) fn state_at(
+        &self,
+        partition: &TopicPartition,
+        time: i64,
+    ) -> Option<&PartitionState> {
+        let states = self.partitions.get(partition)?;
         let n_begun = states.partition_point(|state| state.time <= time);
         states.get(n_begun.saturating_sub(1))
     }
 
-    /// The first view that lists a broker at `server`.
+    /// The first Metadata response that lists a broker that may be at `server`.
     pub(crate) fn first_listing(&self, server: Endpoint) -> Option<&MetadataSnapshot> {
         self.snapshots.get(self.brokers.first_listing(server)?)
     }
 
-    /// The listeners at `server` and their view, if several brokers advertise that one address.
+    /// If several brokers advertise the address of `server`, returns their listeners and the
+    /// Metadata response that lists them.
     pub(crate) fn shared_listeners(
         &self,
         server: Endpoint,

@@ -30,11 +30,12 @@ impl fmt::Display for TopicPartition {
     }
 }
 
-/// A leader and replicas, from the first Metadata response that reported them.
+/// The leader and replicas of a partition, with the first Metadata response that reported them.
 pub(crate) struct PartitionState {
     pub(crate) n: u32,
     pub(crate) time: i64,
-    /// The last response that reported them.
+    /// The exchange number of the last Metadata response that reported the same leader and
+    /// replicas.
     pub(crate) last_n: u32,
     pub(crate) last_time: i64,
     pub(crate) row: PartitionRow,
@@ -47,14 +48,15 @@ impl PartitionState {
         self.row.leader >= 0
     }
 
-    /// The path of one of its fields in the response.
+    /// The path of one of the partition's fields in the first Metadata response with this state.
     pub(crate) fn field(&self, name: &str) -> String {
         let (topic_idx, partition_idx) = self.place;
         format!("Topics[{topic_idx}].Partitions[{partition_idx}].{name}")
     }
 }
 
-/// The first report of a partition's new leader, whose id is negative if there is none.
+/// The first Metadata response that shows a change of a partition's leader. A negative node id
+/// stands for no leader.
 pub(crate) struct LeaderMove {
     pub(crate) n: u32,
     pub(crate) time: i64,
@@ -63,21 +65,22 @@ pub(crate) struct LeaderMove {
     pub(crate) to: Node,
 }
 
-/// What is known of the latest topic with some name.
+/// The history of one topic name in a cluster. Each recreation of the topic begins a generation.
 #[derive(Default)]
-struct Life {
-    /// When each generation after the first began.
+struct NameHistory {
+    /// The times at which the name began to stand for a new topic.
     starts: Vec<i64>,
     exists: bool,
-    /// Whether the generation began with a deletion, and no creation has been seen since.
+    /// Whether the topic was deleted and has not been seen to be created again.
     awaits_creation: bool,
     id: Option<Uuid>,
 }
 
-impl Life {
+impl NameHistory {
     fn begin_generation(&mut self, time: i64) {
         self.starts.push(time);
-        (self.exists, self.id) = (false, None);
+        self.exists = false;
+        self.id = None;
     }
 
     fn apply(&mut self, action: &AdminAction) {
@@ -86,9 +89,11 @@ impl Life {
                 self.begin_generation(action.time);
                 self.awaits_creation = true;
             }
-            // Brokers serve a deleted topic for a moment longer.
+            // Brokers serve a deleted topic for a moment longer, so the new topic begins at its
+            // creation rather than at the old topic's deletion.
             (AdminOperation::CreateTopic, Some(start)) if self.awaits_creation => {
-                (*start, self.awaits_creation) = (action.time, false);
+                *start = action.time;
+                self.awaits_creation = false;
             }
             (AdminOperation::CreateTopic, _) if self.exists => self.begin_generation(action.time),
             _ => {}
@@ -102,33 +107,34 @@ pub(super) fn add_generations(
     actions: &[AdminAction],
     instances: &mut TopicInstances,
 ) {
-    let mut lives: HashMap<(usize, Arc<str>), Life> = HashMap::default();
+    let mut histories: HashMap<(usize, Arc<str>), NameHistory> = HashMap::default();
     let mut actions = actions.iter().peekable();
     let snapshots = snapshots.iter().filter(|snapshot| !snapshot.is_repeat);
     for snapshot in snapshots.map(Some).chain([None]) {
         let time = snapshot.map_or(i64::MAX, |snapshot| snapshot.time);
         while let Some(action) = actions.next_if(|action| action.time <= time) {
             let key = (action.cluster, Arc::clone(&action.name));
-            lives.entry(key).or_default().apply(action);
+            histories.entry(key).or_default().apply(action);
         }
         let Some(snapshot) = snapshot else { break };
         let cluster = snapshot.cluster();
         for topic in snapshot.topics().iter().filter(|row| !row.partitions.is_empty()) {
-            let life = lives.entry((cluster, Arc::clone(&topic.name))).or_default();
+            let history = histories.entry((cluster, Arc::clone(&topic.name))).or_default();
             if let Some(id) = topic.id.filter(|&id| !instances.by_id.contains_key(&(cluster, id))) {
-                if life.id.is_some() {
-                    life.begin_generation(time);
+                if history.id.is_some() {
+                    history.begin_generation(time);
                 }
-                let generation = life.starts.len();
+                let generation = history.starts.len();
                 let instance = TopicInstance { cluster, generation };
                 instances.by_id.insert((cluster, id), instance);
-                (life.id, life.awaits_creation) = (Some(id), false);
+                history.id = Some(id);
+                history.awaits_creation = false;
             }
-            life.exists = true;
+            history.exists = true;
         }
     }
-    let replaced = lives.into_iter().filter(|(_, life)| !life.starts.is_empty());
-    instances.generations = replaced.map(|(key, life)| (key, life.starts)).collect();
+    let replaced = histories.into_iter().filter(|(_, history)| !history.starts.is_empty());
+    instances.generations = replaced.map(|(key, history)| (key, history.starts)).collect();
 }
 
 /// The states of all partitions, and the leader moves in time order.
@@ -139,32 +145,31 @@ pub(super) fn partitions(
     let mut partitions: HashMap<_, Vec<PartitionState>> = HashMap::default();
     let mut moves = Vec::new();
     for snapshot in snapshots.iter().filter(|snapshot| !snapshot.is_repeat) {
-        let (n, time, cluster) = (snapshot.exchange.n, snapshot.time, snapshot.cluster());
-        for (topic_idx, of_topic) in snapshot.topics().iter().enumerate() {
-            let topic = snapshot.topic(of_topic, instances);
-            for (partition_idx, row) in of_topic.partitions.iter().enumerate() {
-                let (topic, index) = (topic.clone(), row.index);
-                let partition = TopicPartition { topic, index };
+        let n = snapshot.exchange.n;
+        let time = snapshot.time;
+        let cluster = snapshot.cluster();
+        for (topic_idx, topic_row) in snapshot.topics().iter().enumerate() {
+            let topic = snapshot.topic(topic_row, instances);
+            for (partition_idx, row) in topic_row.partitions.iter().enumerate() {
+                let partition = TopicPartition { topic: topic.clone(), index: row.index };
                 let states = partitions.entry(partition.clone()).or_default();
                 let mut row = row.clone();
                 if let Some(last) = states.last_mut() {
-                    // Older versions have no epoch, and a broker that lags behind reports an old one.
+                    // Old versions of Metadata have no leader epoch. A response with a lower epoch
+                    // comes from a broker that lags behind, and is ignored.
                     row.epoch = row.epoch.or(last.row.epoch);
                     if row.epoch < last.row.epoch {
                         continue;
                     }
                     if row == last.row {
-                        (last.last_n, last.last_time) = (n, time);
+                        last.last_n = n;
+                        last.last_time = time;
                         continue;
                     }
                     let [from, to] = [last.row.leader, row.leader].map(|id| Node { cluster, id });
-                    moves.extend((from != to).then_some(LeaderMove {
-                        n,
-                        time,
-                        partition,
-                        from,
-                        to,
-                    }));
+                    if from != to {
+                        moves.push(LeaderMove { n, time, partition, from, to });
+                    }
                 }
                 states.push(PartitionState {
                     n,
@@ -181,7 +186,7 @@ pub(super) fn partitions(
 }
 
 impl MetadataSnapshot {
-    /// The topic that one of its rows describes.
+    /// The topic that a row of this Metadata response describes.
     pub(crate) fn topic(&self, row: &TopicRow, instances: &TopicInstances) -> Topic {
         let by_id = row.id.and_then(|id| instances.by_id.get(&(self.cluster(), id))).copied();
         let by_name = || instances.named(self.cluster(), &row.name, self.time);

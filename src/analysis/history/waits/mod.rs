@@ -20,14 +20,14 @@ pub(crate) enum WaitPart {
     Sending,
     /// The round trip between the capture point and the broker, and late acknowledgments.
     Network,
-    /// Behind earlier requests: a broker serves a connection one request at a time.
+    /// Waiting behind earlier requests: a broker serves a connection one request at a time.
     Queue,
     /// Held back by a quota.
     Throttle,
     /// Held at the client's request, as in a long poll or a rebalance.
     Intended,
     Broker,
-    /// In the network or in the broker.
+    /// Time that the capture cannot assign to either the network or the broker.
     Unknown,
     /// From the first to the last byte of the response.
     Receiving,
@@ -52,7 +52,8 @@ impl WaitPart {
 pub(crate) struct Wait([Option<i64>; WaitPart::ALL.len()]);
 
 impl Wait {
-    /// `None` without both messages, or if the response was captured before the request.
+    /// Splits the wait of an exchange; `None` if the request or the response is missing, or if the
+    /// response was captured before the request.
     pub(crate) fn of(session: &Session, index: &Index, exchange: &Exchange) -> Option<Wait> {
         Wait::until(session, index, exchange, exchange.response?.time)
     }
@@ -67,15 +68,13 @@ impl Wait {
         let request = exchange.request.filter(|request| request.time <= end)?;
         let connection = index.connection(exchange.connection)?;
         let timeline = index.timeline(exchange.connection);
-        let acks = timeline.map(|timeline| timeline.acks.of(connection.client_end()));
-        let acks = acks.filter(|acks| acks.is_measured || acks.has_bare);
+        let acks = timeline
+            .map(|timeline| timeline.acks.of(connection.client_end()))
+            .filter(|acks| acks.is_measured || acks.has_bare);
         let mut split = Splitter { wait: Wait::default(), now: request.time, end };
         split.until(WaitPart::Sending, request.last_time);
         if let Some(acks) = acks {
-            let part = |is_known| match is_known {
-                true => WaitPart::Network,
-                false => WaitPart::Unknown,
-            };
+            let part = |is_known| if is_known { WaitPart::Network } else { WaitPart::Unknown };
             split.take(part(acks.is_measured), acks.fastest.unwrap_or(0));
             let n_past = acks.late.partition_point(|late| late.end <= request.last_time);
             let late = acks.late.get(n_past);
@@ -89,14 +88,17 @@ impl Wait {
         let is_stuck = previous.is_some() && responded.is_none() && exchange.response.is_none();
         let free = responded.map_or(i64::MIN, |response| response.last_time);
         split.until(WaitPart::Queue, if is_stuck { end } else { free });
-        // Before KIP-219 a quota delays the response; since then it mutes the connection after it.
-        let muted = previous.filter(|previous| held_by_quota(index, previous) == 0);
-        let muted = muted.map_or(0, |previous| throttle(index, &previous));
+        // Before KIP-219 a broker enforced a quota by delaying the response. Since then it responds
+        // at once and mutes the connection, which delays the next request.
+        let muted = previous
+            .filter(|previous| held_by_quota(index, previous) == 0)
+            .map_or(0, |previous| throttle(index, &previous));
         split.until(WaitPart::Throttle, free.saturating_add(muted));
         split.take(WaitPart::Throttle, held_by_quota(index, exchange));
         split.take(WaitPart::Intended, allowed_wait(session, index, exchange));
 
-        // An exchange that is not in the capture may have held this one up.
+        // The remaining time is the broker's only if no uncaptured exchange can have delayed the
+        // request.
         let is_turn_known = match previous {
             Some(previous) if previous.request.is_some() => is_stuck || responded.is_some(),
             None if connection.from_start => true,
@@ -112,7 +114,8 @@ impl Wait {
         Some(split.wait)
     }
 
-    /// `None` if the capture does not show the part; its time is then in [`WaitPart::Unknown`].
+    /// The nanoseconds in one part of the wait. If the capture cannot measure that part, returns
+    /// `None` and the time is in [`WaitPart::Unknown`].
     pub(crate) fn part(&self, part: WaitPart) -> Option<i64> {
         *self.0.get(part as usize)?
     }

@@ -2,43 +2,39 @@
 
 use std::iter;
 
-use crate::protocol::event::{MILLISECOND, MINUTE, Node, Scope, Value};
+use crate::analysis::history::defaults::{FETCH_MAX_WAIT, MAX_POLL_INTERVAL};
+use crate::protocol::event::{MILLISECOND, Node, Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
-/// A shorter wait is indistinguishable from the time that it takes to serve a request.
+/// The shortest latency that can be an intended wait. Serving any request may take this long.
 const MIN_WAIT: i64 = 5 * MILLISECOND;
 
-/// Allowance for the round trip and the broker's timer. A fetch that overruns `MaxWaitMs` by more
-/// was slow.
+/// How far a healthy fetch may overrun `MaxWaitMs`, for the round trip and the broker's timer.
 const MAX_OVERRUN: i64 = 250 * MILLISECOND;
 
 /// Half the default `max.partition.fetch.bytes`. A response that exceeds `MinBytes` by this much
 /// comes from a backlog, so the broker had no reason to wait.
 const BACKLOG_BYTES: i64 = 512 * 1024;
 
-/// The default of `fetch.max.wait.ms`, for a request that the capture cut off.
-const DEFAULT_MAX_WAIT_MS: i64 = 500;
-
-/// The default of `max.poll.interval.ms`, for a SyncGroup whose JoinGroup was not captured.
-const DEFAULT_REBALANCE_TIMEOUT: i64 = 5 * MINUTE;
-
-/// Maximum distance from a SyncGroup back to its JoinGroup; the leader sends Metadata in between.
+/// How many exchanges before a SyncGroup are searched for its JoinGroup. The group's leader sends
+/// Metadata requests between the two.
 const MAX_JOIN_DISTANCE: usize = 16;
 
 /// What a broker depends on to answer a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum RequestClass {
-    /// Only itself.
+    /// The broker needs no other node.
     Local,
-    /// The in-sync replicas of a partition.
+    /// The broker waits for the in-sync replicas of a partition.
     Replicated,
-    /// Possibly other nodes. Since Kafka 4.0, even a Heartbeat waits for its coordinator's writes.
+    /// The broker may wait for other nodes. Since Kafka 4.0, even a Heartbeat waits for its
+    /// coordinator's writes.
     Other,
 }
 
 impl RequestClass {
-    /// Decodes the request if it is a Produce.
+    /// Classifies a request by its API, and a Produce request by its `acks`.
     pub(crate) fn of(session: &Session, exchange: &Exchange) -> RequestClass {
         match exchange.api_key() {
             ApiKey::PRODUCE => match integers(session, exchange, ["Acks"]) {
@@ -69,20 +65,22 @@ pub(crate) fn allowed_wait(session: &Session, index: &Index, exchange: &Exchange
     let ms = match exchange.api_key() {
         _ if exchange.latency().is_some_and(|nanos| nanos < MIN_WAIT) => None,
         ApiKey::FETCH | ApiKey::SHARE_FETCH => return long_poll(session, exchange),
-        // The longest timeout of any member applies, and the capture may not show it.
+        // A rebalance may take the longest rebalance timeout of any member, which the capture may
+        // not show.
         ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP if exchange.response.is_some() => return i64::MAX,
         ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => {
             let earlier = iter::successors(Some(*exchange), |later| index.served_before(later));
-            let is_join = |seen: &Exchange| seen.api_key() == ApiKey::JOIN_GROUP;
+            let is_join = |earlier: &Exchange| earlier.api_key() == ApiKey::JOIN_GROUP;
             let Some(join) = earlier.take(MAX_JOIN_DISTANCE).find(is_join) else {
-                return DEFAULT_REBALANCE_TIMEOUT;
+                // Consumers send `max.poll.interval.ms` as their rebalance timeout.
+                return MAX_POLL_INTERVAL;
             };
-            // Version 0 has only the session timeout, which serves as both.
-            let [rebalance, own] =
+            // JoinGroup v0 has no rebalance timeout, and uses the session timeout instead.
+            let [rebalance_timeout, session_timeout] =
                 integers(session, &join, ["RebalanceTimeoutMs", "SessionTimeoutMs"]);
-            rebalance.or(own)
+            rebalance_timeout.or(session_timeout)
         }
-        // These have a timeout too, but waiting for it means that the partition is stalled.
+        // Produce and ListOffsets have a timeout, but wait for it only if the partition is stalled.
         ApiKey::PRODUCE | ApiKey::LIST_OFFSETS => None,
         // Administrative requests wait for their operation to complete.
         _ => {
@@ -108,14 +106,15 @@ pub(crate) fn is_intended_wait(session: &Session, exchange: &Exchange) -> bool {
     })
 }
 
-/// `MinBytes` of 0 does not rule out a wait: KRaft replicas send it, and the leader holds their
-/// fetches.
+/// For how long a broker may hold a fetch while it waits for records. Even a fetch with `MinBytes`
+/// 0 may be held, as the fetches of KRaft replicas are.
 fn long_poll(session: &Session, exchange: &Exchange) -> i64 {
     let [max_wait_ms, min_bytes] = integers(session, exchange, ["MaxWaitMs", "MinBytes"]);
     let size = exchange.response.map_or(0, |message| message.size.into());
-    match exchange.records > 0 && min_bytes.unwrap_or(0) + BACKLOG_BYTES <= size {
-        true => 0,
-        false => max_wait_ms.unwrap_or(DEFAULT_MAX_WAIT_MS).max(0) * MILLISECOND,
+    if exchange.records > 0 && min_bytes.unwrap_or(0) + BACKLOG_BYTES <= size {
+        0
+    } else {
+        max_wait_ms.map_or(FETCH_MAX_WAIT, |ms| ms.max(0) * MILLISECOND)
     }
 }
 
