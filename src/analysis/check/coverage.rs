@@ -21,9 +21,10 @@ pub(crate) struct Coverage {
     pub(crate) period: Option<Period>,
     /// The number of brokers that Metadata and other responses name.
     pub(crate) n_listed_brokers: usize,
-    /// How many of them have traffic or, if none is named, how many servers do.
+    /// The number of listed brokers that have traffic or, if no broker is listed, the number of
+    /// servers.
     pub(crate) n_seen_brokers: usize,
-    /// The node ids of the others, as far as they can be told apart.
+    /// The node ids of the listed brokers that certainly have no traffic in the capture.
     pub(crate) unseen_brokers: Vec<i32>,
     /// The TCP payload of connections to brokers, including the bytes that are missing.
     pub(crate) n_bytes: u64,
@@ -51,7 +52,8 @@ pub(super) fn check(session: &Session, index: &Index, findings: &mut Findings) {
 }
 
 impl Coverage {
-    /// The losses that the source of the packets or the window has reported.
+    /// The traffic that the capture program dropped or failed to record, or that `--window`
+    /// discarded.
     pub(crate) fn losses(session: &Session, index: &Index) -> Vec<Loss> {
         let capture = session.capture();
         let dropped = capture.live_drop_warning().or_else(|| {

@@ -47,7 +47,7 @@ pub(super) fn check(
             Status::Duplicate => Some("duplicate response to a request that was already answered"),
             Status::Late => Some(
                 "response arrived after the response to a later request; brokers never \
-                     reorder responses",
+                 reorder responses",
             ),
             Status::Unexpected if exchange.request.is_some() => {
                 Some("response to a request that expects none")
@@ -56,7 +56,8 @@ pub(super) fn check(
         };
         match anomaly {
             Some(detail) => {
-                let (severity, kind) = (Severity::Warning, Kind::UnexpectedResponse);
+                let severity = Severity::Warning;
+                let kind = Kind::UnexpectedResponse;
                 findings.add_with_cause(
                     severity,
                     kind,
@@ -126,20 +127,20 @@ impl Activity {
         let mut activity =
             Activity { by_connection: HashMap::new(), end: i64::MIN, has_responses: false };
         for exchange in index.exchanges() {
-            let seen = activity.by_connection.entry(exchange.connection).or_default();
+            let on_connection = activity.by_connection.entry(exchange.connection).or_default();
             if let Some(request) = exchange.request {
-                let first = seen.first_request;
+                let first = on_connection.first_request;
                 let earlier = first.map_or(request.time, |first| first.min(request.time));
-                seen.first_request = Some(earlier);
+                on_connection.first_request = Some(earlier);
                 activity.end = activity.end.max(request.last_time);
             }
             if let Some(response) = exchange.response {
                 activity.has_responses = true;
                 activity.end = activity.end.max(response.last_time);
                 if exchange.request.is_some() {
-                    seen.last_answered = seen.last_answered.max(Some(exchange.n));
+                    on_connection.last_answered = on_connection.last_answered.max(Some(exchange.n));
                 } else if exchange.status == Status::Unexpected {
-                    seen.last_misnumbered = Some(exchange.n);
+                    on_connection.last_misnumbered = Some(exchange.n);
                 }
             }
         }
@@ -165,13 +166,14 @@ fn report_unanswered(
     findings: &mut Findings,
 ) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
-    let (index, ending) = (connection.index, connection.ending);
+    let index = connection.index;
+    let ending = connection.ending;
     let has_gaps = connection.info.counts.b.lost > 0;
     let is_sent_after_close =
         connection.server_close().is_some_and(|(time, _)| sent - time >= GRACE_NANOS);
     let is_api_versions = exchange.api.is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
-    let seen = activity.by_connection.get(&exchange.connection).copied();
-    let seen = seen.unwrap_or_default();
+    let on_connection =
+        activity.by_connection.get(&exchange.connection).copied().unwrap_or_default();
     let is_waiting = activity.end - sent < GRACE_NANOS;
     let (severity, detail) = if !activity.has_responses {
         (Severity::Note, "no response; the capture contains no responses at all")
@@ -181,10 +183,10 @@ fn report_unanswered(
     } else if has_gaps {
         let detail = "no response in the capture, which is missing bytes from this broker";
         (Severity::Note, detail)
-    } else if seen.last_misnumbered.is_some_and(|last| last > exchange.n) {
+    } else if on_connection.last_misnumbered.is_some_and(|last| last > exchange.n) {
         let detail = "no response with its correlation id, but a later one with an unknown id";
         (Severity::Warning, detail)
-    } else if seen.last_answered.is_some_and(|last| last > exchange.n) {
+    } else if on_connection.last_answered.is_some_and(|last| last > exchange.n) {
         let detail = "no response, although later requests on the connection were answered";
         (Severity::Warning, detail)
     } else if ending.reason == Some(Reason::Shutdown) {
@@ -211,12 +213,11 @@ fn report_unanswered(
         let detail = "no response: the broker closed the connection during a long poll";
         (Severity::Note, detail)
     } else if matches!(ending.outcome, Outcome::Server(_)) {
-        let detail = match is_api_versions {
-            true => {
-                "no response: the broker closed the connection, as brokers before 0.10 do on an \
-                 unknown request"
-            }
-            false => "no response: the broker closed the connection",
+        let detail = if is_api_versions {
+            "no response: the broker closed the connection, as brokers before 0.10 do on an \
+             unknown request"
+        } else {
+            "no response: the broker closed the connection"
         };
         (Severity::Warning, detail)
     } else if is_waiting {
@@ -248,8 +249,8 @@ fn report_unanswered(
     findings.add_with_cause(severity, Kind::Unanswered, api(exchange), evidence, detail);
 }
 
-/// Whether the broker closed a connection in an orderly way while it held a fetch like those that it
-/// had answered. The consumer fetches again, so nothing is lost.
+/// Whether the broker closed the connection with a FIN during a long poll, after answering earlier
+/// fetches of the same version. The consumer fetches again, so nothing is lost.
 fn is_interrupted_poll(connection: &TcpConnection<'_>, exchange: &Exchange, due: i64) -> bool {
     let is_in_time =
         |(closed, how): (i64, Close)| how == Close::Fin && closed < due.saturating_add(GRACE_NANOS);
@@ -279,8 +280,10 @@ fn report_orphan_response(
         return;
     };
     let connection = index.connection(exchange.connection);
-    let first = activity.by_connection.get(&exchange.connection);
-    let first = first.and_then(|seen| seen.first_request);
+    let first = activity
+        .by_connection
+        .get(&exchange.connection)
+        .and_then(|on_connection| on_connection.first_request);
     let is_early = first.is_none_or(|first| response.time < first);
     let has_gaps = connection.is_some_and(|connection| connection.counts.a.lost > 0);
     let is_from_start = connection.is_some_and(|connection| connection.from_start);
@@ -313,7 +316,8 @@ fn report_orphan_response(
     findings.add_with_cause(severity, kind, subject, evidence, detail);
 }
 
-/// Whether a response has the correlation id of a recent unanswered request, with its bytes reversed.
+/// Whether a response has the correlation id of a recent unanswered request, with its bytes
+/// reversed.
 fn has_byte_swapped_id(index: &Index, response: &Exchange) -> bool {
     const MAX_LOOKBACK: usize = 256;
     let earlier = (1..response.n as usize).rev().take(MAX_LOOKBACK);
@@ -331,7 +335,8 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
     };
     let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
     let Some(definition) = definition else {
-        let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
+        let kind = Kind::UnknownApi;
+        let subject = ApiKey(key).to_string();
         findings.add(
             Severity::Warning,
             kind,

@@ -58,12 +58,14 @@ use crate::source::session::{Index, Session};
 pub struct Options {
     /// How many occurrences of each finding are kept.
     pub extent: Extent,
-    /// Nanoseconds until its last byte at which a response is reported as slow; `None` disables the check.
+    /// Nanoseconds until its last byte at which a response is reported as slow; `None` disables the
+    /// check.
     pub slow: Option<i64>,
 }
 
 /// Checks the exchanges that `keep` selects, their connections and the capture itself. Returns the
-/// findings, most severe first. Incidents have no [`Kind`], so only the `check` command reports them.
+/// findings, most severe first. Incidents have no [`Kind`], so only the `check` command reports
+/// them.
 pub fn check(
     session: &Session,
     index: &Index,
@@ -96,7 +98,8 @@ pub(crate) fn check_with_history<'a>(
     options: Options,
 ) -> (Vec<Entry>, History<'a>) {
     let mut findings = collector::Findings::with_symptoms(options.extent);
-    // These two decode most of the capture, and neither needs the other's result.
+    // The detectors and the check for malformed messages run in parallel: each decodes most of the
+    // capture, and neither needs the other's result.
     let (detected, history) = thread::scope(|scope| {
         let detection = scope.spawn(|| incidents::detect(session, index, endings));
         messages::check(session, index, keep, &mut findings);

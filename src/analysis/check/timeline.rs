@@ -22,7 +22,7 @@ pub(crate) fn check_with_timeline(
     (entries, timeline)
 }
 
-/// One span for each entry, in the same order.
+/// The timeline's span for each finding, in the order of the findings.
 pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
     let span = |entry: &Entry| {
         let scope = match &entry.root {
@@ -42,12 +42,12 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
     entries.iter().map(span).collect()
 }
 
-/// The occasions of an incident, or the instants at which any other finding occurred.
+/// The periods of an incident, or the instants at which any other finding occurred.
 fn periods(entry: &Entry) -> Vec<Period> {
     match &entry.root {
         Root::Incident(_) => entry.periods(),
         Root::Finding(_) => {
-            let times = entry.evidence().iter().filter_map(|seen| seen.time);
+            let times = entry.evidence().iter().filter_map(|evidence| evidence.time);
             times.map(Period::at).collect()
         }
     }

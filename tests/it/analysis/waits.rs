@@ -30,7 +30,7 @@ fn split(net: &Network) -> String {
         let ms = row[format!("wait_{name}_ms")].as_f64()?;
         (ms != 0.0).then(|| format!("{name} {ms}"))
     });
-    Vec::from_iter(parts).join(", ")
+    parts.collect::<Vec<_>>().join(", ")
 }
 
 /// A connection whose handshake takes 2 ms, and that has been served.
@@ -52,7 +52,8 @@ fn ask(
     (api, version): (&str, i16),
     bodies: [Json; 2],
 ) -> Vec<u8> {
-    let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
+    let catalogue = Catalogue::current();
+    let api = ApiKey::parse(api).unwrap();
     let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
     let request = body(plan(Direction::Request), &bodies[0]).unwrap();
     let response = body(plan(Direction::Response), &bodies[1]).unwrap();
@@ -87,7 +88,7 @@ fn the_parts_add_up_in_every_exchange_of_real_recordings() {
         assert!(rows.len() > 20, "{name}");
         let nanos = |value: &Json| (value.as_f64().unwrap_or(0.0) * 1e6).round() as i64;
         for row in rows {
-            let parts = PARTS.split(' ').map(|it| nanos(&row[format!("wait_{it}_ms")]));
+            let parts = PARTS.split(' ').map(|part| nanos(&row[format!("wait_{part}_ms")]));
             assert!(parts.clone().all(|part| part >= 0), "{name}: {row}");
             assert_eq!(parts.sum::<i64>(), nanos(&row["wait_ms"]), "{name}: {row}");
         }
@@ -123,10 +124,7 @@ fn a_request_queues_behind_a_long_poll_and_a_throttle() {
 fn only_acknowledgments_separate_the_network_from_the_broker() {
     let waited = |has_handshake, ack_ms: Option<u64>| {
         let mut net = Network::new();
-        let mut socket = match has_handshake {
-            true => connect(&mut net, 1),
-            false => net.socket(1, 9092),
-        };
+        let mut socket = if has_handshake { connect(&mut net, 1) } else { net.socket(1, 9092) };
         let response = net.ask(&mut socket, METADATA, &metadata(&[1], 1));
         if let Some(ms) = ack_ms {
             answer(&mut net, &mut socket, ms, &[]);
@@ -145,7 +143,8 @@ fn only_acknowledgments_separate_the_network_from_the_broker() {
 /// Broker 2 answers a write after `ms`, and with `is_responsive` another request halfway.
 fn stalled(acks: i16, ms: u64, is_responsive: bool) -> Network {
     let mut net = Network::new();
-    let (mut writer, mut other) = (connect(&mut net, 2), connect(&mut net, 2));
+    let mut writer = connect(&mut net, 2);
+    let mut other = connect(&mut net, 2);
     let response = produce(&mut net, &mut writer, acks);
     net.wait(ms / 2);
     if is_responsive {
@@ -184,7 +183,8 @@ fn a_leader_change_excuses_a_short_wait_and_proves_a_long_one_a_failure() {
 #[test]
 fn writes_that_are_never_answered_do_not_prove_slow_replication() {
     let mut net = Network::new();
-    let (mut writer, mut other) = (connect(&mut net, 2), connect(&mut net, 2));
+    let mut writer = connect(&mut net, 2);
+    let mut other = connect(&mut net, 2);
     produce(&mut net, &mut writer, -1);
     for _ in 0..6 {
         net.wait(1_000);
@@ -221,7 +221,7 @@ fn the_table_keeps_replicated_writes_apart() {
     rows.retain(|row| row["type"] == "waits");
     let figures = |row: &Json| json!([row["requests"], row["exchanges"], row["wait_broker_ms"]]);
     let expected = [json!(["other", 3, 0.0]), json!(["replicated", 1, 3_000.0])];
-    assert_eq!(Vec::from_iter(rows.iter().map(figures)), expected);
+    assert_eq!(rows.iter().map(figures).collect::<Vec<_>>(), expected);
 }
 
 #[test]

@@ -13,10 +13,11 @@ use crate::source::session::{End, Endpoint, Exchange, Handshake};
 
 /// The client ids, topics and brokers of some connections.
 pub(super) fn scope_of(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Scope {
-    let mut seen = HashSet::new();
+    let mut distinct_keys = HashSet::new();
     let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
-    let distinct: Vec<Exchange> =
-        exchanges.filter(|exchange| seen.insert((exchange.client_id, exchange.topics))).collect();
+    let distinct: Vec<Exchange> = exchanges
+        .filter(|exchange| distinct_keys.insert((exchange.client_id, exchange.topics)))
+        .collect();
     let servers: HashSet<Endpoint> =
         connections.iter().map(|connection| connection.info.server).collect();
     Scope { brokers: servers.iter().map(Endpoint::to_string).collect(), ..traffic.scope(&distinct) }
@@ -29,15 +30,13 @@ impl TcpConnection<'_> {
         named.map_or(unnamed, |exchange| traffic.client(&exchange))
     }
 
-    /// The side of one end: the client's is that of requests.
+    /// The direction in which one end of the connection sends: requests for the client's end.
     pub(super) fn side(&self, end: End) -> Direction {
-        match end == self.info.client_end() {
-            true => Direction::Request,
-            false => Direction::Response,
-        }
+        if end == self.info.client_end() { Direction::Request } else { Direction::Response }
     }
 
-    /// The FIN or RST with which the server ended it, or else the last data that the client sent in vain.
+    /// The segment that shows a connection's failure: the server's FIN or RST, or else the client's
+    /// last data.
     pub(super) fn failure(&self) -> SegmentRef {
         match self.server_close() {
             Some(_) => SegmentRef::close(self.n),
@@ -45,14 +44,15 @@ impl TcpConnection<'_> {
         }
     }
 
-    /// The number of an exchange that succeeded. An incident accounts for the errors of the exchanges
-    /// that it cites, so one that causes no errors cites only these.
+    /// The number of an exchange, if it succeeded. An incident is taken to explain the errors of
+    /// the exchanges that it cites, so an incident that causes no errors must cite only successful
+    /// exchanges.
     pub(super) fn number_if_successful(&self, exchange: &Exchange) -> Option<u32> {
         let is_complete = exchange.response.is_some() || !exchange.answered;
         (is_complete && self.index.errors(exchange).is_empty()).then_some(exchange.n)
     }
 
-    /// Evidence of an attempt that led to no response.
+    /// Evidence of a connection attempt that was refused, timed out or was never served.
     pub(super) fn failed_attempt(&self) -> Evidence {
         let (outcome, segment) = match self.tcp.handshake {
             Handshake::Refused => ("was refused", SegmentRef::close(self.n)),

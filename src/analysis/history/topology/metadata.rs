@@ -92,8 +92,8 @@ pub(super) fn snapshots(
         .filter(|exchange| exchange.api_key() == ApiKey::METADATA && exchange.response.is_some());
     let mut exchanges: Vec<_> = answered
         .map(|exchange| {
-            // Responses too old to have a cluster id are read last, when newer responses have shown the
-            // cluster of their server.
+            // Responses too old to have a cluster id are read last, when newer responses have shown
+            // the cluster of their server.
             let lacks_id = exchange.api < Some((ApiKey::METADATA.0, CLUSTER_ID_VERSION));
             (lacks_id, exchange.response.map(|response| response.time), exchange.n)
         })

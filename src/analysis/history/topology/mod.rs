@@ -141,8 +141,8 @@ impl Topology {
         self.with_cluster(self.node_ids.of_connection(n)?, server, time)
     }
 
-    /// Adds the cluster to the node id of `server`. A server that sent no Metadata and is advertised
-    /// by host name belongs to the only cluster that lists its node id with its port.
+    /// Adds the cluster to the node id of `server`. A server that sent no Metadata and is
+    /// advertised by host name belongs to the only cluster that lists its node id with its port.
     fn with_cluster(&self, id: i32, server: Endpoint, time: i64) -> Option<Node> {
         let id = i64::from(id);
         let known = [server, canonical_server(server)]

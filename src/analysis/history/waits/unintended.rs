@@ -1,4 +1,5 @@
-//! How long an exchange waited for no intended reason. Findings and the timeline share this measure.
+//! How long an exchange waited for no intended reason. Findings and the timeline share this
+//! measure.
 //!
 //! Long polls, rebalances and throttling are intended, and so is queueing behind them. A Fetch with
 //! a `MaxWaitMs` of 500 that is answered after 5.5 s has an unintended wait of 5 s.

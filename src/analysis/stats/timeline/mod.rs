@@ -1,8 +1,8 @@
 //! A capture over time: a lane for each broker and group, with changes as marks and findings as
 //! spans. An [`Axis`] divides any part of it into cells without reading the capture again.
 //!
-//! Invariant: a lane keeps at most two samples, and one mark of each kind, per [`Timeline::resolution`], so
-//! its size does not depend on the number of exchanges.
+//! Invariant: a lane keeps at most two samples, and one mark of each kind, per
+//! [`Timeline::resolution`], so its size does not depend on the number of exchanges.
 
 mod axis;
 mod build;

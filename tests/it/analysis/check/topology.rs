@@ -221,7 +221,9 @@ fn a_stall_is_not_attributed_to_another_broker_that_leaves() {
         for socket in &mut sockets {
             net.exchange(socket, METADATA, &with_host_names(&ids, ids[1]));
         }
+        net.wait(10);
         let held = net.ask(&mut sockets[0], ("ApiVersions", 0), &json!({}));
+        net.wait(2);
         net.packet(&mut sockets[0], SERVER, ".", &[]);
         net.wait(random.below(8_000) as u64);
         ids.pop();

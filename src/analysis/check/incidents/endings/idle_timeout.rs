@@ -1,4 +1,8 @@
 //! `idle-timeout`: a firewall, NAT or load balancer forgets idle connections without closing them.
+//!
+//! The first request after a long silence is reset or never acknowledged, while the broker serves
+//! other connections. If a client survived 40 s of silence and failed after 70 s, the limit lies
+//! between the two.
 
 use super::{group, incident};
 use crate::analysis::check::{
@@ -24,8 +28,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
                 && connection.ending.outcome == Outcome::Abandoned;
         (is_suspect || survived(connection).is_some()).then(|| connection.client(traffic).address)
     });
-    let hosts = by_host.values();
-    hosts.filter_map(|connections| of_host(traffic, connections)).collect()
+    by_host.values().filter_map(|connections| of_host(traffic, connections)).collect()
 }
 
 fn survived(connection: &TcpConnection<'_>) -> Option<i64> {
@@ -40,17 +43,20 @@ fn idleness(connection: &TcpConnection<'_>) -> Option<Absence> {
     let (sent, idle) = connection.ending.sent.zip(connection.ending.idle)?;
     Some(Absence {
         period: Period::new(sent.saturating_sub(idle), sent),
-        // A host that was idle from the start has not been seen before.
+        // A host that was idle since the capture began has no earlier packets, so only the server's
+        // coverage can be checked.
         client: (!connection.ending.is_idle_partial).then_some(connection.info.client.addr),
         server: Some(connection.info.server),
     })
 }
 
-/// `suspects` include connections that failed alike, but prove nothing.
+/// The idle timeouts of one client host. `suspects` also has connections that failed in the same
+/// way without proving a timeout; the incident explains those but does not cite them.
 fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Incident> {
     let connections: Vec<_> =
         suspects.iter().copied().filter(|connection| survived(connection).is_some()).collect();
-    // A broker's own FIN can cross a request, and encrypted data may not be one.
+    // A FIN, or a loss of encrypted data, must occur twice: the broker's own idle close can cross a
+    // request, and encrypted data may not be a request at all.
     let is_proof = |connection: &&TcpConnection<'_>| {
         connection.ending.pending.is_some()
             && connection.ending.outcome != Outcome::Server(Close::Fin)
@@ -60,8 +66,12 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Inc
     }
     let exact = connections.iter().filter(|connection| !connection.ending.is_idle_partial);
     let upper = exact.filter_map(|connection| connection.ending.idle).min();
-    let lower = connections.iter().filter_map(|connection| survived(connection));
-    let lower = lower.filter(|&lower| upper.is_none_or(|upper| lower < upper)).max().unwrap_or(0);
+    let lower = connections
+        .iter()
+        .filter_map(|connection| survived(connection))
+        .filter(|&lower| upper.is_none_or(|upper| lower < upper))
+        .max()
+        .unwrap_or(0);
     let bounds = match upper.map(duration) {
         Some(upper) if lower >= SECOND => {
             format!("; the idle limit is between {} and {upper}", duration(lower))
@@ -80,7 +90,8 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Inc
     let library = traffic.library(connections.iter().map(|connection| connection.n));
     Some(Incident {
         summary: format!(
-            "lost {} that had been idle: the next request {}, while the broker served other connections{bounds}",
+            "lost {} that had been idle: the next request {}, while the broker served other \
+             connections{bounds}",
             counted(connections.len(), "connection"),
             effect(connections.first()?),
         ),

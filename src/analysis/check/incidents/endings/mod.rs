@@ -27,7 +27,7 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     incidents
 }
 
-/// Groups the connections that have a `key`.
+/// Groups connections by `key`, and omits the connections for which `key` returns `None`.
 fn group<'l, K: Ord>(
     connections: impl IntoIterator<Item = &'l TcpConnection<'l>>,
     key: impl Fn(&TcpConnection<'_>) -> Option<K>,
@@ -41,7 +41,8 @@ fn group<'l, K: Ord>(
     groups
 }
 
-/// An incident of the clients of `links`, with the segment of each that `cite` describes as evidence.
+/// An incident about the clients of `connections`. `cite` gives the TCP segment and the description
+/// that are each connection's evidence.
 fn incident(
     traffic: &Traffic<'_>,
     kind: IncidentKind,

@@ -26,8 +26,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
         let has_such_writes = connection.exchanges().any(|exchange| is_unacknowledged(&exchange));
         has_such_writes.then(|| connection.client(traffic))
     });
-    let clients = by_client.values();
-    clients.filter_map(|connections| of_client(traffic, connections)).collect()
+    by_client.values().filter_map(|connections| of_client(traffic, connections)).collect()
 }
 
 fn is_refused(connection: &TcpConnection<'_>) -> bool {
@@ -41,7 +40,9 @@ fn is_unacknowledged(exchange: &Exchange) -> bool {
 fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incident> {
     let connections: Vec<_> =
         all.iter().copied().filter(|connection| is_refused(connection)).collect();
-    let (mut refused, mut unread, mut accepted_bytes) = (Vec::new(), Vec::new(), 0);
+    let mut refused = Vec::new();
+    let mut unread = Vec::new();
+    let mut accepted_bytes = 0;
     let size = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.size);
     for connection in all {
         let last = connection.last_unacknowledged();
@@ -56,7 +57,8 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
             }
         }
     }
-    // Anything may close one connection.
+    // A single close has many possible causes, so it counts only if further writes were lost after
+    // it.
     if refused.len() <= 1 && unread.is_empty() {
         return None;
     }
@@ -76,7 +78,8 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
         library.mention(" with ", Setting::AcksAll),
     );
     let refused_bytes = refused.iter().map(size).min()?;
-    // The margin keeps a chance difference from being taken for a limit.
+    // Size is blamed only if every refused request is over twice as large as any accepted request,
+    // so that a chance difference is not taken for a limit.
     if accepted_bytes > 0 && refused_bytes / 2 > accepted_bytes {
         summary += &format!(
             "; those requests had {refused_bytes} bytes or more, and the others at most \
@@ -101,10 +104,11 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
     let onset = refused.iter().map(Exchange::time).min()?;
     let topology = &traffic.history.topology;
     let topics = refused.iter().flat_map(|exchange| {
-        let (names, cluster) = (traffic.index.topics(exchange), topology.cluster_of(exchange));
+        let names = traffic.index.topics(exchange);
+        let cluster = topology.cluster_of(exchange);
         names.map(move |name| Subject::Topic(topology.topic(cluster, name, onset)))
     });
-    let subjects = Vec::from_iter(BTreeSet::from_iter(topics));
+    let subjects: Vec<_> = topics.collect::<BTreeSet<_>>().into_iter().collect();
     let incident = Incident {
         summary,
         advice,

@@ -15,8 +15,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
     let by_host = group(connections, |connection| {
         accepted(connection).map(|_| connection.client(traffic).address)
     });
-    let hosts = by_host.values();
-    hosts.filter_map(|connections| of_host(traffic, connections)).collect()
+    by_host.values().filter_map(|connections| of_host(traffic, connections)).collect()
 }
 
 fn accepted(connection: &TcpConnection<'_>) -> Option<u32> {
@@ -28,14 +27,16 @@ fn accepted(connection: &TcpConnection<'_>) -> Option<u32> {
 
 fn of_host(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option<Incident> {
     let request = |connection: &TcpConnection<'_>| connection.last_exchange()?.request;
-    // One close after a whole request has many causes.
-    let is_cut =
-        |connection: &&TcpConnection<'_>| request(connection).is_some_and(|it| it.ended.is_some());
+    // A close after a whole request has many possible causes, so it must occur twice. One close in
+    // the middle of a request is enough.
+    let is_cut = |connection: &&TcpConnection<'_>| {
+        request(connection).is_some_and(|request| request.ended.is_some())
+    };
     if connections.len() <= 1 && !connections.iter().any(is_cut) {
         return None;
     }
     let size = |connection: &TcpConnection<'_>| {
-        request(connection).map_or(0, |it| it.size.saturating_sub(PREFIX_LEN))
+        request(connection).map_or(0, |request| request.size.saturating_sub(PREFIX_LEN))
     };
     let rejected = connections.iter().map(|connection| size(connection)).min()?;
     let accepted = connections.iter().filter_map(|connection| accepted(connection)).max()?;

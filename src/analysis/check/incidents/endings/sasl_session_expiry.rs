@@ -1,7 +1,7 @@
-//! `sasl-session-expiry`: a client does not authenticate again, so the broker closes its connections
-//! (KIP-368).
+//! `sasl-session-expiry`: a client does not authenticate again, so the broker closes its
+//! connections (KIP-368).
 
-use super::{group, incident};
+use super::incident;
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -11,24 +11,27 @@ use crate::analysis::check::incidents::{
 use crate::analysis::history::endings::{Reason, TcpConnection};
 use crate::protocol::event::{MILLISECOND, counted};
 
-/// Reports one incident, since the limit is the listener's.
+/// Reports one incident for all clients, since the session lifetime is a setting of the listener.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Option<Incident> {
-    let connections = group(connections, |connection| lifetime(connection).map(drop)).remove(&())?;
+    let connections: Vec<_> =
+        connections.iter().filter(|connection| lifetime(connection).is_some()).collect();
     let lifetimes = connections.iter().filter_map(|connection| lifetime(connection));
     let (lifetime, is_declared) = lifetimes.min_by_key(|&(nanos, known)| (!known, nanos))?;
-    let cause = match is_declared {
-        true => format!("their SASL sessions expired after {}", duration(lifetime)),
-        false => format!(
+    let cause = if is_declared {
+        format!("their SASL sessions expired after {}", duration(lifetime))
+    } else {
+        format!(
             "their SASL sessions seem to expire after about {}, although no response states a \
              lifetime",
             duration(lifetime)
-        ),
+        )
     };
     let has_unacknowledged =
         connections.iter().any(|connection| connection.last_unacknowledged().is_some());
-    let (records, consequence) = match has_unacknowledged {
-        true => (RecordHarm::Lost, ", and records sent with acks=0 were lost"),
-        false => (RecordHarm::Intact, ""),
+    let (records, consequence) = if has_unacknowledged {
+        (RecordHarm::Lost, ", and records sent with acks=0 were lost")
+    } else {
+        (RecordHarm::Intact, "")
     };
     Some(Incident {
         summary: format!(

@@ -9,7 +9,7 @@ use crate::analysis::history::endings::{Reason, TcpConnection, TlsCause, TlsFail
 use crate::protocol::event::{SECOND, counted};
 use crate::protocol::schema::Direction;
 
-/// The ports of other services, whose alerts are only listed.
+/// Ports up to this number belong to other services, so a TLS alert there is not an incident.
 const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
@@ -18,11 +18,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
         let cause = failure(connection).filter(|_| is_broker)?.cause;
         Some((cause, connection.client(traffic).address))
     });
-    // Clients that fail alike are one incident.
+    // All clients whose handshakes fail for the same cause are one incident.
     let proven = by_host.into_values().filter(|connections| is_proven(connections)).flatten();
     let by_cause = group(proven, |connection| Some(failure(connection)?.cause));
-    let causes = by_cause.values();
-    causes.filter_map(|connections| of_cause(traffic, connections)).collect()
+    by_cause.values().filter_map(|connections| of_cause(traffic, connections)).collect()
 }
 
 fn failure(connection: &TcpConnection<'_>) -> Option<TlsFailure> {
@@ -32,8 +31,12 @@ fn failure(connection: &TcpConnection<'_>) -> Option<TlsFailure> {
     }
 }
 
-/// An encrypted alert must repeat, because a client that stops sends one of the same size. A close
-/// without an alert must also differ from a health check, which has a fixed period of seconds.
+/// Whether the failed handshakes of one client host prove a fault.
+///
+/// One readable alert, or one encrypted alert from the broker, is enough. An encrypted alert from
+/// the client must occur twice, because a client that stops sends a close_notify of the same size.
+/// A close without an alert must occur three times, at short or irregular intervals, because a
+/// health check does the same at a fixed period.
 fn is_proven(connections: &[&TcpConnection<'_>]) -> bool {
     let failures = || connections.iter().filter_map(|connection| failure(connection));
     let is_retried = |connections: Vec<&TcpConnection<'_>>| {
@@ -49,14 +52,15 @@ fn is_proven(connections: &[&TcpConnection<'_>]) -> bool {
             .is_some_and(|(min, max)| min < SECOND / 2 || max > min + min / 2)
     };
     let by_server = group(connections.iter().copied(), |connection| Some(connection.info.server));
-    failures().any(|it| it.alert.is_some() || it.has_alert && !it.is_from_client)
-        || failures().filter(|it| it.has_alert).count() > 1
+    failures()
+        .any(|failure| failure.alert.is_some() || failure.has_alert && !failure.is_from_client)
+        || failures().filter(|failure| failure.has_alert).count() > 1
         || connections.len() > 2 && by_server.into_values().any(is_retried)
 }
 
 fn of_cause(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option<Incident> {
     let failures = connections.iter().filter_map(|connection| failure(connection));
-    let clearest = failures.max_by_key(|it| (it.alert.is_some(), it.has_alert))?;
+    let clearest = failures.max_by_key(|failure| (failure.alert.is_some(), failure.has_alert))?;
     let (cause, advice) = match clearest.cause {
         TlsCause::UnknownCa => (
             "the client does not trust the issuer of the broker's certificate",
@@ -109,7 +113,7 @@ fn of_cause(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option
         (segment, failure.to_string())
     });
     let mut figures = vec![("connections", connections.len() as i64)];
-    figures.extend(clearest.alert.map(|it| ("alert", it.description.into())));
+    figures.extend(clearest.alert.map(|alert| ("alert", alert.description.into())));
     let basis = match clearest.alert {
         Some(_) => "",
         None => " (inferred from record sizes and the close)",

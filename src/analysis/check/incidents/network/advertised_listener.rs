@@ -1,4 +1,7 @@
 //! `advertised-listener`: Metadata names an address that the client tries and never reaches.
+//!
+//! The address must refuse connections or ignore a retransmitted SYN, while its broker stays in
+//! Metadata. A broker that leaves Metadata has died instead.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
@@ -15,15 +18,16 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::topology::{Listener, MetadataSnapshot, Topology};
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::analysis::history::{
+    defaults::BROKER_SESSION_TIMEOUT,
+    topology::{Listener, MetadataSnapshot, Topology},
+};
+use crate::protocol::event::{MILLISECOND, counted};
 use crate::source::session::{Endpoint, Handshake};
 
-/// One refusal can be a race with a broker that is stopping. A timeout already includes a retry.
+/// How many refused connections show that an address is unreachable. A single refusal can be a race
+/// with a shutdown, but a single timeout is enough because it includes a retransmitted SYN.
 const MIN_REFUSALS: usize = 2;
-
-/// How long Metadata lists a broker that has died (`broker.session.timeout.ms`).
-const BROKER_SESSION_TIMEOUT: i64 = 9 * SECOND;
 
 /// The failed attempts of one host to reach one advertised address.
 struct Unreached<'c> {
@@ -60,15 +64,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let reached = reached.get(&(client, server.port));
         if !reached.is_some_and(|reached| reached.contains(&server.addr))
             && let Some(snapshots) = snapshots.get(&client)
-            && let Some(found) = Unreached::of(server, attempts, snapshots)
-            && found.is_misconfigured(topology, reached.map_or(0, HashSet::len))
-            && let Some(response) = found.snapshot.exchange.response
+            && let Some(unreached) = Unreached::of(server, attempts, snapshots)
+            && unreached.is_misconfigured(topology, reached.map_or(0, HashSet::len))
+            && let Some(response) = unreached.snapshot.exchange.response
         {
-            by_bootstrap_port.entry(response.source.port).or_default().push(found);
+            by_bootstrap_port.entry(response.source.port).or_default().push(unreached);
         }
     }
-    let groups = by_bootstrap_port.values();
-    groups.map(|group| incident(traffic, group)).collect()
+    by_bootstrap_port.values().map(|group| incident(traffic, group)).collect()
 }
 
 impl<'c> Unreached<'c> {
@@ -85,22 +88,24 @@ impl<'c> Unreached<'c> {
         let earlier = snapshots.iter().copied().take_while(|snapshot| snapshot.time <= start);
         let snapshot = earlier.filter(names_server).last()?;
         let listeners = snapshot.listeners_at(server);
-        // An address that was tried before Metadata named a host need not belong to that name.
+        // An IP address that the client tried before receiving Metadata is a bootstrap address, and
+        // need not belong to any advertised host name.
         let is_identified =
-            !is_bootstrap_address || listeners.iter().all(|at| at.address.is_some());
+            !is_bootstrap_address || listeners.iter().all(|listener| listener.address.is_some());
         let has_timeout =
             attempts.iter().any(|connection| connection.tcp.handshake == Handshake::TimedOut);
         let is_persistent = has_timeout || attempts.len() >= MIN_REFUSALS;
         (is_identified && is_persistent).then_some(Unreached { snapshot, listeners, attempts })
     }
 
-    /// Rules out a broker that died, and host names that the `n_reached` addresses with the same
-    /// port can account for.
+    /// Whether the advertised address is at fault. It is not if its broker left Metadata, or if the
+    /// client reached enough addresses on that port (`n_reached`) to account for every host name.
     fn is_misconfigured(&self, topology: &Topology, n_reached: usize) -> bool {
-        let has_left =
-            |at: &&Listener| topology.brokers.first_omission(at.node, self.snapshot.time).is_some();
-        let is_resolved = self.listeners.iter().all(|at| at.address.is_some());
-        // The connection that carried the Metadata may have gone to a bootstrap address.
+        let has_left = |listener: &&Listener| {
+            topology.brokers.first_omission(listener.node, self.snapshot.time).is_some()
+        };
+        let is_resolved = self.listeners.iter().all(|listener| listener.address.is_some());
+        // One of the reached addresses may be a bootstrap address rather than an advertised host.
         let may_be_unreached = is_resolved || n_reached <= self.listeners.len();
         may_be_unreached && !self.listeners.iter().any(has_left)
     }
@@ -108,14 +113,14 @@ impl<'c> Unreached<'c> {
 
 fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let attempts: Vec<&TcpConnection<'_>> =
-        group.iter().flat_map(|found| found.attempts.clone()).collect();
-    let listeners = group.iter().flat_map(|found| &found.listeners);
-    let advertised = BTreeSet::from_iter(listeners.map(ToString::to_string));
-    let snapshots = group.iter().map(|found| (found.snapshot.exchange.n, found.snapshot));
-    let snapshots: BTreeMap<u32, &MetadataSnapshot> = snapshots.collect();
+        group.iter().flat_map(|unreached| unreached.attempts.clone()).collect();
+    let listeners = group.iter().flat_map(|unreached| &unreached.listeners);
+    let advertised: BTreeSet<_> = listeners.map(ToString::to_string).collect();
+    let snapshots: BTreeMap<u32, &MetadataSnapshot> =
+        group.iter().map(|unreached| (unreached.snapshot.exchange.n, unreached.snapshot)).collect();
     let exchanges = || snapshots.values().map(|snapshot| &snapshot.exchange);
     let clients: BTreeSet<String> =
-        exchanges().map(|seen| traffic.client(seen).to_string()).collect();
+        exchanges().map(|exchange| traffic.client(exchange).to_string()).collect();
     let mut scope = traffic.scope(exchanges());
     let subject = format!("listener {}", list(&scope.brokers));
     scope.brokers.extend(advertised.iter().cloned());
@@ -123,14 +128,16 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let start = attempts.iter().map(|connection| connection.attempt_start()).min();
     let end = attempts.iter().map(|connection| connection.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
-    let listings = group.iter().filter_map(|found| {
-        let (n, listener) = (found.snapshot.exchange.n, found.listeners.first()?);
+    let listings = group.iter().filter_map(|unreached| {
+        let n = unreached.snapshot.exchange.n;
+        let listener = unreached.listeners.first()?;
         let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listener.node.id);
         let detail = format!("Metadata advertises {listener} for broker {}", listener.node.id);
         Some((n, traffic.cite_response(n, host, detail)?))
     });
-    let listings = BTreeMap::from_iter(listings.rev()).into_values();
-    let evidence = listings.chain(attempts.iter().map(|connection| connection.failed_attempt()));
+    let listings: BTreeMap<_, _> = listings.rev().collect();
+    let evidence =
+        listings.into_values().chain(attempts.iter().map(|connection| connection.failed_attempt()));
     let mut advice = "set advertised.listeners on the brokers to addresses that the client can \
                       reach, or open those ports to it"
         .to_owned();

@@ -20,10 +20,11 @@ use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{End, Handshake, Stall, StallCause};
 
-/// Every IPv4 path carries a segment of the default MSS (RFC 9293 section 3.7.1).
+/// Only segments above the default MSS can be too large for an IPv4 path (RFC 9293 section 3.7.1).
 const DEFAULT_MSS: u32 = 536;
 
-/// By then a segment has been retransmitted at least twice, so its loss is no accident.
+/// How long a segment must stay unacknowledged. In this time it is retransmitted at least twice, so
+/// its loss is no accident.
 const MIN_STALL: i64 = SECOND;
 
 /// One direction of a connection.
@@ -33,9 +34,9 @@ struct HalfConnection<'c> {
     sender: End,
 }
 
-/// A flow that ended with a segment of `len` bytes unacknowledged.
+/// One direction of a connection that ended with a segment of `len` bytes unacknowledged.
 struct Stuck<'c> {
-    flow: HalfConnection<'c>,
+    half: HalfConnection<'c>,
     len: u32,
     stall: Stall,
 }
@@ -44,14 +45,15 @@ struct Stuck<'c> {
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let of_direction = |is_request: bool| {
         let mut by_path: BTreeMap<(IpAddr, IpAddr), Vec<HalfConnection<'_>>> = BTreeMap::new();
-        let brokers = connections.by_server.values().filter(|it| is_broker(it));
+        let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
         for connection in brokers.flatten() {
-            let (info, client) = (connection.info, connection.info.client_end());
+            let info = connection.info;
+            let client = connection.info.client_end();
             let sender = if is_request { client } else { client.other() };
             let path = by_path.entry((info.client.addr, info.server.addr));
             path.or_default().push(HalfConnection { connection, sender });
         }
-        let paths = by_path.values().filter_map(|flows| black_hole(flows));
+        let paths = by_path.values().filter_map(|halves| black_hole(halves));
         let (stuck, passed): (Vec<_>, Vec<_>) = paths.unzip();
         let stuck: Vec<_> = stuck.into_iter().flatten().collect();
         incident(traffic, &stuck, passed.into_iter().max()?, is_request)
@@ -59,15 +61,17 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     [false, true].into_iter().filter_map(of_direction).collect()
 }
 
-/// The stuck flows of a path and the largest segment that passed it, if size alone decides.
-fn black_hole<'c>(flows: &[HalfConnection<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
-    let stuck: Vec<_> = flows.iter().filter_map(|flow| flow.stuck()).collect();
+/// If only large segments are lost between two hosts, returns the stuck connections and the size of
+/// the largest segment that passed.
+fn black_hole<'c>(halves: &[HalfConnection<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
+    let stuck: Vec<_> = halves.iter().filter_map(|half| half.stuck()).collect();
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
     let onset = stuck.iter().map(|stuck| stuck.stall.start).min()?;
-    let later = flows.iter().filter(|it| it.runs_after(onset + MIN_STALL));
-    let passed = later.map(|flow| flow.largest_acked()).max()?;
-    // A firewall that has forgotten one connection drops it in both directions.
-    let is_alive = |stuck: &Stuck<'_>| stuck.flow.is_heard_after(stuck.stall.start + MIN_STALL);
+    let later = halves.iter().filter(|half| half.runs_after(onset + MIN_STALL));
+    let passed = later.map(|half| half.largest_acked()).max()?;
+    // A single stuck connection counts only if its receiver is still heard, because a firewall that
+    // has forgotten a connection drops packets in both directions.
+    let is_alive = |stuck: &Stuck<'_>| stuck.half.is_heard_after(stuck.stall.start + MIN_STALL);
     (smallest > passed.max(DEFAULT_MSS) && (stuck.len() > 1 || stuck.iter().all(is_alive)))
         .then_some((stuck, passed))
 }
@@ -75,11 +79,11 @@ fn black_hole<'c>(flows: &[HalfConnection<'c>]) -> Option<(Vec<Stuck<'c>>, u32)>
 impl<'c> HalfConnection<'c> {
     fn stuck(self) -> Option<Stuck<'c>> {
         let len = self.connection.tcp.sizes.of(self.sender).never_acked()?;
-        let is_own = |stall: &&Stall| {
+        let is_retransmission = |stall: &&Stall| {
             (stall.cause, stall.sender) == (StallCause::Retransmission, self.sender)
         };
-        let stall = *self.connection.tcp.stalls.iter().rfind(is_own)?;
-        (stall.end - stall.start >= MIN_STALL).then_some(Stuck { flow: self, len, stall })
+        let stall = *self.connection.tcp.stalls.iter().rfind(is_retransmission)?;
+        (stall.end - stall.start >= MIN_STALL).then_some(Stuck { half: self, len, stall })
     }
 
     fn largest_acked(self) -> u32 {
@@ -96,7 +100,8 @@ impl<'c> HalfConnection<'c> {
 
     /// Whether the receiver sent data or closed the connection after `time`.
     fn is_heard_after(self, time: i64) -> bool {
-        let (tcp, receiver) = (self.connection.tcp, self.sender.other());
+        let tcp = self.connection.tcp;
+        let receiver = self.sender.other();
         let closed = tcp.close.filter(|&(_, end, _)| end == receiver);
         closed.map(|(at, ..)| at).max(*tcp.last_data.of(receiver)) > Some(time)
     }
@@ -108,25 +113,29 @@ fn incident(
     passed: u32,
     is_request: bool,
 ) -> Option<Incident> {
-    let connections: Vec<_> = stuck.iter().map(|stuck| stuck.flow.connection).collect();
+    let connections: Vec<_> = stuck.iter().map(|stuck| stuck.half.connection).collect();
     let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
-    let lengths = || stuck.iter().map(|it| it.stall.end - it.stall.start);
-    let (total, longest) = (lengths().fold(0, i64::saturating_add), lengths().max()?);
+    let lengths = || stuck.iter().map(|stuck| stuck.stall.end - stuck.stall.start);
+    let total = lengths().fold(0, i64::saturating_add);
+    let longest = lengths().max()?;
     let scope = scope_of(traffic, &connections);
     let hosts: BTreeSet<_> =
         connections.iter().map(|connection| connection.info.client.addr).collect();
-    let (clients, brokers) = (list(hosts), list(&scope.brokers));
-    let (subject, messages) = match is_request {
-        true => (format!("path from {clients} to {brokers}"), "requests"),
-        false => (format!("path from {brokers} to {clients}"), "responses"),
+    let clients = list(hosts);
+    let brokers = list(&scope.brokers);
+    let (subject, messages) = if is_request {
+        (format!("path from {clients} to {brokers}"), "requests")
+    } else {
+        (format!("path from {brokers} to {clients}"), "responses")
     };
-    let evidence = stuck.iter().map(|Stuck { flow, len, stall }| {
+    let evidence = stuck.iter().map(|Stuck { half, len, stall }| {
         let stuck_for = duration(stall.end - stall.start);
         let detail = format!("a segment of {len} bytes was still unacknowledged after {stuck_for}");
-        let begun = flow.connection.exchanges().take_while(|it| it.time() <= stall.start);
-        let sender = flow.connection.side(flow.sender);
+        let begun =
+            half.connection.exchanges().take_while(|exchange| exchange.time() <= stall.start);
+        let sender = half.connection.side(half.sender);
         let segment =
-            SegmentRef::next(flow.connection.n, Sign::Retransmission, sender, stall.start);
+            SegmentRef::next(half.connection.n, Sign::Retransmission, sender, stall.start);
         Evidence {
             n: begun.last().map(|exchange| exchange.n),
             ..Evidence::segment(segment, Some(stall.start), detail)

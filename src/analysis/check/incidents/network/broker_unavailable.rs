@@ -1,11 +1,16 @@
 //! `broker-unavailable`: a broker stops serving without handing over its partitions first.
+//!
+//! An outage is reported if two connection attempts fail. After a lost connection, one failed
+//! attempt or three unserved connections are enough, as is a broker that loses its partitions and
+//! leaves Metadata. An outage is not reported if it ends within `reconnect.backoff.max.ms`, or if a
+//! controlled shutdown began in the `request.timeout.ms` before it.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{
     connections::{Connections, TcpConnection, broker_name, canonical, outcome, scope_of},
     offline_partition,
-    outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
+    outages::{self, Outage, unanswered},
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
@@ -16,20 +21,23 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::topology::{LeaderMove, Node, TopicPartition, Topology};
 use crate::analysis::history::{
+    defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     endings::{HANDOVER_ERRORS, Reason},
     periods::Period,
+    topology::{LeaderMove, Node, TopicPartition, Topology},
 };
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Close, Exchange, Handshake};
 
-/// Refusals or timeouts needed if no connection was interrupted; one can be a full listen queue.
+/// How many refused or timed-out attempts show an outage if no connection was interrupted. A single
+/// failure can come from a full listen queue.
 const MIN_FAILED_ATTEMPTS: usize = 2;
 
-/// Accepted but unserved connections needed: a broker also closes one on a request it cannot read.
+/// How many accepted but unserved connections show an outage. A running broker also closes a
+/// connection on a request that it cannot read.
 const MIN_UNSERVED_ATTEMPTS: usize = 3;
 
 /// Besides [`HANDOVER_ERRORS`], the errors that the remaining brokers return while they take over.
@@ -58,9 +66,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     let mut errors = failover_errors(traffic);
     errors.sort_unstable();
     let shutdowns = shutdown_requests(traffic);
-    let closed = connections.all();
-    let mut closed: Vec<_> =
-        closed.filter_map(|connection| Some((connection.client_close()?, connection))).collect();
+    let mut closed: Vec<_> = connections
+        .all()
+        .filter_map(|connection| Some((connection.client_close()?, connection)))
+        .collect();
     closed.sort_by_key(|&(time, _)| time);
     let mut incidents = Vec::new();
     for outage in outages {
@@ -76,14 +85,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let end =
             incident.period().map_or(outage.start, |Period { end, .. }| end) + REQUEST_TIMEOUT;
         let failed = during(&errors, Period::new(outage.start, end)).copied();
-        let explained = failed.chain(own_requests(&closed, &outage));
+        let explained = failed.chain(outgoing_requests(&closed, &outage));
         incident.explained_exchanges.extend(explained);
         incidents.push(incident);
     }
     incidents
 }
 
-/// The items in a period, of a list that is sorted by time.
+/// The items whose time lies in `period`. `items` must be sorted by time.
 fn during<T>(items: &[(i64, T)], period: Period) -> impl Iterator<Item = &T> {
     let n_earlier = items.partition_point(|&(time, _)| time < period.start);
     let later = items.iter().skip(n_earlier);
@@ -98,7 +107,8 @@ fn final_leaders(topology: &Topology) -> Leaders<'_> {
     let mut leaders = Leaders::new();
     for (partition, states) in &topology.partitions {
         if let Some(last) = states.last() {
-            let (cluster, id) = (partition.topic.instance.cluster, last.row.leader);
+            let cluster = partition.topic.instance.cluster;
+            let id = last.row.leader;
             leaders.entry(Node { cluster, id }).or_default().push(partition);
         }
     }
@@ -108,9 +118,10 @@ fn final_leaders(topology: &Topology) -> Leaders<'_> {
 /// What became of the partitions that a broker led, as far as Metadata shows.
 #[derive(Default)]
 struct Failover<'c> {
-    /// Partitions that it gave up shortly before the outage.
+    /// The number of partitions that the broker handed over shortly before the outage.
     n_handed_over: usize,
-    /// Those that it led when the outage began, each with the move to its next leader.
+    /// The partitions that the broker led when the outage began, each with the move to its next
+    /// leader.
     stranded: BTreeMap<&'c TopicPartition, Option<&'c LeaderMove>>,
 }
 
@@ -126,8 +137,9 @@ impl<'c> Failover<'c> {
         };
         let later = topology.moves_from(outage.start - REQUEST_TIMEOUT).iter();
         for moved in later.take_while(|moved| outage.recovered.is_none_or(|end| moved.time < end)) {
-            // The controller takes seconds to notice a failure, so an earlier move was planned.
-            if moved.time <= outage.start + RECONNECT_BACKOFF {
+            // The controller takes seconds to notice a failure, so a leader that moves before the
+            // outage or in its first second was handed over on purpose.
+            if moved.time <= outage.start + RECONNECT_BACKOFF_MAX {
                 failover.n_handed_over += usize::from(moved.from == node);
                 continue;
             }
@@ -151,11 +163,11 @@ impl<'c> Failover<'c> {
     }
 }
 
-/// Whether there is more evidence than connections that a broker may close when they are idle.
+/// Whether an outage has more evidence than closed connections, which may just have been idle.
 fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
     let n_failed = outage.attempts.iter().filter(|connection| connection.has_failed()).count();
     // Clients absorb an interruption that is over within their reconnect backoff.
-    if outage.recovered.is_some_and(|time| time - outage.start < RECONNECT_BACKOFF) {
+    if outage.recovered.is_some_and(|time| time - outage.start < RECONNECT_BACKOFF_MAX) {
         return false;
     }
     let is_interrupted = !outage.interrupted.is_empty();
@@ -169,15 +181,16 @@ fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) 
         || failover.moves().next().is_some() && is_fenced()
 }
 
-/// Whether Metadata shows that the broker had no role left when it stopped.
+/// Whether the broker had left Metadata, or handed over all its partitions, before it stopped.
 fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
     // Without an interrupted connection, the outage may have begun long before it was noticed.
     if outage.interrupted.is_empty() && !failover.stranded.is_empty() {
         return false;
     }
     let snapshots = topology.snapshots_from(outage.start - REQUEST_TIMEOUT).iter();
-    let latest =
-        snapshots.take_while(|snapshot| snapshot.time <= outage.start + RECONNECT_BACKOFF).last();
+    let latest = snapshots
+        .take_while(|snapshot| snapshot.time <= outage.start + RECONNECT_BACKOFF_MAX)
+        .last();
     outage.node.zip(latest).is_some_and(|(node, snapshot)| snapshot.omits(node))
         || failover.n_handed_over > 0 && failover.stranded.is_empty()
 }
@@ -189,7 +202,10 @@ fn has_handed_over(outage: &Outage<'_>) -> bool {
 }
 
 /// The node id and the address of a broker that asks the controller for a controlled shutdown.
-type Sender = (Option<i64>, Option<IpAddr>);
+struct Sender {
+    id: Option<i64>,
+    address: Option<IpAddr>,
+}
 
 /// The requests for a controlled shutdown, in time order.
 fn shutdown_requests(traffic: &Traffic<'_>) -> Vec<(i64, Sender)> {
@@ -200,24 +216,27 @@ fn shutdown_requests(traffic: &Traffic<'_>) -> Vec<(i64, Sender)> {
             let request = traffic.request(&exchange)?;
             let address = traffic.client(&exchange).address.map(canonical);
             let is_shutdown = request.flag("WantShutDown").unwrap_or(true);
-            is_shutdown.then(|| (exchange.time(), (request.int("BrokerId"), address)))
+            is_shutdown.then(|| (exchange.time(), Sender { id: request.int("BrokerId"), address }))
         })
         .collect();
-    shutdowns.sort_unstable();
+    shutdowns.sort_by_key(|&(time, _)| time);
     shutdowns
 }
 
 fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> bool {
     let mut senders = during(shutdowns, Period::new(outage.start - REQUEST_TIMEOUT, outage.start));
-    senders.any(|&(id, address)| match outage.node {
+    senders.any(|&Sender { id, address }| match outage.node {
         Some(node) => id == Some(node.id),
-        None => outage.servers.iter().any(|at| Some(at.addr) == address),
+        None => outage.servers.iter().any(|server| Some(server.addr) == address),
     })
 }
 
 pub(super) fn has_error(traffic: &Traffic<'_>, exchange: &Exchange, names: &[&str]) -> bool {
-    let mut codes = traffic.index.errors(exchange).iter();
-    codes.any(|&code| ErrorCode(code).name().is_some_and(|name| names.contains(&name)))
+    traffic
+        .index
+        .errors(exchange)
+        .iter()
+        .any(|&code| ErrorCode(code).name().is_some_and(|name| names.contains(&name)))
 }
 
 /// The response times and numbers of the exchanges with errors that a failover can cause.
@@ -230,20 +249,22 @@ pub(super) fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
 }
 
 /// The requests that the broker left open on its own connections to other nodes.
-fn own_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) -> Vec<u32> {
-    let period = Period::new(outage.start - RECONNECT_BACKOFF, outage.start + RECONNECT_BACKOFF);
-    let own = during(closed, period).copied().filter(|connection| {
+fn outgoing_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) -> Vec<u32> {
+    let period =
+        Period::new(outage.start - RECONNECT_BACKOFF_MAX, outage.start + RECONNECT_BACKOFF_MAX);
+    let outgoing = during(closed, period).copied().filter(|connection| {
         let client = canonical(connection.info.client.addr);
         outage.servers.iter().any(|server| server.addr == client)
     });
-    own.flat_map(unanswered).map(|exchange| exchange.n).collect()
+    outgoing.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>) -> Incident {
     let topology = &traffic.history.topology;
     let node = outage.servers.iter().find_map(|&server| topology.broker_at(server, outage.start));
     let subject = broker_name(node, &list(&outage.servers));
-    let (n_interrupted, n_attempts) = (outage.interrupted.len(), outage.attempts.len());
+    let n_interrupted = outage.interrupted.len();
+    let n_attempts = outage.attempts.len();
     let mut figures =
         vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
     let mut symptoms = Vec::new();
@@ -265,18 +286,21 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         outage.interrupted.iter().map(|connection| interruption(connection, outage.start));
     let attempts = outage.attempts.iter().map(|connection| connection.failed_attempt());
     let mut evidence: Vec<Evidence> = interrupted.chain(attempts).collect();
-    let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
+    let n_moved = failover.moves().count();
+    let n_stranded = failover.stranded.len();
     if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
         let elapsed = last.time - outage.start;
-        let partitions = match n_moved == n_stranded {
-            true => counted(n_moved, "partition"),
-            false => format!("{n_moved} of {n_stranded} partitions"),
+        let partitions = if n_moved == n_stranded {
+            counted(n_moved, "partition")
+        } else {
+            format!("{n_moved} of {n_stranded} partitions")
         };
         summary +=
             &format!("; clients saw a new leader for {partitions} after {}", duration(elapsed));
         figures.push(("leader_moves", n_moved as i64));
         figures.push(("failover_ms", elapsed / MILLISECOND));
-        let (leader, partition) = (last.to.id, &last.partition);
+        let leader = last.to.id;
+        let partition = &last.partition;
         let detail = format!("Metadata names broker {leader} as the leader of {partition}");
         let field = FieldRef::response(&["LeaderId"])
             .in_partition(partition.topic.name.clone(), partition.index);
@@ -285,12 +309,15 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         summary += &format!("; no new leader was seen for {}", counted(n_stranded, "partition"));
     }
     let mut advice = advice(outage).to_owned();
-    let leaderless = failover.stranded.keys().filter_map(|&partition| {
-        let end = outage.recovered.unwrap_or(i64::MAX);
-        let state = topology.state_at(partition, end)?;
-        (!state.has_leader()).then_some((partition, state))
-    });
-    let leaderless = Vec::from_iter(leaderless);
+    let leaderless: Vec<_> = failover
+        .stranded
+        .keys()
+        .filter_map(|&partition| {
+            let end = outage.recovered.unwrap_or(i64::MAX);
+            let state = topology.state_at(partition, end)?;
+            (!state.has_leader()).then_some((partition, state))
+        })
+        .collect();
     if let Some((_, state)) = leaderless.first() {
         let (reason, remedy) = offline_partition::explain(state);
         let partitions = list(leaderless.iter().map(|(partition, _)| partition));
@@ -299,7 +326,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     }
     let connections = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
     let mut scope = scope_of(traffic, &connections);
-    scope.topics.extend(failover.stranded.keys().map(|at| at.topic.name.to_string()));
+    scope.topics.extend(failover.stranded.keys().map(|partition| partition.topic.name.to_string()));
     let open_requests = outage.interrupted.iter().flat_map(|connection| unanswered(connection));
     Incident {
         summary,

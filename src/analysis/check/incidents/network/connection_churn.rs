@@ -15,15 +15,16 @@ use crate::analysis::check::{
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 
-/// Clients keep even an unused connection for 9 minutes (`connections.max.idle.ms`), and give up on
-/// a request only after 30 s (`request.timeout.ms`).
+/// A connection is short-lived if its client closes it within this time. Clients keep even an
+/// unused connection for 9 minutes (`connections.max.idle.ms`), and give up on a request only after
+/// 30 s (`request.timeout.ms`).
 const MAX_LIFETIME: i64 = 10 * SECOND;
 
-/// A client needs at most three connections to a broker (bootstrap, data and coordinator), so this
-/// many in succession are more than a few runs of a tool.
+/// How many successive short-lived connections to one broker are churn. A client needs at most
+/// three (bootstrap, data and coordinator), so a few runs of a tool stay below this number.
 const MIN_RECONNECTS: usize = 15;
 
-/// The period within which they must be opened.
+/// The time within which [`MIN_RECONNECTS`] connections must be opened to count as churn.
 const WINDOW: i64 = 60 * SECOND;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
@@ -68,7 +69,8 @@ fn without_instance_number(id: &str) -> &str {
     }
 }
 
-/// Whether enough connections to one broker follow each other; concurrent ones are separate clients.
+/// Whether a client reconnects to one broker often enough for churn. Overlapping connections do not
+/// count, since they may belong to separate instances.
 fn reconnects_often(connections: &[&TcpConnection<'_>]) -> bool {
     let mut starts = Vec::new();
     let mut closed = None;
@@ -104,7 +106,9 @@ fn incident(
             duration(lifetime(connection).unwrap_or_default())
         );
         Evidence {
-            n: connection.exchanges().find_map(|seen| connection.number_if_successful(&seen)),
+            n: connection
+                .exchanges()
+                .find_map(|exchange| connection.number_if_successful(&exchange)),
             ..Evidence::segment(SegmentRef::close(connection.n), Some(connection.tcp.start), detail)
         }
     });

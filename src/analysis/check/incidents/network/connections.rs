@@ -11,7 +11,8 @@ use crate::source::session::{Endpoint, Handshake};
 
 /// All connections of a capture.
 pub(super) struct Connections<'a> {
-    /// In the order in which they were opened. The keys are [`canonical`].
+    /// The connections to each [`canonical`] server address, in the order in which they were
+    /// opened.
     pub(super) by_server: BTreeMap<Endpoint, Vec<TcpConnection<'a>>>,
 }
 
@@ -20,13 +21,16 @@ impl<'a> Connections<'a> {
         let mut connections = traffic.endings.connections.clone();
         connections
             .retain(|connection| connection.is_like_direct() || connection.last_heard().is_some());
-        // A client tries every address of a name such as `localhost`, although the broker may
-        // listen on only one address family.
+        // A client tries both the IPv4 and the IPv6 address of a name such as `localhost`. Failures
+        // in one address family are ignored if the broker listens only on the other.
         let family = |connection: &TcpConnection<'_>| {
             (connection.info.server.port, connection.info.server.addr.is_ipv6())
         };
-        let reached = connections.iter().filter(|connection| connection.is_established());
-        let reached: HashSet<(u16, bool)> = reached.map(family).collect();
+        let reached: HashSet<(u16, bool)> = connections
+            .iter()
+            .filter(|connection| connection.is_established())
+            .map(family)
+            .collect();
         connections.retain(|connection| {
             let (port, is_ipv6) = family(connection);
             reached.contains(&(port, is_ipv6)) || !reached.contains(&(port, !is_ipv6))

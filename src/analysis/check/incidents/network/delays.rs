@@ -10,6 +10,7 @@ use super::{
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::{
     defaults::RETRY_BACKOFF_MAX,
+    periods::Period,
     waits::{RequestClass, UnintendedWait, WaitPart},
 };
 use crate::protocol::event::MILLISECOND;
@@ -34,9 +35,8 @@ pub(super) struct Delay {
     pub(super) class: RequestClass,
     pub(super) wait: UnintendedWait,
     pub(super) part: WaitPart,
-    pub(super) nanos: i64,
-    pub(super) start: i64,
-    pub(super) end: i64,
+    /// A period as long as the largest unintended part, placed at the end of the wait.
+    pub(super) period: Period,
 }
 
 pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Delay> {
@@ -50,7 +50,7 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
             let end = exchange.response.map(|response| response.last_time);
             let run = runs.entry(exchange.api_key()).or_default();
             match end.and_then(|end| delay(traffic, connection, exchange, end)) {
-                Some(delay) if delay.nanos >= MIN_DELAY => delays.push(delay),
+                Some(delay) if delay.period.length() >= MIN_DELAY => delays.push(delay),
                 Some(delay) if delay.part == WaitPart::Broker => run.push(delay),
                 _ if run.len() >= MIN_RUN => slowdowns.append(run),
                 _ => run.clear(),
@@ -60,7 +60,8 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
         for exchange in unanswered(connection) {
             let end = traffic.history.capture_gaps().waited_until(connection);
             delays.extend(
-                delay(traffic, connection, exchange, end).filter(|delay| delay.nanos >= MIN_DELAY),
+                delay(traffic, connection, exchange, end)
+                    .filter(|delay| delay.period.length() >= MIN_DELAY),
             );
         }
     }
@@ -70,7 +71,7 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
         fast_runs
             .entry((api, delay.class))
             .or_insert_with(|| first_fast_run(traffic, api, delay.class))
-            .is_some_and(|time| time <= delay.end)
+            .is_some_and(|time| time <= delay.period.end)
     });
     delays.extend(slowdowns);
     delays.retain(|delay| !delay.wait.is_doubtful);
@@ -116,8 +117,6 @@ fn delay(
         class: RequestClass::of(traffic.session, &exchange),
         wait,
         part,
-        nanos,
-        start: end - nanos,
-        end,
+        period: Period::new(end - nanos, end),
     })
 }

@@ -5,6 +5,7 @@ mod black_hole;
 mod broker_unavailable;
 mod connection_churn;
 mod connections;
+mod delay_causes;
 mod delays;
 mod network_stall;
 mod not_forwarded;
@@ -19,7 +20,7 @@ use connections::Connections;
 
 pub(super) const DETECTORS: &[Detector] = &[detect];
 
-/// Runs the detectors, which share one view of the connections.
+/// Runs the network detectors, which share one index of the connections by server.
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
     let mut incidents = security_mismatch::detect(traffic, &connections);

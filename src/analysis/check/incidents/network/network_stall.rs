@@ -1,4 +1,7 @@
 //! `network-stall`: time lost in TCP rather than in the broker.
+//!
+//! A stall is a retransmission or zero window of at least 200 ms (Linux's minimum retransmission
+//! timeout), or a delayed ACK of at least 30 ms inside a message (Linux delays an ACK by 40 ms).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,26 +19,28 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{defaults::CLASSIC_HEARTBEAT_INTERVAL, periods::Period};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
 
-/// A window that reopens before the first probe (`TCP_RTO_MIN`) is ordinary flow control; a Java
-/// consumer that is busy reads its sockets every 100 ms (`retry.backoff.ms`).
+/// The shortest zero window that is a stall. A window that reopens before the first probe
+/// (`TCP_RTO_MIN`) is ordinary flow control: a busy Java consumer reads its sockets only every 100
+/// ms (`retry.backoff.ms`).
 const MIN_ZERO_WINDOW: i64 = 200 * MILLISECOND;
 
-/// One stall of this length is reported: TCP's initial retransmission timeout.
+/// A single stall is reported if it lasts for TCP's initial retransmission timeout (RFC 6298).
 const LONG_STALL: i64 = SECOND;
 
 /// A retransmission that outlasts `heartbeat.interval.ms` can make requests and sessions time out.
-const BLOCKING_STALL: i64 = 3 * SECOND;
+const BLOCKING_STALL: i64 = CLASSIC_HEARTBEAT_INTERVAL;
 
-/// Shorter stalls must add up to two minimum retransmission timeouts. Delayed ACKs, which also hit
-/// a short administrative session without harm, must add up to [`LONG_STALL`].
+/// Short TCP stalls are reported if they add up to two minimum retransmission timeouts. Delayed
+/// ACKs must add up to [`LONG_STALL`], because they also hit brief administrative sessions without
+/// harm.
 const MIN_TOTAL: i64 = 400 * MILLISECOND;
 
-/// They must also take one part in this many of their connections' time, enough to show in a 99th
-/// percentile.
+/// Short TCP stalls must also take 1/100 of their connections' lifetime, which is enough to show in
+/// a 99th percentile.
 const MAX_SHARE_DIVISOR: i64 = 100;
 
 /// A stall and the exchange that it delayed, if that is known.
@@ -50,7 +55,8 @@ impl Delay<'_> {
         self.stall.end.saturating_sub(self.stall.start)
     }
 
-    /// The retransmission, the closed window or the late acknowledgment.
+    /// The segment that shows a stall: the retransmission, the zero window or the late
+    /// acknowledgment.
     fn segment(&self) -> SegmentRef {
         let Stall { cause, sender, start, .. } = self.stall;
         let halfway = start.saturating_add(self.nanos() / 2);
@@ -65,8 +71,8 @@ impl Delay<'_> {
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let mut incidents = black_hole::detect(traffic, connections);
-    let explained = incidents.iter().flat_map(|it| &it.explained_connections);
-    let explained = BTreeSet::from_iter(explained.copied());
+    let explained: BTreeSet<_> =
+        incidents.iter().flat_map(|incident| &incident.explained_connections).copied().collect();
     let is_stalled = |connection: &&TcpConnection<'_>| {
         !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
     };
@@ -74,7 +80,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
     for connection in brokers.flatten().filter(is_stalled) {
         let exchanges: Vec<Exchange> =
-            connection.exchanges().filter(|seen| seen.request.is_some()).collect();
+            connection.exchanges().filter(|exchange| exchange.request.is_some()).collect();
         for &stall in &connection.tcp.stalls {
             let is_request = stall.sender == connection.info.client_end();
             if let Some(delay) = delay(connection, &exchanges, stall, is_request) {
@@ -90,7 +96,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     incidents
 }
 
-/// Matches a stall with its exchange; `None` if it cost no time that the network is to blame for.
+/// Matches a TCP stall with the exchange that it delayed; `None` if TCP was not what cost the time.
 fn delay<'c>(
     connection: &'c TcpConnection<'c>,
     exchanges: &[Exchange],
@@ -102,7 +108,8 @@ fn delay<'c>(
     };
     let n_begun = exchanges.partition_point(|exchange| exchange.time() <= stall.start);
     let (begun, _) = exchanges.split_at_checked(n_begun)?;
-    // Responses come in order, so this is the request that the broker had yet to finish with.
+    // Responses come in order, so a binary search finds the oldest request that was still open when
+    // the stall began.
     let oldest_open = begun.partition_point(|exchange| {
         !exchange.answered
             || exchange.response.is_some_and(|response| response.last_time < stall.start)
@@ -114,7 +121,8 @@ fn delay<'c>(
     });
     let is_lost_time = match stall.cause {
         StallCause::Retransmission => true,
-        // Between messages, the sender may simply have had nothing to send.
+        // A delayed ACK counts only inside a message. Between messages, the sender may have had
+        // nothing to send.
         StallCause::DelayedAck => interrupted.is_some(),
         StallCause::ZeroWindow => {
             // A broker does not read from a connection while it handles a request from it.
@@ -153,34 +161,32 @@ fn incident(
     if longest < LONG_STALL && total < min_total.max(lifetime / MAX_SHARE_DIVISOR) {
         return None;
     }
-    let (n, mean) = (delays.len(), total / delays.len() as i64);
-    let (message, sender, receiver) = match is_request {
-        true => ("request", "client", "broker"),
-        false => ("response", "broker", "client"),
-    };
-    let occasions = occasions(&Vec::from_iter(delays.iter().map(Delay::nanos)));
+    let n = delays.len();
+    let mean = total / delays.len() as i64;
+    let (message, sender, receiver) =
+        if is_request { ("request", "client", "broker") } else { ("response", "broker", "client") };
+    let occasions = occasions(&delays.iter().map(Delay::nanos).collect::<Vec<_>>());
     let library = traffic.library(connections.iter().map(|connection| connection.n));
     let (what, detail, advice) = match cause {
         StallCause::Retransmission => (
             format!("packet loss held up data {occasions} (TCP retransmission timeout)"),
             "waiting for a retransmission",
-            "find the hop between client and broker that drops packets, by its interface's drop and \
-             error counters"
+            "find the hop between client and broker that drops packets, by its interface's drop \
+             and error counters"
                 .to_owned(),
         ),
         StallCause::ZeroWindow => (
             format!("the {receiver} stopped reading {occasions} (TCP zero window)"),
             "with the receive window closed",
-            match is_request {
-                true => {
-                    "find what keeps the broker's network threads from reading, starting with its \
-                     RequestQueueSize: they stop when it reaches queued.max.requests"
-                        .to_owned()
-                }
-                false => format!(
+            if is_request {
+                "find what keeps the broker's network threads from reading, starting with its \
+                 RequestQueueSize: they stop when it reaches queued.max.requests"
+                    .to_owned()
+            } else {
+                format!(
                     "shorten the client's pauses between polls{}",
                     library.mention(", or absorb them with a larger ", Setting::ReceiveBuffer),
-                ),
+                )
             },
         ),
         StallCause::DelayedAck => (
@@ -191,14 +197,15 @@ fn incident(
                 duration(mean)
             ),
             "waiting for a delayed ACK",
-            match is_request {
-                true => format!(
+            if is_request {
+                format!(
                     "set TCP_NODELAY in the client{}, or send each request in one write",
                     library.mention(" with ", Setting::NoDelay),
-                ),
-                false => "set TCP_NODELAY in the broker or its proxy, or send the size prefix and \
-                          the response in one write"
-                    .to_owned(),
+                )
+            } else {
+                "set TCP_NODELAY in the broker or its proxy, or send the size prefix and \
+                 the response in one write"
+                    .to_owned()
             },
         ),
     };
@@ -217,14 +224,15 @@ fn incident(
         (cause, is_request),
         (StallCause::DelayedAck, true) | (StallCause::ZeroWindow, false)
     );
-    let subject = match is_client_at_fault {
-        true => list(
+    let subject = if is_client_at_fault {
+        list(
             connections
                 .iter()
                 .map(|connection| connection.client(traffic).to_string())
                 .collect::<BTreeSet<_>>(),
-        ),
-        false => format!("broker at {}", list(&scope.brokers)),
+        )
+    } else {
+        format!("broker at {}", list(&scope.brokers))
     };
     Some(Incident {
         summary: format!(

@@ -1,5 +1,6 @@
-//! `not-forwarded` and `skipped-broker`: connections that the proxy recorded as failed. Those that
-//! failed over TLS are `tls` or `security-mismatch`.
+//! `not-forwarded` and `skipped-broker`: connections that kafscope's proxy recorded as failed.
+//! Failures of TLS are reported as `tls` or `security-mismatch`. One connection is enough for a
+//! finding, because the proxy knows the cause.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -13,35 +14,36 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::{endings::Reason, periods::Period};
+use crate::analysis::history::{defaults::RETRY_BACKOFF, endings::Reason, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::source::session::{FailureKind, ResetCause};
 
-/// The clients' shortest pause between attempts (`retry.backoff.ms`).
-const MIN_NOTICEABLE_WAIT: i64 = 100 * MILLISECOND;
+/// A client's wait for a failed connection is mentioned if it reaches `retry.backoff.ms`, the pause
+/// that the client makes between attempts anyway.
+const MIN_NOTICEABLE_WAIT: i64 = RETRY_BACKOFF;
 
 type Failed<'l> = (&'l TcpConnection<'l>, &'l ResetCause);
 
-/// Reports the failures that none of `others` accounts for.
+/// Reports the proxy's failed connections that no incident in `others` explains.
 pub(super) fn detect(traffic: &Traffic<'_>, others: &[Incident]) -> Vec<Incident> {
     let outages = others.iter().filter(|other| {
         matches!(other.kind, IncidentKind::AdvertisedListener | IncidentKind::BrokerUnavailable)
     });
-    let explained = outages.flat_map(|outage| &outage.explained_connections);
-    let explained: HashSet<u32> = explained.copied().collect();
+    let explained: HashSet<u32> =
+        outages.flat_map(|outage| &outage.explained_connections).copied().collect();
     let mut groups: BTreeMap<_, Vec<Failed<'_>>> = BTreeMap::new();
     for connection in &traffic.endings.connections {
         let Some(cause) = connection.tcp.reset_cause.as_deref() else {
             continue;
         };
         if !(connection.is_like_direct() && explained.contains(&connection.n)) {
-            let (kind, server) = (kind_of(connection, cause), connection.info.server);
+            let kind = kind_of(connection, cause);
+            let server = connection.info.server;
             let key = (kind, server, cause.failure.kind, &cause.broker);
             groups.entry(key).or_default().push((connection, cause));
         }
     }
-    let groups = groups.into_iter();
-    groups.filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed)).collect()
+    groups.into_iter().filter_map(|((kind, ..), failed)| incident(traffic, kind, &failed)).collect()
 }
 
 fn kind_of(connection: &TcpConnection<'_>, cause: &ResetCause) -> IncidentKind {
@@ -63,15 +65,17 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
         named => named.to_owned(),
     };
     let wait = |cause: &ResetCause| cause.wait.as_nanos() as i64;
-    let starts = failed.iter();
-    let start =
-        starts.map(|(connection, cause)| connection.tcp.end.saturating_sub(wait(cause))).min()?;
+    let start = failed
+        .iter()
+        .map(|(connection, cause)| connection.tcp.end.saturating_sub(wait(cause)))
+        .min()?;
     let end = failed.iter().map(|(connection, _)| connection.tcp.end).max()?;
     let longest_wait = failed.iter().map(|(_, cause)| wait(cause)).max()?;
     let causes: BTreeSet<_> = failed.iter().map(|(_, cause)| cause.failure.cause()).collect();
     let fixes: BTreeSet<_> = failed.iter().map(|(_, cause)| cause.failure.fix()).collect();
 
-    let (causes, elapsed) = (list(causes), end.saturating_sub(start));
+    let causes = list(causes);
+    let elapsed = end.saturating_sub(start);
     let mut connections = format!("{} to {broker}", counted(failed.len(), "connection"));
     if failed.len() > 1 {
         connections += &format!(" in {}", duration(elapsed));
@@ -93,8 +97,11 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
     let connections: Vec<_> = failed.iter().map(|&(connection, _)| connection).collect();
     let mut scope = scope_of(traffic, &connections);
     // A connection that carried nothing has no client id, but Metadata shows who was sent there.
-    let snapshots = traffic.history.topology.snapshots.iter();
-    let sent_there = snapshots
+    let sent_there = traffic
+        .history
+        .topology
+        .snapshots
+        .iter()
         .filter(|snapshot| snapshot.time <= end && !snapshot.listeners_at(server).is_empty());
     let sent_there = traffic.scope_without_topics(sent_there.map(|snapshot| &snapshot.exchange));
     scope.client_ids.extend(sent_there.client_ids);
@@ -104,7 +111,7 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
     });
     Some(Incident {
         summary,
-        advice: Vec::from_iter(fixes).join("; "),
+        advice: fixes.into_iter().collect::<Vec<_>>().join("; "),
         scope,
         figures: vec![
             ("connections", failed.len() as i64),

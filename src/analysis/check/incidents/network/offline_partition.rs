@@ -14,21 +14,23 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
+    defaults::BROKER_SESSION_TIMEOUT,
     periods::Period,
     topology::{PartitionState, Topic, TopicPartition},
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
 
-/// A cluster replaces a failed leader within `broker.session.timeout.ms`.
-const MIN_OFFLINE: i64 = 9 * SECOND;
+/// How long a partition must lack a leader to be reported. A cluster replaces a failed leader
+/// within `broker.session.timeout.ms`.
+const MIN_OFFLINE: i64 = BROKER_SESSION_TIMEOUT;
 
 /// A period in which Metadata reported no leader for a partition.
 struct Offline<'t> {
     partition: &'t TopicPartition,
     first: &'t PartitionState,
     last_n: u32,
-    /// From the first of these reports to the last.
+    /// The time from the first to the last Metadata response without a leader.
     nanos: i64,
     is_over: bool,
 }
@@ -64,7 +66,8 @@ fn periods<'t>(
 ) -> impl Iterator<Item = Offline<'t>> {
     let runs = states.chunk_by(|a, b| a.has_leader() == b.has_leader());
     runs.filter_map(move |run| {
-        let (first, last) = (run.first()?, run.last()?);
+        let first = run.first()?;
+        let last = run.last()?;
         let nanos = last.last_time.saturating_sub(first.time);
         (!first.has_leader() && nanos >= MIN_OFFLINE).then(|| Offline {
             partition,
@@ -98,9 +101,10 @@ fn incident(
     let (reason, advice) = explain(longest.first);
     let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
     partitions.dedup();
-    let verb = match periods.iter().all(|offline| offline.is_over) {
-        true => "had no leader for",
-        false => "has had no leader for at least",
+    let verb = if periods.iter().all(|offline| offline.is_over) {
+        "had no leader for"
+    } else {
+        "has had no leader for at least"
     };
     let incident = Incident {
         periods: periods.iter().map(span).collect(),

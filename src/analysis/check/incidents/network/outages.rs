@@ -1,24 +1,23 @@
-//! Finds the periods in which a broker served no connections, and joins those of its ports.
+//! Finds the periods in which a broker served no connections, and merges the outages of its ports.
+//!
+//! Clients reconnect within `reconnect.backoff.max.ms`, so signs that are this close together
+//! belong to one failure. A client may take `request.timeout.ms` to notice a broker that falls
+//! silent.
 
 use std::collections::BTreeSet;
 
 use super::connections::{Connections, TcpConnection, is_broker};
 use crate::analysis::history::{
+    defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::Period,
     topology::{Node, Topology},
 };
 use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
 
-/// How long a client may take to notice a failure (`request.timeout.ms`).
-pub(super) const REQUEST_TIMEOUT: i64 = 30 * SECOND;
-
-/// A running broker answers the first request of a connection at once; this allows for a long
-/// garbage collection pause.
+/// How long the first request of a connection may wait before the connection counts as unserved. A
+/// running broker answers at once; the limit allows for a long garbage collection pause.
 const MAX_FIRST_RESPONSE_DELAY: i64 = 5 * SECOND;
-
-/// Clients reconnect within `reconnect.backoff.max.ms`, so all of them notice a failure this soon.
-pub(super) const RECONNECT_BACKOFF: i64 = SECOND;
 
 /// A period in which one broker was out of service.
 pub(super) struct Outage<'c> {
@@ -26,19 +25,19 @@ pub(super) struct Outage<'c> {
     /// address does not identify a broker, this is the [`departed_broker`], which is never named.
     pub(super) node: Option<Node>,
     pub(super) servers: BTreeSet<Endpoint>,
-    /// The first sign of it.
+    /// The time of the first interrupted connection or failed attempt.
     pub(super) start: i64,
     /// When the broker served a new connection again.
     pub(super) recovered: Option<i64>,
-    /// The connections that it interrupted.
+    /// The established connections that the outage interrupted.
     pub(super) interrupted: Vec<&'c TcpConnection<'c>>,
-    /// The attempts that failed during it.
+    /// The connection attempts that failed during the outage.
     pub(super) attempts: Vec<&'c TcpConnection<'c>>,
 }
 
-/// Returns the outages. Those without failed attempts need further evidence.
+/// Returns the possible outages. An outage without failed connection attempts needs more evidence.
 pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) -> Vec<Outage<'c>> {
-    let mut of_ports = Vec::new();
+    let mut port_outages = Vec::new();
     for (&server, connections) in &connections.by_server {
         let mut port = Port { server, open: Vec::new(), last_heard: None, was_up: false };
         let is_broker = is_broker(connections);
@@ -49,33 +48,41 @@ pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) ->
             } else if connection.last_heard().is_some() {
                 if !attempts.is_empty() {
                     let attempts = std::mem::take(&mut attempts);
-                    of_ports.extend(port.outage(attempts, Some(connection.tcp.start), topology));
+                    port_outages.extend(port.outage(
+                        attempts,
+                        Some(connection.tcp.start),
+                        topology,
+                    ));
                 }
                 port.was_up = is_broker;
                 port.last_heard = port.last_heard.max(connection.last_heard());
                 port.open.push(connection);
             }
         }
-        of_ports.extend(port.outage(attempts, None, topology));
+        port_outages.extend(port.outage(attempts, None, topology));
     }
-    // Silence alone is weak evidence, so it only adds to an outage that failed attempts show.
-    of_ports.sort_by_key(|outage| (outage.attempts.is_empty(), outage.start));
-    let (mut outages, mut over): (Vec<Outage<'c>>, _) = (Vec::new(), Vec::new());
-    for outage in of_ports {
+    // A silent port is weak evidence. Such ports come last, so that they join the outages that
+    // failed attempts show.
+    port_outages.sort_by_key(|outage| (outage.attempts.is_empty(), outage.start));
+    let mut outages: Vec<Outage<'c>> = Vec::new();
+    let mut ended_outages = Vec::new();
+    for outage in port_outages {
         if outage.attempts.is_empty() {
-            outages.splice(..0, over.drain(..));
+            outages.splice(..0, ended_outages.drain(..));
         } else {
-            // Setting these aside keeps the search linear.
-            let is_over = |known: &mut Outage<'_>| known.end() + RECONNECT_BACKOFF < outage.start;
-            over.extend(outages.extract_if(.., is_over));
+            // Outages that have ended are set aside, which keeps the search for a matching outage
+            // linear.
+            let is_over =
+                |known: &mut Outage<'_>| known.end() + RECONNECT_BACKOFF_MAX < outage.start;
+            ended_outages.extend(outages.extract_if(.., is_over));
         }
         match outages.iter_mut().rfind(|known| known.is_same(&outage)) {
             Some(known) => known.join(outage),
             None => outages.push(outage),
         }
     }
-    over.append(&mut outages);
-    over
+    ended_outages.append(&mut outages);
+    ended_outages
 }
 
 /// Whether a connection was accepted but not served, as by a proxy in front of a dead broker or by
@@ -109,14 +116,15 @@ struct Port<'c> {
     server: Endpoint,
     /// The served connections that no outage has ended.
     open: Vec<&'c TcpConnection<'c>>,
-    /// When it last sent data on any of them.
+    /// When the server last sent data on any of the open connections.
     last_heard: Option<i64>,
-    /// It has served a connection as a broker.
+    /// Whether the port has served a Kafka connection.
     was_up: bool,
 }
 
 impl<'c> Port<'c> {
-    /// The outage that consecutive failed `attempts` show, or without any, the end of the capture.
+    /// The outage that consecutive failed `attempts` show. If there are no attempts, looks for a
+    /// broker that stays silent until the capture ends.
     fn outage(
         &mut self,
         mut attempts: Vec<&'c TcpConnection<'c>>,
@@ -125,7 +133,7 @@ impl<'c> Port<'c> {
     ) -> Option<Outage<'c>> {
         let last_heard = self.last_heard;
         let last_accepted = self.open.last().map(|connection| connection.tcp.start);
-        // A broker that goes on serving other connections has closed these for another reason.
+        // An accepted but unserved connection shows no outage if the broker went on serving others.
         attempts.retain(|connection| {
             connection.has_failed() || Some(connection.tcp.start) >= last_heard
         });
@@ -140,8 +148,9 @@ impl<'c> Port<'c> {
         self.open = open;
         self.last_heard = last_heard.filter(|&time| time > noticed);
         let silent_since = last_heard.map_or(noticed, |time| time.min(noticed));
-        // Sockets close one after another while the process still answers on others.
-        let earliest = (silent_since - RECONNECT_BACKOFF).max(noticed - 2 * REQUEST_TIMEOUT);
+        // A dying broker closes its sockets one after another, so a close shortly before its last
+        // response can belong to the outage.
+        let earliest = (silent_since - RECONNECT_BACKOFF_MAX).max(noticed - 2 * REQUEST_TIMEOUT);
         let signs = ended.into_iter().filter_map(|connection| {
             let time = interruption(connection, silent_since)?;
             // A close that a successful reconnection follows is an idle timeout.
@@ -161,7 +170,8 @@ impl<'c> Port<'c> {
             let period = Period::new(start, recovered.unwrap_or(i64::MAX));
             node = departed_broker(topology, self.server, period);
         }
-        // Without an earlier connection, only Metadata shows that this is a broker that was up.
+        // If the port never served a connection, only Metadata can show that a broker was running
+        // there.
         let is_confirmed = |node: Node| {
             let last_attempt = attempts.last().map_or(start, |connection| connection.tcp.start);
             let listing = topology.first_listing(self.server);
@@ -208,17 +218,18 @@ impl<'c> Outage<'c> {
     /// Whether `later` is the same failure, seen on another port.
     fn is_same(&self, later: &Outage<'_>) -> bool {
         let shares_host = || {
-            let mut servers = self.servers.iter();
-            servers.any(|own| later.servers.iter().any(|other| own.addr == other.addr))
+            self.servers
+                .iter()
+                .any(|server| later.servers.iter().any(|other| server.addr == other.addr))
         };
         // On a shared host, a port that merely falls silent may belong to another broker.
-        let is_simultaneous = (later.start - self.start).abs() <= RECONNECT_BACKOFF;
+        let is_simultaneous = (later.start - self.start).abs() <= RECONNECT_BACKOFF_MAX;
         let is_same_broker = match self.node.zip(later.node) {
-            Some((own, other)) => own == other,
+            Some((node, other)) => node == other,
             None => shares_host() && (is_simultaneous || !later.attempts.is_empty()),
         };
         is_same_broker
-            && (self.start - RECONNECT_BACKOFF..=self.end() + RECONNECT_BACKOFF)
+            && (self.start - RECONNECT_BACKOFF_MAX..=self.end() + RECONNECT_BACKOFF_MAX)
                 .contains(&later.start)
     }
 

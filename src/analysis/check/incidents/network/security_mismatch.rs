@@ -13,11 +13,13 @@ use crate::analysis::history::endings::{Mismatch, Reason};
 use crate::protocol::event::counted;
 use crate::protocol::schema::Direction;
 
-/// A close has many causes, so it must repeat unless other connections show the port's protocol.
+/// How many closed connections show a mismatch, since a single close has many possible causes. One
+/// is enough if other connections show the port's security protocol.
 const MIN_CLOSES: usize = 2;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
-    // A client that is misconfigured fails alike on every bootstrap server.
+    // A misconfigured client fails on every bootstrap server, so failures are counted per client
+    // host.
     let mut by_client: BTreeMap<_, (Vec<&TcpConnection<'_>>, bool)> = BTreeMap::new();
     for connection in connections.all() {
         if let Some(Reason::Mismatch(mismatch, is_conclusive)) = connection.ending.reason {
@@ -33,8 +35,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             by_mismatch.entry(mismatch).or_default().extend(connections);
         }
     }
-    let groups = by_mismatch.into_iter();
-    groups.map(|(mismatch, connections)| incident(traffic, mismatch, &connections)).collect()
+    by_mismatch
+        .into_iter()
+        .map(|(mismatch, connections)| incident(traffic, mismatch, &connections))
+        .collect()
 }
 
 fn incident(
@@ -55,9 +59,10 @@ fn incident(
         ),
         Mismatch::MissingSasl => (
             "rejected at the first request that needs authentication",
-            match is_encrypted {
-                true => "SASL_SSL, with a mechanism and credentials",
-                false => "SASL_PLAINTEXT, with a mechanism and credentials",
+            if is_encrypted {
+                "SASL_SSL, with a mechanism and credentials"
+            } else {
+                "SASL_PLAINTEXT, with a mechanism and credentials"
             },
         ),
         Mismatch::UnexpectedSasl => {
@@ -66,8 +71,10 @@ fn incident(
     };
     let evidence = connections.iter().map(|connection| {
         let exchange = mismatch.rejected(connection);
-        let time = exchange.map_or(connection.tcp.start, |seen| seen.time());
-        if let Some(exchange) = exchange.filter(|seen| !connection.index.errors(seen).is_empty()) {
+        let time = exchange.map_or(connection.tcp.start, |exchange| exchange.time());
+        if let Some(exchange) =
+            exchange.filter(|exchange| !connection.index.errors(exchange).is_empty())
+        {
             return Evidence::field(&exchange, FieldRef::error(None), effect.to_owned());
         }
         let segment = match (mismatch, connection.last_heard()) {

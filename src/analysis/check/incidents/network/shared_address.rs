@@ -13,17 +13,19 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
+    defaults::RETRY_BACKOFF_MAX,
     endings::HANDOVER_ERRORS,
     topology::{Listener, MetadataSnapshot},
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted};
 use crate::source::session::Exchange;
 
-/// A proxy that routes each request by its content can serve all brokers at one address, so the
-/// rejections must outlast those of a leader change: three times `retry.backoff.max.ms`.
-const MIN_REJECTED: i64 = 3 * SECOND;
+/// How long a shared address must keep rejecting requests: three times `retry.backoff.max.ms`,
+/// which outlasts a leader change. Sharing alone is no fault, since a proxy can route each request
+/// by its content.
+const MIN_REJECTED: i64 = 3 * RETRY_BACKOFF_MAX;
 
-/// A request and two retries.
+/// How many requests a shared address must reject: an attempt and two retries.
 const MIN_REJECTIONS: usize = 3;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
@@ -34,14 +36,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let Some((snapshot, listeners)) = topology.shared_listeners(server) else {
             continue;
         };
-        let address = list(BTreeSet::from_iter(listeners.iter().map(ToString::to_string)));
+        let address = list(listeners.iter().map(ToString::to_string).collect::<BTreeSet<_>>());
         let (.., rejected) = shared.entry(address).or_insert((snapshot, listeners, Vec::new()));
         let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
         rejected.extend(exchanges.filter(|exchange| has_error(traffic, exchange, HANDOVER_ERRORS)));
     }
     let incidents = shared.into_iter().filter_map(|(address, found)| {
         let (snapshot, listeners, rejected) = found;
-        incident(traffic, &address, (snapshot, &listeners), &rejected)
+        incident(traffic, &address, snapshot, &listeners, &rejected)
     });
     incidents.collect()
 }
@@ -49,7 +51,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
 fn incident(
     traffic: &Traffic<'_>,
     address: &str,
-    (snapshot, listeners): (&MetadataSnapshot, &[&Listener]),
+    snapshot: &MetadataSnapshot,
+    listeners: &[&Listener],
     rejected: &[Exchange],
 ) -> Option<Incident> {
     let times = || rejected.iter().map(Exchange::time);
@@ -57,7 +60,7 @@ fn incident(
     if rejected.len() < MIN_REJECTIONS || elapsed < MIN_REJECTED {
         return None;
     }
-    let ids = list(BTreeSet::from_iter(listeners.iter().map(|at| at.node.id)));
+    let ids = list(listeners.iter().map(|listener| listener.node.id).collect::<BTreeSet<_>>());
     let listing = format!("Metadata advertises {address} for brokers {ids}");
     let rejections = rejected.iter().map(|exchange| {
         let detail = "rejected by a broker that is not the leader or coordinator";

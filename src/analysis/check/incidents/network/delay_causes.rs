@@ -1,0 +1,205 @@
+//! Joins delays into episodes, and finds whether a broker or replication caused each episode.
+//!
+//! A broker is at fault if requests that need no other node wait for it: ApiVersions, Metadata,
+//! Produce with `acks=1`, or a fetch beyond `MaxWaitMs`. Replication is at fault if no broker is,
+//! and Produce with `acks=all`, offset commits or transaction requests wait while their leader
+//! answers other requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    broker_unavailable::has_error,
+    connections::Connections,
+    delays::{Delay, MIN_DELAY},
+};
+use crate::analysis::check::incidents::{kind::IncidentKind, traffic::Traffic};
+use crate::analysis::history::{
+    defaults::{
+        BROKER_HEARTBEAT_INTERVAL, BROKER_SESSION_TIMEOUT, CLASSIC_HEARTBEAT_INTERVAL,
+        RETRY_BACKOFF,
+    },
+    endings::HANDOVER_ERRORS,
+    periods::{Period, Periods},
+    waits::{RequestClass, WaitPart},
+};
+use crate::protocol::event::MILLISECOND;
+use crate::source::session::{Endpoint, Handshake};
+
+/// A single delay with a known cause is reported if it lasts for `heartbeat.interval.ms`.
+pub(super) const LONG_DELAY: i64 = CLASSIC_HEARTBEAT_INTERVAL;
+
+/// The shortest time in which the controller can fence a broker that has fallen silent:
+/// `broker.session.timeout.ms` less `broker.heartbeat.interval.ms`.
+pub(super) const MIN_FAILOVER: i64 = BROKER_SESSION_TIMEOUT - BROKER_HEARTBEAT_INTERVAL;
+
+/// The longest pause between a request timing out and its retry: `retry.backoff.ms` and the time to
+/// open a new connection.
+const RETRY_GAP: i64 = RETRY_BACKOFF + 150 * MILLISECOND;
+
+/// Delays that overlap in time, or follow each other as closely as retries do.
+pub(super) struct Episode<'d> {
+    pub(super) delays: Vec<&'d Delay>,
+    pub(super) period: Period,
+}
+
+/// Joins delays, which must be sorted by their start, into episodes.
+pub(super) fn episodes<'d>(delays: impl Iterator<Item = &'d Delay>) -> Vec<Episode<'d>> {
+    let mut episodes: Vec<Episode<'d>> = Vec::new();
+    for delay in delays {
+        match episodes.last_mut() {
+            Some(last) if delay.period.start - last.period.end <= RETRY_GAP => {
+                last.delays.push(delay);
+                last.period = last.period.union(delay.period);
+            }
+            _ => episodes.push(Episode { delays: vec![delay], period: delay.period }),
+        }
+    }
+    episodes
+}
+
+pub(super) fn total_length(episodes: &[Episode<'_>]) -> i64 {
+    episodes.iter().map(|episode| episode.period.length()).sum()
+}
+
+/// When each broker was answering requests, and when leaders and coordinators changed.
+pub(super) struct BrokerActivity<'c, 'a> {
+    traffic: &'c Traffic<'a>,
+    /// When each server began its responses, rounded to 10 ms to bound the memory.
+    response_times: BTreeMap<Endpoint, BTreeSet<i64>>,
+    /// When each server had an open connection that it had already served.
+    serving: BTreeMap<Endpoint, Periods>,
+    /// When a leader or coordinator was seen to change.
+    handovers: BTreeSet<i64>,
+}
+
+impl<'c, 'a> BrokerActivity<'c, 'a> {
+    pub(super) fn of(traffic: &'c Traffic<'a>, connections: &Connections<'_>) -> Self {
+        let moves = traffic.history.topology.moves.iter().filter(|moved| moved.from.id >= 0);
+        let mut handovers: BTreeSet<_> = moves.map(|moved| moved.time).collect();
+        let mut response_times: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        let mut serving: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for connection in connections.all() {
+            let server = connection.info.server;
+            let times = response_times.entry(server).or_default();
+            let mut since =
+                (connection.tcp.handshake == Handshake::NotCaptured).then_some(i64::MIN);
+            for exchange in connection.exchanges() {
+                let Some(response) = exchange.response else { continue };
+                since.get_or_insert(response.time);
+                times.insert(response.time - response.time % (10 * MILLISECOND));
+                if has_error(traffic, &exchange, HANDOVER_ERRORS) {
+                    handovers.insert(response.time);
+                }
+            }
+            if let Some(since) = since {
+                let closed = connection.tcp.close.map_or(i64::MAX, |(time, ..)| time);
+                serving.entry(server).or_default().push(Period::new(since, closed));
+            }
+        }
+        let serving = serving
+            .into_iter()
+            .map(|(server, periods)| (server, periods.into_iter().collect()))
+            .collect();
+        BrokerActivity { traffic, response_times, serving, handovers }
+    }
+
+    /// Whether an episode looks like part of a rolling restart: all its delays are too short for a
+    /// failover (7 s), and a leader or coordinator changed within that time of the episode.
+    pub(super) fn is_planned_restart(&self, episode: &Episode<'_>) -> bool {
+        let Period { start, end } = episode.period;
+        episode.delays.iter().all(|delay| delay.period.length() < MIN_FAILOVER)
+            && has_time_in(&self.handovers, Period::new(start - MIN_FAILOVER, end + MIN_FAILOVER))
+    }
+
+    /// Finds the cause of an episode, and keeps only the delays that show that cause.
+    pub(super) fn attribute(&self, episode: &mut Episode<'_>) -> Option<IncidentKind> {
+        if episode.delays.first()?.part != WaitPart::Broker {
+            return None;
+        }
+        let mut by_server: BTreeMap<Endpoint, Vec<&Delay>> = BTreeMap::new();
+        for &delay in &episode.delays {
+            by_server.entry(delay.server).or_default().push(delay);
+        }
+        let faults: BTreeMap<_, _> = by_server
+            .into_iter()
+            .filter_map(|(server, delays)| {
+                Some((server, self.fault_of(server, &delays, episode.period)?))
+            })
+            .collect();
+        for kind in [IncidentKind::BrokerUnavailable, IncidentKind::SlowBroker] {
+            if faults.values().any(|&fault| fault == kind) {
+                episode.delays.retain(|delay| faults.get(&delay.server) == Some(&kind));
+                return Some(kind);
+            }
+        }
+        let is_write = |delay: &&Delay| delay.class == RequestClass::Replicated;
+        let has_responsive_leader =
+            episode.delays.iter().any(|delay| is_write(delay) && self.is_responsive(delay));
+        // Replication is not blamed if dropped packets may hide the requests to a stalled broker.
+        if !has_responsive_leader || self.traffic.history.capture_gaps().has_dropped(episode.period)
+        {
+            return None;
+        }
+        episode.delays.retain(is_write);
+        Some(IncidentKind::SlowReplication)
+    }
+
+    /// Whether the delays at one server show that its broker was slow or fenced during an episode.
+    fn fault_of(
+        &self,
+        server: Endpoint,
+        delays: &[&Delay],
+        episode: Period,
+    ) -> Option<IncidentKind> {
+        // A broker that was not yet serving any connection is starting up, rather than slow.
+        if !self.serving.get(&server)?.contains(episode.start) {
+            return None;
+        }
+        let local = delays.iter().copied().filter(|delay| delay.class == RequestClass::Local);
+        let local_time = total_length(&episodes(local));
+        let is_silent =
+            !self.is_responsive(delays.iter().max_by_key(|delay| delay.period.length())?);
+        let is_slow = local_time * 2 >= episode.length() || local_time > 0 && is_silent;
+        if (is_slow || is_silent) && self.is_fenced(server, delays) {
+            return Some(IncidentKind::BrokerUnavailable);
+        }
+        is_slow.then_some(IncidentKind::SlowBroker)
+    }
+
+    /// Whether the server answered any request in the middle half of a delay.
+    pub(super) fn is_responsive(&self, delay: &Delay) -> bool {
+        let quarter = delay.period.length() / 4;
+        let middle = Period::new(delay.period.start + quarter, delay.period.end - quarter);
+        self.response_times.get(&delay.server).is_some_and(|times| has_time_in(times, middle))
+    }
+
+    /// Whether a broker left Metadata, or lost its partitions, while requests waited for it.
+    fn is_fenced(&self, server: Endpoint, delays: &[&Delay]) -> bool {
+        let Some(period) = delays.iter().map(|delay| delay.period).reduce(Period::union) else {
+            return false;
+        };
+        let topology = &self.traffic.history.topology;
+        let is_omitted = topology.broker_at(server, period.start).is_some_and(|node| {
+            topology
+                .snapshots_from(period.start)
+                .iter()
+                .take_while(|snapshot| snapshot.time <= period.end + MIN_DELAY)
+                .any(|snapshot| snapshot.omits(node))
+        });
+        let is_rejected =
+            |delay: &&Delay| has_error(self.traffic, &delay.exchange, HANDOVER_ERRORS);
+        match period.length() {
+            MIN_FAILOVER.. => is_omitted || delays.iter().any(is_rejected),
+            // A broker that shuts down also leaves Metadata, but never answers the waiting
+            // requests.
+            LONG_DELAY.. => {
+                is_omitted && delays.iter().any(|delay| delay.exchange.response.is_some())
+            }
+            _ => false,
+        }
+    }
+}
+
+fn has_time_in(times: &BTreeSet<i64>, period: Period) -> bool {
+    times.range(period.start..).next().is_some_and(|&time| time <= period.end)
+}
