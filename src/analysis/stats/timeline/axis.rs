@@ -5,10 +5,10 @@ use std::ops::Range;
 use crate::analysis::history::periods::Period;
 use crate::analysis::stats::time_buckets::Buckets;
 
-/// Consecutive cells of equal length. There is at least one.
+/// A time axis of one or more consecutive cells of equal length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Axis {
-    /// Nanoseconds since 1970.
+    /// The start of the first cell, in nanoseconds since 1970.
     pub(crate) start: i64,
     /// The length of a cell in nanoseconds; positive.
     pub(crate) step: i64,
@@ -16,14 +16,14 @@ pub(crate) struct Axis {
 }
 
 impl Axis {
-    /// The shortest cells of which `n_cells` cover `period`.
+    /// Divides `period` into `n_cells` cells that are as short as possible.
     pub(crate) fn covering(period: Period, n_cells: usize) -> Axis {
         let n_cells = n_cells.max(1);
-        let length = period.end.saturating_sub(period.start).max(0);
+        let length = period.length().max(0);
         Axis { start: period.start, step: (length / n_cells as i64).saturating_add(1), n_cells }
     }
 
-    /// The time of the cells in `cells`, which is not empty.
+    /// The period that a non-empty range of cells covers.
     pub(crate) fn period_of(&self, cells: Range<usize>) -> Period {
         Period::new(self.start_of(cells.start), self.start_of(cells.end).saturating_sub(1))
     }
@@ -41,9 +41,10 @@ impl Axis {
     /// The cells that `period` overlaps.
     pub(crate) fn cells_of(&self, period: Period) -> Range<usize> {
         let Period { start, end } = period;
-        match start > end || end < self.start || start >= self.start_of(self.n_cells) {
-            true => 0..0,
-            false => self.cell_at(start)..self.cell_at(end) + 1,
+        if start > end || end < self.start || start >= self.start_of(self.n_cells) {
+            0..0
+        } else {
+            self.cell_at(start)..self.cell_at(end) + 1
         }
     }
 

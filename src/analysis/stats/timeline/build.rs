@@ -10,6 +10,7 @@ use foldhash::{HashMap, HashSet};
 use super::{
     Span, Timeline,
     axis::Axis,
+    common_scale,
     lag::Lags,
     lane::{Lane, LaneId, Mark, MarkKind, Sample},
     least_scale, waits,
@@ -22,9 +23,10 @@ use crate::analysis::history::{
 };
 use crate::source::session::Endpoint;
 
-/// The number of slots in all lanes together, which bounds the memory.
+/// The number of time slots in all lanes together, which bounds the memory. A slot is the shortest
+/// time that a lane resolves.
 const TOTAL_SLOTS: usize = 1 << 19;
-/// A lane has more slots than a terminal has columns, and few enough to read them for each frame.
+/// A lane has more time slots than a terminal has columns, but few enough to scan for every frame.
 const MIN_SLOTS: usize = 256;
 const MAX_SLOTS: usize = 8_192;
 
@@ -37,7 +39,7 @@ impl Timeline {
     ) -> Option<Timeline> {
         let connections = broker_connections(history);
         let period = period(history, &connections, keep)?;
-        let n_brokers = BTreeSet::from_iter(connections.iter().map(|(id, _)| id)).len();
+        let n_brokers = connections.iter().map(|(id, _)| id).collect::<BTreeSet<_>>().len();
         let n_lanes = 1 + n_brokers + history.groups().len();
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
         let slots = Axis::covering(period, n_slots);
@@ -91,7 +93,9 @@ fn period(
     connections: &[(LaneId, &TcpConnection<'_>)],
     keep: ExchangeFilter<'_>,
 ) -> Option<Period> {
-    let (mut first, mut last, mut is_filtered) = (i64::MAX, i64::MIN, false);
+    let mut first = i64::MAX;
+    let mut last = i64::MIN;
+    let mut is_filtered = false;
     for (_, connection) in connections {
         let given_up = history.capture_gaps().waited_until(connection);
         for exchange in connection.exchanges() {
@@ -105,10 +109,11 @@ fn period(
     }
     for (_, connection) in connections {
         if connection.is_finished() && !is_filtered {
-            (first, last) = (first.min(connection.tcp.start), last.max(connection.tcp.end));
+            first = first.min(connection.tcp.start);
+            last = last.max(connection.tcp.end);
         }
     }
-    // A corrupt timestamp can make the length overflow.
+    // A corrupt timestamp can make the length of the timeline overflow.
     (last.checked_sub(first)? > 0).then_some(Period::new(first, last))
 }
 
@@ -124,17 +129,20 @@ struct Builder<'h, 'a> {
 /// A lane under construction. Samples and marks are keyed by the slot in which they start.
 #[derive(Default)]
 struct Draft {
-    /// A slot keeps its longest wait apart from its longest intended one, which has no height.
+    /// The highest sample of each time slot. Intended waits, which have no height, are kept under
+    /// the key `false` so that they do not compete with unintended waits.
     samples: BTreeMap<(usize, bool), Sample>,
     marks: BTreeMap<(usize, MarkKind), Mark>,
-    /// Those of a broker, or those that a group uses.
+    /// The addresses of the lane's broker, or of the brokers from which the lane's group fetches.
     servers: BTreeSet<Endpoint>,
     connections: BTreeMap<u32, i64>,
 }
 
 impl Builder<'_, '_> {
     fn add_connection(&mut self, id: LaneId, connection: &TcpConnection<'_>) {
-        let (history, keep, slots) = (self.history, self.keep, self.slots);
+        let history = self.history;
+        let keep = self.keep;
+        let slots = self.slots;
         let draft = self.drafts.entry(id.clone()).or_default();
         draft.servers.insert(connection.info.server);
         draft.connections.insert(connection.n, history.capture_gaps().waited_until(connection));
@@ -154,14 +162,18 @@ impl Builder<'_, '_> {
         };
         let period =
             Period::new(connection.tcp.start, connection.tcp.end.max(connection.tcp.start));
-        self.mark(id, (period, None), MarkKind::Unreachable, || text.to_owned());
+        self.mark(id, period, None, MarkKind::Unreachable, || text.to_owned());
     }
 
     fn add_groups(&mut self) {
         let history = self.history;
         let mut lags = Lags::new(history, self.slots);
-        let troubled = self.spans.iter().filter(|span| span.is_alarm());
-        let troubled = HashSet::from_iter(troubled.flat_map(|span| span.groups.iter().cloned()));
+        let troubled: HashSet<_> = self
+            .spans
+            .iter()
+            .filter(|span| span.is_alarm())
+            .flat_map(|span| span.groups.iter().cloned())
+            .collect();
         let mut ids: BTreeSet<_> = history.groups().iter().map(|group| &*group.id).collect();
         ids.extend(history.offsets().committed.keys().map(String::as_str));
         for id in ids {
@@ -173,8 +185,13 @@ impl Builder<'_, '_> {
                     draft.samples.insert((slot, true), sample);
                 }
             }
-            let fetches = history.fetch_attribution().fetches.get(id).into_iter();
-            let starts = fetches.flat_map(BTreeMap::values).flatten();
+            let starts = history
+                .fetch_attribution()
+                .fetches
+                .get(id)
+                .into_iter()
+                .flat_map(BTreeMap::values)
+                .flatten();
             for connection in starts.filter_map(|&(_, n)| history.endings.connection(n)) {
                 draft.servers.insert(connection.info.server);
                 draft
@@ -191,10 +208,10 @@ impl Builder<'_, '_> {
     fn add_rebalances(&mut self, group: &Group) {
         for epoch in &group.epochs {
             let start = epoch.asked.unwrap_or(epoch.start).min(epoch.start);
-            let at = (Period::new(start, epoch.start), Some(epoch.n));
+            let period = Period::new(start, epoch.start);
             let text = || ChangeKind::Rebalanced(epoch.number).to_string();
             let id = LaneId::Group(group.id.to_string());
-            self.mark(id, at, MarkKind::Rebalance, text);
+            self.mark(id, period, Some(epoch.n), MarkKind::Rebalance, text);
         }
     }
 
@@ -214,17 +231,15 @@ impl Builder<'_, '_> {
             Subject::Topic(_) | Subject::Partition(_) => LaneId::Topics,
         };
         let is_named_by_lane = id != LaneId::Topics;
-        let text = || match is_named_by_lane {
-            true => change.kind.to_string(),
-            false => change.to_string(),
-        };
-        self.mark(id, (Period::at(change.time), Some(change.n)), kind, text);
+        let text = || if is_named_by_lane { change.kind.to_string() } else { change.to_string() };
+        self.mark(id, Period::at(change.time), Some(change.n), kind, text);
     }
 
     fn mark(
         &mut self,
         id: LaneId,
-        (period, n): (Period, Option<u32>),
+        period: Period,
+        n: Option<u32>,
         kind: MarkKind,
         text: impl FnOnce() -> String,
     ) {
@@ -246,22 +261,30 @@ impl Builder<'_, '_> {
         let alarms = Alarms::of(&self.spans);
         let mut lanes: Vec<_> =
             drafts.filter_map(|(id, draft)| self.lane(id, draft, &alarms)).collect();
-        // Among the lanes that no finding names, only a peak beyond the least scale gives priority.
+        // Lanes with the worst findings come first. Other lanes move up only if their peak fills a
+        // cell at the smallest scale, so that healthy lanes stay in the order of their ids.
         lanes.sort_by_key(|lane| {
             let peak = lane.peak.map_or(0, |peak| peak.height);
             let worst = lane.spans.first().copied().unwrap_or(usize::MAX);
             (worst, Reverse(peak / least_scale(&lane.id)))
         });
-        Timeline { period: self.period, resolution: self.slots.step, spans: self.spans, lanes }
+        Timeline {
+            period: self.period,
+            resolution: self.slots.step,
+            spans: self.spans,
+            wait_scale: common_scale(lanes.iter().filter(|lane| !lane.id.is_group())),
+            lag_scale: common_scale(lanes.iter().filter(|lane| lane.id.is_group())),
+            lanes,
+        }
     }
 
-    /// `None` if the lane has nothing to show.
+    /// Completes a lane; `None` if it has no samples, marks, findings or capture gaps.
     fn lane(&self, id: LaneId, draft: Draft, alarms: &Alarms<'_>) -> Option<Lane> {
         let hidden = draft.servers.iter().flat_map(|&server| {
             let absence = Absence { period: self.period, client: None, server: Some(server) };
-            Vec::from_iter(self.history.capture_gaps().hidden(&absence))
+            self.history.capture_gaps().hidden(&absence).collect::<Vec<_>>()
         });
-        let capture_gaps = Periods::from_iter(hidden);
+        let capture_gaps: Periods = hidden.collect();
         let lane = Lane {
             spans: alarms.naming(&id, &draft.servers),
             id,

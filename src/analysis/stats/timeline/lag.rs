@@ -10,20 +10,22 @@ use foldhash::HashMap;
 use super::{axis::Axis, lane::Sample};
 use crate::analysis::history::{
     History,
-    offsets::{COMMIT_INTERVAL, Log, Position, Timeline as LogEnds, latest},
+    defaults::AUTO_COMMIT_INTERVAL,
+    offsets::{Log, Position, Timeline as LogEnds, latest},
 };
 use crate::protocol::event::SECOND;
 use crate::source::session::Partition;
 
-/// A healthy consumer commits a record within this time.
-const OVERDUE: i64 = COMMIT_INTERVAL + SECOND;
+/// A healthy consumer commits a record within `auto.commit.interval.ms` and a second. Lag is drawn
+/// only once its oldest record has waited longer.
+const OVERDUE: i64 = AUTO_COMMIT_INTERVAL + SECOND;
 
-/// The change of the total in one slot.
+/// The change of a group's total lag in one time slot.
 #[derive(Default)]
 struct Step {
     lag: i64,
     overdue: i64,
-    /// The time and number of the last exchange that stated a position.
+    /// The time and number of the last exchange that showed a fetched or committed offset.
     stated: (i64, u32),
 }
 
@@ -31,7 +33,7 @@ pub(super) struct Lags<'h, 'a> {
     history: &'h History<'a>,
     slots: Axis,
     logs: HashMap<Partition, Vec<&'h Log>>,
-    /// By partition and `read_committed`.
+    /// The end of each log over time, by partition and by whether the consumer is `read_committed`.
     ends: HashMap<(Partition, bool), LogEnds>,
 }
 
@@ -44,28 +46,32 @@ impl<'h, 'a> Lags<'h, 'a> {
         Lags { history, slots, logs, ends: HashMap::default() }
     }
 
-    /// The lag of a group, in time order. A partition may pass to a member that is not captured, so
-    /// its lag stops growing at its last position, unless the group is known to be `troubled_until`
-    /// later.
+    /// The lag of a group, in time order. A partition's lag stops growing at the last fetch or
+    /// commit, because the partition may have moved to a member that is not captured. For a group
+    /// with a finding, the lag keeps growing until `troubled_until`.
     pub(super) fn of(&mut self, group: &str, troubled_until: Option<i64>) -> Vec<Sample> {
-        let (offsets, ownership) = (self.history.offsets(), self.history.fetch_attribution());
+        let offsets = self.history.offsets();
+        let attribution = self.history.fetch_attribution();
         let mut partitions = BTreeSet::new();
         if let Some(committed) = offsets.committed.get(group) {
             partitions.extend(committed.keys().copied());
         }
-        if let Some(fetched) = ownership.fetches.get(group) {
+        if let Some(fetched) = attribution.fetches.get(group) {
             partitions.extend(fetched.keys().copied());
         }
-        let (mut steps, mut last) = (BTreeMap::new(), i64::MIN);
+        let mut steps = BTreeMap::new();
+        let mut last = i64::MIN;
         for partition in partitions {
-            let (positions, watched) = self.positions(group, partition);
-            let until = troubled_until.unwrap_or(i64::MIN).max(watched);
-            let fetcher = ownership.fetcher(offsets, (group, partition), until);
+            let (positions, last_active) = self.positions(group, partition);
+            let until = troubled_until.unwrap_or(i64::MIN).max(last_active);
+            let fetcher = attribution.fetcher(offsets, (group, partition), until);
             let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
             let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
-            let ends = self.ends.entry((partition, is_read_committed));
-            let ends = ends.or_insert_with(|| LogEnds::of(logs, is_read_committed));
-            add_steps(&mut steps, self.slots, (&positions, ends), until);
+            let ends = self
+                .ends
+                .entry((partition, is_read_committed))
+                .or_insert_with(|| LogEnds::of(logs, is_read_committed));
+            add_steps(&mut steps, self.slots, &positions, ends, until);
             last = last.max(until);
         }
         let mut total = Step::default();
@@ -87,36 +93,41 @@ impl<'h, 'a> Lags<'h, 'a> {
         samples.collect()
     }
 
-    /// The positions of a group in a partition in time order, and when it last showed interest in it.
+    /// A group's offsets in a partition in time order, and the time of its last fetch or commit
+    /// there.
     fn positions(&self, group: &str, partition: Partition) -> (Vec<Position>, i64) {
-        let (offsets, ownership) = (self.history.offsets(), self.history.fetch_attribution());
-        let connections = ownership.fetches_of(group, partition).iter();
+        let offsets = self.history.offsets();
+        let attribution = self.history.fetch_attribution();
+        let connections = attribution.fetches_of(group, partition).iter();
         let fetched = connections.filter_map(|&(_, n)| offsets.fetched.get(&(n, partition)));
-        let mut positions = Vec::from_iter(fetched.flatten().copied());
+        let mut positions: Vec<_> = fetched.flatten().copied().collect();
         positions.sort_by_key(|position| position.time);
         let commits = offsets.commits(group, partition);
         let latest = positions.last().into_iter().chain(commits.last());
-        let watched = latest.map(|position| position.time).max();
+        let last_active = latest.map(|position| position.time).max();
         if let Some(first) = commits.first() {
             positions.retain(|fetch| fetch.time < first.time && fetch.offset <= first.offset);
             positions.extend(commits);
         }
-        (positions, watched.unwrap_or(i64::MIN))
+        (positions, last_active.unwrap_or(i64::MIN))
     }
 }
 
-/// Adds the changes in the lag of one partition, measuring it once in each slot that has any.
+/// Adds the changes in one partition's lag to `steps`. The lag is measured once in each time slot
+/// in which the group's offset or the end of the log moves.
 fn add_steps(
     steps: &mut BTreeMap<usize, Step>,
     slots: Axis,
-    (positions, ends): (&[Position], &LogEnds),
+    positions: &[Position],
+    ends: &LogEnds,
     until: i64,
 ) {
     let first_after = |positions: &[Position], time: i64| {
-        let later = positions.get(positions.partition_point(|at| at.time <= time));
-        later.map(|at| at.time)
+        let later = positions.get(positions.partition_point(|position| position.time <= time));
+        later.map(|position| position.time)
     };
-    let (mut lag, mut overdue) = (0, 0);
+    let mut lag = 0;
+    let mut overdue = 0;
     let mut next = positions.first().map(|first| first.time);
     while let Some(change) = next.filter(|&change| change <= until) {
         let slot = slots.cell_at(change);
@@ -129,7 +140,8 @@ fn add_steps(
             step.lag = step.lag.saturating_add(sample.lag - lag);
             step.overdue = step.overdue.saturating_add(now_overdue - overdue);
             step.stated = step.stated.max((stated.time, stated.n));
-            (lag, overdue) = (sample.lag, now_overdue);
+            lag = sample.lag;
+            overdue = now_overdue;
         }
         let changes = [first_after(positions, time), first_after(&ends.0, time)];
         next = changes.into_iter().flatten().min();

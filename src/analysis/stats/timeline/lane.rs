@@ -10,29 +10,29 @@ use crate::analysis::history::{
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 
-/// Whom a lane describes.
+/// The broker or group that a lane of the timeline describes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum LaneId {
     Broker(Node),
     /// A broker whose id the capture does not show.
     Server(Endpoint),
     Group(String),
-    /// All topics and partitions. It has only marks.
+    /// The lane for changes to topics and partitions, which has marks but no bars.
     Topics,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Lane {
     pub(crate) id: LaneId,
-    /// By their start.
+    /// The waits or lags, sorted by their start.
     pub(crate) samples: Vec<Sample>,
     /// The highest of `samples`.
     pub(crate) peak: Option<Sample>,
-    /// By their start.
+    /// The changes, sorted by their start.
     pub(crate) marks: Vec<Mark>,
-    /// When the capture may have missed its traffic.
+    /// When the capture may have missed traffic of the lane's broker or group.
     pub(crate) capture_gaps: Periods,
-    /// The ascending indexes of the spans that name it, apart from notes.
+    /// The ascending indexes of the warnings and errors that name the lane's broker or group.
     pub(crate) spans: Vec<usize>,
     /// The connections to a broker, or those on which a group fetches. Each has the time until
     /// which its unanswered requests waited.
@@ -44,29 +44,29 @@ pub(crate) struct Lane {
 pub(crate) struct Sample {
     pub(crate) start: i64,
     pub(crate) end: i64,
-    /// Nanoseconds or records.
+    /// A wait in nanoseconds, or a lag in records.
     pub(crate) value: i64,
     /// The part of `value` that is drawn. It omits lag that the next commit is due to clear, and
     /// half of a wait that another broker may have caused.
     pub(crate) height: i64,
-    /// The exchange that shows it.
+    /// The number of the exchange that shows the wait or lag.
     pub(crate) n: u32,
-    /// For a wait, the request and whether it was answered.
+    /// For a wait, the API of the request and whether the request was answered.
     pub(crate) request: Option<(ApiKey, bool)>,
 }
 
-/// Changes of one kind at about one time.
+/// A symbol in a lane, which stands for all changes of one kind in one time slot.
 #[derive(Clone, Debug)]
 pub(crate) struct Mark {
     pub(crate) period: Period,
     pub(crate) kind: MarkKind,
-    /// Describes the first.
+    /// The description of the first change that the mark stands for.
     pub(crate) text: String,
-    /// The exchange that shows the first.
+    /// The number of the exchange that shows the mark's first change.
     pub(crate) n: Option<u32>,
 }
 
-/// In ascending order of importance.
+/// The kinds of change that a lane marks, in ascending order of importance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MarkKind {
     Other,
@@ -81,9 +81,9 @@ pub(crate) enum MarkKind {
 /// What a lane shows in one cell.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Reading<'l> {
-    /// The highest.
+    /// The sample with the highest bar in the cell.
     pub(crate) sample: Option<&'l Sample>,
-    /// The one with the largest value.
+    /// The sample with the largest wait or lag in the cell, whose bar may be drawn lower.
     pub(crate) largest: Option<&'l Sample>,
     /// The most important of the marks that begin in the cell.
     pub(crate) mark: Option<&'l Mark>,

@@ -17,29 +17,33 @@ pub(crate) use selection::Selection;
 
 use std::collections::BTreeSet;
 
-use crate::analysis::history::periods::Period;
-use crate::protocol::event::{SECOND, Severity};
+use crate::analysis::history::{defaults::OFFSETS_COMMIT_TIMEOUT, periods::Period};
+use crate::protocol::event::Severity;
 
-/// The least wait that fills a cell: `offsets.commit.timeout.ms`, the shortest timeout of a request.
-const MIN_WAIT_SCALE: i64 = 5 * SECOND;
+/// The shortest wait that is drawn as a full bar: `offsets.commit.timeout.ms`, the shortest timeout
+/// of a request.
+const MIN_WAIT_SCALE: i64 = OFFSETS_COMMIT_TIMEOUT;
 
-/// The least lag that fills a cell: two polls of the default `max.poll.records`.
+/// The smallest lag that is drawn as a full bar: two polls of the default `max.poll.records`.
 const MIN_LAG_SCALE: i64 = 1_000;
 
-/// Those keep a healthy capture low. Once a finding names a lane, this much less is worth seeing.
+/// The minimum scales keep the bars of a healthy capture low. Once a finding names a lane, they are
+/// divided by this number so that a smaller wait or lag shows.
 const TROUBLED_SCALE_DIVISOR: i64 = 10;
 
-/// Strings from the wire are not escaped.
+/// The lanes and findings of a capture over time. Strings from the wire are not escaped.
 #[derive(Clone, Debug)]
 pub(crate) struct Timeline {
-    /// Longer than an instant.
+    /// The time that the timeline covers, which is longer than an instant.
     pub(crate) period: Period,
-    /// The shortest time that it tells apart, in nanoseconds.
+    /// The length of a time slot, the shortest time that a lane resolves, in nanoseconds.
     pub(crate) resolution: i64,
-    /// In the order of the findings, which is worst first.
+    /// One span for each finding, worst first.
     pub(crate) spans: Vec<Span>,
-    /// The troubled ones first.
+    /// The lanes that findings name come first.
     pub(crate) lanes: Vec<Lane>,
+    wait_scale: i64,
+    lag_scale: i64,
 }
 
 /// When a finding occurred, and to whom.
@@ -48,29 +52,23 @@ pub(crate) struct Span {
     pub(crate) severity: Severity,
     pub(crate) kind: &'static str,
     pub(crate) subject: String,
-    /// In time order and disjoint; empty if the finding has no time.
+    /// The finding's periods, sorted and disjoint; empty if the finding has no time.
     pub(crate) periods: Vec<Period>,
     pub(crate) groups: BTreeSet<String>,
-    /// Addresses as `host:port`.
+    /// The addresses of the finding's brokers, as `host:port`.
     pub(crate) brokers: BTreeSet<String>,
 }
 
 impl Timeline {
-    /// The height that fills a cell of `lane`. All lanes of a kind share it.
+    /// The wait or lag that a full bar stands for. All brokers share one scale, and all groups
+    /// another.
     pub(crate) fn scale(&self, lane: &Lane) -> i64 {
-        let alike = self.lanes.iter().filter(|other| other.id.is_group() == lane.id.is_group());
-        let least = match alike.clone().any(|other| !other.spans.is_empty()) {
-            true => least_scale(&lane.id) / TROUBLED_SCALE_DIVISOR,
-            false => least_scale(&lane.id),
-        };
-        let heights = alike.filter_map(|other| Some(other.peak?.height));
-        heights.fold(least, i64::max)
+        if lane.id.is_group() { self.lag_scale } else { self.wait_scale }
     }
 
-    /// The findings that are more than notes, each with its index.
+    /// The warnings and errors, each with its index among the findings.
     pub(crate) fn alarms(&self) -> impl DoubleEndedIterator<Item = (usize, &Span)> {
-        let spans = self.spans.iter().enumerate();
-        spans.filter(|(_, span)| span.is_alarm())
+        self.spans.iter().enumerate().filter(|(_, span)| span.is_alarm())
     }
 }
 
@@ -80,9 +78,15 @@ impl Span {
     }
 }
 
+/// The scale for the lanes of all brokers or all groups: their highest peak, or the minimum scale.
+fn common_scale<'l>(lanes: impl Iterator<Item = &'l Lane> + Clone) -> i64 {
+    let has_finding = lanes.clone().any(|lane| !lane.spans.is_empty());
+    let divisor = if has_finding { TROUBLED_SCALE_DIVISOR } else { 1 };
+    lanes
+        .map(|lane| lane.peak.map_or(0, |peak| peak.height).max(least_scale(&lane.id) / divisor))
+        .fold(1, i64::max)
+}
+
 fn least_scale(id: &LaneId) -> i64 {
-    match id.is_group() {
-        true => MIN_LAG_SCALE,
-        false => MIN_WAIT_SCALE,
-    }
+    if id.is_group() { MIN_LAG_SCALE } else { MIN_WAIT_SCALE }
 }

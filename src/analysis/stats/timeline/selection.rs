@@ -16,8 +16,9 @@ pub(crate) struct Selection {
 }
 
 impl Selection {
-    /// The ascending numbers of the lane's exchanges that were under way in the period. Those of a
-    /// group name it or fetch for it. Those that show its marks count too.
+    /// The ascending numbers of the lane's exchanges that were under way in the period. A group's
+    /// exchanges are the requests that name the group, and its members' fetches. The exchanges
+    /// behind the lane's marks are included.
     pub(crate) fn exchanges(
         &self,
         session: &Session,
@@ -25,8 +26,11 @@ impl Selection {
         keep: ExchangeFilter<'_>,
     ) -> Vec<u32> {
         let Period { start, end } = self.period;
-        let marks = self.lane.iter().flat_map(|lane| &lane.marks);
-        let marks = marks.filter(|mark| mark.period.start <= end && start <= mark.period.end);
+        let marks = self
+            .lane
+            .iter()
+            .flat_map(|lane| &lane.marks)
+            .filter(|mark| mark.period.overlaps(self.period));
         let mut marked: Vec<_> = marks.filter_map(|mark| mark.n).collect();
         marked.sort_unstable();
         let is_selected = |exchange: &Exchange| {
@@ -42,8 +46,7 @@ impl Selection {
                 && start <= end_of(exchange, given_up.copied().unwrap_or(i64::MIN))
                 && (marked.binary_search(&exchange.n).is_ok() || is_in_lane())
         };
-        let exchanges = index.exchanges().filter(is_selected);
-        let exchanges = exchanges.filter(|exchange| keep(exchange));
+        let exchanges = index.exchanges().filter(is_selected).filter(|exchange| keep(exchange));
         exchanges.map(|exchange| exchange.n).collect()
     }
 }

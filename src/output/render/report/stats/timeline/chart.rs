@@ -18,7 +18,7 @@ const N_LEVELS: usize = 8;
 const FIGURE_WIDTH: usize = 9;
 const FINDINGS: &str = "findings";
 
-/// Narrower rows have no figure.
+/// The narrowest row that has room for a figure, such as the peak, to the right of its cells.
 const MIN_WIDTH_FOR_FIGURE: usize = 40;
 
 /// The widths of the parts of a row, each with the space that sets it apart from the cells.
@@ -44,7 +44,7 @@ impl Columns {
     }
 }
 
-/// The text is escaped, and padded to its column.
+/// One row of the chart. Its label and figure are escaped, and padded to their columns.
 pub(crate) struct ChartRow {
     pub(crate) label: String,
     pub(crate) label_tone: Tone,
@@ -69,7 +69,7 @@ pub(crate) fn level(height: i64, scale: i64) -> usize {
 }
 
 impl Chart<'_> {
-    /// Round times, each of which begins in its cell.
+    /// The time axis: labels of round times, each starting in the cell that contains its time.
     pub(crate) fn axis_row(&self) -> ChartRow {
         let mut cells = vec![(' ', Tone::Dim); self.axis.n_cells];
         let label_width = |interval| clock(0, interval).len() + 3;
@@ -79,14 +79,15 @@ impl Chart<'_> {
             let label = format!("{}{} ", self.symbol('╷', '|'), clock(time, interval));
             write_if_blank(&mut cells, self.axis.cell_at(time), &label, Tone::Dim);
         }
-        self.row(("", Tone::Dim), cells, "")
+        self.row("", Tone::Dim, cells, "")
     }
 
-    /// The spans of the findings, the worst on top. Only the `selected` one may be a note.
+    /// The row of findings, with worse findings drawn over lesser ones. A note is drawn only if it
+    /// is `selected`.
     pub(crate) fn findings_row(&self, selected: Option<usize>) -> ChartRow {
         let selected = selected.and_then(|span_idx| self.timeline.spans.get(span_idx));
         let alarms = self.timeline.alarms().map(|(_, span)| span);
-        let spans = Vec::from_iter(selected.into_iter().chain(alarms));
+        let spans: Vec<_> = selected.into_iter().chain(alarms).collect();
         let mut cells = vec![(' ', Tone::Normal); self.axis.n_cells];
         let mut is_named = vec![false; spans.len()];
         for (span, is_named) in spans.iter().zip(&mut is_named).rev() {
@@ -100,15 +101,14 @@ impl Chart<'_> {
         }
         let first = spans.first().and_then(|span| span.periods.first());
         let start = first.map(|period| clock(period.start, SECOND));
-        self.row((FINDINGS, Tone::Normal), cells, &start.unwrap_or_default())
+        self.row(FINDINGS, Tone::Normal, cells, &start.unwrap_or_default())
     }
 
-    /// Returns whether one of its periods has room for its name.
+    /// Draws the periods of a finding. Returns whether any period had room for the finding's name.
     fn draw_span(&self, span: &Span, cells: &mut [(char, Tone)]) -> bool {
         let mut is_named = false;
         for &period in &span.periods {
-            let covered = cells.get_mut(self.axis.cells_of(period));
-            let covered = covered.unwrap_or_default();
+            let covered = cells.get_mut(self.axis.cells_of(period)).unwrap_or_default();
             covered.fill((self.symbol('─', '-'), tone(span.severity)));
             match covered {
                 [] => {}
@@ -132,7 +132,8 @@ impl Chart<'_> {
     }
 
     fn name_beside(&self, span: &Span, cells: &mut [(char, Tone)]) {
-        let (name, tone) = (format!(" {} ", span.kind), tone(span.severity));
+        let name = format!(" {} ", span.kind);
+        let tone = tone(span.severity);
         let covered = span.periods.iter().map(|&period| self.axis.cells_of(period));
         for covered in covered.filter(|covered| !covered.is_empty()) {
             let places = [Some(covered.end), covered.start.checked_sub(name.len())];
@@ -145,10 +146,10 @@ impl Chart<'_> {
 
     /// A lane that a finding names begins with `!`, and has the finding's colour during it.
     pub(crate) fn lane_row(&self, lane: &Lane) -> ChartRow {
-        let (readings, scale) = (lane.readings(&self.axis), self.timeline.scale(lane));
-        let mut cells = Vec::from_iter(readings.iter().map(|reading| self.cell(reading, scale)));
-        let spans = lane.spans.iter();
-        let mut spans = spans.filter_map(|&span_idx| self.timeline.spans.get(span_idx));
+        let readings = lane.readings(&self.axis);
+        let scale = self.timeline.scale(lane);
+        let mut cells: Vec<_> = readings.iter().map(|reading| self.cell(reading, scale)).collect();
+        let mut spans = lane.spans.iter().filter_map(|&span_idx| self.timeline.spans.get(span_idx));
         for span in spans.clone().rev() {
             for &period in &span.periods {
                 for cell in cells.get_mut(self.axis.cells_of(period)).unwrap_or_default() {
@@ -157,7 +158,7 @@ impl Chart<'_> {
             }
         }
         let label_tone = spans.next().map_or(Tone::Normal, |span| tone(span.severity));
-        self.row((&lane_name(lane), label_tone), cells, &peak_text(&readings))
+        self.row(&lane_name(lane), label_tone, cells, &peak_text(&readings))
     }
 
     fn cell(&self, reading: &Reading<'_>, scale: i64) -> (char, Tone) {
@@ -172,7 +173,7 @@ impl Chart<'_> {
         match (reading.mark, level, reading.ongoing) {
             (None, Some(level @ 1..), _) => (bar(level), Tone::Normal),
             (Some(mark), ..) | (.., Some(mark)) => (mark_names(mark.kind).0, Tone::Normal),
-            _ if reading.is_capture_gap => (self.capture_gaps(), Tone::Dim),
+            _ if reading.is_capture_gap => (self.gap_symbol(), Tone::Dim),
             (_, Some(_), _) => (bar(0), Tone::Dim),
             _ => (' ', Tone::Dim),
         }
@@ -180,13 +181,15 @@ impl Chart<'_> {
 
     /// Explains the symbols in `lanes`.
     pub(crate) fn legend(&self, lanes: &[Lane]) -> String {
-        let marks = lanes.iter().flat_map(|lane| &lane.marks);
-        let marks = marks.filter(|mark| !self.axis.cells_of(mark.period).is_empty());
-        let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
+        let marks = lanes
+            .iter()
+            .flat_map(|lane| &lane.marks)
+            .filter(|mark| !self.axis.cells_of(mark.period).is_empty());
+        let kinds: BTreeSet<_> = marks.map(|mark| mark.kind).collect();
         let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
         if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
-            parts.push(format!("{} {BLIND}", self.capture_gaps()));
+            parts.push(format!("{} {BLIND}", self.gap_symbol()));
         }
         let names = kinds.into_iter().rev().map(mark_names);
         parts.extend(names.map(|(symbol, _, meaning)| format!("{symbol} {meaning}")));
@@ -196,7 +199,7 @@ impl Chart<'_> {
         parts.join("; ")
     }
 
-    fn row(&self, (name, tone): (&str, Tone), cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
+    fn row(&self, name: &str, tone: Tone, cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
         let flag = match tone {
             Tone::Warning | Tone::Error => '!',
             _ => ' ',
@@ -221,7 +224,7 @@ impl Chart<'_> {
         }
     }
 
-    fn capture_gaps(&self) -> char {
+    fn gap_symbol(&self) -> char {
         self.symbol('░', '?')
     }
 
@@ -239,8 +242,7 @@ fn shortened(label: &str, width: usize) -> String {
         return label.to_owned();
     }
     let tails = label.char_indices().filter_map(|(at, _)| label.get(at..));
-    let tail = tails.rev().take_while(|tail| tail.width() <= width / 4);
-    let tail = tail.last().unwrap_or_default();
+    let tail = tails.rev().take_while(|tail| tail.width() <= width / 4).last().unwrap_or_default();
     cut_to_width(label, width - tail.width()) + tail
 }
 

@@ -7,9 +7,10 @@ use crate::analysis::history::periods::Period;
 use crate::analysis::stats::timeline::{Axis, Lane, LaneId, Timeline};
 use crate::output::render::report::stats::{ms, rfc3339};
 
-/// A `timeline`, a `span` for each period of each finding, and each `lane` with `n_cells` values.
+/// The JSON lines: one of type `timeline`, a `span` for each period of each finding, and a `lane`
+/// with up to `n_cells` values for each lane.
 pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterator<Item = Json> {
-    let length = timeline.period.end - timeline.period.start;
+    let length = timeline.period.length();
     let n_distinct = usize::try_from(length / timeline.resolution + 1).unwrap_or(usize::MAX);
     let axis = Axis::covering(timeline.period, n_cells.min(n_distinct));
     let head = json!({
@@ -32,8 +33,7 @@ pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterato
             })
         })
     });
-    let lanes = timeline.lanes.iter();
-    let lanes = lanes.map(move |lane| lane_json(lane, &axis, timeline.period));
+    let lanes = timeline.lanes.iter().map(move |lane| lane_json(lane, &axis, timeline.period));
     [head].into_iter().chain(spans).chain(lanes)
 }
 
@@ -45,9 +45,8 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         LaneId::Topics => ("topics", Json::Null, None),
     };
     let values = lane.readings(axis).into_iter().map(|reading| {
-        reading.largest.map(|sample| match lane.id.is_group() {
-            true => json!(sample.value),
-            false => json!(ms(sample.value)),
+        reading.largest.map(|sample| {
+            if lane.id.is_group() { json!(sample.value) } else { json!(ms(sample.value)) }
         })
     });
     let marks = lane.marks.iter().map(|mark| {
@@ -59,18 +58,19 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
             "message": mark.text,
         })
     });
-    let capture_gaps = lane.capture_gaps.within(period);
-    let capture_gaps =
-        capture_gaps.map(|gap| json!({"start": rfc3339(gap.start), "end": rfc3339(gap.end)}));
+    let capture_gaps = lane
+        .capture_gaps
+        .within(period)
+        .map(|gap| json!({"start": rfc3339(gap.start), "end": rfc3339(gap.end)}));
     json!({
         "type": "lane",
         "kind": kind,
         "id": id,
         "subject": lane.id.to_string(),
-        "findings": Vec::from_iter(lane.spans.iter().map(|span_idx| span_idx + 1)),
+        "findings": lane.spans.iter().map(|span_idx| span_idx + 1).collect::<Vec<_>>(),
         "measure": measure,
-        "values": Vec::from_iter(values),
-        "marks": Vec::from_iter(marks),
-        "blind": Vec::from_iter(capture_gaps),
+        "values": values.collect::<Vec<_>>(),
+        "marks": marks.collect::<Vec<_>>(),
+        "blind": capture_gaps.collect::<Vec<_>>(),
     })
 }

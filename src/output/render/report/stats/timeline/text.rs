@@ -39,14 +39,15 @@ pub(crate) fn timeline_text(
     if lanes.len() < n_lanes {
         writeln!(out, "  {}", glyphs.and_more(n_lanes - lanes.len()))?;
     }
-    let (dim, step) = (palette.dim(), duration(chart.axis.step));
+    let dim = palette.dim();
+    let step = duration(chart.axis.step);
     let legend = format!("{step} per column; {}", chart.legend(lanes));
     for line in wrap(&legend, width.saturating_sub(2)) {
         writeln!(out, "  {dim}{line}{dim:#}")?;
     }
     let spans = timeline.alarms().map(|(_, span)| span);
-    let periods = spans.flat_map(|span| span.periods.iter().map(move |&period| (span, period)));
-    let periods = Vec::from_iter(periods);
+    let periods: Vec<_> =
+        spans.flat_map(|span| span.periods.iter().map(move |&period| (span, period))).collect();
     let n_shown = row_limit.of(periods.len());
     for (span, period) in periods.iter().take(n_shown) {
         writeln!(out, "  {}", span_text(span, *period))?;
@@ -70,7 +71,7 @@ fn write_row(out: &mut impl Write, row: &ChartRow, palette: Palette) -> fmt::Res
     };
     let mut line = painted(&row.label, row.label_tone);
     for run in row.cells.chunk_by(|left, right| left.1 == right.1) {
-        let text = String::from_iter(run.iter().map(|&(symbol, _)| symbol));
+        let text: String = run.iter().map(|&(symbol, _)| symbol).collect();
         line += &painted(&text, run.first().map_or(Tone::Normal, |&(_, tone)| tone));
     }
     line += &row.figure;

@@ -54,22 +54,20 @@ pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
     }
 }
 
-/// Everything in one cell of a lane, most telling first.
+/// Describes one cell of a lane: the wait or lag, then any change, then any gap in the capture.
 pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
     let parts = [
         reading.sample.map(sample_text),
         reading.mark.or(reading.ongoing).map(mark_text),
         reading.is_capture_gap.then(|| BLIND.to_owned()),
     ];
-    let parts = Vec::from_iter(parts.into_iter().flatten());
-    match parts.is_empty() {
-        true => "nothing measured".to_owned(),
-        false => parts.join("; "),
-    }
+    let parts: Vec<_> = parts.into_iter().flatten().collect();
+    if parts.is_empty() { "nothing measured".to_owned() } else { parts.join("; ") }
 }
 
 pub(crate) fn sample_text(sample: &Sample) -> String {
-    let (time, n) = (duration(sample.value), sample.n);
+    let time = duration(sample.value);
+    let n = sample.n;
     match sample.request {
         None => format!("lag {}", sample.value),
         Some(_) if sample.value == 0 => "no unintended wait".to_owned(),
@@ -86,7 +84,7 @@ pub(crate) fn mark_text(mark: &Mark) -> String {
     }
 }
 
-/// A finding in one of its periods.
+/// Describes one period of a finding: its kind, start, duration and subject.
 pub(crate) fn span_text(span: &Span, period: Period) -> String {
     let start = clock(period.start, MILLISECOND);
     let when = match period.length() {
