@@ -13,6 +13,7 @@ pub(crate) mod groups;
 pub(crate) mod offsets;
 mod partition_owners;
 pub(crate) mod periods;
+pub(crate) mod retries;
 pub(crate) mod topology;
 pub(crate) mod transactions;
 pub(crate) mod usable;

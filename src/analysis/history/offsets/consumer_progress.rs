@@ -3,17 +3,16 @@
 use std::ops::Range;
 
 use super::{
-    fetch_run::{FetchRun, MIN_RESOLVED},
+    fetch_run::FetchRun,
     log::{Position, latest},
 };
-use crate::protocol::event::SECOND;
+use crate::analysis::history::{
+    defaults::AUTO_COMMIT_INTERVAL,
+    retries::{Resolution, outlasts_retries},
+};
 
 /// The default `auto.commit.interval.ms`.
-pub(crate) const COMMIT_INTERVAL: i64 = 5 * SECOND;
-/// A first attempt and two retries.
-const MIN_ATTEMPTS: usize = 3;
-/// Retries that are not over after three times `retry.backoff.max.ms` are a loop.
-const MIN_UNRESOLVED: i64 = 3 * SECOND;
+pub(crate) const COMMIT_INTERVAL: i64 = AUTO_COMMIT_INTERVAL;
 
 /// A consumer's way through a partition.
 #[derive(Default)]
@@ -200,7 +199,7 @@ fn jump(
                     (from, JumpCause::OutOfRange)
                 }
                 // It may have begun at a broker that was not captured.
-                _ if to.time.saturating_sub(stored.time) > COMMIT_INTERVAL => return None,
+                _ if to.time.saturating_sub(stored.time) > AUTO_COMMIT_INTERVAL => return None,
                 _ => (from, JumpCause::Seek),
             }
         }
@@ -218,18 +217,17 @@ fn stall(fetch_runs: &[FetchRun], attempted: Option<i64>) -> Option<Range<usize>
         let range = end - run.len()..end;
         end = range.start;
         let (first, last) = run.first().zip(run.last())?;
-        let is_brief = |pass: &FetchRun| pass.duration() < COMMIT_INTERVAL;
-        let attempts = run.iter().filter(|it| it.delivery.is_some() && is_brief(it));
-        let attempts = attempts.count();
+        let is_brief = |pass: &FetchRun| pass.duration() < AUTO_COMMIT_INTERVAL;
+        let attempt_times = run
+            .iter()
+            .filter(|pass| pass.delivery.is_some() && is_brief(pass))
+            .map(|pass| pass.start.time);
         let is_resolved =
             range.end < fetch_runs.len() || !is_brief(last) || attempted > Some(first.start.offset);
-        let min_duration = match is_resolved {
-            true => MIN_RESOLVED,
-            false => MIN_UNRESOLVED,
-        };
-        if attempts >= MIN_ATTEMPTS
-            && attempts * 2 > run.len()
-            && last.start.time.saturating_sub(first.start.time) >= min_duration
+        let resolution = if is_resolved { Resolution::Resolved } else { Resolution::Unresolved };
+        let duration = last.start.time.saturating_sub(first.start.time);
+        if attempt_times.clone().count() * 2 > run.len()
+            && outlasts_retries(attempt_times, duration, resolution)
         {
             return Some(range);
         }

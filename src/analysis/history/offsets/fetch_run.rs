@@ -1,15 +1,13 @@
 //! Splits the fetches of a partition on one connection into passes, each without a seek.
 
 use super::log::Position;
-use crate::protocol::event::SECOND;
+use crate::analysis::history::{defaults::FETCH_MAX_WAIT, retries::Resolution};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::PartitionRow;
 
 /// After a longer pause, another member or broker may have served the partition meanwhile: two long
 /// polls (`fetch.max.wait.ms`).
-pub(super) const MAX_PAUSE: i64 = SECOND;
-/// An error that a retry resolves matters only if it lasted this long (`request.timeout.ms`).
-pub(super) const MIN_RESOLVED: i64 = 30 * SECOND;
+pub(super) const MAX_PAUSE: i64 = 2 * FETCH_MAX_WAIT;
 
 /// Consecutive fetches, each of which continues where the previous one ended.
 #[derive(Clone)]
@@ -86,7 +84,7 @@ impl Passes {
             }
             return;
         }
-        if pass.rejected_for() < MIN_RESOLVED {
+        if pass.rejected_for() < Resolution::Resolved.min_duration() {
             pass.rejections.clear();
         }
         pass.answered = Some(time);

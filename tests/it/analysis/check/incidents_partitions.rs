@@ -98,9 +98,9 @@ fn lag_that_is_brief_constant_or_shrinking_is_healthy() {
         (8, |s| (20 * s, 100 * s)),
         (40, |s| (100 * s, 5_000 + 100 * s + s / 4)),
         (40, |s| (200 * s, 10_000 + 100 * s)),
-        // A burst from which it recovers.
+        // A burst from which the consumer recovers.
         (50, |s| (50 * s, 200 * s.min(14))),
-        // A rising rate with which it keeps up.
+        // A rising rate with which the consumer keeps up.
         (40, |s| (10 * s * s, 10 * (s + 2) * (s + 2))),
         // A seek to the beginning.
         (40, |s| (200 * (s % 30), 200 * s)),
@@ -399,11 +399,11 @@ fn ignoring_metadata_or_a_hint_is_a_stale_leader() {
 #[test]
 fn rejections_that_the_client_could_not_avoid_are_not_stale() {
     let cases: [fn(&mut Traffic, &str); 4] = [
-        // Already in flight.
+        // The requests were already in flight when the leader changed.
         |traffic, _| reject(traffic, 6, 10, Some((2, 1))),
-        // It never learned of the new leader.
+        // The producer never learned of the new leader.
         |traffic, _| reject(traffic, 6, 200, None),
-        // Told, but then given outdated Metadata.
+        // The producer learned of the new leader, but then received outdated Metadata.
         |traffic, host| {
             reject(traffic, 1, 0, Some((2, 1)));
             announce(traffic, host, 1, 0);
@@ -423,5 +423,25 @@ fn rejections_that_the_client_could_not_avoid_are_not_stale() {
             case(&mut traffic, host);
             assert_none(&traffic, "stale-leader");
         }
+    }
+}
+
+#[test]
+fn pipelined_requests_are_one_attempt_at_a_persistent_error() {
+    let failing = |n_attempts: i64, n_pipelined: i64| {
+        let mut traffic = Traffic::new();
+        repeat(&mut traffic, n_attempts, 10_000, |traffic, _| {
+            repeat(traffic, n_pipelined, 1, |traffic, _| {
+                let request = json!({"Key": "billing"});
+                let unavailable = json!({"ErrorCode": 15});
+                traffic.exchange(1, "app", ("FindCoordinator", 3), &request, &unavailable);
+            });
+        });
+        traffic
+    };
+    for n_pipelined in 1..=5 {
+        assert_none(&failing(2, n_pipelined), "persistent-error");
+        let found = only(&failing(3, n_pipelined), "persistent-error");
+        assert_eq!(found["figures"]["failed_requests"], 3 * n_pipelined);
     }
 }

@@ -20,14 +20,15 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Subject,
     offsets::{ConsumerProgress, Jump, JumpCause, Offsets, Position},
+    retries::Resolution,
 };
-use crate::protocol::event::{SECOND, counted};
+use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
 
 /// A lagging follower sends the consumer to the leader, which may not be captured (KIP-392). Its
 /// rejections count once they outlast three times `retry.backoff.max.ms`.
-const MAX_FOLLOWER_LAG: i64 = 3 * SECOND;
+const MAX_FOLLOWER_LAG: i64 = Resolution::Unresolved.min_duration();
 
 /// The positions that are out of range in one topic.
 #[derive(Default)]

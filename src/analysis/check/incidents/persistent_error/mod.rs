@@ -106,7 +106,7 @@ fn no_retry(traffic: &Traffic<'_>, run: &Run) -> Option<Absence> {
     let last = run.exchanges.last()?;
     let connection = traffic.index.connection(last.connection)?;
     Some(Absence {
-        period: Period::new(last.time(), last.time().saturating_add(runs::MIN_UNRESOLVED)),
+        period: Period::new(last.time(), last.time().saturating_add(runs::MIN_FINAL_SILENCE)),
         client: Some(connection.client.addr),
         server: Some(connection.server),
     })

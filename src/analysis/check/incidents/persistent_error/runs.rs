@@ -6,29 +6,23 @@ use foldhash::HashMap;
 
 use super::operations::{fallback, is_failure, is_fatal, is_redirect};
 use crate::analysis::check::incidents::traffic::{ClientKey, Traffic};
-use crate::protocol::event::SECOND;
+use crate::analysis::history::{
+    defaults::{AUTO_COMMIT_INTERVAL, RETRY_BACKOFF_MAX},
+    retries::{Resolution, outlasts_retries},
+};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
 /// Between successes, a failure continues a run within twice `retry.backoff.max.ms`.
-const MAX_GAP: i64 = 2 * SECOND;
+const MAX_GAP: i64 = 2 * RETRY_BACKOFF_MAX;
 
 /// A client that is silent for twice `auto.commit.interval.ms`, its slowest periodic request, may
 /// have succeeded at a broker that was not captured.
-const MAX_SILENCE: i64 = 10 * SECOND;
+const MAX_SILENCE: i64 = 2 * AUTO_COMMIT_INTERVAL;
 
-/// A request and two retries.
-const MIN_FAILURES: usize = 3;
-
-/// How long an unresolved error must last: three times `retry.backoff.max.ms`.
-pub(super) const MIN_UNRESOLVED: i64 = 3 * SECOND;
-
-/// The same for a retriable one: a cluster replaces a broker within `broker.session.timeout.ms`.
-const MIN_UNRESOLVED_RETRIABLE: i64 = 9 * SECOND;
-
-/// How long an error must last to matter although it ended: `request.timeout.ms`.
-const MIN_RESOLVED: i64 = 30 * SECOND;
+/// A client has given up after a fatal error if the capture goes on for this long without a retry.
+pub(super) const MIN_FINAL_SILENCE: i64 = Resolution::Unresolved.min_duration();
 
 /// The failures of one client with one API and code.
 pub(super) struct Run {
@@ -122,16 +116,21 @@ impl Run {
     fn verdict(&self, is_over: bool, capture_end: i64) -> Option<Verdict> {
         let first = self.exchanges.first()?;
         let silence = capture_end.saturating_sub(self.last());
-        let (verdict, min) = match self.code.is_retriable() == Some(true) {
-            _ if is_over && self.has_succeeded => (Verdict::Resolved, MIN_RESOLVED),
-            true if is_over || silence > MAX_SILENCE => (Verdict::Unresolved, MIN_RESOLVED),
-            true => (Verdict::Unresolved, MIN_UNRESOLVED_RETRIABLE),
-            false => (Verdict::Unresolved, MIN_UNRESOLVED),
+        let has_recovered = is_over && self.has_succeeded;
+        let is_retriable = self.code.is_retriable() == Some(true);
+        let may_have_recovered = is_retriable && (is_over || silence > MAX_SILENCE);
+        let resolution = if has_recovered || may_have_recovered {
+            Resolution::Resolved
+        } else if is_retriable {
+            Resolution::AwaitingFailover
+        } else {
+            Resolution::Unresolved
         };
-        if self.exchanges.len() >= MIN_FAILURES && self.last().saturating_sub(first.time()) >= min {
-            return Some(verdict);
+        let duration = self.last().saturating_sub(first.time());
+        if outlasts_retries(self.exchanges.iter().map(Exchange::time), duration, resolution) {
+            return Some(if has_recovered { Verdict::Resolved } else { Verdict::Unresolved });
         }
         let is_final = !self.has_succeeded && is_fatal(first.api_key(), self.code.0);
-        (is_final && silence >= MIN_UNRESOLVED).then_some(Verdict::GaveUp)
+        (is_final && silence >= MIN_FINAL_SILENCE).then_some(Verdict::GaveUp)
     }
 }

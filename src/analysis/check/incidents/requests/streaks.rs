@@ -14,25 +14,14 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::{Absence, periods::Period};
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::analysis::history::{
+    Absence,
+    defaults::RETRY_BACKOFF_MAX,
+    periods::Period,
+    retries::{Resolution, outlasts_retries},
+};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;
-
-/// Requests closer together are one attempt, pipelined or sent to several brokers:
-/// `retry.backoff.ms` (100) less its 20% jitter.
-const MIN_BACKOFF: i64 = 80 * MILLISECOND;
-
-/// A request and two retries. Fewer are a probe, or a retry that is still to come.
-const MIN_ATTEMPTS: usize = 3;
-
-/// How long an unresolved error must last: three times `retry.backoff.max.ms`. New topics and
-/// leaders are known to all brokers well before that.
-const MIN_UNRESOLVED: i64 = 3 * SECOND;
-
-/// How long an error must last to matter although it was resolved: `request.timeout.ms`, and
-/// librdkafka's `topic.metadata.propagation.max.ms`.
-const MIN_RESOLVED: i64 = 30 * SECOND;
 
 /// Consecutive failures of one client on one target.
 pub(super) struct Streak<'a> {
@@ -80,10 +69,8 @@ impl Streak<'_> {
 
 /// Whether failures, in time order, are numerous and long enough to report.
 pub(super) fn persist(failures: &[Failure], is_resolved: bool) -> bool {
-    let mut attempts: Vec<i64> = failures.iter().map(|failure| failure.sent).collect();
-    attempts.dedup_by(|later, earlier| later.saturating_sub(*earlier) < MIN_BACKOFF);
-    let min_duration = if is_resolved { MIN_RESOLVED } else { MIN_UNRESOLVED };
-    attempts.len() >= MIN_ATTEMPTS && span(failures) >= min_duration
+    let resolution = if is_resolved { Resolution::Resolved } else { Resolution::Unresolved };
+    outlasts_retries(failures.iter().map(|failure| failure.sent), span(failures), resolution)
 }
 
 fn span(failures: &[Failure]) -> i64 {
@@ -175,8 +162,8 @@ pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<A
     let (last, client) = ends.max_by_key(|(last, _)| last.answered)?;
     let exchange = last.exchange(traffic)?;
     // A client that keeps failing retries within `retry.backoff.max.ms`.
-    (longest(streaks) < MIN_RESOLVED).then(|| Absence {
-        period: Period::new(last.answered, last.answered.saturating_add(SECOND)),
+    (longest(streaks) < Resolution::Resolved.min_duration()).then(|| Absence {
+        period: Period::new(last.answered, last.answered.saturating_add(RETRY_BACKOFF_MAX)),
         client: client.address,
         server: Some(exchange.server()),
     })
