@@ -42,7 +42,8 @@ type Claims<'o> = Vec<(Period, &'o String)>;
 #[derive(PartialEq, Eq, Hash)]
 enum Tie<'a> {
     Partition(ClientKey<'a>, Partition),
-    Member(ClientKey<'a>),
+    /// The client sends heartbeats for the group in the cluster with this number.
+    Member(usize, ClientKey<'a>),
     /// A transactional producer on the host commits the partition.
     Transaction(Option<IpAddr>, Partition),
 }
@@ -95,7 +96,7 @@ impl<'a> FetchAttribution<'a> {
             starts.sort_unstable();
             let ties = [
                 Tie::Partition(client, partition),
-                Tie::Member(client),
+                Tie::Member(offsets.cluster(partition), client),
                 Tie::Transaction(client.address, partition),
             ];
             let claims = ties.iter().find_map(|tie| claims.get(tie));
@@ -203,9 +204,13 @@ fn claims<'o, 'a>(offsets: &'o Offsets<'a>) -> HashMap<Tie<'a>, Claims<'o>> {
                 true => Tie::Transaction(client.address, at),
                 false => Tie::Partition(client, at),
             });
-            let membership = group.members.contains_key(&client);
-            for tie in ties.chain(membership.then_some(Tie::Member(client))) {
+            for tie in ties {
                 claims.entry(tie).or_default().push((contact.period, id));
+            }
+        }
+        for &(cluster, client) in group.members.keys() {
+            if let Some(contact) = group.clients.get(&client) {
+                claims.entry(Tie::Member(cluster, client)).or_default().push((contact.period, id));
             }
         }
     }

@@ -114,7 +114,7 @@ impl<'a> Offsets<'a> {
             offsets.fetch(index, &fetch, gap, &mut retries);
         }
         let others = || others.iter().copied().filter_map(exchange);
-        offsets.coordinate((session, index), others());
+        offsets.coordinate(session, index, topology, others());
         let connections = offsets.link_topic_ids();
         let linked = |at: Partition| {
             let topic = connections.get(&at.topic);
@@ -126,7 +126,7 @@ impl<'a> Offsets<'a> {
         let mut stored = offsets.groups.values().flat_map(|group| group.stored.keys());
         // Another group has committed one of the topics by its id.
         if stored.any(|&at| linked(at) != at) {
-            offsets.coordinate((session, index), others());
+            offsets.coordinate(session, index, topology, others());
         }
         let has_counts = detail == Detail::Writes || !retries.is_empty();
         for produce in produces.into_iter().filter_map(exchange) {
@@ -146,6 +146,26 @@ impl<'a> Offsets<'a> {
             name: self.reader.topic(Partition { topic, index: 0 }).into(),
             instance: self.reader.instance(topic),
         }
+    }
+
+    /// The number of the cluster that a partition belongs to.
+    pub(crate) fn cluster(&self, partition: Partition) -> usize {
+        self.reader.instance(partition.topic).cluster
+    }
+
+    /// The accepted commits of the group that has the id `group` in one cluster, by partition.
+    pub(crate) fn commits_in_cluster(
+        &self,
+        group: &str,
+        cluster: usize,
+    ) -> HashMap<Partition, &[Position]> {
+        self.committed
+            .get(group)
+            .into_iter()
+            .flatten()
+            .filter(|(partition, _)| self.cluster(**partition) == cluster)
+            .map(|(&partition, commits)| (partition, commits.as_slice()))
+            .collect()
     }
 
     /// A partition of the account, as the topology identifies it.

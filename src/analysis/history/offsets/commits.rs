@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::{HashMap, HashSet};
 
 use super::{client::ClientKey, collect::Offsets, consumer_progress::Stored, log::Position};
-use crate::analysis::history::{fields::fields, periods::Period};
+use crate::analysis::history::{fields::fields, periods::Period, topology::Topology};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Partition, PartitionRow, Session};
@@ -14,10 +14,10 @@ use crate::source::session::{Exchange, Index, Partition, PartitionRow, Session};
 /// The requests of a group to its coordinator.
 #[derive(Default)]
 pub(crate) struct Coordination<'a> {
-    /// The connections on which each client sent heartbeats.
-    pub(crate) members: BTreeMap<ClientKey<'a>, BTreeSet<u32>>,
-    /// Whether it tried to commit anything.
-    pub(crate) has_commits: bool,
+    /// The connections on which heartbeats were sent, by cluster and client.
+    pub(crate) members: BTreeMap<(usize, ClientKey<'a>), BTreeSet<u32>>,
+    /// The clusters in which the group attempted a commit, whether or not it was accepted.
+    pub(crate) clusters_with_commits: BTreeSet<usize>,
     /// Whether a commit was captured only in part, so that it may have had further partitions.
     pub(crate) has_truncated_commits: bool,
     pub(crate) stored: HashMap<Partition, Stored>,
@@ -79,31 +79,38 @@ impl<'a> Offsets<'a> {
     /// Reads the requests to coordinators among `exchanges`, which are in time order.
     pub(super) fn coordinate(
         &mut self,
-        (session, index): (&Session, &'a Index),
+        session: &Session,
+        index: &'a Index,
+        topology: &Topology,
         exchanges: impl Iterator<Item = Exchange>,
     ) {
         self.groups.clear();
         self.committed.clear();
         let mut commits = Vec::new();
         // The offsets of a transaction take effect only if it commits (KIP-98).
-        let mut open: HashMap<String, Vec<Commit>> = HashMap::default();
+        let mut open: HashMap<(usize, String), Vec<Commit>> = HashMap::default();
         for exchange in exchanges {
+            let cluster = topology.cluster_of(&exchange);
             match exchange.api_key() {
                 ApiKey::HEARTBEAT
                 | ApiKey::SYNC_GROUP
                 | ApiKey::CONSUMER_GROUP_HEARTBEAT
-                | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, &exchange),
+                | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, cluster, &exchange),
                 ApiKey::OFFSET_FETCH => self.resume(index, &exchange),
                 ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
-                    match self.commit(index, &exchange) {
-                        (Some(id), accepted) => open.entry(id).or_default().extend(accepted),
+                    match self.commit(index, cluster, &exchange) {
+                        (Some(id), accepted) => {
+                            open.entry((cluster, id)).or_default().extend(accepted)
+                        }
                         (None, accepted) => commits.extend(accepted),
                     }
                 }
                 ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID if !open.is_empty() => {
                     if let Some((id, is_committed)) = transaction_end(session, index, &exchange) {
-                        commits
-                            .extend(open.remove(&id).filter(|_| is_committed).unwrap_or_default());
+                        let pending = open.remove(&(cluster, id)).unwrap_or_default();
+                        if is_committed {
+                            commits.extend(pending);
+                        }
                     }
                 }
                 _ => {}
@@ -123,12 +130,12 @@ impl<'a> Offsets<'a> {
         }
     }
 
-    fn heartbeat(&mut self, index: &'a Index, exchange: &Exchange) {
+    fn heartbeat(&mut self, index: &'a Index, cluster: usize, exchange: &Exchange) {
         let body = self.reader.read(exchange, Direction::Request);
         if !body.group.is_empty() {
             let group = self.groups.entry(body.group.clone()).or_default();
             group.contact(index, exchange);
-            let connections = group.members.entry(ClientKey::of(index, exchange));
+            let connections = group.members.entry((cluster, ClientKey::of(index, exchange)));
             connections.or_default().insert(exchange.connection);
         }
     }
@@ -153,7 +160,12 @@ impl<'a> Offsets<'a> {
     }
 
     /// Returns the transactional id, if there is one, and the offsets that were accepted.
-    fn commit(&mut self, index: &'a Index, exchange: &Exchange) -> (Option<String>, Vec<Commit>) {
+    fn commit(
+        &mut self,
+        index: &'a Index,
+        cluster: usize,
+        exchange: &Exchange,
+    ) -> (Option<String>, Vec<Commit>) {
         let is_accepted = is_accepted(index, exchange);
         // Each partition has its own error code.
         let mut succeeded = HashSet::default();
@@ -167,7 +179,7 @@ impl<'a> Offsets<'a> {
             return (None, accepted);
         }
         let group = self.groups.entry(body.group.clone()).or_default();
-        group.has_commits = true;
+        group.clusters_with_commits.insert(cluster);
         group.has_truncated_commits |= exchange.request.is_some_and(|it| !it.is_fully_captured());
         self.committed.entry(body.group.clone()).or_default();
         let (n, time) = (exchange.n, exchange.time());

@@ -58,17 +58,17 @@ impl<'r, 'a> Ends<'r, 'a> {
     /// consumed since.
     pub(crate) fn totals(
         &mut self,
-        commits: &HashMap<Partition, Vec<Position>>,
+        commits: &HashMap<Partition, &[Position]>,
         partitions: &Starts,
     ) -> Vec<Sample> {
-        let mut times: Vec<Position> = commits.values().flatten().copied().collect();
+        let mut times: Vec<Position> = commits.values().copied().flatten().copied().collect();
         times.sort_by_key(|at| at.time);
         times.dedup_by(|later, earlier| later.time.saturating_sub(earlier.time) < SECOND);
         let totals = times.into_iter().filter_map(|at| {
             let at = Position { offset: 0, ..at };
             let mut total = Sample { at, lag: 0, delay: 0 };
             for (&partition, starts) in partitions {
-                let commits = commits.get(&partition).map_or(&[][..], Vec::as_slice);
+                let commits = commits.get(&partition).copied().unwrap_or_default();
                 let begun = starts.get(..starts.partition_point(|&(time, _)| time <= at.time))?;
                 let Some(&(_, connection)) = begun.last() else {
                     continue;

@@ -32,7 +32,7 @@ pub(crate) struct InferredName {
 }
 
 /// The commits of a group, by partition.
-type Commits = HashMap<Partition, Vec<Position>>;
+type Commits<'o> = HashMap<Partition, &'o [Position]>;
 
 /// What the clients of a group fetch.
 #[derive(Default)]
@@ -53,10 +53,8 @@ impl Offsets<'_> {
         let partitions = self.readings.keys();
         let fetched = HashSet::from_iter(partitions.map(|(_, partition)| partition.topic));
         let mut inferred = Vec::new();
-        for (group, fetches) in self.fetches_by_group() {
-            let Some(commits) = self.committed.get(group) else {
-                continue;
-            };
+        for ((group, cluster), fetches) in self.fetches_by_group() {
+            let commits = &self.commits_in_cluster(group, cluster);
             let mut pairs = matching_pairs(commits, &fetches);
             if pairs.is_empty() {
                 let sole = sole_pair(commits, &fetches);
@@ -83,14 +81,14 @@ impl Offsets<'_> {
     }
 
     /// The groups whose clients fetch a topic without a name.
-    fn fetches_by_group(&self) -> BTreeMap<&String, Fetches> {
+    fn fetches_by_group(&self) -> BTreeMap<(&String, usize), Fetches> {
         let mut groups_of: HashMap<ClientKey<'_>, Vec<&String>> = HashMap::default();
         for (id, group) in &self.groups {
             for &client in group.clients.keys() {
                 groups_of.entry(client).or_default().push(id);
             }
         }
-        let mut by_group: BTreeMap<&String, Fetches> = BTreeMap::new();
+        let mut by_group: BTreeMap<(&String, usize), Fetches> = BTreeMap::new();
         for (&(connection, partition), positions) in &self.fetched {
             let fetcher = self.fetchers.get(&connection);
             let groups = fetcher.and_then(|fetcher| groups_of.get(&fetcher.client));
@@ -98,7 +96,7 @@ impl Offsets<'_> {
                 continue;
             };
             for group in groups {
-                let fetches = by_group.entry(group).or_default();
+                let fetches = by_group.entry((group, self.cluster(partition))).or_default();
                 fetches.is_shared |= groups.len() > 1;
                 if self.reader.is_unnamed(partition.topic) {
                     fetches.unnamed.entry(partition).or_default().extend(positions);
@@ -118,7 +116,7 @@ impl Offsets<'_> {
 }
 
 /// The names and ids for which several commits equal a fetch offset in the same partition.
-fn matching_pairs(commits: &Commits, fetches: &Fetches) -> BTreeSet<(usize, usize)> {
+fn matching_pairs(commits: &Commits<'_>, fetches: &Fetches) -> BTreeSet<(usize, usize)> {
     let mut names_at: HashMap<(i32, i64), BTreeSet<usize>> = HashMap::default();
     for (partition, commits) in commits {
         for commit in commits.iter().filter(|commit| commit.offset > 0) {
@@ -144,7 +142,7 @@ fn matching_pairs(commits: &Commits, fetches: &Fetches) -> BTreeSet<(usize, usiz
 
 /// The group's only unmatched name and id, if its commits advance. A slow consumer commits within
 /// what it has fetched, so no offsets need be equal.
-fn sole_pair(commits: &Commits, fetches: &Fetches) -> Option<(usize, usize)> {
+fn sole_pair(commits: &Commits<'_>, fetches: &Fetches) -> Option<(usize, usize)> {
     let id = fetches.unnamed.keys().next()?.topic;
     let unmatched = commits.iter().filter(|(at, _)| !fetches.named.contains(&at.topic));
     let name = unmatched.clone().next()?.0.topic;
@@ -158,7 +156,7 @@ fn sole_pair(commits: &Commits, fetches: &Fetches) -> Option<(usize, usize)> {
     is_sole.then_some((name, id))
 }
 
-fn by_topic(commits: &Commits) -> HashMap<usize, Vec<(i32, &[Position])>> {
+fn by_topic<'o>(commits: &Commits<'o>) -> HashMap<usize, Vec<(i32, &'o [Position])>> {
     let mut topics: HashMap<usize, Vec<(i32, &[Position])>> = HashMap::default();
     for (partition, commits) in commits {
         topics.entry(partition.topic).or_default().push((partition.index, commits));

@@ -11,12 +11,21 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::offsets::{Consumer, Offsets};
 
+/// The aborted records that one consumer received from one cluster.
+#[derive(Default)]
+struct AbortedReads {
+    evidence: Citations,
+    n_aborted: i64,
+    /// The number of offsets received from the affected partitions, aborted or not.
+    n_delivered: i64,
+}
+
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let ownership = traffic.history.fetch_attribution();
     let readings = offsets.readings.iter();
     let mut readings = Vec::from_iter(readings.filter(|(_, it)| !it.aborts.is_empty()));
     readings.sort_by_key(|&(key, _)| key);
-    let mut consumers: BTreeMap<Consumer<'_>, (Citations, i64, i64)> = BTreeMap::new();
+    let mut consumers: BTreeMap<(Consumer<'_>, usize), AbortedReads> = BTreeMap::new();
     for (&(connection, partition), reading) in readings {
         let fetcher = offsets.fetchers.get(&connection);
         let Some(fetcher) = fetcher.filter(|fetcher| !fetcher.is_read_committed) else {
@@ -24,30 +33,31 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         };
         let consumer = ownership.consumers.get(&(connection, partition)).cloned();
         let consumer = consumer.unwrap_or(Consumer::Client(fetcher.client));
-        let (evidence, total, n_delivered) = consumers.entry(consumer).or_default();
-        *n_delivered = n_delivered.saturating_add(reading.n_delivered());
+        let reads = consumers.entry((consumer, offsets.cluster(partition))).or_default();
+        reads.n_delivered = reads.n_delivered.saturating_add(reading.n_delivered());
         for &(n, n_aborted) in &reading.aborts {
             let detail = format!("abort marker after {}", n_records(n_aborted));
-            evidence.add(n, partition, Shown::Own(FieldRef::abort_marker()), detail);
-            *total += n_aborted;
+            reads.evidence.add(n, partition, Shown::Own(FieldRef::abort_marker()), detail);
+            reads.n_aborted += n_aborted;
         }
     }
-    let incidents = consumers.into_iter().map(|(consumer, (evidence, total, n_delivered))| {
+    let incidents = consumers.into_iter().map(|((consumer, _), reads)| {
+        let AbortedReads { evidence, n_aborted, n_delivered } = reads;
         let (kind, subject) = (IncidentKind::AbortedReads, consumer.to_string());
         let incident = evidence.incident((traffic, offsets), kind, subject, consumer.group());
         Incident {
             summary: format!(
                 "received {} of aborted transactions from {}, because it fetches with \
                  read_uncommitted",
-                n_records(total),
+                n_records(n_aborted),
                 list(&incident.scope.topics),
             ),
             advice: format!(
                 "read only committed records{}, which also makes it wait for open transactions",
                 traffic.library_of(&incident).mention(" with ", Setting::IsolationLevel),
             ),
-            figures: vec![("records", total)],
-            share: share(total, n_delivered),
+            figures: vec![("records", n_aborted)],
+            share: share(n_aborted, n_delivered),
             ..incident
         }
     });

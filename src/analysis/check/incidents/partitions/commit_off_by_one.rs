@@ -29,7 +29,7 @@ struct Tally {
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let ownership = traffic.history.fetch_attribution();
     let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|(consumer, flows)| {
+    let incidents = consumers.filter_map(|((consumer, _), flows)| {
         let group = consumer.group()?;
         let mut tally = Tally::default();
         for &(partition, _) in &flows {

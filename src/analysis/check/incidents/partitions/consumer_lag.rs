@@ -54,7 +54,8 @@ pub(super) struct Lag {
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut ends = Ends::new(offsets);
-    let mut consumers: BTreeMap<Consumer<'_>, BTreeMap<Partition, Progress>> = BTreeMap::new();
+    let mut consumers: BTreeMap<(Consumer<'_>, usize), BTreeMap<Partition, Progress>> =
+        BTreeMap::new();
     let ownership = traffic.history.fetch_attribution();
     for (group, partitions) in &offsets.committed {
         for (&partition, commits) in partitions {
@@ -63,8 +64,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
                 ends.sample(fetcher, partition, at)
             });
             let progress = Progress::of(samples.collect(), true);
-            let consumer = consumers.entry(Consumer::Group(group.clone())).or_default();
-            consumer.insert(partition, progress);
+            let key = (Consumer::Group(group.clone()), offsets.cluster(partition));
+            consumers.entry(key).or_default().insert(partition, progress);
         }
     }
     let mut fetched: Vec<_> = offsets.fetched.iter().collect();
@@ -78,15 +79,16 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
         let samples = positions.iter();
         let samples = samples.filter_map(|&at| ends.sample(fetcher, partition, at));
         let progress = Progress::of(samples.collect(), false);
-        let partitions = consumers.entry(consumer).or_default();
+        let partitions = consumers.entry((consumer, offsets.cluster(partition))).or_default();
         if partitions.get(&partition).is_none_or(|known| {
             known.growth.is_none() && (progress.growth.is_some() || known.change == 0)
         }) {
             partitions.insert(partition, progress);
         }
     }
-    let incidents = consumers.into_iter().filter_map(|(consumer, partitions)| {
-        let total = consumer.group().and_then(|id| total(&mut ends, (offsets, ownership), id));
+    let incidents = consumers.into_iter().filter_map(|((consumer, cluster), partitions)| {
+        let total =
+            consumer.group().and_then(|id| total(&mut ends, offsets, ownership, cluster, id));
         let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
             Some(total) => vec![total],
             // A consumer works through a backlog one partition at a time, while the others grow.
@@ -101,12 +103,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
 /// A group's progress in the topics that it commits, over the partitions of the members that do so.
 fn total(
     ends: &mut Ends<'_, '_>,
-    (offsets, ownership): (&Offsets<'_>, &FetchAttribution<'_>),
+    offsets: &Offsets<'_>,
+    ownership: &FetchAttribution<'_>,
+    cluster: usize,
     group: &str,
 ) -> Option<(Vec<Partition>, Progress)> {
     let coordination = offsets.groups.get(group);
     let clients = &coordination.filter(|it| !it.has_truncated_commits)?.clients;
-    let commits = offsets.committed.get(group)?;
+    let commits = &offsets.commits_in_cluster(group, cluster);
     let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
     let mut partitions = ownership.fetches.get(group)?.clone();
     partitions.retain(|&partition, starts| {

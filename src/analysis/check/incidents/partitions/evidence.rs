@@ -140,13 +140,21 @@ fn landing(Jump { from, to, cause }: &Jump) -> String {
     format!("{verb} offset {}, after {}", to.offset, from.offset)
 }
 
-/// The flows of each consumer.
+/// A consumer's progress in each partition that it reads.
+type PartitionProgress<'t> = Vec<(Partition, &'t ConsumerProgress)>;
+
+/// The progress in each partition, by consumer and cluster. Groups with the same id in two clusters
+/// are unrelated.
 pub(super) fn by_consumer<'t>(
     traffic: &'t Traffic<'_>,
-) -> BTreeMap<&'t Consumer<'t>, Vec<(Partition, &'t ConsumerProgress)>> {
+) -> BTreeMap<(&'t Consumer<'t>, usize), PartitionProgress<'t>> {
+    let offsets = traffic.history.offsets();
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
-        consumers.entry(consumer).or_default().push((*partition, flow));
+        consumers
+            .entry((consumer, offsets.cluster(*partition)))
+            .or_default()
+            .push((*partition, flow));
     }
     consumers
 }

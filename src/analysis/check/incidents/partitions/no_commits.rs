@@ -19,16 +19,22 @@ const MIN_WITHOUT_RESTART: i64 = 120 * SECOND;
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|(consumer, flows)| {
+    let incidents = consumers.filter_map(|((consumer, cluster), flows)| {
         let id = consumer.group()?;
-        let group = offsets.groups.get(id).filter(|group| !group.has_commits)?;
+        let group = offsets
+            .groups
+            .get(id)
+            .filter(|group| !group.clusters_with_commits.contains(&cluster))?;
         // A commit would be in the capture if the member's requests to its coordinator all are.
         let is_whole =
             |&n: &u32| traffic.index.connection(n).is_some_and(|it| it.counts.a.lost == 0);
         let watched = group.members.iter().filter(|(_, all)| all.iter().all(is_whole));
-        let watched = BTreeSet::from_iter(watched.map(|(client, _)| client));
+        let watched: BTreeSet<_> = watched.map(|(member, _)| member).collect();
         let is_watched = |pass: &FetchRun| {
-            offsets.fetchers.get(&pass.connection).is_some_and(|it| watched.contains(&it.client))
+            offsets
+                .fetchers
+                .get(&pass.connection)
+                .is_some_and(|fetcher| watched.contains(&(cluster, fetcher.client)))
         };
         let mut evidence = Citations::default();
         let (mut jumps, mut passes) = (Vec::new(), Vec::new());

@@ -16,7 +16,7 @@ use crate::analysis::history::{
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|(consumer, flows)| {
+    let incidents = consumers.filter_map(|((consumer,_), flows)| {
         let group = consumer.group()?;
         let mut evidence = Citations::default();
         let mut skips = Vec::new();

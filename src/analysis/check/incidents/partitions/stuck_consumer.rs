@@ -52,9 +52,16 @@ struct Suspect {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let mut timelines: Option<HashMap<&str, &Group>> = None;
+    let timelines: HashMap<(usize, &str), &Group> = traffic
+        .groups()
+        .iter()
+        .filter_map(|group| {
+            let exchange = traffic.index.exchange(group.events.first()?.n as usize)?;
+            Some(((traffic.history.topology.cluster_of(&exchange), &*group.id), group))
+        })
+        .collect();
     let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|(consumer, flows)| {
+    let incidents = consumers.filter_map(|((consumer, cluster), flows)| {
         let stalls = flows.iter().map(|(at, flow)| (*at, flow.stall()));
         let mut stalls = Vec::from_iter(stalls.filter(|(_, passes)| match consumer {
             Consumer::Group(_) => !passes.is_empty(),
@@ -67,9 +74,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         }));
         stalls.sort_by_key(|(_, passes)| std::cmp::Reverse(passes.len()));
         let since = stalls.first()?.1.first()?.start.time;
-        let timelines = timelines
-            .get_or_insert_with(|| traffic.groups().iter().map(|it| (&*it.id, it)).collect());
-        let timeline = consumer.group().and_then(|id| timelines.get(id));
+        let timeline = consumer.group().and_then(|id| timelines.get(&(cluster, id)));
         if timeline.is_some_and(|group| is_evicted(group, since)) {
             return None;
         }

@@ -30,9 +30,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let mut incidents = Vec::new();
     for api in apis.into_iter().map(ApiKey) {
-        let mut by_code: BTreeMap<i16, Vec<(Run, Verdict)>> = BTreeMap::new();
+        let mut by_code: BTreeMap<(i16, usize), Vec<(Run, Verdict)>> = BTreeMap::new();
         for (run, verdict) in runs::lasting(traffic, api) {
-            by_code.entry(run.code.0).or_default().push((run, verdict));
+            by_code.entry((run.code.0, run.cluster)).or_default().push((run, verdict));
         }
         incidents.extend(by_code.values().filter_map(|runs| incident(traffic, api, runs)));
     }

@@ -26,6 +26,7 @@ pub(super) const MIN_FINAL_SILENCE: i64 = Resolution::Unresolved.min_duration();
 
 /// The failures of one client with one API and code.
 pub(super) struct Run {
+    pub(super) cluster: usize,
     pub(super) code: ErrorCode,
     /// In time order; never empty.
     pub(super) exchanges: Vec<Exchange>,
@@ -56,7 +57,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
     let mut finish = |run: Run, is_over: bool| {
         lasting.extend(run.verdict(is_over, end).map(|verdict| (run, verdict)));
     };
-    let mut open: HashMap<ClientKey<'_>, BTreeMap<i16, Run>> = HashMap::default();
+    let mut open: HashMap<(usize, ClientKey<'_>), BTreeMap<i16, Run>> = HashMap::default();
     for exchange in attempts.into_iter().filter(|it| it.response.is_some()) {
         let codes = traffic.index.errors(&exchange);
         let is_relevant = match codes {
@@ -67,7 +68,8 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
             continue;
         }
         let (client, time) = (traffic.client(&exchange), exchange.time());
-        let runs = open.entry(client).or_default();
+        let cluster = traffic.history.topology.cluster_of(&exchange);
+        let runs = open.entry((cluster, client)).or_default();
         for (_, run) in runs.extract_if(.., |_, run| run.has_ended(time)) {
             finish(run, true);
         }
@@ -81,6 +83,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         }
         for &code in codes.iter().filter(|&&code| is_failure(api, code)) {
             let run = runs.entry(code).or_insert(Run {
+                cluster,
                 code: ErrorCode(code),
                 exchanges: Vec::new(),
                 has_succeeded: false,
@@ -89,7 +92,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
             run.has_succeeded = false;
         }
         if runs.is_empty() {
-            open.remove(&client);
+            open.remove(&(cluster, client));
         }
     }
     for run in open.into_values().flat_map(BTreeMap::into_values) {

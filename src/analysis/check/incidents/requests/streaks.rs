@@ -90,7 +90,7 @@ pub(super) fn streaks<'a>(
     is_failure: fn(i16) -> bool,
 ) -> Vec<Streak<'a>> {
     let cluster = traffic.session.cluster();
-    let mut open: HashMap<ClientKey<'a>, OpenStreaks<'a>> = HashMap::new();
+    let mut open: HashMap<(usize, ClientKey<'a>), OpenStreaks<'a>> = HashMap::new();
     let mut streaks = Vec::new();
     for exchange in exchanges {
         let has_failure = traffic.index.errors(&exchange).iter().any(|&code| is_failure(code));
@@ -98,15 +98,16 @@ pub(super) fn streaks<'a>(
             continue;
         };
         let client = traffic.client(&exchange);
+        let key = (traffic.history.topology.cluster_of(&exchange), client);
         let may_end = |names: &OpenStreaks<'_>| {
             traffic.index.topics(&exchange).any(|topic| names.contains_key(topic))
                 || exchange.topics_cut
                 || Layout::of_response(&exchange).is_none()
         };
-        if !has_failure && !open.get(&client).is_some_and(may_end) {
+        if !has_failure && !open.get(&key).is_some_and(may_end) {
             continue;
         }
-        let names = open.entry(client).or_default();
+        let names = open.entry(key).or_default();
         for Outcome { target, code, message } in outcomes(traffic, &cluster, &exchange, is_failure)
         {
             if is_failure(code) {
@@ -137,7 +138,7 @@ pub(super) fn streaks<'a>(
             }
         }
         if names.is_empty() {
-            open.remove(&client);
+            open.remove(&key);
         }
     }
     let unresolved = open.into_values().flat_map(HashMap::into_values);
