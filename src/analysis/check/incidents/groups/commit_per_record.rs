@@ -1,11 +1,8 @@
 //! `commit-per-record`: a consumer commits its offsets after every record.
 
-use std::{
-    cell::LazyCell,
-    collections::{BTreeMap, HashMap},
-};
+use std::{cell::LazyCell, collections::BTreeMap, ops::Range};
 
-use uuid::Uuid;
+use foldhash::HashMap;
 
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
@@ -17,157 +14,161 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::fields::Fields;
+use crate::analysis::history::{
+    defaults::AUTO_COMMIT_INTERVAL,
+    offsets::{Offsets, Position},
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::Exchange;
+use crate::source::session::{Exchange, Partition};
 
-/// Fewer commits are cheap, however they are spaced.
+/// A client with fewer commits than this is not reported, since they cost little at any rate.
 const MIN_COMMITS: usize = 50;
 
-/// The longest median interval: a twentieth of the default `auto.commit.interval.ms`. On a quiet
-/// topic, periodic commits also cover one record each.
-const MAX_INTERVAL: i64 = 250 * MILLISECOND;
+/// At least half of a client's commits must follow the previous one within a twentieth of
+/// `auto.commit.interval.ms`. On a quiet topic, periodic commits also cover one record each.
+const MAX_INTERVAL: i64 = AUTO_COMMIT_INTERVAL / 20;
 
-/// The average number of records per commit rounds to one.
-const RECORDS_PER_COMMIT: std::ops::Range<f64> = 0.5..1.5;
+/// A client commits per record if its mean number of records per commit rounds to one.
+const RECORDS_PER_COMMIT: Range<f64> = 0.5..1.5;
 
-/// A topic name or id, and a partition index.
-type Partition = (Option<Box<str>>, Option<Uuid>, i64);
+/// An accepted OffsetCommit request.
+struct Commit {
+    exchange: Exchange,
+    /// By how many records the request advances the committed offsets of all its partitions.
+    n_records: i64,
+    /// The partition that the request advances most, which is cited as evidence.
+    furthest: Advance,
+}
 
-/// The successful commits of one client to one group.
+/// The change of one partition's committed offset. A commit of 42 after 40 advances by 2 records.
+#[derive(Clone, Copy)]
+struct Advance {
+    partition: Partition,
+    offset: i64,
+    n_records: i64,
+}
+
+/// How much a client fetched. A delivery is the records of one partition in one Fetch response.
 #[derive(Default)]
-struct Commits {
-    exchanges: Vec<Exchange>,
-    evidence: Vec<Evidence>,
-    /// The first commit that advances by one record.
-    example: Option<u32>,
-    /// The last offset, by connection: consumers can share a client id.
-    offsets: HashMap<(u32, Partition), i64>,
-    /// The time since the previous commit on the same connection.
-    intervals: Vec<i64>,
-    last_times: HashMap<u32, i64>,
+struct Fetched {
+    n_deliveries: i64,
     n_records: i64,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut by_client: BTreeMap<ClientKey<'_>, Vec<Exchange>> = BTreeMap::new();
-    for exchange in traffic.of_api(ApiKey::OFFSET_COMMIT) {
-        if traffic.index.errors(&exchange).is_empty() {
-            by_client.entry(traffic.client(&exchange)).or_default().push(exchange);
+    let offsets = traffic.history.offsets();
+    let fetched = LazyCell::new(|| fetched_by_client(offsets));
+    let mut by_group: BTreeMap<(&str, usize), Vec<Vec<Commit>>> = BTreeMap::new();
+    for (group, partitions) in &offsets.committed {
+        let mut by_client: BTreeMap<(usize, ClientKey<'_>), Vec<Commit>> = BTreeMap::new();
+        for commit in commit_requests(traffic, partitions) {
+            let cluster = offsets.cluster(commit.furthest.partition);
+            by_client.entry((cluster, traffic.client(&commit.exchange))).or_default().push(commit);
         }
-    }
-    let fetches = LazyCell::new(|| fetches_with_records(traffic));
-    let mut by_group: BTreeMap<String, Vec<Commits>> = BTreeMap::new();
-    for exchanges in by_client.into_values().filter(|all| is_frequent(all)) {
-        let mut own: HashMap<String, Commits> = HashMap::new();
-        for exchange in exchanges {
-            if let Some(request) = traffic.request(&exchange)
-                && let Some(group) = request.text("GroupId")
+        for ((cluster, client), commits) in by_client {
+            if is_per_record(&commits)
+                && !may_be_per_batch(traffic, &commits, fetched.get(&(cluster, client)))
             {
-                own.entry(group.to_owned()).or_default().add(exchange, &request);
+                by_group.entry((group, cluster)).or_default().push(commits);
             }
         }
-        for (group, commits) in own
-            .into_iter()
-            .filter(|(_, of)| of.is_per_record() && !of.may_be_per_batch(traffic, &fetches))
-        {
-            by_group.entry(group).or_default().push(commits);
-        }
     }
-    let groups = by_group.into_iter();
-    groups.filter_map(|(group, clients)| incident(traffic, group, &clients)).collect()
+    by_group
+        .into_iter()
+        .filter_map(|((group, _), clients)| incident(traffic, group, &clients))
+        .collect()
 }
 
-type Fetches<'a> = HashMap<ClientKey<'a>, Vec<Exchange>>;
-
-fn fetches_with_records<'a>(traffic: &Traffic<'a>) -> Fetches<'a> {
-    let mut fetches = Fetches::new();
-    for fetch in traffic.of_api(ApiKey::FETCH).filter(|it| it.records > 0) {
-        fetches.entry(traffic.client(&fetch)).or_default().push(fetch);
-    }
-    fetches
-}
-
-/// Whether enough commits are close together to be worth decoding.
-fn is_frequent(commits: &[Exchange]) -> bool {
-    let pairs = commits.iter().zip(commits.iter().skip(1));
-    let close = pairs.filter(|(a, b)| b.time() - a.time() <= MAX_INTERVAL);
-    close.count() >= MIN_COMMITS / 2
-}
-
-impl Commits {
-    fn add(&mut self, exchange: Exchange, request: &Fields) {
-        let mut furthest: Option<(i64, &Fields, i64, i64)> = None;
-        for topic in request.rows("Topics") {
-            for row in topic.rows("Partitions") {
-                let (Some(index), Some(offset)) =
-                    (row.int("PartitionIndex"), row.int("CommittedOffset"))
-                else {
-                    continue;
-                };
-                let partition = (topic.text("Name").map(Into::into), topic.id("TopicId"), index);
-                let before = self.offsets.insert((exchange.connection, partition), offset);
-                let advance = offset.saturating_sub(before.unwrap_or(offset)).max(0);
-                self.n_records = self.n_records.saturating_add(advance);
-                if furthest.is_none_or(|(most, ..)| most < advance) {
-                    furthest = Some((advance, topic, index, offset));
-                }
-            }
-        }
-        self.evidence.extend(furthest.map(|(advance, topic, index, offset)| {
-            let id = || topic.id("TopicId").unwrap_or_default().to_string();
-            let topic = topic.text("Name").map_or_else(id, str::to_owned);
-            self.example = self.example.or((advance == 1).then_some(exchange.n));
-            let field = FieldRef::request(&["CommittedOffset"]).in_partition(topic, index as i32);
-            let detail = match advance {
-                0 => format!("commits offset {offset}"),
-                _ => format!("commits offset {offset}, {advance} more than before"),
-            };
-            Evidence::field(&exchange, field, detail)
-        }));
-        let before = self.last_times.insert(exchange.connection, exchange.time());
-        self.intervals.extend(before.map(|time| exchange.time() - time));
-        self.exchanges.push(exchange);
-    }
-
-    /// KafkaJS by default commits after what it fetched from each partition, which on a quiet topic
-    /// is one record. It does not name itself, so any unrecognised client may be KafkaJS. It is told
-    /// from the others by not committing within a batch.
-    fn may_be_per_batch<'a>(&self, traffic: &Traffic<'a>, fetches: &Fetches<'a>) -> bool {
-        let library = traffic.library(self.last_times.keys().copied());
-        let Some(first) = self
-            .exchanges
-            .first()
-            .filter(|_| matches!(library, Library::KafkaJs | Library::Unknown))
-        else {
-            return false;
+/// How much was fetched, by cluster and client. Trailing transaction markers are not counted.
+fn fetched_by_client<'a>(offsets: &Offsets<'a>) -> HashMap<(usize, ClientKey<'a>), Fetched> {
+    let mut by_client: HashMap<_, Fetched> = HashMap::default();
+    for (&(connection, partition), reading) in &offsets.readings {
+        let Some(fetcher) = offsets.fetchers.get(&connection) else {
+            continue;
         };
-        let (mut n_records, mut n_batches) = (0, 0);
-        let sample = fetches.get(&traffic.client(first)).into_iter().flatten();
-        for fetch in sample.take(MIN_COMMITS) {
-            let response = traffic.response(fetch);
-            let topics = response.iter().flat_map(|it| it.rows("Responses"));
-            let partitions = topics.flat_map(|topic| topic.rows("Partitions"));
-            n_batches += partitions.filter(|it| !it.is_empty("Records")).count();
-            n_records += fetch.records as usize;
+        let fetched = by_client.entry((offsets.cluster(partition), fetcher.client)).or_default();
+        for delivery in &reading.deliveries {
+            if let Some(last_record) = delivery.last_record {
+                let n_records = last_record.saturating_sub(delivery.start).saturating_add(1);
+                fetched.n_deliveries += 1;
+                fetched.n_records = fetched.n_records.saturating_add(n_records.max(0));
+            }
         }
-        n_records <= 2 * n_batches
     }
-
-    fn is_per_record(&self) -> bool {
-        let n_commits = self.exchanges.len();
-        let n_close = self.intervals.iter().filter(|&&gap| gap <= MAX_INTERVAL).count();
-        n_commits >= MIN_COMMITS
-            && n_close * 2 >= n_commits
-            && RECORDS_PER_COMMIT.contains(&(self.n_records as f64 / n_commits as f64))
-    }
+    by_client
 }
 
-fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option<Incident> {
-    let exchanges = || clients.iter().flat_map(|commits| &commits.exchanges);
-    let n_commits = exchanges().count();
-    let n_records: i64 = clients.iter().map(|commits| commits.n_records).sum();
+/// Regroups the committed offsets of a group's partitions by OffsetCommit request, in time order.
+fn commit_requests(
+    traffic: &Traffic<'_>,
+    partitions: &HashMap<Partition, Vec<Position>>,
+) -> impl Iterator<Item = Commit> {
+    let partitions: BTreeMap<_, _> = partitions.iter().collect();
+    let mut commits = BTreeMap::new();
+    for (&partition, positions) in partitions {
+        // Consumers can share a client id, so an offset is compared with the previous commit on the
+        // same connection.
+        let mut last_offsets = HashMap::default();
+        for &Position { n, time, offset } in positions {
+            let Some(exchange) = traffic.index.exchange(n as usize) else {
+                continue;
+            };
+            if exchange.api_key() != ApiKey::OFFSET_COMMIT {
+                continue;
+            }
+            let previous = last_offsets.insert(exchange.connection, offset).unwrap_or(offset);
+            let n_records = offset.saturating_sub(previous).max(0);
+            let advance = Advance { partition, offset, n_records };
+            let commit = commits.entry((time, n)).or_insert(Commit {
+                exchange,
+                n_records: 0,
+                furthest: advance,
+            });
+            commit.n_records = commit.n_records.saturating_add(n_records);
+            if n_records > commit.furthest.n_records {
+                commit.furthest = advance;
+            }
+        }
+    }
+    commits.into_values()
+}
+
+/// Whether one client's commits are numerous, close together, and advance by about one record each.
+fn is_per_record(commits: &[Commit]) -> bool {
+    let mut last_times = HashMap::default();
+    let mut n_close = 0;
+    for Commit { exchange, .. } in commits {
+        let previous = last_times.insert(exchange.connection, exchange.time());
+        if previous.is_some_and(|time| exchange.time().saturating_sub(time) <= MAX_INTERVAL) {
+            n_close += 1;
+        }
+    }
+    commits.len() >= MIN_COMMITS
+        && n_close * 2 >= commits.len()
+        && RECORDS_PER_COMMIT.contains(&(total_records(commits) as f64 / commits.len() as f64))
+}
+
+fn total_records<'c>(commits: impl IntoIterator<Item = &'c Commit>) -> i64 {
+    commits.into_iter().map(|commit| commit.n_records).fold(0, i64::saturating_add)
+}
+
+/// Whether a client may be committing once per fetched batch, as KafkaJS does by default. On a quiet
+/// topic a batch is a single record.
+///
+/// KafkaJS sends no software name, so any unrecognised client may be KafkaJS. Such a client is
+/// reported only if its fetches return more than two records per partition on average.
+fn may_be_per_batch(traffic: &Traffic<'_>, commits: &[Commit], fetched: Option<&Fetched>) -> bool {
+    let library = traffic.library(commits.iter().map(|commit| commit.exchange.connection));
+    matches!(library, Library::KafkaJs | Library::Unknown)
+        && fetched.is_none_or(|fetched| fetched.n_records <= 2 * fetched.n_deliveries)
+}
+
+fn incident(traffic: &Traffic<'_>, group: &str, clients: &[Vec<Commit>]) -> Option<Incident> {
+    let commits = || clients.iter().flatten();
+    let exchanges = || commits().map(|commit| &commit.exchange);
+    let n_commits = commits().count();
+    let n_records = total_records(commits());
     let times = || exchanges().map(Exchange::time);
     let span = times().max()? - times().min()?;
     let who = match clients.len() {
@@ -176,12 +177,10 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     };
     let subject = format!("group {group}");
     let mut scope = traffic.scope(exchanges());
-    scope.groups.insert(group);
-    let evidence: Vec<_> =
-        clients.iter().flat_map(|commits| commits.evidence.iter().cloned()).collect();
-    let example = clients.iter().find_map(|commits| commits.example);
+    scope.groups.insert(group.to_owned());
+    let evidence = commits().map(|commit| cite(traffic.history.offsets(), commit)).collect();
     Some(Incident {
-        primary: evidence.iter().position(|piece| piece.n == example),
+        primary: commits().position(|commit| commit.furthest.n_records == 1),
         summary: format!(
             "{who} sent {} in {} to advance by {}",
             counted(n_commits, "offset commit"),
@@ -190,7 +189,7 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
         ),
         advice: format!(
             "commit once per batch of processed records, as each commit is a replicated write; {}",
-            traffic.library(exchanges().map(|seen| seen.connection)).periodic_commits(),
+            traffic.library(exchanges().map(|exchange| exchange.connection)).periodic_commits(),
         ),
         scope,
         figures: vec![
@@ -200,4 +199,15 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
         ],
         ..Incident::new(IncidentKind::CommitPerRecord, subject, evidence)
     })
+}
+
+fn cite(offsets: &Offsets<'_>, commit: &Commit) -> Evidence {
+    let Advance { partition, offset, n_records } = commit.furthest;
+    let field = FieldRef::request(&["CommittedOffset"])
+        .in_partition(offsets.reader.topic(partition), partition.index);
+    let detail = match n_records {
+        0 => format!("commits offset {offset}"),
+        _ => format!("commits offset {offset}, {n_records} more than before"),
+    };
+    Evidence::field(&commit.exchange, field, detail)
 }
