@@ -1,8 +1,10 @@
-//! To which group each fetch belongs, and the way of each consumer through each partition.
+//! Attributes each fetch to a consumer group, and follows each consumer's position in each
+//! partition.
 //!
-//! A Fetch request names no group. It belongs to the groups for which the same client id on the same
-//! host commits or resumes the partition, or else of which that client is a member. If there are
-//! several, those count that the client was in when it began to fetch.
+//! A Fetch request names no group. It belongs to the groups for which the same client id on the
+//! same host commits the partition or asks for its offset, or else to the groups in which that
+//! client is a member. Among several such groups, only those count that the client was in when it
+//! began to fetch.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -18,14 +20,15 @@ use super::{
 };
 use crate::source::session::Partition;
 
-/// A partition that gets its first record when another of its topic has this many is taken to be
-/// new. Fewer would not tell it from a topic that is new as a whole.
+/// Without Metadata, a partition that starts at offset 0 counts as added to its topic if all lower
+/// partitions already have this many records. With fewer, the whole topic may be new.
 const MIN_HEAD_START: i64 = 10;
 
 /// The consumers of each partition.
 pub(crate) struct FetchAttribution<'a> {
     pub(crate) flows: BTreeMap<(Consumer<'a>, Partition), ConsumerProgress>,
-    /// By connection and partition. Fetches that may belong to several groups are absent.
+    /// The consumer for which each connection fetches each partition. Fetches that may belong to
+    /// several groups are absent.
     pub(crate) consumers: HashMap<(u32, Partition), Consumer<'a>>,
     /// The connections that fetch for each group, or may do so.
     pub(crate) fetches: BTreeMap<String, Starts>,
@@ -36,11 +39,12 @@ pub(crate) struct FetchAttribution<'a> {
 }
 
 /// The groups that a client may fetch for and when it is in each, in the order that it enters them.
-type Claims<'o> = Vec<(Period, &'o String)>;
+type CandidateGroups<'o> = Vec<(Period, &'o String)>;
 
-/// What ties a fetch to a group, from the strongest tie to the weakest.
+/// The ways to match a fetch with a group, from the most reliable to the least.
 #[derive(PartialEq, Eq, Hash)]
-enum Tie<'a> {
+enum AttributionKey<'a> {
+    /// The fetching client commits the partition for the group, or asks for its committed offset.
     Partition(ClientKey<'a>, Partition),
     /// The client sends heartbeats for the group in the cluster with this number.
     Member(usize, ClientKey<'a>),
@@ -50,17 +54,17 @@ enum Tie<'a> {
 
 impl<'a> FetchAttribution<'a> {
     pub(crate) fn new(topology: &Topology, offsets: &Offsets<'a>) -> FetchAttribution<'a> {
-        let mut ownership = FetchAttribution {
+        let mut attribution = FetchAttribution {
             flows: BTreeMap::new(),
             consumers: HashMap::default(),
             fetches: BTreeMap::new(),
             fetches_without_group: Starts::new(),
             added: added_partitions(topology, offsets),
         };
-        ownership.attribute(offsets);
-        ownership.follow(offsets);
-        ownership.follow_recreations(offsets);
-        ownership
+        attribution.attribute(offsets);
+        attribution.follow(offsets);
+        attribution.follow_recreations(offsets);
+        attribution
     }
 
     /// The connections that fetch a partition for a group, and when each began, in time order.
@@ -84,7 +88,7 @@ impl<'a> FetchAttribution<'a> {
     }
 
     fn attribute(&mut self, offsets: &Offsets<'a>) {
-        let claims = claims(offsets);
+        let candidate_groups = candidate_groups(offsets);
         let mut starts: BTreeMap<(ClientKey<'a>, Partition), Vec<(i64, u32)>> = BTreeMap::new();
         for (&(connection, partition), reading) in &offsets.readings {
             if let Some((fetcher, time)) = offsets.fetchers.get(&connection).zip(reading.start()) {
@@ -94,29 +98,32 @@ impl<'a> FetchAttribution<'a> {
         }
         for ((client, partition), mut starts) in starts {
             starts.sort_unstable();
-            let ties = [
-                Tie::Partition(client, partition),
-                Tie::Member(offsets.cluster(partition), client),
-                Tie::Transaction(client.address, partition),
+            let keys = [
+                AttributionKey::Partition(client, partition),
+                AttributionKey::Member(offsets.cluster(partition), client),
+                AttributionKey::Transaction(client.address, partition),
             ];
-            let claims = ties.iter().find_map(|tie| claims.get(tie));
-            let mut later = claims.into_iter().flatten().peekable();
-            // Before its first group or after its last, a client is taken to be in that one, unless
-            // the connection is done before the client enters it.
-            let (mut nearest, mut current) = (later.peek().copied(), Vec::new());
+            let candidate_groups = keys.iter().find_map(|key| candidate_groups.get(key));
+            let mut later = candidate_groups.into_iter().flatten().peekable();
+            // A fetch at a time when the client is in no group is attributed to its previous group,
+            // or else to its first group, unless the connection stops fetching before the client
+            // joins.
+            let mut nearest = later.peek().copied();
+            let mut current = Vec::new();
             for (time, connection) in starts {
-                while let Some(claim) = later.next_if(|(period, _)| period.start <= time) {
-                    current.push(claim);
-                    nearest = Some(claim);
+                while let Some(candidate) = later.next_if(|(period, _)| period.start <= time) {
+                    current.push(candidate);
+                    nearest = Some(candidate);
                 }
                 current.retain(|(period, _)| time < period.end);
                 let fetcher = offsets.fetchers.get(&connection);
                 let fallback = nearest.filter(|(period, _)| {
-                    current.is_empty() && fetcher.is_some_and(|it| !it.has_ended_by(period.start))
+                    current.is_empty()
+                        && fetcher.is_some_and(|fetcher| !fetcher.has_ended_by(period.start))
                 });
                 let candidates = current.iter().copied().chain(fallback);
-                let groups = BTreeSet::from_iter(candidates.map(|&(_, group)| group));
-                self.add_fetch((client, partition), (time, connection), &groups);
+                let groups: BTreeSet<_> = candidates.map(|&(_, group)| group).collect();
+                self.add_fetch(client, partition, time, connection, &groups);
             }
         }
         let all = self.fetches.values_mut().chain([&mut self.fetches_without_group]);
@@ -127,8 +134,10 @@ impl<'a> FetchAttribution<'a> {
 
     fn add_fetch(
         &mut self,
-        (client, partition): (ClientKey<'a>, Partition),
-        (time, connection): (i64, u32),
+        client: ClientKey<'a>,
+        partition: Partition,
+        time: i64,
+        connection: u32,
         groups: &BTreeSet<&String>,
     ) {
         for &group in groups {
@@ -148,76 +157,90 @@ impl<'a> FetchAttribution<'a> {
     }
 
     fn follow(&mut self, offsets: &Offsets<'a>) {
-        let mut passes: BTreeMap<(Consumer<'a>, Partition), Vec<FetchRun>> = BTreeMap::new();
+        let mut fetch_runs: BTreeMap<(Consumer<'a>, Partition), Vec<FetchRun>> = BTreeMap::new();
         for (id, partitions) in &offsets.committed {
             let keys = partitions.keys().map(|&at| (Consumer::Group(id.clone()), at));
-            passes.extend(keys.map(|key| (key, Vec::new())));
+            fetch_runs.extend(keys.map(|key| (key, Vec::new())));
         }
         for (&(connection, partition), reading) in &offsets.readings {
             let fetcher = offsets.fetchers.get(&connection);
             if let Some(fetcher) = fetcher.filter(|_| !reading.fetch_runs.0.is_empty()) {
-                let consumer = self.consumers.get(&(connection, partition)).cloned();
-                let consumer = consumer.unwrap_or(Consumer::Client(fetcher.client));
-                let of_consumer = passes.entry((consumer, partition)).or_default();
+                let consumer = self
+                    .consumers
+                    .get(&(connection, partition))
+                    .cloned()
+                    .unwrap_or(Consumer::Client(fetcher.client));
+                let of_consumer = fetch_runs.entry((consumer, partition)).or_default();
                 of_consumer.extend_from_slice(&reading.fetch_runs.0);
             }
         }
-        let (nothing, established) = (Stored::default(), first_offsets(offsets));
-        for ((consumer, partition), passes) in passes {
+        let nothing = Stored::default();
+        let established = first_offsets(offsets);
+        for ((consumer, partition), fetch_runs) in fetch_runs {
             let group = consumer.group();
-            let stored = group.and_then(|id| offsets.groups.get(id)?.stored.get(&partition));
-            let stored = stored.unwrap_or(&nothing);
+            let stored = group
+                .and_then(|id| offsets.groups.get(id)?.stored.get(&partition))
+                .unwrap_or(&nothing);
             let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
-            let mut flow = ConsumerProgress::new(passes, stored, commits);
-            if let Some(&first_sign) = self.added.get(&partition)
+            let mut progress = ConsumerProgress::new(fetch_runs, stored, commits);
+            if let Some(&(n, time)) = self.added.get(&partition)
                 && let Some(&since) = group.and_then(|id| established.get(&(id, partition.topic)))
-                && flow.fetch_runs.first().is_some_and(|pass| since < pass.start.time)
+                && progress.fetch_runs.first().is_some_and(|fetch_run| since < fetch_run.start.time)
             {
-                flow.start_on_new_partition(first_sign, stored);
+                progress.start_on_new_partition(n, time, stored);
             }
-            self.flows.insert((consumer, partition), flow);
+            self.flows.insert((consumer, partition), progress);
         }
     }
 
     fn follow_recreations(&mut self, offsets: &Offsets<'a>) {
-        let jumps = self.flows.iter().filter_map(|((consumer, partition), flow)| {
+        let jumps = self.flows.iter().filter_map(|((consumer, partition), progress)| {
             let mut instance = offsets.reader.instance(partition.topic);
             instance.generation = instance.generation.checked_sub(1)?;
             let topic = offsets.reader.number(offsets.reader.topic(*partition), instance)?;
             let old = (consumer.clone(), Partition { topic, ..*partition });
-            let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
+            let jump = progress.jump_after_recreation(self.flows.get(&old)?)?;
             Some(((consumer.clone(), *partition), jump))
         });
-        for (key, jump) in Vec::from_iter(jumps) {
-            if let Some(flow) = self.flows.get_mut(&key) {
-                flow.jumps.insert(0, jump);
+        let jumps: Vec<_> = jumps.collect();
+        for (key, jump) in jumps {
+            if let Some(progress) = self.flows.get_mut(&key) {
+                progress.jumps.insert(0, jump);
             }
         }
     }
 }
 
-fn claims<'o, 'a>(offsets: &'o Offsets<'a>) -> HashMap<Tie<'a>, Claims<'o>> {
-    let mut claims: HashMap<Tie<'a>, Claims<'o>> = HashMap::default();
+fn candidate_groups<'o, 'a>(
+    offsets: &'o Offsets<'a>,
+) -> HashMap<AttributionKey<'a>, CandidateGroups<'o>> {
+    let mut candidate_groups: HashMap<AttributionKey<'a>, CandidateGroups<'o>> = HashMap::default();
     for (id, group) in &offsets.groups {
-        for (&client, contact) in &group.clients {
-            let ties = contact.partitions.keys().map(|&at| match contact.is_transactional {
-                true => Tie::Transaction(client.address, at),
-                false => Tie::Partition(client, at),
+        for (&client, group_client) in &group.clients {
+            let keys = group_client.partitions.keys().map(|&at| {
+                if group_client.is_transactional {
+                    AttributionKey::Transaction(client.address, at)
+                } else {
+                    AttributionKey::Partition(client, at)
+                }
             });
-            for tie in ties {
-                claims.entry(tie).or_default().push((contact.period, id));
+            for key in keys {
+                candidate_groups.entry(key).or_default().push((group_client.period, id));
             }
         }
         for &(cluster, client) in group.members.keys() {
-            if let Some(contact) = group.clients.get(&client) {
-                claims.entry(Tie::Member(cluster, client)).or_default().push((contact.period, id));
+            if let Some(group_client) = group.clients.get(&client) {
+                candidate_groups
+                    .entry(AttributionKey::Member(cluster, client))
+                    .or_default()
+                    .push((group_client.period, id));
             }
         }
     }
-    for claims in claims.values_mut() {
-        claims.sort_by_key(|&(period, id)| (period.start, id));
+    for candidate_groups in candidate_groups.values_mut() {
+        candidate_groups.sort_by_key(|&(period, id)| (period.start, id));
     }
-    claims
+    candidate_groups
 }
 
 /// By group and topic, when the group is first known to have a committed offset in the topic.
@@ -235,11 +258,11 @@ fn first_offsets<'o>(offsets: &'o Offsets<'_>) -> HashMap<(&'o str, usize), i64>
     times
 }
 
-/// The partitions that Metadata lists later than the first of their topic. Without Metadata, those
-/// whose log is empty while all with a lower index have a head start.
+/// Finds the partitions that were added to an existing topic: Metadata lists them later than
+/// partition 0, or their logs start empty while all lower partitions already have records.
 fn added_partitions(topology: &Topology, offsets: &Offsets<'_>) -> HashMap<Partition, (u32, i64)> {
     let mut added = HashMap::default();
-    let growth = Vec::from_iter(offsets.growth());
+    let growth: Vec<_> = offsets.growth().into_iter().collect();
     for logs in growth.chunk_by(|a, b| a.0.topic == b.0.topic) {
         let listed = |at: Partition| topology.partitions.get(&offsets.identity(at))?.first();
         let oldest = logs.first().and_then(|&(at, _)| listed(Partition { index: 0, ..at }));

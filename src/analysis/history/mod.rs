@@ -1,5 +1,6 @@
-//! What a capture says about the world over time, and where it was blind. Every finding of `check`
-//! is derived from this one history, and each of its parts is built once, on first use.
+//! What a capture shows of clusters and their clients over time, and what the capture missed. Every
+//! finding of `check` is derived from this history, and each of its parts is built once, on first
+//! use.
 
 mod capture_gaps;
 mod changes;
@@ -71,11 +72,10 @@ impl<'a> History<'a> {
         }
     }
 
-    /// The range of each log, and the positions of those who write and read it.
+    /// The offsets that were produced, fetched and committed in each partition.
     pub(crate) fn offsets(&self) -> &Offsets<'a> {
         self.offsets.get_or_init(|| {
-            let (session, index) = (self.session, self.index);
-            Offsets::collect(session, index, &self.topology, &|_| true, Detail::Findings)
+            Offsets::collect(self.session, self.index, &self.topology, &|_| true, Detail::Findings)
         })
     }
 

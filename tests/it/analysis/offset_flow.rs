@@ -15,8 +15,10 @@ const PRODUCER: u8 = 9;
 /// The warnings that are incidents, in the order printed.
 fn warnings(traffic: &Traffic) -> Vec<Json> {
     let all = traffic.json(&["check"]).into_iter();
-    all.filter(|it| it["severity"] == "warning" && it.get("advice").is_some_and(Json::is_string))
-        .collect()
+    all.filter(|finding| {
+        finding["severity"] == "warning" && finding.get("advice").is_some_and(Json::is_string)
+    })
+    .collect()
 }
 
 #[track_caller]
@@ -44,14 +46,15 @@ fn account(traffic: &Traffic) -> Json {
 }
 
 fn record(key: &str, value: &str) -> Json {
-    let hex = |text: &str| Vec::from_iter(text.bytes().map(|it| format!("{it:02x}"))).concat();
+    let hex =
+        |text: &str| text.bytes().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat();
     json!({"key": hex(key), "value": hex(value)})
 }
 
 /// A batch of JSON records at these offsets.
 fn batch(offsets: std::ops::Range<i64>) -> Json {
     let records = offsets.clone().map(|at| record(&format!("k{at}"), &format!("{{\"n\":{at}}}")));
-    json!({"base_offset": offsets.start, "producer_id": -1, "records": Vec::from_iter(records)})
+    json!({"base_offset": offsets.start, "producer_id": -1, "records": records.collect::<Vec<_>>()})
 }
 
 fn fetch_with(traffic: &mut Traffic, member: u8, offset: i64, partition: Json) {
@@ -153,7 +156,7 @@ fn restarts_that_are_few_idle_or_get_past_the_offset_are_not_stuck() {
     commit(&mut resolved, 4, 1, 30);
     assert_quiet(&resolved);
     let evicted = restarting(4, &poisoned(), |traffic, member| heartbeat(traffic, member, 25));
-    assert!(warnings(&evicted).iter().all(|it| it["kind"] != "stuck-consumer"));
+    assert!(warnings(&evicted).iter().all(|finding| finding["kind"] != "stuck-consumer"));
 }
 
 #[test]
@@ -187,7 +190,7 @@ fn a_group_without_commits_is_reported_once_it_loses_its_position() {
     assert_eq!(found["figures"]["skipped_offsets"], 30);
     only(&restarted_at(4, 70), "skipped-records", "no committed offset");
     assert_quiet(&restarted_at(4, 0));
-    // It keeps its offsets elsewhere.
+    // The consumer stores its offsets outside Kafka.
     assert_quiet(&restarted_at(12, 120));
 }
 
@@ -320,7 +323,7 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
     let found = only(&traffic, "duplicate-writes", "offsets 10 and 15");
     assert_eq!(found["figures"]["records"], 5);
     let lines = traffic.json(&["check"]);
-    let unanswered = lines.iter().find(|it| it["kind"] == "unanswered").unwrap();
+    let unanswered = lines.iter().find(|finding| finding["kind"] == "unanswered").unwrap();
     assert_eq!(unanswered["cause"], "duplicate-writes");
     let account = account(&traffic);
     let figures = ["produced", "acknowledged", "duplicated", "log_end"].map(|name| &account[name]);
@@ -328,7 +331,7 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
     only(&retrying(Some(json!({"ErrorCode": 7})), -1, 15), "duplicate-writes", "REQUEST_TIMED_OUT");
     assert_quiet(&retrying(None, -1, 10));
     assert_quiet(&retrying(None, 7, 15));
-    // Another producer may have written all 30.
+    // Another producer may have written all 30 unacknowledged offsets.
     assert_quiet(&retrying(None, -1, 40));
     assert_quiet(&retrying(Some(json!({"ErrorCode": 6})), -1, 15));
 }
@@ -394,7 +397,9 @@ fn skew_is_a_hot_partition_only_if_a_consumer_falls_behind() {
             traffic.wait(SECOND);
         }
         let found = warnings(&traffic).into_iter();
-        Vec::from_iter(found.map(|it| format!("{} {}", it["kind"], it["figures"]["key_percent"])))
+        found
+            .map(|finding| format!("{} {}", finding["kind"], finding["figures"]["key_percent"]))
+            .collect::<Vec<_>>()
     };
     assert_eq!(kinds(10, 8, Some("unknown")), ["\"hot-partition\" 100"]);
     assert_eq!(kinds(10, 2, None), ["\"hot-partition\" null"]);
@@ -420,7 +425,7 @@ fn the_tables_name_the_clients_and_positions_of_a_topic() {
     let clients = rows(&traffic, "--topic-clients", "topic-client");
     let names =
         ["role", "host", "client_id", "software", "group", "acks", "compression", "records"];
-    let shown = Vec::from_iter(clients.iter().map(|row| names.map(|name| &row[name])));
+    let shown = clients.iter().map(|row| names.map(|name| &row[name])).collect::<Vec<_>>();
     let expected = json!([
         ["producer", "10.0.0.9", "shop", ["lib 0.9"], null, [-1], ["gzip"], 30],
         ["consumer", "10.0.0.1", "app", [], "billing", [], ["none"], 20],
@@ -432,7 +437,7 @@ fn the_tables_name_the_clients_and_positions_of_a_topic() {
     assert_eq!(rows(&traffic, "--offsets", "offsets").len(), 1);
     let text = traffic.run(&["stats", "--offsets"]).stdout;
     let row = text.lines().find(|line| line.contains("orders-0")).unwrap();
-    let cells = Vec::from_iter(row.split_whitespace()).join(" ");
+    let cells = row.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(cells, "orders-0 group billing 30 30 0..30 30 0..20 12..12 18");
 }
 

@@ -24,8 +24,10 @@ pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8]
 /// The type of the record in a control batch, which is never compressed.
 pub(super) fn marker_type(batch: &[u8]) -> Option<ControlType> {
     let mut record = Cursor::new(batch.get(BATCH_HEADER_LEN..)?, BufferId::FRAME);
-    let (_length, _attributes) = (record.varint().ok()?, record.i8().ok()?);
-    let (_timestamp_delta, _offset_delta) = (record.varlong().ok()?, record.varint().ok()?);
+    let _length = record.varint().ok()?;
+    let _attributes = record.i8().ok()?;
+    let _timestamp_delta = record.varlong().ok()?;
+    let _offset_delta = record.varint().ok()?;
     let key_len = usize::try_from(record.varint().ok()?).ok()?;
     ControlType::of_key(record.take(key_len).ok()?)
 }

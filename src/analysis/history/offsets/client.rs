@@ -7,12 +7,13 @@ use crate::source::session::{Exchange, Index};
 /// A client application, identified by its client id and address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct ClientKey<'a> {
-    /// Empty if it is null or unknown.
+    /// The client id, or an empty string if the id is null or was not captured.
     pub(crate) id: &'a str,
     pub(crate) address: Option<IpAddr>,
 }
 
-/// A group, or a client whose group is unknown or that has none.
+/// The reader of a partition: a consumer group, or a single client if no group is known for its
+/// fetches.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Consumer<'a> {
     Group(String),

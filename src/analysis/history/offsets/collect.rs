@@ -1,4 +1,4 @@
-//! Builds the account in one pass over Fetch, Produce and the requests to group coordinators.
+//! Builds [`Offsets`] from the Fetch and Produce exchanges and the requests to group coordinators.
 
 use std::{collections::BTreeMap, mem::take};
 
@@ -8,7 +8,7 @@ use super::{
     commits::Coordination,
     duplicates::{Duplicate, Retries},
     fetches::Fetcher,
-    guarantees::Audit,
+    guarantees::FetchAudit,
     log::{Log, Position, Replica, Writes},
     names::InferredName,
     reading::Reading,
@@ -21,7 +21,8 @@ use crate::analysis::history::{
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Index, Message, Partition, PartitionReader, PartitionRules, Session};
 
-/// No conclusion rests on what follows a gap or an error in a message.
+/// A message is read only up to its first capture gap or decoding error, because the offsets after
+/// that are unreliable.
 const RULES: PartitionRules =
     PartitionRules { stops_at_damage: true, has_bare_indexes: true, counts_records: false };
 
@@ -33,25 +34,26 @@ pub(crate) struct Offsets<'a> {
     pub(crate) fetchers: HashMap<u32, Fetcher<'a>>,
     /// The changes of the fetch offset, by consumer connection and partition.
     pub(crate) fetched: HashMap<(u32, Partition), Vec<Position>>,
-    /// By consumer connection and partition.
+    /// What each consumer connection requested and received, by connection number and partition.
     pub(crate) readings: HashMap<(u32, Partition), Reading>,
-    /// The accepted commits, by group and partition.
+    /// The accepted commits, by group id and partition. Groups with the same id in two clusters
+    /// share an entry, but no partitions.
     pub(crate) committed: BTreeMap<String, HashMap<Partition, Vec<Position>>>,
     pub(crate) groups: BTreeMap<String, Coordination<'a>>,
-    /// Complete only with [`Detail::Writes`].
+    /// The records that were produced to each partition. Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
     pub(crate) truncations: Vec<Truncation>,
-    pub(crate) audit: Audit,
+    pub(crate) audit: FetchAudit,
     pub(crate) inferred: Vec<InferredName>,
 }
 
-/// How much of the account is needed.
+/// Which Produce requests are decoded to build [`Offsets`]. Decoding all of them is slow.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Detail {
     /// Produce requests are decoded only around retries.
     Findings,
-    /// All are decoded.
+    /// Every Produce request is decoded, so that the produced records can be counted.
     Writes,
 }
 
@@ -73,11 +75,13 @@ impl<'a> Offsets<'a> {
             writes: HashMap::default(),
             duplicates: Vec::new(),
             truncations: Vec::new(),
-            audit: Audit::default(),
+            audit: FetchAudit::default(),
             inferred: Vec::new(),
             readings: HashMap::default(),
         };
-        let (mut produces, mut fetches, mut others) = (Vec::new(), Vec::new(), Vec::new());
+        let mut produces = Vec::new();
+        let mut fetches = Vec::new();
+        let mut others = Vec::new();
         // The last request of each connection, and the last time at which a fetch may be missing.
         let mut streams: HashMap<u32, (Option<Message>, i64)> = HashMap::default();
         for exchange in index.exchanges_by_time() {
@@ -85,20 +89,25 @@ impl<'a> Offsets<'a> {
             let is_contiguous = match (*last, exchange.request) {
                 (_, None) => false,
                 (Some(last), Some(next)) => next.follows(&last),
-                (None, _) => index.connection(exchange.connection).is_some_and(|it| it.from_start),
+                (None, _) => index
+                    .connection(exchange.connection)
+                    .is_some_and(|connection| connection.from_start),
             };
             *last = exchange.request;
             if !is_contiguous {
                 *gap = exchange.time().saturating_sub(1);
             }
-            let (api, is_kept) = (exchange.api_key(), keep(&exchange));
+            let api = exchange.api_key();
+            let is_kept = keep(&exchange);
             match api {
                 _ if !is_kept => {}
                 ApiKey::FETCH => fetches.push((exchange.n, *gap)),
                 ApiKey::PRODUCE => produces.push(exchange.n),
                 _ => others.push(exchange.n),
             }
-            let is_whole = |it: Option<Message>| it.is_some_and(|it| it.is_fully_captured());
+            let is_whole = |message: Option<Message>| {
+                message.is_some_and(|message| message.is_fully_captured())
+            };
             if api == ApiKey::FETCH
                 && !(is_kept
                     && is_whole(*last)
@@ -109,24 +118,25 @@ impl<'a> Offsets<'a> {
             }
         }
         let exchange = |n: u32| index.exchange(n as usize);
-        let mut retries = Retries::find((session, index), &mut offsets.reader, &produces);
+        let mut retries = Retries::find(session, index, &mut offsets.reader, &produces);
         for (fetch, gap) in fetches.into_iter().filter_map(|(n, gap)| Some((exchange(n)?, gap))) {
             offsets.fetch(index, &fetch, gap, &mut retries);
         }
         let others = || others.iter().copied().filter_map(exchange);
-        offsets.coordinate(session, index, topology, others());
-        let connections = offsets.link_topic_ids();
-        let linked = |at: Partition| {
-            let topic = connections.get(&at.topic);
+        offsets.read_group_requests(session, index, topology, others());
+        let new_numbers = offsets.infer_topic_names();
+        let renumbered = |at: Partition| {
+            let topic = new_numbers.get(&at.topic);
             topic.map_or(at, |&topic| Partition { topic, ..at })
         };
-        if !connections.is_empty() {
-            offsets.renumber(linked);
+        if !new_numbers.is_empty() {
+            offsets.renumber(renumbered);
         }
         let mut stored = offsets.groups.values().flat_map(|group| group.stored.keys());
-        // Another group has committed one of the topics by its id.
-        if stored.any(|&at| linked(at) != at) {
-            offsets.coordinate(session, index, topology, others());
+        // If a group committed a renumbered topic by its id, the commits are read again to file
+        // them under the new number.
+        if stored.any(|&at| renumbered(at) != at) {
+            offsets.read_group_requests(session, index, topology, others());
         }
         let has_counts = detail == Detail::Writes || !retries.is_empty();
         for produce in produces.into_iter().filter_map(exchange) {
@@ -134,13 +144,13 @@ impl<'a> Offsets<'a> {
         }
 
         offsets.sort();
-        offsets.find_truncations((session, index), topology, others());
+        offsets.find_truncations(session, index, topology, others());
         offsets.settle_breaches(index);
-        offsets.duplicates = retries.stored(&offsets.writes, linked);
+        offsets.duplicates = retries.stored(&offsets.writes, renumbered);
         offsets
     }
 
-    /// The topic that has this number in the account.
+    /// The name, cluster and generation of the topic that [`Partition::topic`] refers to by number.
     pub(crate) fn topic(&self, topic: usize) -> Topic {
         Topic {
             name: self.reader.topic(Partition { topic, index: 0 }).into(),
@@ -168,47 +178,49 @@ impl<'a> Offsets<'a> {
             .collect()
     }
 
-    /// A partition of the account, as the topology identifies it.
+    /// Converts a partition to the key under which the topology stores its leaders and replicas.
     pub(crate) fn identity(&self, Partition { topic, index }: Partition) -> TopicPartition {
         let topic = self.topic(topic);
         TopicPartition { topic, index }
     }
 
-    /// The lowest and the highest end of each log.
+    /// The lowest and the highest log end offset that responses show for each partition.
     pub(crate) fn growth(&self) -> BTreeMap<Partition, (Position, Position)> {
         let mut growth = BTreeMap::new();
         for ((_, partition), log) in &self.logs {
             for at in log.ends() {
                 let (low, high) = growth.entry(*partition).or_insert((at, at));
-                *low = std::cmp::min_by_key(*low, at, |it| (it.offset, it.time));
-                *high = std::cmp::max_by_key(*high, at, |it| (it.offset, it.time));
+                *low = std::cmp::min_by_key(*low, at, |end| (end.offset, end.time));
+                *high = std::cmp::max_by_key(*high, at, |end| (end.offset, end.time));
             }
         }
         growth
     }
 
-    /// Moves what Fetch showed of each topic to the number that `linked` gives it.
-    fn renumber(&mut self, linked: impl Fn(Partition) -> Partition) {
+    /// Moves the data from Fetch exchanges to new topic numbers, after topic ids were matched with
+    /// names.
+    fn renumber(&mut self, renumbered: impl Fn(Partition) -> Partition) {
         for ((broker, partition), log) in take(&mut self.logs) {
-            let merged = self.logs.entry((broker, linked(partition))).or_default();
+            let merged = self.logs.entry((broker, renumbered(partition))).or_default();
             merged.watermarks.extend(log.watermarks);
         }
-        self.audit.renumber(&linked);
+        self.audit.renumber(&renumbered);
         self.fetched = take(&mut self.fetched)
             .into_iter()
-            .map(|((connection, at), positions)| ((connection, linked(at)), positions))
+            .map(|((connection, at), positions)| ((connection, renumbered(at)), positions))
             .collect();
         self.readings = take(&mut self.readings)
             .into_iter()
-            .map(|((connection, at), reading)| ((connection, linked(at)), reading))
+            .map(|((connection, at), reading)| ((connection, renumbered(at)), reading))
             .collect();
     }
 
-    /// Exchanges are ordered by their requests, but a long poll is answered much later.
+    /// Sorts watermarks and appends by response time, and acknowledged batches by offset. They were
+    /// collected in request order, but a long poll is answered much later.
     fn sort(&mut self) {
         for log in self.logs.values_mut() {
-            log.watermarks.sort_by_key(|seen| seen.time);
-            log.appends.sort_by_key(|seen| seen.time);
+            log.watermarks.sort_by_key(|watermarks| watermarks.time);
+            log.appends.sort_by_key(|append| append.time);
         }
         for writes in self.writes.values_mut() {
             // The retry of an idempotent producer is acknowledged with the same offset.

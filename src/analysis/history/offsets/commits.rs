@@ -21,44 +21,49 @@ pub(crate) struct Coordination<'a> {
     /// Whether a commit was captured only in part, so that it may have had further partitions.
     pub(crate) has_truncated_commits: bool,
     pub(crate) stored: HashMap<Partition, Stored>,
-    pub(crate) clients: BTreeMap<ClientKey<'a>, Contact>,
+    pub(crate) clients: BTreeMap<ClientKey<'a>, GroupClient>,
 }
 
-/// The requests of one client for a group.
-pub(crate) struct Contact {
-    /// From the first, unless the client was in the group before it, until the connection of the last
-    /// is closed.
+/// What one client sent to the coordinator of a group.
+pub(crate) struct GroupClient {
+    /// When the client belonged to the group: from its first request until the connection of its
+    /// last request closed. The start is unbounded if the client may have joined before the
+    /// capture.
     pub(crate) period: Period,
-    /// The partitions that it committed or asked for the offset of, with the first such exchange.
+    /// The partitions in the client's commits and OffsetFetch responses, each with the number of
+    /// the first exchange that names the partition.
     pub(crate) partitions: HashMap<Partition, u32>,
     pub(crate) has_commits: bool,
-    /// Whether it is a producer that commits for a consumer with another client id.
+    /// Whether the client is a transactional producer, which commits on behalf of a consumer with
+    /// another client id.
     pub(crate) is_transactional: bool,
 }
 
 impl<'a> Coordination<'a> {
-    fn contact(&mut self, index: &'a Index, exchange: &Exchange) -> &mut Contact {
-        let contact = self.clients.entry(ClientKey::of(index, exchange));
-        let contact = contact.or_insert_with(|| {
-            let is_new = index.connection(exchange.connection).is_some_and(|it| it.from_start)
-                && !matches!(
-                    exchange.api_key(),
-                    ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT
-                );
-            Contact {
-                period: Period::new(if is_new { exchange.time() } else { i64::MIN }, i64::MAX),
-                partitions: HashMap::default(),
-                has_commits: false,
-                is_transactional: false,
-            }
-        });
+    fn group_client(&mut self, index: &'a Index, exchange: &Exchange) -> &mut GroupClient {
+        let group_client =
+            self.clients.entry(ClientKey::of(index, exchange)).or_insert_with(|| {
+                let is_new = index
+                    .connection(exchange.connection)
+                    .is_some_and(|connection| connection.from_start)
+                    && !matches!(
+                        exchange.api_key(),
+                        ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT
+                    );
+                GroupClient {
+                    period: Period::new(if is_new { exchange.time() } else { i64::MIN }, i64::MAX),
+                    partitions: HashMap::default(),
+                    has_commits: false,
+                    is_transactional: false,
+                }
+            });
         let close = index.timeline(exchange.connection).and_then(|tcp| tcp.close);
-        contact.period.end = close.map_or(i64::MAX, |(time, ..)| time);
-        contact
+        group_client.period.end = close.map_or(i64::MAX, |(time, ..)| time);
+        group_client
     }
 }
 
-impl Contact {
+impl GroupClient {
     fn add_partitions(&mut self, rows: &[PartitionRow], n: u32) {
         for row in rows {
             self.partitions.entry(row.partition).or_insert(n);
@@ -77,7 +82,7 @@ impl<'a> Offsets<'a> {
     }
 
     /// Reads the requests to coordinators among `exchanges`, which are in time order.
-    pub(super) fn coordinate(
+    pub(super) fn read_group_requests(
         &mut self,
         session: &Session,
         index: &'a Index,
@@ -96,7 +101,7 @@ impl<'a> Offsets<'a> {
                 | ApiKey::SYNC_GROUP
                 | ApiKey::CONSUMER_GROUP_HEARTBEAT
                 | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, cluster, &exchange),
-                ApiKey::OFFSET_FETCH => self.resume(index, &exchange),
+                ApiKey::OFFSET_FETCH => self.offset_fetch(index, &exchange),
                 ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
                     match self.commit(index, cluster, &exchange) {
                         (Some(id), accepted) => {
@@ -116,7 +121,8 @@ impl<'a> Offsets<'a> {
                 _ => {}
             }
         }
-        // The transaction coordinator may be a broker that was not captured.
+        // The offsets of transactions without a captured end count as committed, because EndTxn may
+        // have gone to a broker that was not captured.
         for (group, partition, at) in commits.into_iter().chain(open.into_values().flatten()) {
             let partitions = self.committed.entry(group).or_default();
             partitions.entry(partition).or_default().push(at);
@@ -134,13 +140,13 @@ impl<'a> Offsets<'a> {
         let body = self.reader.read(exchange, Direction::Request);
         if !body.group.is_empty() {
             let group = self.groups.entry(body.group.clone()).or_default();
-            group.contact(index, exchange);
+            group.group_client(index, exchange);
             let connections = group.members.entry((cluster, ClientKey::of(index, exchange)));
             connections.or_default().insert(exchange.connection);
         }
     }
 
-    fn resume(&mut self, index: &'a Index, exchange: &Exchange) {
+    fn offset_fetch(&mut self, index: &'a Index, exchange: &Exchange) {
         let body = self.reader.read(exchange, Direction::Request);
         if body.group.is_empty() {
             return;
@@ -149,9 +155,10 @@ impl<'a> Offsets<'a> {
         let Some(response) = exchange.response.filter(|_| is_accepted(index, exchange)) else {
             return;
         };
-        let (n, time) = (exchange.n, response.time);
+        let n = exchange.n;
+        let time = response.time;
         let rows = &self.reader.read(exchange, Direction::Response).rows;
-        group.contact(index, exchange).add_partitions(rows, n);
+        group.group_client(index, exchange).add_partitions(rows, n);
         for row in rows {
             let offset = row.committed_offset.unwrap_or(-1);
             let stored = group.stored.entry(row.partition).or_default();
@@ -159,7 +166,8 @@ impl<'a> Offsets<'a> {
         }
     }
 
-    /// Returns the transactional id, if there is one, and the offsets that were accepted.
+    /// Reads an OffsetCommit or TxnOffsetCommit exchange. Returns the transactional id, if any, and
+    /// the offsets that the coordinator accepted.
     fn commit(
         &mut self,
         index: &'a Index,
@@ -167,7 +175,7 @@ impl<'a> Offsets<'a> {
         exchange: &Exchange,
     ) -> (Option<String>, Vec<Commit>) {
         let is_accepted = is_accepted(index, exchange);
-        // Each partition has its own error code.
+        // A commit can fail for some partitions and succeed for the others.
         let mut succeeded = HashSet::default();
         if !is_accepted {
             let rows = self.reader.read(exchange, Direction::Response).rows.iter();
@@ -180,13 +188,15 @@ impl<'a> Offsets<'a> {
         }
         let group = self.groups.entry(body.group.clone()).or_default();
         group.clusters_with_commits.insert(cluster);
-        group.has_truncated_commits |= exchange.request.is_some_and(|it| !it.is_fully_captured());
+        group.has_truncated_commits |=
+            exchange.request.is_some_and(|request| !request.is_fully_captured());
         self.committed.entry(body.group.clone()).or_default();
-        let (n, time) = (exchange.n, exchange.time());
-        let contact = group.contact(index, exchange);
-        contact.add_partitions(&body.rows, n);
-        contact.has_commits = true;
-        contact.is_transactional |= body.transactional_id.is_some();
+        let n = exchange.n;
+        let time = exchange.time();
+        let group_client = group.group_client(index, exchange);
+        group_client.add_partitions(&body.rows, n);
+        group_client.has_commits = true;
+        group_client.is_transactional |= body.transactional_id.is_some();
         for row in &body.rows {
             let Some(offset) = row.committed_offset else {
                 continue;
@@ -225,6 +235,6 @@ fn transaction_end(
 
 /// Whether the whole response was captured and has no error.
 pub(super) fn is_accepted(index: &Index, exchange: &Exchange) -> bool {
-    exchange.response.is_some_and(|got| got.is_fully_captured())
+    exchange.response.is_some_and(|response| response.is_fully_captured())
         && index.errors(exchange).is_empty()
 }

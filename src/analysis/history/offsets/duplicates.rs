@@ -12,34 +12,30 @@ use super::{
     client::ClientKey,
     log::{Position, Writes},
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::analysis::history::defaults::{DELIVERY_TIMEOUT, MAX_IN_FLIGHT, MIN_RETRY_BACKOFF};
+use crate::protocol::event::SECOND;
 use crate::protocol::records::MAGIC_AT;
 use crate::protocol::schema::{Direction, error_codes::*};
 use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, Session, Status};
 
-/// The errors that can follow an append.
+/// The Produce errors that a broker can return after it has appended the batch.
 const AFTER_APPEND: [i16; 3] =
     [NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS_AFTER_APPEND];
-/// The requests that a producer leaves unanswered (`max.in.flight.requests.per.connection`), and so
-/// the batches of it that a broker remembers.
-pub(super) const MAX_IN_FLIGHT: usize = 5;
-/// No client is expected to give up on a request sooner.
+/// The shortest request timeout that a producer is assumed to have.
 const MIN_TIMEOUT: i64 = SECOND;
-/// `retry.backoff.ms` less its jitter.
-const MIN_BACKOFF: i64 = 80 * MILLISECOND;
-/// Retries end after `delivery.timeout.ms`.
-const DELIVERY_TIMEOUT: i64 = 120 * SECOND;
-/// A retry is among the next requests to its partition, behind those that were in flight.
+/// How many later Produce requests to a partition are searched for the retry of a batch. The retry
+/// queues behind the requests that were in flight.
 const MAX_DISTANCE: usize = 3 * MAX_IN_FLIGHT;
 
-/// A batch whose records were acknowledged in a later request.
+/// A batch whose records the producer sent again, in a later request that was acknowledged.
 pub(crate) struct Duplicate {
     pub(crate) partition: Partition,
     pub(crate) first: Exchange,
     /// The offset at which the first attempt was stored, once that is known.
     pub(crate) offset: Option<i64>,
-    /// If only a hole between acknowledged offsets shows that, the time of the write before it.
+    /// If the first attempt's offset was inferred from a hole between acknowledged offsets, the
+    /// time of the last acknowledgement before the hole.
     pub(crate) hole_since: Option<i64>,
     /// The error that the first attempt got.
     pub(crate) error: Option<i16>,
@@ -47,7 +43,8 @@ pub(crate) struct Duplicate {
     pub(crate) retry: Option<Position>,
     /// The number of records that were repeated.
     pub(crate) repeated: i64,
-    /// Whether more than the masks of a redacted capture match its retry.
+    /// Whether the match with the retry is reliable. In a redacted capture, unrelated records of
+    /// the same size have equal contents.
     is_distinctive: bool,
     records: i64,
     crc: [u8; 4],
@@ -57,31 +54,48 @@ pub(crate) struct Duplicate {
 #[derive(Default)]
 struct Pending {
     remaining_requests: usize,
-    /// The index and the records of each attempt, the latest first.
+    /// Each attempt's index in the list of possible duplicates, and its records. The latest attempt
+    /// comes first.
     attempts: VecDeque<(usize, Contents)>,
 }
 
 /// The timestamps of records, by a hash of their key and value.
 type Contents = HashMap<u64, VecDeque<Option<i64>>>;
 
+/// Offsets between two acknowledged batches that no acknowledgement covers. After 10 records at
+/// offset 0, a batch at offset 15 leaves a hole from 10 to 14.
+struct Hole {
+    /// The first offset of the hole that no unacknowledged batch has been matched with.
+    start: i64,
+    /// When the batch before the hole was acknowledged.
+    since: i64,
+    /// The base offset of the batch after the hole.
+    next: Position,
+}
+
 /// The batches that were sent again, until their first attempts are found in the log.
 pub(super) struct Retries {
     all: Vec<Duplicate>,
     by_crc: HashMap<(Partition, [u8; 4]), Vec<usize>>,
-    /// The records in requests of unknown outcome.
+    /// For each partition, the number of records that may have been appended without an
+    /// acknowledgement.
     unsettled: HashMap<Partition, i64>,
 }
 
 impl Retries {
-    /// `produces` are the numbers of the Produce exchanges in time order.
+    /// Finds the batches that were sent again. `produces` are the numbers of the Produce exchanges
+    /// in time order.
     pub(super) fn find(
-        (session, index): (&Session, &Index),
+        session: &Session,
+        index: &Index,
         reader: &mut PartitionReader<'_>,
         produces: &[u32],
     ) -> Retries {
         let exchanges = || produces.iter().filter_map(|&n| index.exchange(n as usize));
         let mut remaining: HashMap<u32, usize> = HashMap::default();
-        exchanges().for_each(|it| *remaining.entry(it.connection).or_default() += 1);
+        for exchange in exchanges() {
+            *remaining.entry(exchange.connection).or_default() += 1;
+        }
         let mut all: Vec<Duplicate> = Vec::new();
         let mut watched: HashMap<ClientKey<'_>, i64> = HashMap::default();
         let mut pending: HashMap<(ClientKey<'_>, Partition), Pending> = HashMap::default();
@@ -92,7 +106,8 @@ impl Retries {
             if !is_doubtful && watched.is_empty() {
                 continue;
             }
-            let (client, time) = (ClientKey::of(index, &exchange), exchange.time());
+            let client = ClientKey::of(index, &exchange);
+            let time = exchange.time();
             if !is_doubtful && watched.get(&client).is_none_or(|&until| until < time) {
                 continue;
             }
@@ -100,8 +115,9 @@ impl Retries {
             let mut is_wanted = false;
             for row in &reader.body.rows {
                 let records = reader.records(row);
-                let first = batches(records).next();
-                let first = first.filter(|(it, _)| it.batch.is_none_or(|it| it.producer_id < 0));
+                let first = batches(records).next().filter(|(overview, _)| {
+                    overview.batch.is_none_or(|header| header.producer_id < 0)
+                });
                 let Some((_, batch)) = first else {
                     continue;
                 };
@@ -144,15 +160,17 @@ impl Retries {
             *unsettled.entry(attempt.partition).or_default() += attempt.records;
         }
         all.retain(|attempt| attempt.repeated >= attempt.records.max(1));
-        // Equal masks count only for a producer that is otherwise seen to repeat its records.
+        // Redaction makes unrelated records equal, so such a match counts only if the same producer
+        // also has a reliable match in the topic.
         let producer =
             |attempt: &Duplicate| (ClientKey::of(index, &attempt.first), attempt.partition.topic);
-        let repeating =
-            HashSet::from_iter(all.iter().filter(|attempt| attempt.is_distinctive).map(producer));
+        let repeating: HashSet<_> =
+            all.iter().filter(|attempt| attempt.is_distinctive).map(producer).collect();
         all.retain(|attempt| repeating.contains(&producer(attempt)));
         let mut by_crc: HashMap<_, Vec<usize>> = HashMap::default();
-        for (at, it) in all.iter().enumerate().filter(|(_, it)| it.offset.is_none()) {
-            by_crc.entry((it.partition, it.crc)).or_default().push(at);
+        for (at, attempt) in all.iter().enumerate().filter(|(_, attempt)| attempt.offset.is_none())
+        {
+            by_crc.entry((attempt.partition, attempt.crc)).or_default().push(at);
         }
         Retries { all, by_crc, unsettled }
     }
@@ -167,13 +185,15 @@ impl Retries {
             let Some(waiting) = self.by_crc.get_mut(&(partition, crc(bytes))) else {
                 continue;
             };
-            // Identical attempts each need a copy of their own.
-            let is_taken =
-                |&at: &usize| self.all.get(at).is_some_and(|it| it.offset == batch.base_offset);
-            let mut alike = waiting.iter().take(MAX_DISTANCE);
-            if !alike.clone().any(is_taken)
-                && let Some(&at) =
-                    alike.find(|&&at| self.all.get(at).is_some_and(|it| it.offset.is_none()))
+            // One fetched batch proves that one attempt was stored, even if several attempts have
+            // its CRC.
+            let is_taken = |&at: &usize| {
+                self.all.get(at).is_some_and(|attempt| attempt.offset == batch.base_offset)
+            };
+            let mut same_crc = waiting.iter().take(MAX_DISTANCE);
+            if !same_crc.clone().any(is_taken)
+                && let Some(&at) = same_crc
+                    .find(|&&at| self.all.get(at).is_some_and(|attempt| attempt.offset.is_none()))
                 && let Some(attempt) = self.all.get_mut(at)
                 && attempt.retry.is_some_and(|retry| batch.last_offset < retry.offset)
             {
@@ -182,46 +202,59 @@ impl Retries {
         }
     }
 
-    /// The attempts that were acknowledged or fetched, or that fill a hole between acknowledged
-    /// offsets. Holes count only if no uncaptured producer is needed to explain them.
+    /// The retried batches whose first attempt was stored too: it was acknowledged, was fetched, or
+    /// fills a hole between acknowledged offsets. Holes count only if the captured attempts could
+    /// fill all of them, since otherwise an uncaptured producer is writing.
     pub(super) fn stored(
         mut self,
         writes: &HashMap<Partition, Writes>,
-        linked: impl Fn(Partition) -> Partition,
+        renumbered: impl Fn(Partition) -> Partition,
     ) -> Vec<Duplicate> {
-        let mut holes: HashMap<Partition, Vec<(Position, i64, i64)>> = HashMap::default();
+        let mut holes: HashMap<Partition, Vec<Hole>> = HashMap::default();
         for (&partition, &unsettled) in &self.unsettled {
-            let partition = linked(partition);
-            let acknowledged = writes.get(&partition).map_or(&[][..], |it| &it.acknowledged);
+            let partition = renumbered(partition);
+            let acknowledged =
+                writes.get(&partition).map_or(&[][..], |writes| &writes.acknowledged);
             let pairs = acknowledged.iter().zip(acknowledged.iter().skip(1));
-            let found =
-                pairs.map(|((at, n), (next, _))| (*next, at.offset.saturating_add(*n), at.time));
-            let found = Vec::from_iter(found.filter(|(next, start, _)| *start < next.offset));
-            let sizes = found.iter().map(|(next, start, _)| next.offset - start);
+            let found: Vec<_> = pairs
+                .map(|(&(base, n_records), &(next, _))| Hole {
+                    start: base.offset.saturating_add(n_records),
+                    since: base.time,
+                    next,
+                })
+                .filter(|hole| hole.start < hole.next.offset)
+                .collect();
+            let sizes = found.iter().map(|hole| hole.next.offset - hole.start);
             if sizes.fold(0, i64::saturating_add) <= unsettled {
                 holes.insert(partition, found);
             }
         }
         for attempt in &mut self.all {
-            attempt.partition = linked(attempt.partition);
+            attempt.partition = renumbered(attempt.partition);
             let Some((holes, retry)) = holes.get_mut(&attempt.partition).zip(attempt.retry) else {
                 continue;
             };
-            let before = holes.partition_point(|(next, ..)| next.offset <= retry.offset);
-            let earlier = holes.iter_mut().take(before).rev();
-            let mut since = earlier.take_while(|(next, ..)| next.time >= attempt.first.time());
-            if let Some((_, start, previous)) = since.find(|(next, start, _)| {
-                next.offset - *start >= attempt.records
-                    && attempt.offset.is_none_or(|at| at == *start)
-            }) {
-                attempt.hole_since = attempt.offset.is_none().then_some(*previous);
-                attempt.offset = Some(*start);
-                *start += attempt.records;
+            let n_before = holes.partition_point(|hole| hole.next.offset <= retry.offset);
+            let fitting = holes
+                .iter_mut()
+                .take(n_before)
+                .rev()
+                .take_while(|hole| hole.next.time >= attempt.first.time())
+                .find(|hole| {
+                    hole.next.offset - hole.start >= attempt.records
+                        && attempt.offset.is_none_or(|offset| offset == hole.start)
+                });
+            if let Some(hole) = fitting {
+                attempt.hole_since = attempt.offset.is_none().then_some(hole.since);
+                attempt.offset = Some(hole.start);
+                hole.start += attempt.records;
             }
         }
         // A capture on both sides of a proxy has each attempt twice.
-        let mut seen = HashSet::default();
-        self.all.retain(|it| it.offset.is_some() && seen.insert((it.partition, it.offset)));
+        let mut distinct = HashSet::default();
+        self.all.retain(|attempt| {
+            attempt.offset.is_some() && distinct.insert((attempt.partition, attempt.offset))
+        });
         self.all
     }
 }
@@ -230,8 +263,9 @@ impl Retries {
 /// Produce requests follow on its connection.
 fn is_doubtful(index: &Index, exchange: &Exchange, later: usize) -> bool {
     let connection = index.connection(exchange.connection);
-    let is_closed =
-        connection.is_some_and(|it| it.is_closed_by_client() || it.is_closed_by_server());
+    let is_closed = connection.is_some_and(|connection| {
+        connection.is_closed_by_client() || connection.is_closed_by_server()
+    });
     exchange.answered
         && (exchange.latency().is_none_or(|wait| wait >= MIN_TIMEOUT)
             || (is_closed && later < MAX_IN_FLIGHT)
@@ -244,7 +278,8 @@ pub(super) fn crc(batch: &[u8]) -> [u8; 4] {
 }
 
 impl Pending {
-    /// Notes a record of an attempt, and looks for it in the earlier ones.
+    /// Remembers a produced record if its request may be retried, and counts the record as repeated
+    /// in each earlier attempt that has the same key and value.
     fn add(&mut self, all: &mut [Duplicate], exchange: &Exchange, record: &Record<'_>) {
         let content = FixedState::default().hash_one((record.key, record.value));
         let bytes = || [record.key, record.value].into_iter().flatten().flatten();
@@ -253,7 +288,8 @@ impl Pending {
             let Some(attempt) = all.get_mut(*at) else {
                 continue;
             };
-            // All masks of a size are equal, so only timestamps or a mix of sizes tell them apart.
+            // Redacted records of the same size are equal, so a match between them needs equal
+            // timestamps or a batch with several sizes.
             let is_distinctive = !is_masked || contents.len() > 1;
             if attempt.first.n == exchange.n {
                 contents.entry(content).or_default().push_back(record.timestamp);
@@ -268,7 +304,8 @@ impl Pending {
                 timestamps.pop_front();
                 attempt.repeated += 1;
                 attempt.is_distinctive |= is_distinctive || timestamp == record.timestamp;
-                let (n, time) = (exchange.n, exchange.time());
+                let n = exchange.n;
+                let time = exchange.time();
                 attempt.retry.get_or_insert(Position { n, time, offset });
             }
         }
@@ -276,9 +313,11 @@ impl Pending {
 }
 
 impl Duplicate {
-    /// Tells a retry from an application that sends the same contents again.
+    /// Whether a later request with the same records can be the producer's retry, as opposed to the
+    /// application sending the same contents again.
     fn may_be_retried_in(&self, retry: &Exchange, has_same_timestamp: bool) -> bool {
-        let (first, time) = (&self.first, retry.time());
+        let first = &self.first;
+        let time = retry.time();
         let is_early = first.response.is_some_and(|response| time < response.time);
         match self.error {
             Some(code) => AFTER_APPEND.contains(&code) && !is_early,
@@ -286,7 +325,8 @@ impl Duplicate {
             None if first.status == Status::Unanswered => true,
             None => {
                 let wait = time.saturating_sub(first.time());
-                (has_same_timestamp && wait >= MIN_BACKOFF) || (is_early && wait >= MIN_TIMEOUT)
+                (has_same_timestamp && wait >= MIN_RETRY_BACKOFF)
+                    || (is_early && wait >= MIN_TIMEOUT)
             }
         }
     }

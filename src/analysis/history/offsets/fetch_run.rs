@@ -1,12 +1,16 @@
-//! Splits the fetches of a partition on one connection into passes, each without a seek.
+//! Splits the fetches of a partition on one connection into runs without a seek.
+//!
+//! If each response has ten records, fetches from offsets 0, 10, 20, 5 and 15 are two runs: one
+//! from 0 and one from 5.
 
 use super::log::Position;
 use crate::analysis::history::{defaults::FETCH_MAX_WAIT, retries::Resolution};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::PartitionRow;
 
-/// After a longer pause, another member or broker may have served the partition meanwhile: two long
-/// polls (`fetch.max.wait.ms`).
+/// The longest pause between fetches that counts as continuous reading: twice `fetch.max.wait.ms`.
+/// During a longer pause, the partition may have been read by another member or from another
+/// broker.
 pub(super) const MAX_PAUSE: i64 = 2 * FETCH_MAX_WAIT;
 
 /// Consecutive fetches, each of which continues where the previous one ended.
@@ -17,7 +21,7 @@ pub(crate) struct FetchRun {
     pub(crate) start: Position,
     /// The last fetch offset, and when it was first requested.
     pub(crate) position: Position,
-    /// The offset after the last one received.
+    /// The offset after the last batch that the run received.
     pub(crate) end: i64,
     /// The first response with records, and the offset after them.
     pub(crate) delivery: Option<Position>,
@@ -27,17 +31,20 @@ pub(crate) struct FetchRun {
     pub(crate) rejections: Vec<Position>,
     /// The time of the last response, if it had no error.
     pub(crate) answered: Option<i64>,
-    /// Whether it directly follows another pass, all of whose responses were captured.
+    /// Whether the run is known to begin with a seek: it follows another run without a pause or a
+    /// capture gap.
     pub(super) is_seek: bool,
-    /// The last time before its start at which the connection may have had an uncaptured fetch.
+    /// The last time before the run at which the connection may have had an uncaptured fetch.
     pub(super) last_gap: i64,
 }
 
-/// The passes of one connection over one partition.
+/// The fetch runs of one connection in one partition, in time order.
 #[derive(Default)]
-pub(crate) struct Passes(pub(crate) Vec<FetchRun>);
+pub(crate) struct FetchRuns(pub(crate) Vec<FetchRun>);
 
-impl Passes {
+impl FetchRuns {
+    /// Adds a fetch offset to the current run, or starts a new run if the offset does not continue
+    /// where the last response ended.
     pub(super) fn request(&mut self, connection: u32, at: Position, last_gap: i64) {
         let mut is_seek = false;
         if let Some(last) = self.0.last_mut() {
@@ -52,7 +59,8 @@ impl Passes {
                 // Some clients step over an offset that compaction has removed.
                 && (at.offset - 1 <= last.end || !is_complete)
             {
-                (last.position, last.end) = (at, last.end.max(at.offset));
+                last.position = at;
+                last.end = last.end.max(at.offset);
                 return;
             }
             is_seek = is_complete && pause.is_some_and(|pause| pause <= MAX_PAUSE);
@@ -71,28 +79,29 @@ impl Passes {
         });
     }
 
-    /// `end` is the offset after the last batch in the response.
-    pub(super) fn response(&mut self, (n, time): (u32, i64), row: &PartitionRow, end: Option<i64>) {
-        let Some(pass) = self.0.last_mut() else {
+    /// Adds a Fetch response to the current run. `end` is the offset after the response's last
+    /// batch.
+    pub(super) fn response(&mut self, n: u32, time: i64, row: &PartitionRow, end: Option<i64>) {
+        let Some(fetch_run) = self.0.last_mut() else {
             return;
         };
-        let offset = pass.position.offset;
+        let offset = fetch_run.position.offset;
         if row.has_error() {
-            pass.answered = None;
+            fetch_run.answered = None;
             if row.error == Some(OFFSET_OUT_OF_RANGE) {
-                pass.rejections.push(Position { n, time, offset });
+                fetch_run.rejections.push(Position { n, time, offset });
             }
             return;
         }
-        if pass.rejected_for() < Resolution::Resolved.min_duration() {
-            pass.rejections.clear();
+        if fetch_run.rejected_for() < Resolution::Resolved.min_duration() {
+            fetch_run.rejections.clear();
         }
-        pass.answered = Some(time);
+        fetch_run.answered = Some(time);
         let start = row.log_start_offset.unwrap_or(0);
-        pass.bounds = pass.bounds.or(row.high_watermark.map(|high| (start, high)));
+        fetch_run.bounds = fetch_run.bounds.or(row.high_watermark.map(|high| (start, high)));
         if let Some(offset) = end.filter(|&end| end > offset) {
-            pass.end = pass.end.max(offset);
-            pass.delivery.get_or_insert(Position { n, time, offset });
+            fetch_run.end = fetch_run.end.max(offset);
+            fetch_run.delivery.get_or_insert(Position { n, time, offset });
         }
     }
 }
@@ -103,7 +112,7 @@ impl FetchRun {
         self.position.time.saturating_sub(self.start.time)
     }
 
-    /// The time from the first rejection to the last.
+    /// The time from the run's first OFFSET_OUT_OF_RANGE response to its last.
     pub(crate) fn rejected_for(&self) -> i64 {
         let ends = self.rejections.first().zip(self.rejections.last());
         ends.map_or(0, |(first, last)| last.time.saturating_sub(first.time))

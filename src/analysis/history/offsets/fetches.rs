@@ -20,17 +20,19 @@ pub(crate) struct Fetcher<'a> {
     pub(crate) broker: (IpAddr, u16),
     pub(crate) is_replica: bool,
     pub(crate) is_read_committed: bool,
-    /// Whether it may be sent to a follower (KIP-392).
+    /// Whether the consumer states its rack, so that the leader may redirect it to a follower
+    /// (KIP-392).
     pub(crate) has_rack: bool,
     pub(crate) max_wait_ms: i64,
     pub(crate) min_bytes: i64,
     /// The numbers of the fetches that succeeded without returning records.
     pub(crate) empty: Vec<u32>,
-    /// The periods in which it fetched without a pause, in time order.
+    /// The periods in which the connection fetched without a pause, in time order.
     active: Vec<Period>,
     /// The times of the requests that list all partitions, as opposed to those that changed.
     full_fetches: Vec<i64>,
-    /// From when the broker retransmitted data that the client never acknowledged.
+    /// The time from which the client was unreachable: the broker retransmitted data that the
+    /// client never acknowledged.
     unreachable_since: Option<i64>,
 }
 
@@ -45,7 +47,8 @@ impl<'a> Offsets<'a> {
         })
     }
 
-    /// `gap` is the last time at which the connection may have had a fetch that was not captured.
+    /// Reads a Fetch exchange. `gap` is the last time at which its connection may have had a fetch
+    /// that was not captured.
     pub(super) fn fetch(
         &mut self,
         index: &'a Index,
@@ -53,7 +56,7 @@ impl<'a> Offsets<'a> {
         gap: i64,
         retries: &mut Retries,
     ) {
-        // An idle fetch session names no topics, which saves decoding it.
+        // The requests of an idle fetch session name no topics, and need not be decoded.
         let has_topics = index.topics(exchange).next().is_some();
         if has_topics || !self.fetchers.contains_key(&exchange.connection) {
             self.fetch_request(index, exchange, gap);
@@ -69,7 +72,7 @@ impl<'a> Offsets<'a> {
         }
         let end = match exchange.response {
             Some(response) if fetcher.has_received(response.last_time) => response.last_time,
-            // The client waits for as long as the connection lasts.
+            // A client that receives no response keeps waiting until the connection closes.
             _ => index.timeline(exchange.connection).map_or(i64::MIN, |tcp| match tcp.close {
                 Some((closed, ..)) => closed,
                 None => i64::MAX,
@@ -85,7 +88,8 @@ impl<'a> Offsets<'a> {
 
     fn fetch_request(&mut self, index: &'a Index, exchange: &Exchange, gap: i64) {
         let known = self.fetchers.get(&exchange.connection);
-        // From version 15, the replica id is at the end of the request.
+        // A partly captured Fetch request may be a follower's, because from version 15 the replica
+        // id is at the end.
         let request = exchange.request.filter(|sent| sent.is_fully_captured());
         let Some(request) = request.filter(|_| !known.is_some_and(|known| known.is_replica)) else {
             return;
@@ -94,8 +98,7 @@ impl<'a> Offsets<'a> {
         let (Some(max_wait_ms), Some(min_bytes)) = (body.max_wait_ms, body.min_bytes) else {
             return;
         };
-        let fetcher = self.fetchers.entry(exchange.connection);
-        let fetcher = fetcher.or_insert_with(|| Fetcher {
+        let fetcher = self.fetchers.entry(exchange.connection).or_insert_with(|| Fetcher {
             client: ClientKey::of(index, exchange),
             broker: (request.destination.addr, request.destination.port),
             is_replica: body.replica_id.is_some(),
@@ -111,7 +114,8 @@ impl<'a> Offsets<'a> {
         if body.replica_id.is_some() {
             return;
         }
-        let (n, time) = (exchange.n, request.time);
+        let n = exchange.n;
+        let time = request.time;
         for row in &body.rows {
             let key = (exchange.connection, row.partition);
             let reading = self.readings.entry(key).or_default();
@@ -132,12 +136,13 @@ impl<'a> Offsets<'a> {
         }
     }
 
-    /// Returns whether the response holds records.
+    /// Reads the watermarks and batches of a Fetch response, and returns whether it has records.
     fn fetch_response(&mut self, exchange: &Exchange, gap: i64, retries: &mut Retries) -> bool {
         let Some(response) = exchange.response else {
             return false;
         };
-        let (n, time) = (exchange.n, response.time);
+        let n = exchange.n;
+        let time = response.time;
         let broker = (response.source.addr, response.source.port);
         let fetcher = self.fetchers.get(&exchange.connection);
         let consumer = fetcher.filter(|fetcher| !fetcher.is_replica);
@@ -148,18 +153,19 @@ impl<'a> Offsets<'a> {
                 retries.fetched(row.partition, records);
             }
             if let Some(consumer) = consumer {
-                let reading = self.readings.entry((exchange.connection, row.partition));
-                let reading = reading.or_default();
+                let reading =
+                    self.readings.entry((exchange.connection, row.partition)).or_default();
                 // A fetch session may have been given the partition before the capture began.
                 if reading.start().is_none() {
                     reading.list(exchange.time(), None);
                 }
                 if reading.deliveries.last().is_some_and(|last| last.end.time <= gap) {
-                    reading.lose_track();
+                    reading.forget_open_transactions();
                 }
-                match consumer.has_received(response.last_time) {
-                    true => reading.receive(exchange.connection, (n, time), row, records),
-                    false => reading.failures.push((time, n)),
+                if consumer.has_received(response.last_time) {
+                    reading.receive(exchange.connection, n, time, row, records);
+                } else {
+                    reading.failures.push((time, n));
                 }
             }
             let Some(high) = row.high_watermark.filter(|_| !row.has_error()) else {
@@ -180,7 +186,7 @@ impl<'a> Offsets<'a> {
 }
 
 impl Fetcher<'_> {
-    /// Whether it had stopped fetching for good by `time`.
+    /// Whether the connection's last period of fetching ended before `time`.
     pub(crate) fn has_ended_by(&self, time: i64) -> bool {
         self.active.last().is_none_or(|period| period.end < time)
     }

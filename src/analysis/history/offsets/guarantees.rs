@@ -4,25 +4,22 @@ use std::collections::{BTreeMap, VecDeque};
 
 use foldhash::HashMap;
 
-use super::{
-    batches::batches,
-    collect::Offsets,
-    duplicates::{MAX_IN_FLIGHT, crc},
-    log::Position,
-};
-use crate::protocol::event::SECOND;
+use super::{batches::batches, collect::Offsets, duplicates::crc, log::Position};
+use crate::analysis::history::defaults::{AUTO_COMMIT_INTERVAL, MAX_IN_FLIGHT};
 use crate::protocol::records::Overview;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Partition, PartitionRow};
 
-/// A broker reads the limits of a log one after another, and the records last, so an append can
-/// put one response out of step. This many in a row are not chance.
+/// How many Fetch responses in a row must have an offset beyond its limit, such as records above
+/// the high watermark, to prove a fault. A broker reads the watermarks and the records one after
+/// another, so a concurrent append can make a single response inconsistent.
 const MIN_OUT_OF_STEP: usize = 10;
 
-/// Nobody resets the offsets of a group within `auto.commit.interval.ms` of its last commit.
-const MIN_RESET_DELAY: i64 = 5 * SECOND;
+/// An administrator is assumed not to reset a group's offsets within `auto.commit.interval.ms` of
+/// its last commit. An older offset that OffsetFetch returns sooner means that the commit was lost.
+const MIN_RESET_DELAY: i64 = AUTO_COMMIT_INTERVAL;
 
-/// What Kafka promises.
+/// A guarantee of Kafka about offsets that can be checked against a broker's responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Guarantee {
     /// Within a leader epoch, an offset is given to one batch.
@@ -33,13 +30,13 @@ pub(crate) enum Guarantee {
     CommitKept,
     /// A consumer gets no record from the high watermark on.
     RecordsBelowHigh,
-    /// With `read_committed`, it gets none from the last stable offset on.
+    /// A `read_committed` consumer gets no record at or above the last stable offset.
     RecordsBelowStable,
     /// The batches of a response have ascending offsets.
     AscendingOffsets,
     /// The last stable offset is at most the high watermark.
     StableWithinHigh,
-    /// So is the log start offset.
+    /// The log start offset is at most the high watermark.
     StartWithinHigh,
 }
 
@@ -49,23 +46,25 @@ pub(crate) struct Breach {
     pub(crate) guarantee: Guarantee,
     pub(crate) partition: Partition,
     pub(crate) at: Position,
-    /// The offset that it contradicts.
+    /// The offset that the faulty response contradicts, such as the high watermark or an earlier
+    /// commit.
     pub(crate) other: Position,
 }
 
-/// What the Fetch responses to consumers show of the logs.
+/// Checks the Fetch responses to consumers against Kafka's guarantees.
 #[derive(Default)]
-pub(crate) struct Audit {
+pub(crate) struct FetchAudit {
     pub(crate) breaches: Vec<Breach>,
     /// The offsets that were read, by the leader epoch in which they were written.
     pub(super) epochs: HashMap<Partition, BTreeMap<i32, EpochRange>>,
     /// The last batches of each producer id, which are those that it can retry.
     recent: HashMap<(Partition, i64), VecDeque<(Fingerprint, Position)>>,
-    /// By connection, the last offset beyond its limit, and the number of such responses in a row.
+    /// For each connection, partition and guarantee whose last response exceeded a limit such as
+    /// the high watermark: the offending offset, and the number of such responses in a row.
     excesses: HashMap<(u32, Partition, Guarantee), (i64, usize)>,
 }
 
-/// The lowest offset that was read, and the one after the highest.
+/// The offsets that consumers read from one leader epoch. The end is exclusive.
 #[derive(Clone, Copy)]
 pub(super) struct EpochRange {
     pub(super) start: Position,
@@ -75,8 +74,8 @@ pub(super) struct EpochRange {
 /// The base sequence and CRC of a batch.
 type Fingerprint = (i32, [u8; 4]);
 
-impl Audit {
-    /// Examines one partition of a response without an error.
+impl FetchAudit {
+    /// Checks the batches and watermarks of one partition in a successful Fetch response.
     pub(super) fn add(
         &mut self,
         exchange: &Exchange,
@@ -84,8 +83,10 @@ impl Audit {
         row: &PartitionRow,
         records: &[u8],
     ) {
-        let (n, time) = (exchange.n, exchange.response.map_or(0, |got| got.time));
-        let (partition, at) = (row.partition, |offset| Position { n, time, offset });
+        let n = exchange.n;
+        let time = exchange.response.map_or(0, |response| response.time);
+        let partition = row.partition;
+        let at = |offset| Position { n, time, offset };
         let mut last = None;
         for (batch, bytes) in batches(records) {
             let first = at(batch.base_offset.unwrap_or(batch.last_offset));
@@ -96,7 +97,8 @@ impl Audit {
                 _ => self.add_batch(partition, first, &batch, bytes),
             }
         }
-        let (high, stable) = (row.high_watermark, row.last_stable_offset);
+        let high = row.high_watermark;
+        let stable = row.last_stable_offset;
         let end = last.map(|last| last.saturating_add(1));
         let isolation = stable.filter(|_| is_read_committed && stable < high);
         for (guarantee, offset, limit) in [
@@ -112,13 +114,14 @@ impl Audit {
         }
     }
 
-    /// Moves what is known of each topic to the number that `linked` gives it.
-    pub(super) fn renumber(&mut self, linked: impl Fn(Partition) -> Partition) {
+    /// Moves the breaches and leader epochs to new topic numbers, after topic ids were matched with
+    /// names.
+    pub(super) fn renumber(&mut self, renumbered: impl Fn(Partition) -> Partition) {
         for breach in &mut self.breaches {
-            breach.partition = linked(breach.partition);
+            breach.partition = renumbered(breach.partition);
         }
         let epochs = std::mem::take(&mut self.epochs).into_iter();
-        self.epochs = epochs.map(|(at, ranges)| (linked(at), ranges)).collect();
+        self.epochs = epochs.map(|(at, ranges)| (renumbered(at), ranges)).collect();
     }
 
     fn add_batch(&mut self, partition: Partition, start: Position, batch: &Overview, bytes: &[u8]) {
@@ -129,21 +132,20 @@ impl Audit {
             let offset = batch.last_offset.saturating_add(1);
             let end = Position { offset, ..start };
             let epochs = self.epochs.entry(partition).or_default();
-            let range = epochs.entry(header.partition_leader_epoch);
-            let range = range.or_insert(EpochRange { start, end });
+            let range =
+                epochs.entry(header.partition_leader_epoch).or_insert(EpochRange { start, end });
             range.start = std::cmp::min_by_key(range.start, start, |at| at.offset);
             range.end = std::cmp::max_by_key(end, range.end, |at| at.offset);
         }
         if header.producer_id < 0 || header.base_sequence < 0 || batch.attributes.is_control() {
             return;
         }
-        let recent = self.recent.entry((partition, header.producer_id));
-        let recent = recent.or_default();
+        let recent = self.recent.entry((partition, header.producer_id)).or_default();
         if recent.front().is_some_and(|last| last.1.offset >= start.offset) {
             return;
         }
         let fingerprint = (header.base_sequence, crc(bytes));
-        let original = recent.iter().find(|seen| seen.0 == fingerprint).copied();
+        let original = recent.iter().find(|(earlier, _)| *earlier == fingerprint).copied();
         recent.truncate(MAX_IN_FLIGHT - 1);
         recent.push_front((fingerprint, start));
         if let Some((_, original)) = original {
@@ -151,8 +153,10 @@ impl Audit {
         }
     }
 
-    /// An offset beyond its limit, if the next response has still not caught up with it or the
-    /// excess keeps recurring.
+    /// Returns an offset and the limit that it exceeds, unless a concurrent append explains the
+    /// excess. Records that end at 12 with a high watermark of 10 are reported if the next
+    /// response's high watermark is still below 12, or if many responses in a row have such an
+    /// excess.
     fn lasting_excess(
         &mut self,
         key: (u32, Partition, Guarantee),
@@ -184,17 +188,20 @@ impl Audit {
 }
 
 impl Offsets<'_> {
-    /// Withdraws the breaches that the rest of the account excuses, and adds those of commits.
+    /// Drops the breaches that a log truncation or the request's isolation level explains, and adds
+    /// the commits that a coordinator lost.
     pub(super) fn settle_breaches(&mut self, index: &Index) {
-        let truncated = self.truncations.iter().map(|cut| cut.partition);
-        let truncated = foldhash::HashSet::from_iter(truncated);
+        let truncated: foldhash::HashSet<_> =
+            self.truncations.iter().map(|truncation| truncation.partition).collect();
         let mut isolation = HashMap::default();
-        // A proxy can send the fetches of several consumers over one connection.
+        // The isolation level is read from each request, because a proxy can send the fetches of
+        // several consumers over one connection.
         let mut is_read_committed = |n: u32| {
             *isolation.entry(n).or_insert_with(|| {
                 let exchange = index.exchange(n as usize);
-                exchange
-                    .is_some_and(|it| self.reader.read(&it, Direction::Request).is_read_committed)
+                exchange.is_some_and(|fetch| {
+                    self.reader.read(&fetch, Direction::Request).is_read_committed
+                })
             })
         };
         self.audit.breaches.retain(|breach| match breach.guarantee {
@@ -204,8 +211,11 @@ impl Offsets<'_> {
         });
         for (id, group) in &self.groups {
             for (&partition, stored) in &group.stored {
-                let commits = self.committed.get(id).and_then(|all| all.get(&partition));
-                let commits = commits.map_or(&[][..], Vec::as_slice);
+                let commits = self
+                    .committed
+                    .get(id)
+                    .and_then(|all| all.get(&partition))
+                    .map_or(&[][..], Vec::as_slice);
                 for &resume in &stored.resumes {
                     if let Some(commit) = forgotten_commit(index, commits, resume) {
                         self.audit.report(Guarantee::CommitKept, partition, resume, commit);
@@ -216,7 +226,8 @@ impl Offsets<'_> {
     }
 }
 
-/// The last commit, if OffsetFetch returned one that it had replaced.
+/// The commit that a coordinator lost, if any. If offsets 10 and then 20 were committed and
+/// OffsetFetch returns 10, the commit of 20 was lost.
 fn forgotten_commit(index: &Index, commits: &[Position], resume: Position) -> Option<Position> {
     let n_sent = commits.partition_point(|commit| commit.time <= resume.time);
     let (last, earlier) = commits.get(..n_sent)?.split_last()?;

@@ -12,7 +12,7 @@ use super::{
 use crate::protocol::event::SECOND;
 use crate::source::session::Partition;
 
-/// A position compared with the end of the log at that time.
+/// A consumer's lag at one moment. At offset 70 of a log that ends at 100, the lag is 30.
 #[derive(Clone, Copy)]
 pub(crate) struct Sample {
     pub(crate) at: Position,
@@ -21,7 +21,8 @@ pub(crate) struct Sample {
     pub(crate) delay: i64,
 }
 
-/// For each partition, the times at which connections began to fetch it, and their numbers.
+/// For each partition, the connections that fetch it, as the time of the first fetch and the
+/// connection number.
 pub(crate) type Starts = BTreeMap<Partition, Vec<(i64, u32)>>;
 
 /// A lower bound of the readable end of a log over time. Both times and offsets increase.
@@ -30,7 +31,7 @@ pub(crate) struct Timeline(pub(crate) Vec<Position>);
 /// Looks up where a log ended at a given time.
 pub(crate) struct Ends<'r, 'a> {
     offsets: &'r Offsets<'a>,
-    /// By replica and `read_committed`.
+    /// A cache of log ends over time, by replica and by whether the consumer uses `read_committed`.
     timelines: HashMap<(Replica, bool), Timeline>,
 }
 
@@ -41,14 +42,14 @@ impl<'r, 'a> Ends<'r, 'a> {
 
     pub(crate) fn sample(
         &mut self,
-        by: &Fetcher<'_>,
+        fetcher: &Fetcher<'_>,
         partition: Partition,
         at: Position,
     ) -> Option<Sample> {
-        let replica = (by.broker, partition);
+        let replica = (fetcher.broker, partition);
         let log = self.offsets.logs.get(&replica)?;
-        let ends = self.timelines.entry((replica, by.is_read_committed));
-        ends.or_insert_with(|| Timeline::of(&[log], by.is_read_committed)).sample(at)
+        let ends = self.timelines.entry((replica, fetcher.is_read_committed));
+        ends.or_insert_with(|| Timeline::of(&[log], fetcher.is_read_committed)).sample(at)
     }
 
     /// The total lag of a group over `partitions` at its commits, at most one sample per second.
@@ -102,13 +103,17 @@ impl Timeline {
     /// Combines the observations of some replicas of a partition.
     pub(crate) fn of(logs: &[&Log], is_read_committed: bool) -> Timeline {
         let watermarks = logs.iter().flat_map(|log| &log.watermarks);
-        let mut ends = Vec::from_iter(watermarks.clone().map(|seen| Position {
-            n: seen.n,
-            time: seen.time,
-            offset: if is_read_committed { seen.stable } else { seen.high },
-        }));
+        let mut ends: Vec<_> = watermarks
+            .clone()
+            .map(|reported| Position {
+                n: reported.n,
+                time: reported.time,
+                offset: if is_read_committed { reported.stable } else { reported.high },
+            })
+            .collect();
         // A slow consumer fetches rarely, and producers show how far the log has grown since.
-        if !is_read_committed || watermarks.clone().all(|seen| seen.stable == seen.high) {
+        if !is_read_committed || watermarks.clone().all(|reported| reported.stable == reported.high)
+        {
             ends.extend(logs.iter().flat_map(|log| &log.appends));
         }
         ends.sort_by_key(|end| (end.time, end.offset, end.n));
@@ -116,7 +121,8 @@ impl Timeline {
         Timeline(ends)
     }
 
-    /// Compares a position with the end at its time; `None` if that is not known yet.
+    /// The lag of a consumer's position; `None` if no response had shown the end of the log by
+    /// then.
     pub(crate) fn sample(&self, at: Position) -> Option<Sample> {
         let end = latest(&self.0, at.time)?;
         let available = self.0.get(self.0.partition_point(|end| end.offset <= at.offset));

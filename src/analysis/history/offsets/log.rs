@@ -7,7 +7,7 @@ use crate::source::session::Partition;
 /// A partition on the broker with this address. Two clusters can have a topic of the same name.
 pub(crate) type Replica = ((IpAddr, u16), Partition);
 
-/// The observations of one replica, each list in time order.
+/// The log end offsets that one replica reported in Fetch and Produce responses, in time order.
 #[derive(Default)]
 pub(crate) struct Log {
     pub(crate) watermarks: Vec<Watermarks>,
@@ -43,12 +43,13 @@ pub(crate) struct Writes {
 }
 
 impl Log {
-    /// Every lower bound of the end of the log, in no order.
+    /// All high watermarks and acknowledged base offsets, unsorted. Each is a lower bound of the
+    /// log end offset at its time.
     pub(super) fn ends(&self) -> impl Iterator<Item = Position> {
-        let watermarks = self.watermarks.iter().map(|seen| Position {
-            n: seen.n,
-            time: seen.time,
-            offset: seen.high,
+        let watermarks = self.watermarks.iter().map(|reported| Position {
+            n: reported.n,
+            time: reported.time,
+            offset: reported.high,
         });
         watermarks.chain(self.appends.iter().copied())
     }

@@ -15,19 +15,20 @@ use super::{
 };
 use crate::source::session::Partition;
 
-/// One equal offset can be a coincidence.
+/// How many committed offsets of a topic name must equal fetch offsets of a topic id to pair the
+/// two. A single equal offset can be a coincidence.
 const MIN_MATCHES: usize = 2;
-/// An offset that more topics have in common tells none of them apart. Likewise for a client id that
-/// more groups share on one host.
+/// An offset is ignored when matching topic names with ids if more topics than this commit that
+/// offset. A client is ignored if more groups than this share its client id and host.
 const MAX_AMBIGUITY: usize = 4;
 
-/// A topic whose name and id are linked only by a consumer's commits and fetches.
+/// A topic id whose name was inferred by comparing a consumer's commits with its fetches.
 pub(crate) struct InferredName {
-    /// Its number in the account.
+    /// The topic's number, as in [`Partition::topic`].
     pub(crate) topic: usize,
-    /// Its id as Kafka's tools print it.
+    /// The topic id as Kafka's tools print it.
     pub(crate) id: Arc<str>,
-    /// The first commit that names it.
+    /// The first commit that names the topic.
     pub(crate) proof: Position,
 }
 
@@ -40,18 +41,18 @@ struct Fetches {
     /// The fetch offsets in topics without a name, in time order.
     unnamed: HashMap<Partition, Vec<Position>>,
     named: HashSet<usize>,
-    /// Whether some of them may belong to another group.
+    /// Whether a fetching client is also in another group, to which its fetches may belong.
     is_shared: bool,
 }
 
 impl Offsets<'_> {
-    /// Gives each topic whose name can be inferred the number of that name, and returns the new
-    /// numbers by the old.
-    pub(super) fn link_topic_ids(&mut self) -> BTreeMap<usize, usize> {
-        let mut connections = BTreeMap::new();
+    /// Merges each topic that is known only by id with the named topic that its consumers commit.
+    /// Returns a map from the old topic numbers to the new ones.
+    pub(super) fn infer_topic_names(&mut self) -> BTreeMap<usize, usize> {
+        let mut new_numbers = BTreeMap::new();
         let mut taken = self.reader.topics_with_ids();
         let partitions = self.readings.keys();
-        let fetched = HashSet::from_iter(partitions.map(|(_, partition)| partition.topic));
+        let fetched: HashSet<_> = partitions.map(|(_, partition)| partition.topic).collect();
         let mut inferred = Vec::new();
         for ((group, cluster), fetches) in self.fetches_by_group() {
             let commits = &self.commits_in_cluster(group, cluster);
@@ -66,21 +67,22 @@ impl Offsets<'_> {
             for (name, id) in unique(pairs) {
                 let firsts = commits_of(name).iter().filter_map(|(_, all)| all.first());
                 if let Some(&proof) = firsts.min_by_key(|commit| commit.n)
-                    && !connections.contains_key(&id)
+                    && !new_numbers.contains_key(&id)
                     && taken.insert(name)
                 {
-                    connections.insert(id, name);
-                    let (topic, id) = (name, self.topic(id).name);
+                    new_numbers.insert(id, name);
+                    let topic = name;
+                    let id = self.topic(id).name;
                     inferred.push(InferredName { topic, id, proof });
                 }
             }
         }
         self.inferred = inferred;
-        self.reader.merge_topics(&connections);
-        connections
+        self.reader.merge_topics(&new_numbers);
+        new_numbers
     }
 
-    /// The groups whose clients fetch a topic without a name.
+    /// The fetches of the groups that read a topic known only by id, by group id and cluster.
     fn fetches_by_group(&self) -> BTreeMap<(&String, usize), Fetches> {
         let mut groups_of: HashMap<ClientKey<'_>, Vec<&String>> = HashMap::default();
         for (id, group) in &self.groups {
@@ -115,7 +117,8 @@ impl Offsets<'_> {
     }
 }
 
-/// The names and ids for which several commits equal a fetch offset in the same partition.
+/// The pairs of a topic name and a topic id for which several offsets committed under the name
+/// equal offsets fetched under the id, at the same partition index.
 fn matching_pairs(commits: &Commits<'_>, fetches: &Fetches) -> BTreeSet<(usize, usize)> {
     let mut names_at: HashMap<(i32, i64), BTreeSet<usize>> = HashMap::default();
     for (partition, commits) in commits {
@@ -127,8 +130,9 @@ fn matching_pairs(commits: &Commits<'_>, fetches: &Fetches) -> BTreeSet<(usize, 
     let mut matches: BTreeMap<(usize, usize), BTreeSet<i64>> = BTreeMap::new();
     for (partition, positions) in &fetches.unnamed {
         for at in positions {
-            let names = names_at.get(&(partition.index, at.offset));
-            let names = names.filter(|names| names.len() <= MAX_AMBIGUITY);
+            let names = names_at
+                .get(&(partition.index, at.offset))
+                .filter(|names| names.len() <= MAX_AMBIGUITY);
             for &name in names.into_iter().flatten() {
                 let offsets = matches.entry((name, partition.topic)).or_default();
                 offsets.insert(at.offset);
@@ -140,8 +144,9 @@ fn matching_pairs(commits: &Commits<'_>, fetches: &Fetches) -> BTreeSet<(usize, 
     matches.into_keys().collect()
 }
 
-/// The group's only unmatched name and id, if its commits advance. A slow consumer commits within
-/// what it has fetched, so no offsets need be equal.
+/// Pairs a topic name with a topic id if they are the group's only unmatched ones and its commits
+/// advance. A slow consumer commits in the middle of what it has fetched, so no offsets need be
+/// equal.
 fn sole_pair(commits: &Commits<'_>, fetches: &Fetches) -> Option<(usize, usize)> {
     let id = fetches.unnamed.keys().next()?.topic;
     let unmatched = commits.iter().filter(|(at, _)| !fetches.named.contains(&at.topic));
@@ -175,7 +180,8 @@ fn is_consistent(commits: &[(i32, &[Position])], id: usize, fetches: &Fetches) -
     })
 }
 
-/// The pairs that remain the only choice for their name or id as others are settled.
+/// Resolves candidate pairs of topic name and id by elimination. If `orders` can only be id A, and
+/// `payments` can be A or B, then `payments` is B.
 fn unique(mut pairs: BTreeSet<(usize, usize)>) -> Vec<(usize, usize)> {
     let mut settled = Vec::new();
     for _ in 0..MAX_AMBIGUITY {

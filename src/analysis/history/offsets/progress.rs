@@ -3,7 +3,8 @@
 use super::{collect::Offsets, consumer_progress::ConsumerProgress, log::Position};
 use crate::source::session::Partition;
 
-/// Each range is the first position in the capture and the last. `None` is unknown.
+/// The first and last offsets that the capture shows to be appended to a partition, and fetched and
+/// committed by one consumer. `None` means unknown.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Progress {
     pub(crate) appended: Option<(Position, Position)>,
@@ -13,31 +14,34 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// `seen_end` is the partition's highest end in [`Offsets::growth`].
+    /// Summarises a consumer's progress. `highest_end` is the partition's highest log end offset in
+    /// [`Offsets::growth`].
     pub(crate) fn of(
         offsets: &Offsets<'_>,
-        (partition, seen_end): (Partition, Option<i64>),
+        (partition, highest_end): (Partition, Option<i64>),
         group: Option<&str>,
-        flow: &ConsumerProgress,
+        progress: &ConsumerProgress,
     ) -> Progress {
         let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
         let writes = offsets.writes.get(&partition);
         let acks = writes.map_or(&[][..], |writes| &writes.acknowledged);
         let after = |at: &Position, offset| Position { offset, ..*at };
-        let appended = acks.first().zip(acks.last());
-        let appended =
-            appended.map(|(first, (at, n))| (first.0, after(at, at.offset.saturating_add(*n))));
-        let accepted = || flow.fetch_runs.iter().filter(|pass| pass.bounds.is_some());
+        let appended = acks
+            .first()
+            .zip(acks.last())
+            .map(|(first, (at, n))| (first.0, after(at, at.offset.saturating_add(*n))));
+        let accepted = || progress.fetch_runs.iter().filter(|fetch_run| fetch_run.bounds.is_some());
         let fetched = accepted().next().zip(accepted().next_back());
         Progress {
             appended,
             fetched: fetched.map(|(first, last)| (first.start, after(&last.position, last.end))),
             committed: commits.first().copied().zip(commits.last().copied()),
-            log_end: seen_end.max(appended.map(|(_, last)| last.offset)),
+            log_end: highest_end.max(appended.map(|(_, last)| last.offset)),
         }
     }
 
-    /// The records after the last commit, or else after the last one fetched.
+    /// The number of offsets between the end of the log and the consumer's last commit, or its last
+    /// fetched record if it has no commits.
     pub(crate) fn lag(&self) -> Option<i64> {
         let (_, last) = self.committed.or(self.fetched)?;
         Some(self.log_end?.saturating_sub(last.offset).max(0))

@@ -2,7 +2,7 @@
 
 use super::{
     batches::{batches, marker_type},
-    fetch_run::Passes,
+    fetch_run::FetchRuns,
     log::Position,
 };
 use crate::analysis::history::periods::Period;
@@ -12,13 +12,14 @@ use crate::source::session::PartitionRow;
 
 /// The type of the control record that ends an aborted transaction.
 const ABORT: ControlType = ControlType(0);
-/// No more transactions than this are followed at once, which bounds the cost of a batch.
+/// The limit on the open transactions that are tracked per connection and partition. Each fetched
+/// batch searches them linearly.
 const MAX_OPEN_TRANSACTIONS: usize = 256;
 
 /// The fetches of a partition on one connection. Each list is in time order.
 #[derive(Default)]
 pub(crate) struct Reading {
-    pub(crate) fetch_runs: Passes,
+    pub(crate) fetch_runs: FetchRuns,
     pub(crate) deliveries: Vec<Delivery>,
     /// The responses that had an error or never reached the client, with their times.
     pub(crate) failures: Vec<(i64, u32)>,
@@ -34,7 +35,8 @@ pub(crate) struct Reading {
 pub(crate) struct Delivery {
     /// The offset after the last batch.
     pub(crate) end: Position,
-    /// The first offset that the consumer wanted.
+    /// The first offset in the response that the consumer asked for. A batch can begin before the
+    /// fetch offset.
     pub(crate) start: i64,
     /// The offset of the last record that is not a transaction marker.
     pub(crate) last_record: Option<i64>,
@@ -43,9 +45,10 @@ pub(crate) struct Delivery {
 
 /// Consecutive fetches that include the partition.
 struct Listing {
-    /// From the first to the last message that names it.
+    /// The period from the first to the last Fetch request that names the partition.
     named: Period,
-    /// Whether the last of them removes it from the fetch session.
+    /// Whether the last request removes the partition from the fetch session
+    /// (`ForgottenTopicsData`).
     is_forgotten: bool,
 }
 
@@ -55,7 +58,7 @@ impl Reading {
         self.listings.first().map(|listing| listing.named.start)
     }
 
-    /// The number of offsets that it received.
+    /// The number of offsets that the connection received from the partition.
     pub(crate) fn n_delivered(&self) -> i64 {
         let sizes = self.deliveries.iter().map(Delivery::n_offsets);
         sizes.fold(0, i64::saturating_add)
@@ -95,7 +98,8 @@ impl Reading {
     pub(super) fn receive(
         &mut self,
         connection: u32,
-        (n, time): (u32, i64),
+        n: u32,
+        time: i64,
         row: &PartitionRow,
         records: &[u8],
     ) {
@@ -106,15 +110,17 @@ impl Reading {
         if row.has_error() {
             self.failures.push((time, n));
         }
-        let delivery = self.delivery((n, time), records);
+        let delivery = self.delivery(n, time, records);
         let end = delivery.map(|delivery| delivery.end.offset);
-        self.fetch_runs.response((n, time), row, end);
+        self.fetch_runs.response(n, time, row, end);
         self.deliveries.extend(delivery);
     }
 
-    fn delivery(&mut self, (n, time): (u32, i64), records: &[u8]) -> Option<Delivery> {
-        let wanted = self.fetch_runs.0.last().map(|pass| pass.position.offset);
-        let (mut first, mut last, mut last_record) = (None, None, None);
+    fn delivery(&mut self, n: u32, time: i64, records: &[u8]) -> Option<Delivery> {
+        let wanted = self.fetch_runs.0.last().map(|fetch_run| fetch_run.position.offset);
+        let mut first = None;
+        let mut last = None;
+        let mut last_record = None;
         for (batch, bytes) in batches(records) {
             first = first.or(batch.base_offset);
             last = Some(batch.last_offset);
@@ -124,9 +130,10 @@ impl Reading {
             let Some(header) = batch.batch.filter(|_| batch.attributes.is_transactional()) else {
                 continue;
             };
-            match batch.attributes.is_control() {
-                true => self.end_transaction(header.producer_id, marker_type(bytes), n),
-                false => self.add_to_transaction(header.producer_id, header.records_count),
+            if batch.attributes.is_control() {
+                self.end_transaction(header.producer_id, marker_type(bytes), n);
+            } else {
+                self.add_to_transaction(header.producer_id, header.records_count);
             }
         }
         let offset = last?.saturating_add(1);
@@ -159,13 +166,13 @@ impl Reading {
     }
 
     /// Forgets the open transactions, whose markers may be in a response that was not captured.
-    pub(super) fn lose_track(&mut self) {
+    pub(super) fn forget_open_transactions(&mut self) {
         self.open.clear();
     }
 }
 
 impl Delivery {
-    /// The number of offsets that it covers.
+    /// The number of offsets that the response delivered, including transaction markers.
     pub(crate) fn n_offsets(&self) -> i64 {
         self.end.offset.saturating_sub(self.start)
     }

@@ -26,7 +26,8 @@ impl Offsets<'_> {
             let Some(offset) = row.base_offset else {
                 continue;
             };
-            let (n, time) = (exchange.n, response.time);
+            let n = exchange.n;
+            let time = response.time;
             let at = Position { n, time, offset };
             let log = self.logs.entry((broker, row.partition)).or_default();
             log.appends.push(at);

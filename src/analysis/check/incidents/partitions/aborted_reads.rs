@@ -21,9 +21,9 @@ struct AbortedReads {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let ownership = traffic.history.fetch_attribution();
-    let readings = offsets.readings.iter();
-    let mut readings = Vec::from_iter(readings.filter(|(_, it)| !it.aborts.is_empty()));
+    let attribution = traffic.history.fetch_attribution();
+    let mut readings: Vec<_> =
+        offsets.readings.iter().filter(|(_, reading)| !reading.aborts.is_empty()).collect();
     readings.sort_by_key(|&(key, _)| key);
     let mut consumers: BTreeMap<(Consumer<'_>, usize), AbortedReads> = BTreeMap::new();
     for (&(connection, partition), reading) in readings {
@@ -31,8 +31,11 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let Some(fetcher) = fetcher.filter(|fetcher| !fetcher.is_read_committed) else {
             continue;
         };
-        let consumer = ownership.consumers.get(&(connection, partition)).cloned();
-        let consumer = consumer.unwrap_or(Consumer::Client(fetcher.client));
+        let consumer = attribution
+            .consumers
+            .get(&(connection, partition))
+            .cloned()
+            .unwrap_or(Consumer::Client(fetcher.client));
         let reads = consumers.entry((consumer, offsets.cluster(partition))).or_default();
         reads.n_delivered = reads.n_delivered.saturating_add(reading.n_delivered());
         for &(n, n_aborted) in &reading.aborts {
@@ -43,7 +46,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     }
     let incidents = consumers.into_iter().map(|((consumer, _), reads)| {
         let AbortedReads { evidence, n_aborted, n_delivered } = reads;
-        let (kind, subject) = (IncidentKind::AbortedReads, consumer.to_string());
+        let kind = IncidentKind::AbortedReads;
+        let subject = consumer.to_string();
         let incident = evidence.incident((traffic, offsets), kind, subject, consumer.group());
         Incident {
             summary: format!(

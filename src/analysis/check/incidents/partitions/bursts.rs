@@ -12,19 +12,24 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{
+    defaults::RETRY_BACKOFF_MAX,
+    periods::{Period, Periods},
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Exchange;
 
 /// A burst must outlast a client's start-up, whose retries reach their longest backoff
 /// (`retry.backoff.max.ms`, 1 s) within 2 s.
-const MIN_DURATION: i64 = 3 * SECOND;
-/// Fewer requests cost too little to report, however long they take.
+const MIN_DURATION: i64 = 3 * RETRY_BACKOFF_MAX;
+/// The fewest requests that make a burst. Fewer cost a broker too little to report.
 const MIN_REQUESTS: usize = 30;
-/// This many requests are a burst, however short.
+/// A run of this many requests at a high rate is a burst even if it is shorter than the minimum
+/// duration.
 const MANY_REQUESTS: usize = 500;
-/// A client spreads its requests over brokers, but a connection with less than a fifth of the rate
-/// is more likely one of many quiet instances that share a host and a client id.
+/// A connection counts towards a client's burst if it carries at least a fifth of the required
+/// rate. A client spreads its requests over brokers, but a slower connection more likely belongs to
+/// one of many quiet instances that share a host and a client id.
 const MAX_SPREAD: usize = 5;
 
 /// The number and time of an exchange.
@@ -78,12 +83,14 @@ pub(in crate::analysis::check::incidents) fn bursts(
     requests: &[Request],
     per_second: usize,
 ) -> Vec<Vec<Request>> {
-    let runs = runs(requests, per_second).into_iter();
-    let runs = runs.filter(|run| run.len() >= MIN_REQUESTS && is_sustained(run, 1));
+    let runs = runs(requests, per_second)
+        .into_iter()
+        .filter(|run| run.len() >= MIN_REQUESTS && is_sustained(run, 1));
     runs.map(<[Request]>::to_vec).collect()
 }
 
-/// Whether a run is long enough, given that it may be one of `spread` parts of a burst.
+/// Whether a run of requests is long or numerous enough for a burst that is divided among `spread`
+/// connections.
 fn is_sustained(run: &[Request], spread: usize) -> bool {
     run.len() >= MANY_REQUESTS / spread || span(run) >= MIN_DURATION
 }
@@ -99,8 +106,7 @@ fn runs(requests: &[Request], per_second: usize) -> Vec<&[Request]> {
             _ => ranges.push(start..end),
         }
     }
-    let ranges = ranges.into_iter();
-    ranges.filter_map(|range| requests.get(range)).collect()
+    ranges.into_iter().filter_map(|range| requests.get(range)).collect()
 }
 
 fn span(requests: &[Request]) -> i64 {
@@ -125,22 +131,25 @@ pub(in crate::analysis::check::incidents) fn incident(
     detail: impl Fn(&Exchange) -> String,
 ) -> Option<(Incident, Load)> {
     bursts.sort_by_key(|burst| burst.first().copied());
-    let (mut duration, mut covered) = (0, i64::MIN);
-    let (mut evidence, mut periods) = (Vec::new(), Vec::new());
-    let (mut seen, mut distinct) = (HashSet::default(), Vec::new());
+    let mut evidence = Vec::new();
+    let mut periods = Vec::new();
+    let mut topic_lists = HashSet::default();
+    let mut distinct = Vec::new();
     for burst in &bursts {
-        let (start, end) = (burst.first()?.time, burst.last()?.time);
-        duration += end.saturating_sub(start.max(covered)).max(0);
-        covered = covered.max(end);
-        periods.push(Period::new(start, end));
+        periods.push(Period::new(burst.first()?.time, burst.last()?.time));
         for exchange in burst.iter().filter_map(|sent| sent.exchange(traffic)) {
             evidence.push(Evidence::field(&exchange, field.clone(), detail(&exchange)));
-            if seen.insert((exchange.connection, exchange.topics.idx())) {
+            if topic_lists.insert((exchange.connection, exchange.topics.idx())) {
                 distinct.push(exchange);
             }
         }
     }
-    let requests = Some(evidence.len()).filter(|&n| n > 0)?;
+    if evidence.is_empty() {
+        return None;
+    }
+    let requests = evidence.len();
+    let covered: Periods = periods.iter().copied().collect();
+    let duration = covered.within(Period::ALWAYS).map(Period::length).fold(0, i64::saturating_add);
     let rate = requests as f64 * SECOND as f64 / duration.max(MILLISECOND) as f64;
     let per_second = rate.round() as i64;
     let incident = Incident {

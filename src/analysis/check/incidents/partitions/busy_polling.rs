@@ -13,11 +13,13 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::offsets::Offsets;
+use crate::analysis::history::{defaults::FETCH_MAX_WAIT, offsets::Offsets};
+use crate::protocol::event::SECOND;
 
-/// Ten times the rate of an idle connection with the default `fetch.max.wait.ms` of 500.
-const EMPTY_FETCHES_PER_SECOND: usize = 20;
-/// The longest `fetch.max.wait.ms` that allows this rate.
+/// A connection is busy polling above this rate of empty fetches, which is ten times the rate of an
+/// idle consumer with the default `fetch.max.wait.ms`.
+const EMPTY_FETCHES_PER_SECOND: usize = (10 * SECOND / FETCH_MAX_WAIT) as usize;
+/// The longest `fetch.max.wait.ms` with which an idle consumer reaches the rate of busy polling.
 const MAX_WAIT_MS: i64 = 1_000 / EMPTY_FETCHES_PER_SECOND as i64;
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
@@ -25,9 +27,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     for fetcher in offsets.fetchers.values() {
         if fetcher.max_wait_ms <= MAX_WAIT_MS || fetcher.min_bytes == 0 {
             let settings = (fetcher.client, fetcher.max_wait_ms, fetcher.min_bytes);
-            let empty = fetcher.empty.iter();
-            let empty = empty.filter_map(|&n| traffic.index.exchange(n as usize));
-            let empty = Vec::from_iter(empty.map(|exchange| Request::of(&exchange)));
+            let empty: Vec<_> = fetcher
+                .empty
+                .iter()
+                .filter_map(|&n| traffic.index.exchange(n as usize))
+                .map(|exchange| Request::of(&exchange))
+                .collect();
             let bursts = bursts::bursts(&empty, EMPTY_FETCHES_PER_SECOND);
             clients.entry(settings).or_default().extend(bursts);
         }
@@ -35,7 +40,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     if clients.is_empty() {
         return Vec::new();
     }
-    // The requests of an idle fetch session name no topics.
+    // The topics come from all of a client's fetches, because the requests of an idle fetch session
+    // name none.
     let mut polled: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
     for (connection, partition) in offsets.fetched.keys() {
         if let Some(fetcher) = offsets.fetchers.get(connection) {

@@ -1,5 +1,8 @@
-//! `commit-off-by-one`: a group commits the offset of its last record instead of the next one, so it
-//! reads that record again whenever it resumes.
+//! `commit-off-by-one`: a group commits the offset of its last record instead of the next one, so
+//! it reads that record again whenever it resumes. After records 0 to 9, it commits 9 instead of
+//! 10.
+//!
+//! A group is reported if none of its commits is right and three quarters are one too low.
 
 use super::evidence::{Citations, Shown, by_consumer, n_records};
 use crate::analysis::check::incidents::{
@@ -7,12 +10,14 @@ use crate::analysis::check::incidents::{
     kind::IncidentKind,
     traffic::Traffic,
 };
-use crate::analysis::history::offsets::{
-    COMMIT_INTERVAL, Delivery, Jump, JumpCause, Offsets, Position,
+use crate::analysis::history::{
+    defaults::AUTO_COMMIT_INTERVAL,
+    offsets::{Delivery, Jump, JumpCause, Offsets, Position},
 };
 use crate::source::session::Partition;
 
-/// Fewer can be the commits of a consumer that happened to be one record behind.
+/// How many commits must be one too low without another explanation. A correct consumer can by
+/// chance commit just before it processes the last record.
 const MIN_PROOFS: usize = 3;
 
 /// How the commits of a group compare with what it had received.
@@ -22,35 +27,38 @@ struct Tally {
     n_commits: usize,
     /// The commits that name the last record of a recent response.
     n_short: usize,
-    /// Those of them that a record still in process does not explain.
+    /// The number of commits that are one too low although the application was unlikely to be still
+    /// processing the last record.
     n_proofs: usize,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let ownership = traffic.history.fetch_attribution();
-    let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|((consumer, _), flows)| {
+    let attribution = traffic.history.fetch_attribution();
+    let incidents = by_consumer(traffic).into_iter().filter_map(|((consumer, _), partitions)| {
         let group = consumer.group()?;
         let mut tally = Tally::default();
-        for &(partition, _) in &flows {
-            let connections = ownership.fetches_of(group, partition).iter();
+        for &(partition, _) in &partitions {
+            let connections = attribution.fetches_of(group, partition).iter();
             let readings = connections.filter_map(|&(_, n)| offsets.readings.get(&(n, partition)));
-            let deliveries = readings.flat_map(|reading| &reading.deliveries);
-            let mut deliveries = Vec::from_iter(deliveries.filter(|it| it.last_record.is_some()));
+            let mut deliveries: Vec<_> = readings
+                .flat_map(|reading| &reading.deliveries)
+                .filter(|delivery| delivery.last_record.is_some())
+                .collect();
             deliveries.sort_by_key(|delivery| delivery.end.time);
             tally.add(partition, offsets.commits(group, partition), &deliveries)?;
         }
         if tally.n_proofs < MIN_PROOFS || tally.n_short * 4 < tally.n_commits * 3 {
             return None;
         }
-        let jumps = flows.iter().flat_map(|(_, flow)| &flow.jumps);
+        let jumps = partitions.iter().flat_map(|(_, progress)| &progress.jumps);
         let is_resumption = |jump: &&Jump| jump.cause == JumpCause::Uncommitted;
         let repeated = jumps.filter(is_resumption).count() as i64;
         let consequence = match repeated {
             0 => "after a restart or rebalance it would read that record again".to_owned(),
             _ => format!("on resuming it read {} twice", n_records(repeated)),
         };
-        let (kind, subject) = (IncidentKind::CommitOffByOne, consumer.to_string());
+        let kind = IncidentKind::CommitOffByOne;
+        let subject = consumer.to_string();
         Some(Incident {
             summary: format!(
                 "commits one too low, at the offset of the last record that it has read ({} of {} \
@@ -62,7 +70,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             figures: vec![("commits", tally.n_short as i64), ("records", repeated)],
             records: RecordHarm::of_jumps(0, repeated),
             share: tally.n_short as f64 / tally.n_commits as f64,
-            ..(tally.evidence).incident((traffic, offsets), kind, subject, Some(group))
+            ..tally.evidence.incident((traffic, offsets), kind, subject, Some(group))
         })
     });
     incidents.collect()
@@ -78,7 +86,8 @@ impl Tally {
     ) -> Option<()> {
         for same in commits.chunk_by(|a, b| a.offset == b.offset) {
             let commit = same.first()?;
-            let n_received = deliveries.partition_point(|it| it.end.time <= commit.time);
+            let n_received =
+                deliveries.partition_point(|delivery| delivery.end.time <= commit.time);
             let (received, later) = deliveries.split_at_checked(n_received)?;
             let Some(last) = received.last() else {
                 continue;
@@ -87,15 +96,17 @@ impl Tally {
                 return None;
             }
             self.n_commits += 1;
-            // The client may have fetched once more while the application was at work.
+            // A commit is compared with the last two responses, because the client may have
+            // prefetched one while the application processed the other.
             let mut recent = received.iter().rev().take(2);
-            let Some(named) = recent.find(|it| it.last_record == Some(commit.offset)) else {
+            let Some(named) = recent.find(|delivery| delivery.last_record == Some(commit.offset))
+            else {
                 continue;
             };
-            let idle_until = later.first().map(|next| next.end.time);
-            let idle_until = idle_until.or(same.last().map(|repeat| repeat.time));
+            let idle_until =
+                later.first().map(|next| next.end.time).or(same.last().map(|repeat| repeat.time));
             let is_settled = last.last_record == named.last_record
-                && idle_until >= Some(commit.time.saturating_add(COMMIT_INTERVAL));
+                && idle_until >= Some(commit.time.saturating_add(AUTO_COMMIT_INTERVAL));
             self.n_short += 1;
             self.n_proofs += usize::from(named.start < commit.offset || is_settled);
             let detail = format!("commits offset {}, the last received", commit.offset);

@@ -18,25 +18,27 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence, FetchAttribution,
+    defaults::{AUTO_COMMIT_INTERVAL, FETCH_MAX_WAIT},
     offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Partition;
 
-/// The default `auto.commit.interval.ms`: the next record must have waited at least this long.
-const MIN_DELAY: i64 = 5 * SECOND;
+/// Lag is reported only if the consumer's next record has waited for `auto.commit.interval.ms`.
+const MIN_DELAY: i64 = AUTO_COMMIT_INTERVAL;
 /// The lag must grow over three automatic commits, allowing for the jitter of their timer.
-const MIN_DURATION: i64 = 2 * MIN_DELAY - SECOND;
-/// A consumer is up to date within two long polls (`fetch.max.wait.ms`).
-const CAUGHT_UP: i64 = SECOND;
+const MIN_DURATION: i64 = 2 * AUTO_COMMIT_INTERVAL - SECOND;
+/// A consumer has caught up if its next record has waited at most twice `fetch.max.wait.ms`.
+const CAUGHT_UP: i64 = 2 * FETCH_MAX_WAIT;
 /// The lag must grow by more than is produced in this time, which batching alone cannot explain.
 const MIN_GROWTH: i64 = 2 * CAUGHT_UP;
-/// A few offsets can be transaction markers, which an application never sees.
+/// The lag must grow by this many offsets. Fewer can be transaction markers, which an application
+/// never sees.
 const MIN_RECORDS: i64 = 10;
 
-/// One consumer's progress in one partition, or in all of them together.
-struct Progress {
+/// How one consumer's lag developed in one partition, or in all its partitions together.
+struct LagTrend {
     is_committed: bool,
     /// The change in lag from the first sample to the last.
     change: i64,
@@ -54,89 +56,95 @@ pub(super) struct Lag {
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut ends = Ends::new(offsets);
-    let mut consumers: BTreeMap<(Consumer<'_>, usize), BTreeMap<Partition, Progress>> =
+    let mut consumers: BTreeMap<(Consumer<'_>, usize), BTreeMap<Partition, LagTrend>> =
         BTreeMap::new();
-    let ownership = traffic.history.fetch_attribution();
+    let attribution = traffic.history.fetch_attribution();
     for (group, partitions) in &offsets.committed {
         for (&partition, commits) in partitions {
             let samples = commits.iter().filter_map(|&at| {
-                let fetcher = ownership.fetcher(offsets, (group, partition), at.time)?;
+                let fetcher = attribution.fetcher(offsets, (group, partition), at.time)?;
                 ends.sample(fetcher, partition, at)
             });
-            let progress = Progress::of(samples.collect(), true);
+            let trend = LagTrend::of(samples.collect(), true);
             let key = (Consumer::Group(group.clone()), offsets.cluster(partition));
-            consumers.entry(key).or_default().insert(partition, progress);
+            consumers.entry(key).or_default().insert(partition, trend);
         }
     }
     let mut fetched: Vec<_> = offsets.fetched.iter().collect();
     fetched.sort_by_key(|(key, _)| **key);
     for (&(connection, partition), positions) in fetched {
-        // Where several groups share a client id, their commits distinguish them.
-        let consumer = ownership.consumers.get(&(connection, partition)).cloned();
+        // Fetches that may belong to several groups are skipped; the lag of those groups is
+        // measured from their commits.
+        let consumer = attribution.consumers.get(&(connection, partition)).cloned();
         let Some((consumer, fetcher)) = consumer.zip(offsets.fetchers.get(&connection)) else {
             continue;
         };
-        let samples = positions.iter();
-        let samples = samples.filter_map(|&at| ends.sample(fetcher, partition, at));
-        let progress = Progress::of(samples.collect(), false);
+        let samples = positions.iter().filter_map(|&at| ends.sample(fetcher, partition, at));
+        let trend = LagTrend::of(samples.collect(), false);
         let partitions = consumers.entry((consumer, offsets.cluster(partition))).or_default();
         if partitions.get(&partition).is_none_or(|known| {
-            known.growth.is_none() && (progress.growth.is_some() || known.change == 0)
+            known.growth.is_none() && (trend.growth.is_some() || known.change == 0)
         }) {
-            partitions.insert(partition, progress);
+            partitions.insert(partition, trend);
         }
     }
     let incidents = consumers.into_iter().filter_map(|((consumer, cluster), partitions)| {
         let total =
-            consumer.group().and_then(|id| total(&mut ends, offsets, ownership, cluster, id));
-        let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
+            consumer.group().and_then(|id| total(&mut ends, offsets, attribution, cluster, id));
+        let lagging = match total.filter(|(all, trend)| all.len() > 1 && trend.growth.is_some()) {
             Some(total) => vec![total],
-            // A consumer works through a backlog one partition at a time, while the others grow.
-            None if sum(partitions.values().map(|seen| seen.change)) <= 0 => return None,
-            None => Vec::from_iter(partitions.into_iter().map(|(at, seen)| (vec![at], seen))),
+            // Lag is not reported if its sum does not grow: a consumer may work through a backlog
+            // one partition at a time, while the lag of the others rises.
+            None if sum(partitions.values().map(|trend| trend.change)) <= 0 => return None,
+            None => {
+                partitions.into_iter().map(|(partition, trend)| (vec![partition], trend)).collect()
+            }
         };
         lag(traffic, &mut ends, &consumer, &lagging)
     });
     incidents.collect()
 }
 
-/// A group's progress in the topics that it commits, over the partitions of the members that do so.
+/// The trend of a group's total lag, and the partitions that the total covers: those of committed
+/// topics that are fetched by members which commit.
 fn total(
     ends: &mut Ends<'_, '_>,
     offsets: &Offsets<'_>,
-    ownership: &FetchAttribution<'_>,
+    attribution: &FetchAttribution<'_>,
     cluster: usize,
     group: &str,
-) -> Option<(Vec<Partition>, Progress)> {
+) -> Option<(Vec<Partition>, LagTrend)> {
     let coordination = offsets.groups.get(group);
-    let clients = &coordination.filter(|it| !it.has_truncated_commits)?.clients;
+    let clients = &coordination.filter(|group| !group.has_truncated_commits)?.clients;
     let commits = &offsets.commits_in_cluster(group, cluster);
     let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
-    let mut partitions = ownership.fetches.get(group)?.clone();
+    let mut partitions = attribution.fetches.get(group)?.clone();
     partitions.retain(|&partition, starts| {
         starts.retain(|&(_, connection)| {
-            let (key, fetcher) = ((connection, partition), offsets.fetchers.get(&connection));
-            let contact = fetcher.and_then(|fetcher| clients.get(&fetcher.client));
-            contact.is_some_and(|contact| contact.has_commits)
-                && ownership.consumers.contains_key(&key)
+            let key = (connection, partition);
+            let fetcher = offsets.fetchers.get(&connection);
+            let group_client = fetcher.and_then(|fetcher| clients.get(&fetcher.client));
+            group_client.is_some_and(|group_client| group_client.has_commits)
+                && attribution.consumers.contains_key(&key)
                 && offsets.fetched.contains_key(&key)
         });
         topics.contains(&partition.topic) && !starts.is_empty()
     });
-    let progress = Progress::of(ends.totals(commits, &partitions), true);
-    Some((partitions.into_keys().collect(), progress))
+    let trend = LagTrend::of(ends.totals(commits, &partitions), true);
+    Some((partitions.into_keys().collect(), trend))
 }
 
-impl Progress {
-    fn of(mut samples: Vec<Sample>, is_committed: bool) -> Progress {
-        // A seek backwards is not lag.
+impl LagTrend {
+    fn of(mut samples: Vec<Sample>, is_committed: bool) -> LagTrend {
+        // Samples before the last backward seek are dropped, because a seek raises the lag without
+        // the consumer being slow.
         let mut pairs = samples.iter().zip(samples.iter().skip(1));
         let seek = pairs.rposition(|(before, after)| after.at.offset < before.at.offset);
         samples.drain(..seek.map_or(0, |at| at + 1));
         let still = samples.chunk_by(|a, b| a.at.offset == b.at.offset).next_back();
         samples.truncate(samples.len() - still.map_or(0, |still| still.len() - 1));
         let ends = samples.first().zip(samples.last());
-        Progress {
+        LagTrend {
             is_committed,
             change: ends.map_or(0, |(first, last)| last.lag - first.lag),
             growth: growth(&samples).map(<[Sample]>::to_vec),
@@ -151,11 +159,14 @@ fn growth(samples: &[Sample]) -> Option<&[Sample]> {
     let is_low = |sample: &Sample| sample.lag == low || sample.delay <= CAUGHT_UP;
     let behind = samples.get(samples.iter().rposition(is_low)?..)?;
     let (top, peak) = behind.iter().enumerate().max_by_key(|(_, sample)| sample.lag)?;
-    let (rising, first, last) = (behind.get(..=top)?, behind.first()?, behind.last()?);
+    let rising = behind.get(..=top)?;
+    let first = behind.first()?;
+    let last = behind.last()?;
     let (early, rest) = rising.split_at_checked(rising.len() / 3)?;
     let (middle, late) = rest.split_at_checked(rest.len() / 2)?;
     let is_steady = lowest(early)? < lowest(middle)? && lowest(middle)? < lowest(late)?;
-    // The log may have been idle for a long time after the first sample.
+    // The log may have been idle long after the first sample, so the growth is timed from shortly
+    // before the second sample's record was written.
     let second = rising.get(1)?;
     let start =
         first.at.time.max(second.at.time.saturating_sub(second.delay).saturating_sub(MIN_DELAY));
@@ -179,55 +190,63 @@ fn lag(
     traffic: &Traffic<'_>,
     ends: &mut Ends<'_, '_>,
     consumer: &Consumer<'_>,
-    series: &[(Vec<Partition>, Progress)],
+    series: &[(Vec<Partition>, LagTrend)],
 ) -> Option<Lag> {
-    let (mut evidence, mut exchanges, mut lagging) = (Vec::new(), Vec::new(), Vec::new());
-    let (offsets, mut affected) = (traffic.history.offsets(), Vec::<Partition>::new());
+    let mut evidence = Vec::new();
+    let mut exchanges = Vec::new();
+    let mut lagging = Vec::new();
+    let offsets = traffic.history.offsets();
+    let mut affected = Vec::<Partition>::new();
     let mut worst: Option<(i64, Evidence)> = None;
-    for (partitions, progress) in series {
-        let Some(samples) = &progress.growth else {
+    for (partitions, trend) in series {
+        let Some(samples) = &trend.growth else {
             continue;
         };
         for sample in samples {
-            let (shown_lag, piece) = cite(traffic, ends, consumer, (partitions, progress), sample)?;
+            let (shown_lag, piece) = cite(traffic, ends, consumer, partitions, trend, sample)?;
             if worst.as_ref().is_none_or(|&(lag, _)| lag <= shown_lag) {
                 worst = Some((shown_lag, piece.clone()));
             }
             evidence.push(piece);
         }
-        let (first, peak) = (*samples.first()?, *samples.last()?);
+        let first = *samples.first()?;
+        let peak = *samples.last()?;
 
         exchanges.extend(traffic.index.exchange(peak.at.n as usize));
         lagging.push((first, peak));
         affected.extend(partitions);
     }
     // One exchange can state the positions of many partitions.
-    evidence.sort_by_key(|seen| seen.n);
-    evidence.dedup_by_key(|seen| seen.n);
+    evidence.sort_by_key(|piece| piece.n);
+    evidence.dedup_by_key(|piece| piece.n);
     let start = lagging.iter().map(|(first, _)| first.at.time).min()?;
     let end = lagging.iter().map(|(_, peak)| peak.at.time).max()?;
     let delay = lagging.iter().map(|(_, peak)| peak.delay).max()?;
     let from = sum(lagging.iter().map(|(first, _)| first.lag));
     let to = sum(lagging.iter().map(|(_, peak)| peak.lag));
-    let (mut consumed, mut produced) = (0.0, 0.0);
+    let mut consumed = 0.0;
+    let mut produced = 0.0;
     for (first, peak) in &lagging {
         let seconds = peak.at.time.saturating_sub(first.at.time) as f64 / SECOND as f64;
         let read = peak.at.offset.saturating_sub(first.at.offset) as f64;
         consumed += read / seconds;
         produced += (read + (peak.lag - first.lag) as f64) / seconds;
     }
-    // A commit that the capture dropped leaves a position stale for one interval.
+    // A single commit that the capture missed could explain a growth of up to one commit interval's
+    // records.
     let is_marginal = to.saturating_sub(from) as f64 <= produced * (MIN_DELAY / SECOND) as f64;
-    // A total keeps each partition's last position, even if a dropped rebalance moved it elsewhere.
+    // A total over several partitions is wrong if the capture missed a rebalance that moved one of
+    // them to another member.
     let is_total = affected.len() > lagging.len();
     let other_commits = (is_marginal || is_total).then_some(Absence {
         period: Period::new(start, end),
         client: None,
         server: None,
     });
-    let (consumed, produced) = (consumed.round() as i64, produced.round() as i64);
+    let consumed = consumed.round() as i64;
+    let produced = produced.round() as i64;
     let mut scope = traffic.scope_without_topics(&exchanges);
-    let topics = affected.iter().map(|&seen| offsets.reader.topic(seen));
+    let topics = affected.iter().map(|&partition| offsets.reader.topic(partition));
     scope.topics = topics.map(str::to_owned).collect();
     scope.groups.extend(consumer.group().map(str::to_owned));
     let period = end.saturating_sub(start);
@@ -236,7 +255,7 @@ fn lag(
             "fell at least {} behind on {}: it reads {consumed} of the {produced} records written \
              per second, so its lag grew from {from} to {to} in {}",
             duration(delay),
-            list(affected.iter().map(|&seen| offsets.reader.label(seen))),
+            list(affected.iter().map(|&partition| offsets.reader.label(partition))),
             duration(period),
         ),
         advice: advice(traffic, consumer, &affected).to_owned(),
@@ -250,48 +269,58 @@ fn lag(
             ("produced_per_second", produced),
             ("consumed_per_second", consumed),
         ],
-        absences: Vec::from_iter(other_commits),
+        absences: other_commits.into_iter().collect(),
         ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence).naming(worst?.1)
     };
     Some(Lag { incident, partitions: affected, gained: to.saturating_sub(from) })
 }
 
-/// The position of a sample, and the lag of its partition. For a total, that is the one with the
-/// most lag among those that the exchange commits.
+/// The lag of a sample's partition, and evidence that points at the fetched or committed offset.
+/// For a total over several partitions, the evidence shows the committed partition with the most
+/// lag.
 fn cite(
     traffic: &Traffic<'_>,
     ends: &mut Ends<'_, '_>,
     consumer: &Consumer<'_>,
-    (partitions, progress): (&[Partition], &Progress),
+    partitions: &[Partition],
+    trend: &LagTrend,
     sample: &Sample,
 ) -> Option<(i64, Evidence)> {
-    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.fetch_attribution());
-    let (field, verb) = match progress.is_committed {
-        true => (FieldRef::request(&["CommittedOffset"]), "committed"),
-        false => (FieldRef::request(&["FetchOffset"]), "fetches from"),
+    let offsets = traffic.history.offsets();
+    let attribution = traffic.history.fetch_attribution();
+    let (field, verb) = if trend.is_committed {
+        (FieldRef::request(&["CommittedOffset"]), "committed")
+    } else {
+        (FieldRef::request(&["FetchOffset"]), "fetches from")
     };
     let part = |&partition: &Partition| {
         let group = consumer.group()?;
         let commit = latest(offsets.commits(group, partition), sample.at.time)
             .filter(|commit| commit.n == sample.at.n)?;
-        let fetcher = ownership.fetcher(offsets, (group, partition), commit.time)?;
+        let fetcher = attribution.fetcher(offsets, (group, partition), commit.time)?;
         Some((partition, ends.sample(fetcher, partition, commit)?))
     };
     let (shown, lag) = match partitions {
         &[only] => (Some((only, *sample)), format!("lag {}", sample.lag)),
         _ => (
-            partitions.iter().filter_map(part).max_by_key(|(_, own)| own.lag),
+            partitions
+                .iter()
+                .filter_map(part)
+                .max_by_key(|(_, partition_sample)| partition_sample.lag),
             format!("lag {} on {} partitions", sample.lag, partitions.len()),
         ),
     };
-    let Some((partition, own)) = shown else {
+    let Some((partition, partition_sample)) = shown else {
         return Some((0, traffic.cite(sample.at.n, field, lag)?));
     };
-    let (label, offset) = (offsets.reader.label(partition), own.at.offset);
-    let detail =
-        format!("{label}: {verb} {offset}, log end {}; {lag}", offset.saturating_add(own.lag));
+    let label = offsets.reader.label(partition);
+    let offset = partition_sample.at.offset;
+    let detail = format!(
+        "{label}: {verb} {offset}, log end {}; {lag}",
+        offset.saturating_add(partition_sample.lag)
+    );
     let field = field.in_partition(offsets.reader.topic(partition), partition.index);
-    Some((own.lag, traffic.cite(sample.at.n, field, detail)?))
+    Some((partition_sample.lag, traffic.cite(sample.at.n, field, detail)?))
 }
 
 /// More consumers help only if a client that is behind reads several partitions.
@@ -300,19 +329,19 @@ fn advice(
     consumer: &Consumer<'_>,
     partitions: &[Partition],
 ) -> &'static str {
-    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.fetch_attribution());
+    let offsets = traffic.history.offsets();
+    let attribution = traffic.history.fetch_attribution();
     let Some(group) = consumer.group() else {
         return "process records faster, or divide the partitions among more consumers";
     };
-    let client_of = |at| Some(ownership.fetcher(offsets, (group, at), i64::MAX)?.client);
+    let client_of = |at| Some(attribution.fetcher(offsets, (group, at), i64::MAX)?.client);
     let behind: BTreeSet<_> = partitions.iter().filter_map(|&at| client_of(at)).collect();
-    let all = ownership.fetches.get(group).into_iter().flat_map(Starts::keys);
+    let all = attribution.fetches.get(group).into_iter().flat_map(Starts::keys);
     let theirs = all.filter(|&&at| client_of(at).is_some_and(|client| behind.contains(&client)));
-    match theirs.count() > behind.len() {
-        true => "add consumers to the group, up to one per partition, or process records faster",
-        false => {
-            "process records faster; more consumers help only if these read further partitions on \
-             brokers that were not captured, or after adding partitions, which remaps keys"
-        }
+    if theirs.count() > behind.len() {
+        "add consumers to the group, up to one per partition, or process records faster"
+    } else {
+        "process records faster; more consumers help only if these read further partitions on \
+         brokers that were not captured, or after adding partitions, which remaps keys"
     }
 }

@@ -1,4 +1,4 @@
-//! Turns entries of the account of offsets into the evidence and scope of an incident.
+//! Turns the positions and jumps in [`Offsets`] into the evidence and scope of an incident.
 
 use std::collections::BTreeMap;
 
@@ -19,27 +19,29 @@ use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
 
-/// The first thing said about each exchange, and the partition that it concerns.
+/// Collects the evidence of an incident about partitions. Each exchange is cited once, with the
+/// first description that is added for it.
 #[derive(Default)]
 pub(in crate::analysis::check::incidents) struct Citations {
     by_exchange: BTreeMap<u32, (Partition, Shown, String)>,
-    primary_idx: Option<u32>,
+    primary_exchange: Option<u32>,
 }
 
-/// What an exchange shows of a partition.
+/// Which field of an exchange a piece of evidence points at.
 pub(in crate::analysis::check::incidents) enum Shown {
-    /// Where a consumer is, in whichever field its API has for that.
+    /// The field with a consumer's position: the fetch offset or the committed offset, depending on
+    /// the API.
     Position,
-    /// That the log reaches this offset.
+    /// The field that shows the log reaching this offset, such as the high watermark.
     LogEnd(i64),
-    /// A field of the partition.
+    /// A field within the partition's entry in the message.
     Own(FieldRef),
     /// A field anywhere in the message.
     Other(FieldRef),
 }
 
 impl Shown {
-    fn field(self, api: ApiKey, (topic, partition): (&str, i32), group: Option<&str>) -> FieldRef {
+    fn field(self, api: ApiKey, topic: &str, partition: i32, group: Option<&str>) -> FieldRef {
         let field = match (self, api) {
             (Shown::Other(field), _) => return field,
             (Shown::Own(field), _) => field,
@@ -79,15 +81,15 @@ impl Citations {
         detail: String,
     ) {
         self.by_exchange.insert(n, (partition, shown, detail));
-        self.primary_idx = Some(n);
+        self.primary_exchange = Some(n);
     }
 
-    /// Makes the end of a jump the primary evidence.
+    /// Makes the request with the consumer's new offset after a jump the primary evidence.
     pub(super) fn name_jump(&mut self, partition: Partition, jump: &Jump) {
-        self.name(jump.to.n, partition, Shown::Position, landing(jump));
+        self.name(jump.to.n, partition, Shown::Position, describe_destination(jump));
     }
 
-    /// Adds both ends of a jump.
+    /// Cites the exchanges that show a consumer's offset before and after a jump.
     pub(in crate::analysis::check::incidents) fn add_jump(
         &mut self,
         partition: Partition,
@@ -99,10 +101,11 @@ impl Citations {
             Shown::Position,
             format!("at offset {}", jump.from.offset),
         );
-        self.add(jump.to.n, partition, Shown::Position, landing(jump));
+        self.add(jump.to.n, partition, Shown::Position, describe_destination(jump));
     }
 
-    /// Starts an incident whose scope is that of the evidence, and `group`.
+    /// Starts an incident with this evidence. Its scope is `group` and the clients, brokers and
+    /// topics that are cited.
     pub(in crate::analysis::check::incidents) fn incident(
         self,
         (traffic, offsets): (&Traffic<'_>, &Offsets<'_>),
@@ -110,11 +113,13 @@ impl Citations {
         subject: String,
         group: Option<&str>,
     ) -> Incident {
-        let (mut exchanges, mut evidence, mut topics) = (Vec::new(), Vec::new(), Vec::new());
+        let mut exchanges = Vec::new();
+        let mut evidence = Vec::new();
+        let mut topics = Vec::new();
         for (n, (partition, shown, detail)) in self.by_exchange {
             if let Some(exchange) = traffic.index.exchange(n as usize) {
                 let topic = offsets.reader.topic(partition);
-                let field = shown.field(exchange.api_key(), (topic, partition.index), group);
+                let field = shown.field(exchange.api_key(), topic, partition.index, group);
                 let detail = format!("{}: {detail}", offsets.reader.label(partition));
                 evidence.push(Evidence::field(&exchange, field, detail));
                 exchanges.push(exchange);
@@ -126,13 +131,13 @@ impl Citations {
         scope.groups.extend(group.map(str::to_owned));
         Incident {
             scope,
-            primary: evidence.iter().position(|piece| piece.n == self.primary_idx),
+            primary: evidence.iter().position(|piece| piece.n == self.primary_exchange),
             ..Incident::new(kind, subject, evidence)
         }
     }
 }
 
-fn landing(Jump { from, to, cause }: &Jump) -> String {
+fn describe_destination(Jump { from, to, cause }: &Jump) -> String {
     let verb = match cause {
         JumpCause::Reset => "commits",
         _ => "fetches from",
@@ -150,16 +155,17 @@ pub(super) fn by_consumer<'t>(
 ) -> BTreeMap<(&'t Consumer<'t>, usize), PartitionProgress<'t>> {
     let offsets = traffic.history.offsets();
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
+    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().flows {
         consumers
             .entry((consumer, offsets.cluster(*partition)))
             .or_default()
-            .push((*partition, flow));
+            .push((*partition, progress));
     }
     consumers
 }
 
-/// The numbers of offsets that some jumps skipped and went back.
+/// The total number of offsets that the forward jumps skipped, and the total that the backward
+/// jumps rewound.
 pub(in crate::analysis::check::incidents) fn distances<'j>(
     jumps: impl IntoIterator<Item = &'j Jump>,
 ) -> (i64, i64) {
@@ -169,12 +175,12 @@ pub(in crate::analysis::check::incidents) fn distances<'j>(
     })
 }
 
-/// A number of offsets with its noun.
+/// Formats a count as `1 offset` or `3 offsets`.
 pub(in crate::analysis::check::incidents) fn n_offsets(n: i64) -> String {
     counted(usize::try_from(n).unwrap_or(usize::MAX), "offset")
 }
 
-/// A number of records with its noun.
+/// Formats a count as `1 record` or `3 records`.
 pub(super) fn n_records(n: i64) -> String {
     counted(usize::try_from(n).unwrap_or(usize::MAX), "record")
 }
@@ -185,7 +191,8 @@ pub(super) fn share(part: i64, whole: i64) -> f64 {
 }
 
 impl RecordHarm {
-    /// The harm of jumps that skipped and went back over these numbers of offsets.
+    /// Classifies a consumer's jumps: records are lost if any offset was skipped, and otherwise
+    /// duplicated if any was rewound.
     pub(super) fn of_jumps(skipped: i64, rewound: i64) -> RecordHarm {
         match (skipped, rewound) {
             (1.., _) => RecordHarm::Lost,
@@ -195,9 +202,10 @@ impl RecordHarm {
     }
 }
 
-/// That the consumer did nothing else between stating two positions, with any broker.
+/// The assumption that the capture missed none of a consumer's requests, to any broker, between two
+/// of its positions.
 pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Position) -> Absence {
-    let request = traffic.index.exchange(from.n as usize).and_then(|it| it.request);
+    let request = traffic.index.exchange(from.n as usize).and_then(|exchange| exchange.request);
     Absence {
         period: Period::new(from.time.min(to.time), from.time.max(to.time)),
         client: request.map(|request| request.source.addr),
@@ -205,7 +213,7 @@ pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Positio
     }
 }
 
-/// Whether a key or value has nothing but the filler of redaction.
+/// Whether a key or value consists only of the asterisks that redaction writes.
 pub(super) fn is_mask(bytes: &[u8]) -> bool {
     bytes.iter().all(|&byte| byte == b'*')
 }
@@ -220,7 +228,7 @@ pub(in crate::analysis::check::incidents) fn quoted_key(key: Option<&[u8]>) -> O
         Ok(_) => format!("'{}{ellipsis}'", String::from_utf8_lossy(start)),
         Err(_) => {
             let digits = start.iter().map(|byte| format!("{byte:02x}"));
-            format!("0x{}{ellipsis}", Vec::from_iter(digits).concat())
+            format!("0x{}{ellipsis}", digits.collect::<Vec<_>>().concat())
         }
     })
 }

@@ -13,18 +13,22 @@ use crate::analysis::history::offsets::{Offsets, Position, partition_of, visit_r
 use crate::protocol::event::counted;
 use crate::source::session::Partition;
 
-/// The rate of a hot partition in multiples of the mean of the others, if one key explains it.
+/// A partition in which most records have one key is hot if it grows this many times as fast as the
+/// mean of the topic's other partitions.
 const MIN_RATIO_WITH_KEY: f64 = 3.0;
-/// Otherwise the sticky partitioner can explain more, since it fills one partition at a time.
+/// Without a dominant key, a hot partition must grow this many times as fast as the mean of the
+/// others. The sticky partitioner causes smaller skews, since it fills one partition at a time.
 const MIN_RATIO: f64 = 10.0;
-/// The keys are sampled from this many exchanges.
+/// The most Fetch responses that are decoded to find a partition's dominant key.
 const MAX_SAMPLES: usize = 32;
 
 /// A partition that grows much faster than the others of its topic.
 struct Skew {
     partition: Partition,
-    /// The numbers of records added to it and to all others.
-    records: (i64, i64),
+    /// The number of records appended to the hot partition.
+    n_records: i64,
+    /// The estimated number of records appended to the topic's other partitions.
+    n_other_records: i64,
     n_others: usize,
     key: Option<DominantKey>,
 }
@@ -33,36 +37,45 @@ struct Skew {
 struct DominantKey {
     quoted: String,
     percent: usize,
-    /// The last sampled record that has it.
+    /// The last sampled record with the dominant key.
     example: Evidence,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag]) -> Vec<Incident> {
     let lagging: BTreeSet<_> =
-        lags.iter().flat_map(|it| &it.partitions).map(|it| it.topic).collect();
+        lags.iter().flat_map(|lag| &lag.partitions).map(|partition| partition.topic).collect();
     if lagging.is_empty() {
         return Vec::new();
     }
-    let flows = traffic.history.fetch_attribution().flows.iter();
-    let flows =
-        flows.filter_map(|((_, partition), flow)| Some((*partition, flow.fetch_runs.last()?)));
-    let waiting = flows.filter(|(_, pass)| pass.position.offset == pass.end);
-    let waiting = BTreeSet::from_iter(waiting.map(|(partition, _)| partition));
-    let growth = Vec::from_iter(offsets.growth());
-    let topics = growth.chunk_by(|a, b| a.0.topic == b.0.topic);
-    let topics = topics.filter(|logs| logs.iter().any(|(at, _)| lagging.contains(&at.topic)));
-    let skews = topics.filter_map(|logs| skew(traffic, offsets, logs, &waiting));
-    let skews = BTreeMap::from_iter(skews.map(|skew| (skew.partition, skew)));
+    let partitions =
+        traffic.history.fetch_attribution().flows.iter().filter_map(
+            |((_, partition), progress)| Some((*partition, progress.fetch_runs.last()?)),
+        );
+    let waiting: BTreeSet<_> = partitions
+        .filter(|(_, fetch_run)| fetch_run.position.offset == fetch_run.end)
+        .map(|(partition, _)| partition)
+        .collect();
+    let growth: Vec<_> = offsets.growth().into_iter().collect();
+    let topics = growth
+        .chunk_by(|a, b| a.0.topic == b.0.topic)
+        .filter(|logs| logs.iter().any(|(at, _)| lagging.contains(&at.topic)));
+    let skews: BTreeMap<_, _> = topics
+        .filter_map(|logs| skew(traffic, offsets, logs, &waiting))
+        .map(|skew| (skew.partition, skew))
+        .collect();
     let incidents = lags.iter().filter_map(|lag| {
         let mut skews = lag.partitions.iter().filter_map(|at| skews.get(at));
-        // Otherwise the other partitions can account for the lag.
-        let skew = skews.find(|it| lag.partitions.len() == 1 || lag.gained > it.records.1)?;
+        // Lag on several partitions is blamed on the hot one only if the lag grew by more records
+        // than all other partitions received.
+        let skew =
+            skews.find(|skew| lag.partitions.len() == 1 || lag.gained > skew.n_other_records)?;
         Some(incident(offsets, skew, &lag.incident))
     });
     incidents.collect()
 }
 
-/// `waiting` are the partitions at whose end a consumer waits, so that all growth was seen.
+/// Finds the hot partition among the `logs` of one topic. `waiting` are the partitions whose
+/// consumer has caught up, so that its fetches show all their growth.
 fn skew(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
@@ -74,12 +87,13 @@ fn skew(
     let &(partition, hot) = logs.iter().max_by_key(|(_, ends)| added(*ends))?;
     let others = logs.iter().filter(|(at, _)| *at != partition);
     let others: Vec<_> = others
-        .filter_map(|&(at, ends)| match waiting.contains(&at) {
-            true => Some(added(ends) as f64),
-            // A consumer that is behind fetches rarely, and so sees only part of the period.
-            false => {
-                (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0))
+        .filter_map(|&(at, ends)| {
+            if waiting.contains(&at) {
+                return Some(added(ends) as f64);
             }
+            // A lagging consumer fetches rarely and shows only part of a partition's growth, which
+            // is extrapolated to the period of the hot partition.
+            (span(ends) > 0.0).then(|| added(ends) as f64 * (span(hot) / span(ends)).max(1.0))
         })
         .collect();
     let sum: f64 = others.iter().sum();
@@ -90,7 +104,8 @@ fn skew(
     let key = dominant_key(traffic, offsets, partition);
     (key.is_some() || is_above(MIN_RATIO)).then_some(Skew {
         partition,
-        records: (added(hot), sum as i64),
+        n_records: added(hot),
+        n_other_records: sum as i64,
         n_others: others.len(),
         key,
     })
@@ -104,18 +119,20 @@ fn dominant_key(
     let brokers: BTreeSet<_> = offsets.fetchers.values().map(|fetcher| fetcher.broker).collect();
     let logs = brokers.into_iter().filter_map(|at| offsets.logs.get(&(at, partition)));
     let all: Vec<_> = logs.flat_map(|log| &log.watermarks).collect();
-    let (mut keys, mut total) = (BTreeMap::<Option<Vec<u8>>, (usize, u32, u32)>::new(), 0);
-    for seen in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
-        visit_records((traffic.session, traffic.index), seen.n, |record| {
+    let mut keys: BTreeMap<Option<Vec<u8>>, (usize, u32, u32)> = BTreeMap::new();
+    let mut total = 0;
+    for response in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
+        visit_records((traffic.session, traffic.index), response.n, |record| {
             if partition_of(&offsets.reader, record) == Some(partition) {
                 let of_key = keys.entry(record.key.map(<[u8]>::to_vec)).or_default();
-                *of_key = (of_key.0 + 1, seen.n, record.ordinal);
+                *of_key = (of_key.0 + 1, response.n, record.ordinal);
                 total += 1;
             }
         });
     }
     let (key, (count, n, ordinal)) = keys.into_iter().find(|(_, (count, ..))| count * 2 > total)?;
-    let (quoted, percent) = (quoted_key(key.as_deref())?, count * 100 / total);
+    let quoted = quoted_key(key.as_deref())?;
+    let percent = count * 100 / total;
     let detail =
         format!("{}: key {quoted}, like {percent}% of the sample", offsets.reader.label(partition));
     let example = traffic.cite(n, FieldRef::response(&["key"]).in_record(ordinal), detail)?;
@@ -123,8 +140,9 @@ fn dominant_key(
 }
 
 fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
-    let (hot, others) = skew.records;
-    let share = (hot as f64 * 100.0 / (hot as f64 + others as f64)).round() as i64;
+    let share = (skew.n_records as f64 * 100.0
+        / (skew.n_records as f64 + skew.n_other_records as f64))
+        .round() as i64;
     let mut summary = format!(
         "{} falls behind on partition {}, which got {share}% of the records in {}",
         lag.subject,
@@ -134,7 +152,7 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
     let mut figures = vec![
         ("partition", skew.partition.index.into()),
         ("partitions", skew.n_others as i64 + 1),
-        ("records", hot),
+        ("records", skew.n_records),
         ("share_percent", share),
     ];
     if let Some(DominantKey { quoted, percent, .. }) = &skew.key {

@@ -12,8 +12,9 @@ use crate::analysis::check::{
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
-/// Clients refresh every 5 minutes (`metadata.max.age.ms`), and their retries slow down to one per
-/// second (`retry.backoff.max.ms`) or, in Sarama, stay at four.
+/// Repeated Metadata requests above this rate are a storm. Clients refresh every 5 minutes
+/// (`metadata.max.age.ms`), and their retries slow down to one per second (`retry.backoff.max.ms`)
+/// or, in Sarama, stay at four.
 const REQUESTS_PER_SECOND: usize = 5;
 /// The errors after which a client is expected to ask again.
 const RETRIABLE: [i16; 3] = [UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_ID];
@@ -22,7 +23,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut asked = HashSet::default();
     let repeated = traffic.of_api(ApiKey::METADATA).filter(|exchange| {
         let errors = traffic.index.errors(exchange);
-        exchange.response.is_some_and(|got| got.is_fully_captured())
+        exchange.response.is_some_and(|response| response.is_fully_captured())
             && !errors.iter().any(|code| RETRIABLE.contains(code))
             && !asked.insert((exchange.connection, exchange.topics.idx()))
     });
@@ -30,17 +31,17 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let incidents = clients.filter_map(|(client, bursts)| {
         let requests = bursts.iter().flatten();
         let responses = requests.filter_map(|sent| sent.exchange(traffic)?.response);
-        let bytes: i64 = responses.map(|got| i64::from(got.size)).sum();
+        let bytes: i64 = responses.map(|response| i64::from(response.size)).sum();
         let first = bursts.first()?.first()?.exchange(traffic)?;
         let is_for_all_topics = traffic.request(&first).is_some_and(|request| {
-            // Version 0 has no null array.
+            // A null array asks for all topics. Metadata version 0 uses an empty array instead.
             let is_version_0 = matches!(first.api, Some((_, 0)));
             request.array("Topics").is_none_or(|topics| is_version_0 && topics.is_empty())
         });
         let what = (IncidentKind::MetadataStorm, client);
         let field = FieldRef::request(&["Topics"]);
         let (mut incident, load) = bursts::incident(traffic, what, bursts, &field, |exchange| {
-            let size = exchange.response.map_or(0, |got| got.size);
+            let size = exchange.response.map_or(0, |response| response.size);
             format!("asks again, and gets {size} bytes")
         })?;
         incident.summary = format!(

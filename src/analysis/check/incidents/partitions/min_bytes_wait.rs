@@ -13,19 +13,24 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::offsets::{Delivery, Ends, Fetcher, Offsets, Position};
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::analysis::history::{
+    defaults::FETCH_MAX_WAIT,
+    offsets::{Delivery, Ends, Fetcher, Offsets, Position},
+};
+use crate::protocol::event::MILLISECOND;
 use crate::source::session::Partition;
 
-/// Twice the default `fetch.max.wait.ms`, which is the usual price of larger fetches.
-const MIN_DELAY: i64 = SECOND;
-/// Fewer fetches can be the last ones of a backlog.
+/// Records must be held back for twice the default `fetch.max.wait.ms` to be reported. A shorter
+/// wait is the usual price of larger fetches.
+const MIN_DELAY: i64 = 2 * FETCH_MAX_WAIT;
+/// How many of a client's fetches must be held back. One or two can be the small remainder of a
+/// backlog.
 const MIN_FETCHES: usize = 3;
 
 /// The partitions with records in one response.
 type Response<'o> = Vec<(Partition, &'o Delivery)>;
 
-/// The fetches of one client that were held.
+/// The fetches of one client that brokers delayed while waiting for `MinBytes`.
 #[derive(Default)]
 struct Held {
     evidence: Citations,
@@ -38,12 +43,12 @@ struct Held {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let is_patient = |fetcher: &&Fetcher<'_>| {
+    let waits_long = |fetcher: &&Fetcher<'_>| {
         fetcher.min_bytes > 1 && fetcher.max_wait_ms >= MIN_DELAY / MILLISECOND
     };
     let mut responses: BTreeMap<(u32, u32), Response<'_>> = BTreeMap::new();
     for (&(connection, partition), reading) in &offsets.readings {
-        if offsets.fetchers.get(&connection).filter(is_patient).is_some() {
+        if offsets.fetchers.get(&connection).filter(waits_long).is_some() {
             for delivery in &reading.deliveries {
                 let response = responses.entry((connection, delivery.end.n)).or_default();
                 response.push((partition, delivery));
@@ -66,11 +71,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         }
     }
     clients.retain(|_, held| held.n_fetches >= MIN_FETCHES);
-    let clients = clients.into_iter();
-    clients.map(|(client, held)| incident(traffic, offsets, client, held)).collect()
+    clients
+        .into_iter()
+        .map(|((client, min_bytes), held)| incident(traffic, offsets, client, min_bytes, held))
+        .collect()
 }
 
-/// For how long the minimum held the records of a response back, at most; `None` if it did not.
+/// The longest time for which `MinBytes` can have delayed the records of a Fetch response; `None`
+/// if `MinBytes` did not delay them.
 fn delay(
     ends: &mut Ends<'_, '_>,
     fetcher: &Fetcher<'_>,
@@ -85,7 +93,8 @@ fn delay(
     let max_wait = fetcher.max_wait_ms.saturating_mul(MILLISECOND);
     let bytes: u64 = response.iter().map(|(_, delivery)| delivery.bytes).sum();
     let minimum = fetcher.min_bytes.unsigned_abs();
-    // A broker's timer is not exact, and a slower response has another reason.
+    // `MaxWaitMs` counts as expired from 90% of its value, since a broker's timer is not exact. A
+    // response that takes much longer than `MaxWaitMs` was delayed by something else.
     let has_expired = latency >= max_wait / 10 * 9 && bytes < minimum;
     match waits.max().unwrap_or(0) {
         _ if latency > max_wait.saturating_add(MIN_DELAY) => None,
@@ -98,10 +107,12 @@ impl Held {
     fn add(&mut self, fetcher: &Fetcher<'_>, response: &Response<'_>, delay: i64) {
         for &(partition, delivery) in response {
             let detail = format!("held for up to {}", duration(delay));
-            let (n, shown) = (delivery.end.n, Shown::Other(FieldRef::request(&["MinBytes"])));
-            match delay > self.longest {
-                true => self.evidence.name(n, partition, shown, detail),
-                false => self.evidence.add(n, partition, shown, detail),
+            let n = delivery.end.n;
+            let shown = Shown::Other(FieldRef::request(&["MinBytes"]));
+            if delay > self.longest {
+                self.evidence.name(n, partition, shown, detail);
+            } else {
+                self.evidence.add(n, partition, shown, detail);
             }
             self.n_records = self.n_records.saturating_add(delivery.n_offsets());
         }
@@ -114,10 +125,12 @@ impl Held {
 fn incident(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
-    (client, min_bytes): (ClientKey<'_>, i64),
+    client: ClientKey<'_>,
+    min_bytes: i64,
     held: Held,
 ) -> Incident {
-    let (kind, subject) = (IncidentKind::MinBytesWait, client.to_string());
+    let kind = IncidentKind::MinBytesWait;
+    let subject = client.to_string();
     let incident = held.evidence.incident((traffic, offsets), kind, subject, None);
     let library = traffic.library_of(&incident);
     Incident {

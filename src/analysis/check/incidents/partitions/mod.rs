@@ -20,14 +20,15 @@ mod unread_records;
 use super::{Detector, incident::Incident, traffic::Traffic};
 use crate::source::session::PartitionRules;
 
-/// No incident rests on what follows a gap or an error in a message.
+/// A message is read only up to its first capture gap or decoding error, because the fields after
+/// that are unreliable.
 const RULES: PartitionRules =
     PartitionRules { stops_at_damage: true, has_bare_indexes: false, counts_records: false };
 
 pub(super) const DETECTORS: &[Detector] =
     &[stale_leader::detect, detect_in_offsets, metadata_storm::detect];
 
-/// Runs the detectors that share the account of offsets.
+/// Runs the detectors that work from produced, fetched and committed offsets.
 fn detect_in_offsets(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let lags = consumer_lag::detect(traffic, offsets);

@@ -1,5 +1,5 @@
 //! `new-group-skip`: a client comes back in a new group, which starts at the end of the log, and so
-//! skips what was written while it was away.
+//! skips what was written while it was away. One occurrence loses data, and is reported.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
@@ -18,30 +18,34 @@ use crate::analysis::history::offsets::{
 };
 use crate::source::session::Partition;
 
-/// What the runs of an application have in common. Java derives the default client id from the group
-/// id, and a container gets a new address.
+/// What identifies an application across restarts: its host or its client id. Either can change,
+/// since Java derives the default client id from the group id, and a container gets a new address.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Identity<'a> {
     Host(Option<IpAddr>),
     ClientId(&'a str),
 }
 
-/// A group's way through a partition, by one client.
+/// The range of a partition that one group read, and the client that began reading it.
 struct Run<'o> {
     group: &'o str,
     partition: Partition,
     client: ClientKey<'o>,
     start: Position,
-    /// The offset after the last record received, and when the group last moved on.
+    /// The furthest offset that the group fetched or committed, with the time of its last new fetch
+    /// offset or commit.
     end: Position,
-    /// Whether it started without a committed offset, after the start of the log.
+    /// Whether the group had no committed offset and began reading after the log start offset.
     has_started_late: bool,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let flows = traffic.history.fetch_attribution().flows.iter();
-    let runs = flows.filter_map(|((by, at), flow)| Run::of(offsets, (by.group()?, *at), flow));
-    let mut runs = Vec::from_iter(runs);
+    let partitions = traffic.history.fetch_attribution().flows.iter();
+    let mut runs: Vec<_> = partitions
+        .filter_map(|((consumer, partition), progress)| {
+            Run::of(offsets, consumer.group()?, *partition, progress)
+        })
+        .collect();
     runs.sort_by_key(|run| run.start.time);
     let mut previous: HashMap<(Identity<'_>, Partition), &Run<'_>> = HashMap::default();
     let mut skips: BTreeMap<ClientKey<'_>, Vec<[&Run<'_>; 2]>> = BTreeMap::new();
@@ -56,22 +60,22 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         if let Some(before) = before.filter(|before| run.continues(before)) {
             skips.entry(run.client).or_default().push([before, run]);
         }
-        // A tool that only looks at records has no position to lose.
+        // A group that never commits, such as that of a console consumer, has no position to lose.
         if !offsets.commits(run.group, run.partition).is_empty() {
             previous.extend(keys.map(|key| (key, run)));
         }
     }
-    let skips = skips.iter();
-    skips.filter_map(|(client, skips)| incident(traffic, offsets, client, skips)).collect()
+    skips.iter().filter_map(|(client, skips)| incident(traffic, offsets, client, skips)).collect()
 }
 
 impl<'o> Run<'o> {
     fn of(
         offsets: &Offsets<'o>,
-        (group, partition): (&'o str, Partition),
-        flow: &ConsumerProgress,
+        group: &'o str,
+        partition: Partition,
+        progress: &ConsumerProgress,
     ) -> Option<Run<'o>> {
-        let (first, last) = flow.fetch_runs.first().zip(flow.fetch_runs.last())?;
+        let (first, last) = progress.fetch_runs.first().zip(progress.fetch_runs.last())?;
         let stored = offsets.groups.get(group)?.stored.get(&partition)?;
         let resume = latest(&stored.resumes, first.start.time);
         let commit = offsets.commits(group, partition).last();
@@ -90,13 +94,14 @@ impl<'o> Run<'o> {
         })
     }
 
-    /// Whether this is the application of `before` in a new group. A generated group id has a fixed
-    /// part, unless the client id and the host both stay the same.
+    /// Whether the application that read `before` has restarted under this new group id, past the
+    /// start of the log. Either its client id and host are both unchanged, or the group ids have a
+    /// common prefix and about the same length, like `app-17` and `app-42`.
     fn continues(&self, before: &Run<'_>) -> bool {
         let pairs = self.group.bytes().zip(before.group.bytes());
         let n_common = pairs.take_while(|(new, old)| new == old).count();
-        let is_alike = n_common > 0 && self.group.len().abs_diff(before.group.len()) <= 1;
-        self.has_started_late && (self.client == before.client || is_alike)
+        let has_similar_id = n_common > 0 && self.group.len().abs_diff(before.group.len()) <= 1;
+        self.has_started_late && (self.client == before.client || has_similar_id)
     }
 }
 
@@ -109,8 +114,7 @@ fn incident(
     let mut evidence = Citations::default();
     let mut jumps = Vec::new();
     for [before, run] in skips {
-        let (from, to, cause) = (before.end, run.start, JumpCause::NoOffset);
-        let jump = Jump { from, to, cause };
+        let jump = Jump { from: before.end, to: run.start, cause: JumpCause::NoOffset };
         evidence.add_jump(run.partition, &jump);
         jumps.push(jump);
     }
@@ -120,7 +124,8 @@ fn incident(
     let covered = spans.fold(0, i64::saturating_add);
     let [before, run] = skips.first()?;
     evidence.name_jump(run.partition, jumps.first()?);
-    let (kind, subject) = (IncidentKind::NewGroupSkip, client.to_string());
+    let kind = IncidentKind::NewGroupSkip;
+    let subject = client.to_string();
     let incident = evidence.incident((traffic, offsets), kind, subject, Some(run.group));
     let first_fetch = traffic.index.exchange(run.start.n as usize)?;
     let library = traffic.library([first_fetch.connection]);

@@ -26,14 +26,16 @@ use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
 
-/// A lagging follower sends the consumer to the leader, which may not be captured (KIP-392). Its
-/// rejections count once they outlast three times `retry.backoff.max.ms`.
+/// OFFSET_OUT_OF_RANGE from what may be a follower is reported only if it lasts three times
+/// `retry.backoff.max.ms`. A lagging follower uses that error to send the consumer back to the
+/// leader, which may not be captured (KIP-392).
 const MAX_FOLLOWER_LAG: i64 = Resolution::Unresolved.min_duration();
 
 /// The positions that are out of range in one topic.
 #[derive(Default)]
 struct Topic {
-    /// Each response that rejects one, or else the exchange that last states it.
+    /// Each out-of-range offset, in the response that rejects it or, without an error code, in the
+    /// last exchange that states it.
     positions: Vec<(Partition, Position)>,
     rejections: BTreeSet<u32>,
     jumps: Vec<(Partition, Jump)>,
@@ -44,34 +46,36 @@ struct Topic {
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Topic> = BTreeMap::new();
-    for ((consumer, partition), flow) in &traffic.history.fetch_attribution().flows {
+    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().flows {
         let topic = topics.entry(partition.topic).or_default();
         let before = topic.positions.len();
-        topic.add(offsets, *partition, flow);
+        topic.add(offsets, *partition, progress);
         let group = consumer.group().filter(|_| topic.positions.len() > before);
         topic.groups.extend(group.map(str::to_owned));
     }
-    let topics = topics.into_values();
-    topics.filter_map(|topic| report(traffic, offsets, topic)).collect()
+    topics.into_values().filter_map(|topic| report(traffic, offsets, topic)).collect()
 }
 
 impl Topic {
-    fn add(&mut self, offsets: &Offsets<'_>, partition: Partition, flow: &ConsumerProgress) {
-        for (at, pass) in flow.fetch_runs.iter().enumerate() {
-            let next = flow.fetch_runs.get(at + 1);
-            let fetcher = offsets.fetchers.get(&pass.connection);
+    fn add(&mut self, offsets: &Offsets<'_>, partition: Partition, progress: &ConsumerProgress) {
+        for (at, fetch_run) in progress.fetch_runs.iter().enumerate() {
+            let next = progress.fetch_runs.get(at + 1);
+            let fetcher = offsets.fetchers.get(&fetch_run.connection);
             let is_final = match next {
-                Some(next) => next.start.offset != pass.position.offset || next.bounds.is_none(),
+                Some(next) => {
+                    next.start.offset != fetch_run.position.offset || next.bounds.is_none()
+                }
                 None => fetcher.is_some_and(|fetcher| !fetcher.has_rack),
             };
-            if !pass.rejections.is_empty() && (is_final || pass.rejected_for() >= MAX_FOLLOWER_LAG)
+            if !fetch_run.rejections.is_empty()
+                && (is_final || fetch_run.rejected_for() >= MAX_FOLLOWER_LAG)
             {
-                self.positions.extend(pass.rejections.iter().map(|&at| (partition, at)));
-                self.rejections.extend(pass.rejections.iter().map(|at| at.n));
-                self.has_stopped |= next.is_none() && pass.answered.is_none();
+                self.positions.extend(fetch_run.rejections.iter().map(|&at| (partition, at)));
+                self.rejections.extend(fetch_run.rejections.iter().map(|at| at.n));
+                self.has_stopped |= next.is_none() && fetch_run.answered.is_none();
             }
         }
-        for &jump in &flow.jumps {
+        for &jump in &progress.jumps {
             match jump.cause {
                 JumpCause::OutOfRange => self.positions.push((partition, jump.from)),
                 JumpCause::Rejected => {}
@@ -85,11 +89,12 @@ impl Topic {
 fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<Incident> {
     let &(partition, first) = topic.positions.iter().min_by_key(|(_, at)| at.time)?;
     let mut evidence = Citations::default();
-    let describe = |Position { n, offset, .. }| match topic.rejections.contains(&n) {
-        true => {
+    let describe = |Position { n, offset, .. }| {
+        if topic.rejections.contains(&n) {
             (Shown::Own(FieldRef::error(OFFSET_OUT_OF_RANGE)), "OFFSET_OUT_OF_RANGE".to_owned())
+        } else {
+            (Shown::Position, format!("at offset {offset}"))
         }
-        false => (Shown::Position, format!("at offset {offset}")),
     };
     let (shown, detail) = describe(first);
     evidence.name(first.n, partition, shown, detail);
@@ -97,7 +102,9 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         let (shown, detail) = describe(position);
         evidence.add(position.n, partition, shown, detail);
     }
-    for (partition, jump) in topic.jumps.iter().filter(|it| it.1.cause == JumpCause::OutOfRange) {
+    for (partition, jump) in
+        topic.jumps.iter().filter(|(_, jump)| jump.cause == JumpCause::OutOfRange)
+    {
         evidence.add_jump(*partition, jump);
     }
     let subject = format!("topic {}", offsets.reader.topic(partition));
@@ -120,8 +127,8 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         (0, _) => format!("the reset went back {}", n_offsets(rewound)),
         _ => format!("resets skipped {} and went back {rewound}", n_offsets(skipped)),
     };
-    let exchanges = topic.positions.iter();
-    let exchanges = exchanges.filter_map(|(_, at)| traffic.index.exchange(at.n as usize));
+    let exchanges =
+        topic.positions.iter().filter_map(|(_, at)| traffic.index.exchange(at.n as usize));
     let who = clients(exchanges.map(|exchange| traffic.client(&exchange)));
     let n_failed = topic.rejections.len();
     incident.summary = match n_failed {
@@ -149,10 +156,10 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         traffic.library_of(&incident).mention(" with ", Setting::ResetToEarliest),
     );
     incident.records = RecordHarm::of_jumps(skipped, rewound);
-    // Without an error code, a commit that was not captured could explain it.
+    // Without an error code, a commit that the capture missed could explain the consumer's jump.
     let jump = topic.jumps.first().filter(|_| n_failed == 0);
     incident.absences =
-        Vec::from_iter(jump.map(|(_, it)| nothing_between(traffic, it.from, it.to)));
+        jump.into_iter().map(|(_, jump)| nothing_between(traffic, jump.from, jump.to)).collect();
     incident.figures = vec![
         ("failed_requests", n_failed as i64),
         ("partitions", partitions.len() as i64),

@@ -1,4 +1,5 @@
-//! `skipped-records`: a group jumps over records that are still in the log.
+//! `skipped-records`: a group jumps over records that are still in the log. One jump loses data,
+//! and is reported.
 //!
 //! A consumer without a group is free to seek, so it is not reported.
 
@@ -15,23 +16,24 @@ use crate::analysis::history::{
 };
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|((consumer,_), flows)| {
+    let incidents = by_consumer(traffic).into_iter().filter_map(|((consumer, _), partitions)| {
         let group = consumer.group()?;
         let mut evidence = Citations::default();
         let mut skips = Vec::new();
-        for (partition, flow) in flows {
-            for jump in flow.jumps.iter().filter(|jump| jump.distance() > 0) {
+        for (partition, progress) in partitions {
+            for jump in progress.jumps.iter().filter(|jump| jump.distance() > 0) {
                 if is_skip(traffic, jump) {
                     evidence.add_jump(partition, jump);
                     skips.push((partition, jump));
                 }
             }
         }
-        let &(partition, first @ Jump { from, to, cause }) = skips.iter().min_by_key(|it| it.1.to.time)?;
-evidence.name_jump(partition, first);
+        let &(partition, first) = skips.iter().min_by_key(|(_, jump)| jump.to.time)?;
+        let Jump { from, to, cause } = first;
+        evidence.name_jump(partition, first);
         let (skipped, _) = distances(skips.iter().map(|(_, jump)| *jump));
-        let (kind, subject) = (IncidentKind::SkippedRecords, consumer.to_string());
+        let kind = IncidentKind::SkippedRecords;
+        let subject = consumer.to_string();
         let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(group));
         let connection = traffic.index.exchange(to.n as usize)?.connection;
         let earliest = traffic.library([connection]).mention(" with ", Setting::ResetToEarliest);
@@ -43,7 +45,8 @@ evidence.name_jump(partition, first);
             JumpCause::NoOffset => (
                 "it had no committed offset when it resumed",
                 format!(
-                    "commit before giving up a partition, and start at the earliest offset{earliest}"
+                    "commit before giving up a partition, and start at the earliest \
+                     offset{earliest}"
                 ),
             ),
             JumpCause::NewPartition => (
@@ -82,7 +85,8 @@ evidence.name_jump(partition, first);
 fn is_skip(traffic: &Traffic<'_>, jump: &Jump) -> bool {
     match jump.cause {
         JumpCause::Rejected | JumpCause::OutOfRange => false,
-        // OffsetFetch proves that the group had read nothing.
+        // A capture gap cannot explain a skip on a new partition, since OffsetFetch shows that the
+        // group had no offset there.
         JumpCause::NewPartition => true,
         _ => !traffic.history.capture_gaps().hides(&nothing_between(traffic, jump.from, jump.to)),
     }

@@ -14,63 +14,74 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::topology::{Topic, TopicPartition, canonical};
+use crate::analysis::history::{
+    defaults::RETRY_BACKOFF,
+    topology::{Topic, TopicPartition, canonical},
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
 use crate::source::session::{Endpoint, Exchange, PartitionReader};
 
 /// What a broker answers if it does not lead the partition.
 const REJECTIONS: [i16; 2] = [NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH];
-/// The default `retry.backoff.ms`: requests sent sooner may have been queued already.
-const GRACE: i64 = 100 * MILLISECOND;
-/// One or two late requests can race with the update of the client's metadata.
+/// A request to the former leader is excused for `retry.backoff.ms` after the client learned of the
+/// new leader, since the request may have been queued already.
+const GRACE: i64 = RETRY_BACKOFF;
+/// How many requests on one connection must go to the former leader. One or two can race with the
+/// update of the client's metadata.
 const MIN_REQUESTS: usize = 3;
 
-/// What one client experienced with one partition.
+/// For one client and partition: the requests that went to a broker which was not the leader, and
+/// the responses that named the leader.
 #[derive(Default)]
-struct Experience {
+struct LeaderHistory {
     rejected: Vec<Exchange>,
-    notices: Vec<Notice>,
+    updates: Vec<LeaderUpdate>,
 }
 
 /// A response that names the leader of a partition.
 #[derive(Clone, Copy)]
-struct Notice {
+struct LeaderUpdate {
     n: u32,
     time: i64,
-    /// `None` if there is no leader, or the client has received conflicting metadata.
+    /// The leader's node id; `None` if there is no leader, or the client has received conflicting
+    /// metadata.
     leader: Option<i64>,
     epoch: Option<i64>,
-    /// Whether it is the `CurrentLeader` of an error response (KIP-951) rather than Metadata.
+    /// Whether the leader was named by `CurrentLeader` in an error response (KIP-951) rather than
+    /// by Metadata.
     is_hint: bool,
 }
 
-/// The requests on one connection that ignored one notice.
-struct Episode {
+/// The requests that one connection sent to a former leader after a response had named the new one.
+struct StaleRequests {
     partition: TopicPartition,
-    notice: Notice,
+    update: LeaderUpdate,
     stale: Vec<Exchange>,
-    /// All rejections on the connection, including the excusable ones.
+    /// The numbers of all exchanges on the connection that were rejected for the partition, even
+    /// before the client knew the new leader.
     rejected: Vec<u32>,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut by_client: BTreeMap<ClientKey<'_>, Vec<Episode>> = BTreeMap::new();
+    let mut by_client: BTreeMap<ClientKey<'_>, Vec<StaleRequests>> = BTreeMap::new();
     for ((client, partition), history) in histories(traffic) {
         let episodes = episodes(traffic, &partition, history);
         by_client.entry(client).or_default().extend(episodes);
     }
-    let clients = by_client.into_iter();
-    let incidents = clients.filter_map(|(who, seen)| incident(traffic, who, seen));
-    incidents.collect()
+    by_client
+        .into_iter()
+        .filter_map(|(client, episodes)| incident(traffic, client, episodes))
+        .collect()
 }
 
-/// The histories of the partitions for which a client was rejected often enough.
-fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartition), Experience> {
+/// Collects the rejected requests and the leader updates of each client and partition that has
+/// enough rejections to be reported.
+fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartition), LeaderHistory> {
     let topology = &traffic.history.topology;
     let mut reader =
         PartitionReader::new(traffic.session, RULES).distinguishing(&topology.instances);
-    let mut histories: HashMap<_, Experience> = HashMap::default();
+    let mut histories: HashMap<_, LeaderHistory> = HashMap::default();
     let apis = [ApiKey::PRODUCE, ApiKey::FETCH, ApiKey::LIST_OFFSETS].into_iter();
     for exchange in apis.flat_map(|api| traffic.of_api(api)) {
         let errors = traffic.index.errors(&exchange);
@@ -95,22 +106,28 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
             let key = (client, TopicPartition { topic, index });
             let history = histories.entry(key).or_default();
             history.rejected.push(exchange);
-            let hint = Notice::of(&exchange, (row.leader, row.leader_epoch), true);
-            history.notices.extend(hint.filter(|hint| hint.leader.is_some()));
+            let hint = LeaderUpdate::of(&exchange, row.leader, row.leader_epoch, true);
+            history.updates.extend(hint.filter(|hint| hint.leader.is_some()));
         }
     }
     histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
     let clients: BTreeSet<_> = histories.keys().map(|(client, _)| *client).collect();
     for snapshot in &topology.snapshots {
         let client = traffic.client(&snapshot.exchange);
-        for of_topic in snapshot.topics().iter().filter(|_| clients.contains(&client)) {
-            let topic = snapshot.topic(of_topic, &topology.instances);
-            for row in &of_topic.partitions {
-                let (topic, index) = (topic.clone(), row.index);
+        for listed_topic in snapshot.topics().iter().filter(|_| clients.contains(&client)) {
+            let topic = snapshot.topic(listed_topic, &topology.instances);
+            for row in &listed_topic.partitions {
+                let topic = topic.clone();
+                let index = row.index;
                 if let Some(history) = histories.get_mut(&(client, TopicPartition { topic, index }))
                 {
-                    let leader = (Some(row.leader).filter(|&id| id >= 0), row.epoch);
-                    history.notices.extend(Notice::of(&snapshot.exchange, leader, false));
+                    let leader = Some(row.leader).filter(|&id| id >= 0);
+                    history.updates.extend(LeaderUpdate::of(
+                        &snapshot.exchange,
+                        leader,
+                        row.epoch,
+                        false,
+                    ));
                 }
             }
         }
@@ -118,31 +135,39 @@ fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartitio
     histories
 }
 
-impl Notice {
+impl LeaderUpdate {
     fn of(
         exchange: &Exchange,
-        (leader, epoch): (Option<i64>, Option<i64>),
+        leader: Option<i64>,
+        epoch: Option<i64>,
         is_hint: bool,
-    ) -> Option<Notice> {
-        Some(Notice { n: exchange.n, time: exchange.response?.last_time, leader, epoch, is_hint })
+    ) -> Option<LeaderUpdate> {
+        Some(LeaderUpdate {
+            n: exchange.n,
+            time: exchange.response?.last_time,
+            leader,
+            epoch,
+            is_hint,
+        })
     }
 }
 
 fn episodes(
     traffic: &Traffic<'_>,
     partition: &TopicPartition,
-    mut history: Experience,
-) -> Vec<Episode> {
-    let changes = changes(history.notices);
+    mut history: LeaderHistory,
+) -> Vec<StaleRequests> {
+    let changes = changes(history.updates);
     let topology = &traffic.history.topology;
-    history.rejected.sort_by_key(|seen| (seen.connection, seen.time()));
+    history.rejected.sort_by_key(|exchange| (exchange.connection, exchange.time()));
     let mut episodes = Vec::new();
     for rejected in history.rejected.chunk_by(|a, b| a.connection == b.connection) {
-        let first = rejected.first().and_then(|seen| seen.request.zip(seen.response));
+        let first = rejected.first().and_then(|exchange| exchange.request.zip(exchange.response));
         let Some((request, response)) = first else {
             continue;
         };
-        let (addr, port) = (canonical(request.destination.addr), request.destination.port);
+        let addr = canonical(request.destination.addr);
+        let port = request.destination.port;
         let server = Endpoint { addr, port };
         // The client cannot choose among brokers that share an address.
         if topology.shared_listeners(server).is_some() {
@@ -152,31 +177,32 @@ fn episodes(
             topology.first_listing(server).map(|snapshot| snapshot.listeners_at(server));
         let listener = listeners.into_iter().flatten().find(|at| at.address.is_some());
         let node = listener.map(|listener| listener.node.id);
-        let mut stale: BTreeMap<usize, (Notice, Vec<Exchange>)> = BTreeMap::new();
+        let mut stale: BTreeMap<usize, (LeaderUpdate, Vec<Exchange>)> = BTreeMap::new();
         for exchange in rejected {
-            let known = changes.partition_point(|notice| notice.time <= exchange.time());
-            let Some(&notice) = known.checked_sub(1).and_then(|at| changes.get(at)) else {
+            let known = changes.partition_point(|update| update.time <= exchange.time());
+            let Some(&update) = known.checked_sub(1).and_then(|at| changes.get(at)) else {
                 continue;
             };
-            let is_elsewhere = notice.leader.is_some_and(|leader| match node {
+            let is_elsewhere = update.leader.is_some_and(|leader| match node {
                 Some(node) => leader != node,
-                // Behind a host name or NAT: the leader changed after this broker's first rejection.
-                None => notice.time >= request.time && (known > 1 || notice.is_hint),
+                // Behind a host name or NAT the broker's id is unknown. The leader is taken to be
+                // another broker if it changed after this broker's first rejection.
+                None => update.time >= request.time && (known > 1 || update.is_hint),
             });
-            // Another instance with the same client id may have received the notice, but this
-            // connection's own rejection obliges it to refresh.
-            let informed = notice.time.max(response.last_time);
+            // The grace period starts no earlier than this connection's first rejection, because
+            // the leader update may have gone to another instance with the same client id.
+            let informed = update.time.max(response.last_time);
             if is_elsewhere && exchange.time().saturating_sub(informed) >= GRACE {
-                let (_, requests) = stale.entry(known).or_insert((notice, Vec::new()));
+                let (_, requests) = stale.entry(known).or_insert((update, Vec::new()));
                 requests.push(*exchange);
             }
         }
-        let mut numbers: Vec<u32> = rejected.iter().map(|seen| seen.n).collect();
-        for (notice, stale) in stale.into_values() {
+        let mut numbers: Vec<u32> = rejected.iter().map(|exchange| exchange.n).collect();
+        for (update, stale) in stale.into_values() {
             if stale.len() >= MIN_REQUESTS {
-                episodes.push(Episode {
+                episodes.push(StaleRequests {
                     partition: partition.clone(),
-                    notice,
+                    update,
                     stale,
                     rejected: std::mem::take(&mut numbers),
                 });
@@ -186,36 +212,39 @@ fn episodes(
     episodes
 }
 
-/// The notices that change which leader the client should use, in time order.
-fn changes(mut notices: Vec<Notice>) -> Vec<Notice> {
-    notices.sort_by_key(|notice| notice.time);
+/// The leader updates that change which broker the client should use, in time order.
+fn changes(mut updates: Vec<LeaderUpdate>) -> Vec<LeaderUpdate> {
+    updates.sort_by_key(|update| update.time);
     let mut newest = None;
-    notices.retain_mut(|notice| {
-        let is_outdated = notice.epoch.is_some() && notice.epoch < newest;
-        newest = newest.max(notice.epoch);
+    updates.retain_mut(|update| {
+        let is_outdated = update.epoch.is_some() && update.epoch < newest;
+        newest = newest.max(update.epoch);
         if is_outdated {
-            // Only clients that track leader epochs know to ignore such Metadata.
-            notice.leader = None;
+            // Metadata with an older leader epoch leaves the leader uncertain, because only clients
+            // that track epochs know to ignore it.
+            update.leader = None;
         }
-        !(is_outdated && notice.is_hint)
+        !(is_outdated && update.is_hint)
     });
-    notices.dedup_by_key(|notice| notice.leader);
-    notices
+    updates.dedup_by_key(|update| update.leader);
+    updates
 }
 
 fn incident(
     traffic: &Traffic<'_>,
     client: ClientKey<'_>,
-    mut episodes: Vec<Episode>,
+    mut episodes: Vec<StaleRequests>,
 ) -> Option<Incident> {
-    episodes.sort_by(|a, b| (a.notice.time, &a.partition).cmp(&(b.notice.time, &b.partition)));
+    episodes.sort_by(|a, b| (a.update.time, &a.partition).cmp(&(b.update.time, &b.partition)));
     let mut stale = BTreeMap::new();
     let mut longest = 0;
     for episode in &episodes {
-        let (label, notice) = (&episode.partition, episode.notice);
-        let (leader, n) = (notice.leader?, notice.n);
+        let label = &episode.partition;
+        let update = episode.update;
+        let leader = update.leader?;
+        let n = update.n;
         for exchange in &episode.stale {
-            longest = longest.max(exchange.time().saturating_sub(notice.time));
+            longest = longest.max(exchange.time().saturating_sub(update.time));
             stale.entry(exchange.n).or_insert_with(|| {
                 let field =
                     FieldRef::error(None).in_partition(label.topic.name.clone(), label.index);
@@ -238,8 +267,8 @@ fn incident(
         list(&partitions),
         list(&scope.brokers),
         duration(longest),
-        if first.notice.is_hint { "a leader hint" } else { "Metadata" },
-        first.notice.n,
+        if first.update.is_hint { "a leader hint" } else { "Metadata" },
+        first.update.n,
     );
     let rejected = episodes.iter().flat_map(|episode| &episode.rejected);
     Some(Incident {

@@ -22,19 +22,22 @@ use crate::protocol::schema::{
 };
 use crate::source::session::{Partition, PartitionReader};
 
-/// Without a group, a few reads from one offset may be somebody looking at a record.
+/// A consumer without a group is stuck only after this many reads from one offset. Fewer may be
+/// somebody inspecting a record.
 const MIN_ATTEMPTS_WITHOUT_GROUP: usize = 5;
-/// The records of this many partitions are searched for the cause.
+/// The most partitions of a stuck consumer whose records are decoded to find the record that blocks
+/// it.
 const MAX_EXAMINED: usize = 16;
 
-/// A record that may be the obstacle. The variants are in ascending order of suspicion.
+/// Why a record is suspected of blocking a consumer, from the weakest reason to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Suspicion {
-    /// It is at the offset where the consumer starts.
+    /// The record is at the offset where the consumer keeps restarting.
     First,
-    /// It starts the first batch with the newest codec.
+    /// The record starts the first batch with the newest compression codec, which the consumer may
+    /// not support.
     Compressed,
-    /// Its value has another format than most.
+    /// The record's value has a different format from most values in the response.
     Unusual,
 }
 
@@ -44,9 +47,10 @@ type Example = (i64, u32, String);
 struct Suspect {
     suspicion: Suspicion,
     offset: i64,
-    /// The exchange that delivered it.
+    /// The number of the Fetch exchange that delivered the suspect record.
     n: u32,
-    /// The record, or the attributes of its batch.
+    /// The field to cite: the suspect record, or the attributes of its batch if the codec is
+    /// suspected.
     field: FieldRef,
     description: String,
 }
@@ -60,30 +64,37 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             Some(((traffic.history.topology.cluster_of(&exchange), &*group.id), group))
         })
         .collect();
-    let consumers = by_consumer(traffic).into_iter();
-    let incidents = consumers.filter_map(|((consumer, cluster), flows)| {
-        let stalls = flows.iter().map(|(at, flow)| (*at, flow.stall()));
-        let mut stalls = Vec::from_iter(stalls.filter(|(_, passes)| match consumer {
-            Consumer::Group(_) => !passes.is_empty(),
-            // Tools read from the beginning each time.
-            Consumer::Client(_) => {
-                let is_inside =
-                    |it: &FetchRun| it.bounds.is_none_or(|(start, _)| start < it.start.offset);
-                passes.len() >= MIN_ATTEMPTS_WITHOUT_GROUP && passes.iter().all(is_inside)
+    let incidents =
+        by_consumer(traffic).into_iter().filter_map(|((consumer, cluster), partitions)| {
+            let mut stalls: Vec<_> = partitions
+                .iter()
+                .map(|(at, progress)| (*at, progress.stall()))
+                .filter(|(_, fetch_runs)| match consumer {
+                    Consumer::Group(_) => !fetch_runs.is_empty(),
+                    // Without a group, repeated reads from the log start offset are ignored, because
+                    // command-line tools begin there on every run.
+                    Consumer::Client(_) => {
+                        let is_inside = |fetch_run: &FetchRun| {
+                            fetch_run.bounds.is_none_or(|(start, _)| start < fetch_run.start.offset)
+                        };
+                        fetch_runs.len() >= MIN_ATTEMPTS_WITHOUT_GROUP
+                            && fetch_runs.iter().all(is_inside)
+                    }
+                })
+                .collect();
+            stalls.sort_by_key(|(_, fetch_runs)| std::cmp::Reverse(fetch_runs.len()));
+            let since = stalls.first()?.1.first()?.start.time;
+            let timeline = consumer.group().and_then(|id| timelines.get(&(cluster, id)));
+            if timeline.is_some_and(|group| is_evicted(group, since)) {
+                return None;
             }
-        }));
-        stalls.sort_by_key(|(_, passes)| std::cmp::Reverse(passes.len()));
-        let since = stalls.first()?.1.first()?.start.time;
-        let timeline = consumer.group().and_then(|id| timelines.get(&(cluster, id)));
-        if timeline.is_some_and(|group| is_evicted(group, since)) {
-            return None;
-        }
-        incident(traffic, offsets, consumer, &stalls)
-    });
+            incident(traffic, offsets, consumer, &stalls)
+        });
     incidents.collect()
 }
 
-/// Whether a member is too slow for its timeouts, and so starts again although it has not failed.
+/// Whether a member of the group was evicted or exceeded its poll interval from `since` on. Such a
+/// member reads records again because it is slow, not because a record blocks it.
 fn is_evicted(group: &Group, since: i64) -> bool {
     let mut events = group.events.iter().filter(|event| event.time >= since);
     GroupAnalysis::of(group).poll_timeouts.iter().any(|timeout| timeout.time >= since)
@@ -100,8 +111,8 @@ fn incident(
     stalls: &[(Partition, &[FetchRun])],
 ) -> Option<Incident> {
     let mut evidence = Citations::default();
-    for (partition, passes) in stalls {
-        for FetchRun { start, .. } in *passes {
+    for (partition, fetch_runs) in stalls {
+        for FetchRun { start, .. } in *fetch_runs {
             evidence.add(
                 start.n,
                 *partition,
@@ -110,19 +121,22 @@ fn incident(
             );
         }
     }
-    let examined = stalls.iter().take(MAX_EXAMINED).rev();
-    let examined =
-        examined.map(|&(at, passes)| (at, passes, suspect(traffic, offsets, at, passes)));
-    let (partition, passes, suspect) =
-        examined.max_by_key(|it| it.2.as_ref().map(|it| it.suspicion))?;
-    let (first, last) = (passes.first()?.start, passes.last()?.start);
+    let examined = stalls
+        .iter()
+        .take(MAX_EXAMINED)
+        .rev()
+        .map(|&(at, fetch_runs)| (at, fetch_runs, suspect(traffic, offsets, at, fetch_runs)));
+    let (partition, fetch_runs, suspect) =
+        examined.max_by_key(|(_, _, suspect)| suspect.as_ref().map(|suspect| suspect.suspicion))?;
+    let first = fetch_runs.first()?.start;
+    let last = fetch_runs.last()?.start;
     let period = last.time.saturating_sub(first.time);
     let mut summary = format!(
         "is stuck at offset {} of {}: it received the records there {} times in {} and never got \
          past them",
         first.offset,
         offsets.reader.label(partition),
-        passes.len(),
+        fetch_runs.len(),
         duration(period),
     );
     if stalls.len() > 1 {
@@ -132,7 +146,7 @@ fn incident(
         ("partitions", stalls.len() as i64),
         ("partition", partition.index.into()),
         ("offset", first.offset),
-        ("attempts", passes.len() as i64),
+        ("attempts", fetch_runs.len() as i64),
         ("duration_ms", period / MILLISECOND),
     ];
     if let Some(Suspect { offset, n, field, description, .. }) = &suspect {
@@ -141,11 +155,12 @@ fn incident(
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
         figures.push(("record_offset", *offset));
     }
-    let codec = match suspect.map(|it| it.suspicion) {
+    let codec = match suspect.map(|suspect| suspect.suspicion) {
         Some(Suspicion::Compressed) => "check that the consumer supports this codec, and ",
         _ => "",
     };
-    let (kind, subject) = (IncidentKind::StuckConsumer, consumer.to_string());
+    let kind = IncidentKind::StuckConsumer;
+    let subject = consumer.to_string();
     let mut incident = Incident {
         summary,
         advice: format!(
@@ -157,9 +172,10 @@ fn incident(
         absences: vec![nothing_between(traffic, first, last)],
         ..evidence.incident((traffic, offsets), kind, subject, consumer.group())
     };
-    // Each attempt ends with its connections, and abandons the fetches in flight.
-    let abandoned = stalls.iter().flat_map(|(_, passes)| passes.iter());
-    incident.explained_exchanges = abandoned.map(|pass| pass.position.n).collect();
+    // A restarting consumer closes its connections, so this incident explains the unanswered last
+    // fetch of each attempt.
+    let abandoned = stalls.iter().flat_map(|(_, fetch_runs)| fetch_runs.iter());
+    incident.explained_exchanges = abandoned.map(|fetch_run| fetch_run.position.n).collect();
     Some(incident)
 }
 
@@ -168,28 +184,31 @@ fn suspect(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
     partition: Partition,
-    passes: &[FetchRun],
+    fetch_runs: &[FetchRun],
 ) -> Option<Suspect> {
-    let mut deliveries = passes.iter().filter_map(|pass| pass.delivery);
-    // The last delivery has the same records, and more to compare them with.
-    let (first, last) = (deliveries.next()?, deliveries.next_back()?);
-    let range = passes.first()?.start.offset..first.offset;
+    let mut deliveries = fetch_runs.iter().filter_map(|fetch_run| fetch_run.delivery);
+    // The last attempt's response is decoded, because it has the same records as the first
+    // attempt's and more to compare them with.
+    let first = deliveries.next()?;
+    let last = deliveries.next_back()?;
+    let range = fetch_runs.first()?.start.offset..first.offset;
     let mut reader = PartitionReader::new(traffic.session, super::RULES);
     reader.read(&traffic.index.exchange(last.n as usize)?, Direction::Response);
     let label = offsets.reader.label(partition);
     let row = reader.body.rows.iter().find(|row| reader.label(row.partition) == label);
     let headers = batches(row.map_or(&[][..], |row| reader.records(row))).map(|(batch, _)| batch);
-    let compressed =
-        headers.filter(|it| it.last_offset >= range.start && it.base_offset < Some(range.end));
-    let compressed = compressed.min_by_key(|batch| -batch.attributes.codec_number());
-    let compressed: Option<(i64, i64, Codec)> = compressed.and_then(|it| {
-        Some((
-            it.base_offset.unwrap_or(it.last_offset),
-            it.base_offset.unwrap_or(0).max(range.start),
-            it.attributes.codec()?,
-        ))
-    });
-    // The number of records with each format, and the first in the range.
+    let compressed: Option<(i64, i64, Codec)> = headers
+        .filter(|batch| batch.last_offset >= range.start && batch.base_offset < Some(range.end))
+        .min_by_key(|batch| -batch.attributes.codec_number())
+        .and_then(|batch| {
+            Some((
+                batch.base_offset.unwrap_or(batch.last_offset),
+                batch.base_offset.unwrap_or(0).max(range.start),
+                batch.attributes.codec()?,
+            ))
+        });
+    // For each value format, the number of records, and the first record that the consumer's first
+    // attempt received.
     let mut formats: BTreeMap<Format, (usize, Option<Example>)> = BTreeMap::new();
     visit_records((traffic.session, traffic.index), last.n, |record| {
         if partition_of(&offsets.reader, record) == Some(partition) {
@@ -203,8 +222,9 @@ fn suspect(
     });
     let total: usize = formats.values().map(|(count, _)| count).sum();
     let has_usual = formats.values().any(|(count, _)| count * 2 > total);
-    let examples = formats.into_values();
-    let examples = examples.filter_map(|(count, it)| Some((count * 2 > total || !has_usual, it?)));
+    let examples = formats
+        .into_values()
+        .filter_map(|(count, example)| Some((count * 2 > total || !has_usual, example?)));
     let record = |ordinal| FieldRef::response(&[]).in_record(ordinal);
     let (suspicion, offset, field, description) = match (examples.min(), compressed) {
         (Some((false, (offset, ordinal, text))), _) => {
@@ -228,7 +248,7 @@ fn suspect(
 enum Format {
     Null,
     Json,
-    /// It starts with the magic byte of a Schema Registry.
+    /// The value starts with the magic byte and schema id of a Schema Registry.
     Framed,
     Other,
 }
@@ -251,7 +271,8 @@ fn describe(key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     let Some(value) = value else {
         return format!("has {key}a null value");
     };
-    let format = guess(value).filter(|_| !is_mask(value));
-    let format = format.map_or(String::new(), |it| format!(" that looks like {it}"));
+    let format = guess(value)
+        .filter(|_| !is_mask(value))
+        .map_or(String::new(), |name| format!(" that looks like {name}"));
     format!("has {key}a value of {}{format}", counted(value.len(), "byte"))
 }

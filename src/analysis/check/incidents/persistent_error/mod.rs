@@ -1,6 +1,6 @@
-//! `persistent-error`: an operation that does not succeed in the end, whatever its API and error
-//! code. `causes` drops the incident if another accounts for it. Only one failed exchange of each
-//! incident is decoded.
+//! `persistent-error`: an error of any API that outlasts a client's retries, or a fatal error after
+//! which the client gives up. The incident is dropped later if a more specific incident explains
+//! it. Only one failed exchange of each incident is decoded.
 
 mod operations;
 mod remedies;
@@ -23,7 +23,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let index = traffic.index;
     let mut apis = BTreeSet::new();
     for exchange in index.exchanges() {
-        let (api, mut codes) = (exchange.api_key(), index.errors(&exchange).iter());
+        let api = exchange.api_key();
+        let mut codes = index.errors(&exchange).iter();
         if exchange.api.is_some() && codes.any(|&code| operations::is_failure(api, code)) {
             apis.insert(api.0);
         }
@@ -39,7 +40,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     incidents
 }
 
-/// `runs` have the same error code.
+/// Reports as one incident the runs of failures that share an API, an error code and a cluster.
 fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Option<Incident> {
     let mut failed: Vec<_> = runs.iter().flat_map(|(run, _)| &run.exchanges).collect();
     failed.sort_by_key(|exchange| (exchange.time(), exchange.n));
@@ -52,14 +53,16 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
     scope.groups.extend(group.map(str::to_owned));
 
     let all_are = |wanted| runs.iter().all(|(_, verdict)| *verdict == wanted);
-    let (how_long, ending) = match span {
-        _ if all_are(Verdict::GaveUp) => (String::new(), ", with no retry"),
-        _ if all_are(Verdict::Resolved) => {
-            (format!(" for {}", duration(span)), " before one succeeded")
-        }
-        _ => (format!(" for {}", duration(span)), ""),
+    let how_long =
+        if all_are(Verdict::GaveUp) { String::new() } else { format!(" for {}", duration(span)) };
+    let ending = if all_are(Verdict::GaveUp) {
+        ", with no retry"
+    } else if all_are(Verdict::Resolved) {
+        " before one succeeded"
+    } else {
+        ""
     };
-    let remedy = remedies::of(traffic, first, &request, code);
+    let remedy = remedies::remedy(traffic, first, &request, code);
     let subjects = subjects(traffic, first, group);
     let gave_up = runs.iter().filter(|_| all_are(Verdict::GaveUp));
     let cite = |exchange| Evidence::field(exchange, FieldRef::error(code.0), code.to_string());
@@ -90,10 +93,13 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
 
 /// The broker, topics and group of a failed request.
 fn subjects(traffic: &Traffic<'_>, failed: &Exchange, group: Option<&str>) -> Vec<Subject> {
-    let (topology, time) = (&traffic.history.topology, failed.time());
+    let topology = &traffic.history.topology;
+    let time = failed.time();
     let cluster = topology.cluster_of(failed);
-    let topics = traffic.index.topics(failed);
-    let topics = topics.map(|name| Subject::Topic(topology.topic(cluster, name, time)));
+    let topics = traffic
+        .index
+        .topics(failed)
+        .map(|name| Subject::Topic(topology.topic(cluster, name, time)));
     let broker = topology.broker_at(failed.server(), time);
     topics
         .chain(broker.map(Subject::Broker))
@@ -101,7 +107,8 @@ fn subjects(traffic: &Traffic<'_>, failed: &Exchange, group: Option<&str>) -> Ve
         .collect()
 }
 
-/// The retry that would have followed the last failure of a run.
+/// The period and hosts that the capture must cover to prove that a client did not retry after its
+/// last failure.
 fn no_retry(traffic: &Traffic<'_>, run: &Run) -> Option<Absence> {
     let last = run.exchanges.last()?;
     let connection = traffic.index.connection(last.connection)?;

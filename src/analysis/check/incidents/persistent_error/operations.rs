@@ -1,4 +1,4 @@
-//! What each API does for an application, and which of its errors harm that.
+//! What each API does for an application, and which error codes mean that the operation failed.
 
 use crate::analysis::check::incidents::requests::is_read_only_admin;
 use crate::analysis::history::fields::Fields;
@@ -59,7 +59,8 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
             ApiKey::METADATA | ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::LIST_OFFSETS,
             UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID,
         ) => false,
-        // These are steps of a protocol, or answers to a question.
+        // These error codes are not failures: they are normal steps of a protocol, or say that
+        // something does or does not exist.
         (ApiKey::API_VERSIONS, UNSUPPORTED_VERSION)
         | (ApiKey::OFFSET_FETCH, GROUP_ID_NOT_FOUND)
         | (
@@ -73,7 +74,8 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
             | REPLICA_NOT_AVAILABLE
             | FETCH_SESSION_ID_NOT_FOUND,
         ) => false,
-        // A refusal answers a read-only request too. A retriable error says that the cluster cannot.
+        // For Describe and List requests, a final error is a valid answer. Only a retriable error
+        // means that the cluster was unable to answer.
         _ if is_read_only_admin(api) => {
             is_retriable(code) && !matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID)
         }
@@ -85,9 +87,11 @@ fn is_retriable(code: i16) -> bool {
     ErrorCode(code).is_retriable() == Some(true)
 }
 
-/// Whether one failure stops an application, so that it is harm without any retry.
+/// Whether a single response with this error stops an application, so that the error is reported
+/// even without retries.
 pub(super) fn is_fatal(api: ApiKey, code: i16) -> bool {
-    // A client recovers from these with other requests, or the error has a detector of its own.
+    // These errors do not count as fatal: clients recover by rejoining or resetting their position,
+    // or another detector reports them.
     let is_judged_elsewhere = matches!(
         code,
         OFFSET_OUT_OF_RANGE

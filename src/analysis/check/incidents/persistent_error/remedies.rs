@@ -7,26 +7,25 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::history::fields::Fields;
+use crate::analysis::history::{
+    defaults::{MAX_SESSION_TIMEOUT, MIN_SESSION_TIMEOUT},
+    fields::Fields,
+};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
 
-/// The defaults of `group.min.session.timeout.ms` and `group.max.session.timeout.ms`.
-const MIN_SESSION_TIMEOUT_MS: i64 = 6_000;
-const MAX_SESSION_TIMEOUT_MS: i64 = 1_800_000;
-
 /// The default replication factor of `__consumer_offsets` and `__transaction_state`.
 const INTERNAL_REPLICAS: usize = 3;
 
 pub(super) struct Remedy {
-    /// A sentence without its full stop.
+    /// Why the operation failed, as a sentence without its full stop.
     pub(super) reason: String,
     pub(super) advice: String,
 }
 
-pub(super) fn of(
+pub(super) fn remedy(
     traffic: &Traffic<'_>,
     failed: &Exchange,
     request: &Fields,
@@ -46,7 +45,7 @@ pub(super) fn of(
     specific.unwrap_or_else(|| {
         let response = traffic.response(failed).unwrap_or_default();
         let mut rows = std::iter::once(&response).chain(response.rows("Topics"));
-        let message = rows.find_map(|row| row.text("ErrorMessage").filter(|it| !it.is_empty()));
+        let message = rows.find_map(|row| row.text("ErrorMessage").filter(|text| !text.is_empty()));
         let meaning = code.meaning().unwrap_or("No known Kafka release has it");
         Remedy {
             reason: meaning.trim_end_matches('.').to_owned() + &quoted(message),
@@ -55,7 +54,9 @@ pub(super) fn of(
     })
 }
 
-/// A broker creates the coordinators' topic at the first lookup, if enough brokers are alive.
+/// Explains COORDINATOR_NOT_AVAILABLE. A broker creates `__consumer_offsets` or
+/// `__transaction_state` at the first FindCoordinator request, but only if enough brokers are alive
+/// for its replicas.
 fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -> Option<Remedy> {
     let topology = &traffic.history.topology;
     let cluster = topology.cluster_of(failed);
@@ -69,11 +70,11 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) ->
             ApiKey::END_TXN,
         ),
     };
-    let snapshots = topology.snapshots.iter().filter(|it| it.cluster() == cluster);
+    let snapshots = topology.snapshots.iter().filter(|snapshot| snapshot.cluster() == cluster);
     let n_brokers = snapshots.map(|snapshot| snapshot.listeners().len()).max()?;
-    let is_written = traffic.of_api(api).any(|it| {
-        let is_accepted = it.response.is_some() && traffic.index.errors(&it).is_empty();
-        is_accepted && it.time() < failed.time() && topology.cluster_of(&it) == cluster
+    let is_written = traffic.of_api(api).any(|exchange| {
+        let is_accepted = exchange.response.is_some() && traffic.index.errors(&exchange).is_empty();
+        is_accepted && exchange.time() < failed.time() && topology.cluster_of(&exchange) == cluster
     });
     let brokers = counted(n_brokers, "broker");
     Some(match n_brokers {
@@ -91,35 +92,36 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) ->
             ),
             advice: format!(
                 "describe {topic}, and start the brokers that hold its offline partitions"
-            ) + &match is_written {
-                true => String::new(),
-                false => format!("; if it does not exist, lower {settings}"),
+            ) + &if is_written {
+                String::new()
+            } else {
+                format!("; if it does not exist, lower {settings}")
             },
         },
     })
 }
 
 fn session_timeout(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -> Option<Remedy> {
-    let ms = request.int("SessionTimeoutMs")?;
-    let time = |ms: i64| duration(ms.saturating_mul(MILLISECOND));
+    let timeout = request.int("SessionTimeoutMs")?.saturating_mul(MILLISECOND);
     let library = traffic.library([failed.connection]);
     let setting = library.name(Setting::SessionTimeout).unwrap_or("the session timeout");
-    let (min, max) = ("group.min.session.timeout.ms", "group.max.session.timeout.ms");
-    let (relation, advice) = match ms {
-        ..MIN_SESSION_TIMEOUT_MS => (
-            format!("below the broker's {min} ({} by default)", time(MIN_SESSION_TIMEOUT_MS)),
+    let min = "group.min.session.timeout.ms";
+    let max = "group.max.session.timeout.ms";
+    let (relation, advice) = match timeout {
+        ..MIN_SESSION_TIMEOUT => (
+            format!("below the broker's {min} ({} by default)", duration(MIN_SESSION_TIMEOUT)),
             format!("raise {setting} to at least the broker's {min}"),
         ),
-        MIN_SESSION_TIMEOUT_MS..=MAX_SESSION_TIMEOUT_MS => (
+        MIN_SESSION_TIMEOUT..=MAX_SESSION_TIMEOUT => (
             "outside the limits that this broker has instead of the defaults".to_owned(),
             format!("set {setting} between the broker's {min} and {max}"),
         ),
         _ => (
-            format!("above the broker's {max} ({} by default)", time(MAX_SESSION_TIMEOUT_MS)),
+            format!("above the broker's {max} ({} by default)", duration(MAX_SESSION_TIMEOUT)),
             format!("lower {setting} to at most the broker's {max}"),
         ),
     };
-    let reason = format!("Its session timeout of {} is {relation}", time(ms));
+    let reason = format!("Its session timeout of {} is {relation}", duration(timeout));
     Some(Remedy { reason, advice })
 }
 

@@ -14,7 +14,8 @@ use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
-/// Between successes, a failure continues a run within twice `retry.backoff.max.ms`.
+/// When failures alternate with successes, they belong to one run if they are at most twice
+/// `retry.backoff.max.ms` apart.
 const MAX_GAP: i64 = 2 * RETRY_BACKOFF_MAX;
 
 /// A client that is silent for twice `auto.commit.interval.ms`, its slowest periodic request, may
@@ -28,16 +29,16 @@ pub(super) const MIN_FINAL_SILENCE: i64 = Resolution::Unresolved.min_duration();
 pub(super) struct Run {
     pub(super) cluster: usize,
     pub(super) code: ErrorCode,
-    /// In time order; never empty.
+    /// The failed exchanges in time order; never empty.
     pub(super) exchanges: Vec<Exchange>,
     /// Whether the client got another result after the last failure.
     has_succeeded: bool,
 }
 
-/// Why a run is reported.
+/// How a run of failures that is worth reporting ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// The retries failed for a lasting time.
+    /// The error outlasted ordinary retries, and the capture shows no recovery.
     Unresolved,
     /// A retry succeeded, but late.
     Resolved,
@@ -45,9 +46,10 @@ pub(super) enum Verdict {
     GaveUp,
 }
 
-/// The runs of an API that did harm.
+/// The runs of failed requests of an API that outlasted ordinary retries or made the client give
+/// up.
 pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)> {
-    let mut attempts = Vec::from_iter(traffic.of_api(api));
+    let mut attempts: Vec<_> = traffic.of_api(api).collect();
     if let Some(other) = fallback(api) {
         attempts.extend(traffic.of_api(other));
         attempts.sort_by_key(Exchange::time);
@@ -58,7 +60,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         lasting.extend(run.verdict(is_over, end).map(|verdict| (run, verdict)));
     };
     let mut open: HashMap<(usize, ClientKey<'_>), BTreeMap<i16, Run>> = HashMap::default();
-    for exchange in attempts.into_iter().filter(|it| it.response.is_some()) {
+    for exchange in attempts.into_iter().filter(|exchange| exchange.response.is_some()) {
         let codes = traffic.index.errors(&exchange);
         let is_relevant = match codes {
             [] => !open.is_empty(),
@@ -67,7 +69,8 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         if !is_relevant {
             continue;
         }
-        let (client, time) = (traffic.client(&exchange), exchange.time());
+        let client = traffic.client(&exchange);
+        let time = exchange.time();
         let cluster = traffic.history.topology.cluster_of(&exchange);
         let runs = open.entry((cluster, client)).or_default();
         for (_, run) in runs.extract_if(.., |_, run| run.has_ended(time)) {
@@ -76,7 +79,8 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         runs.values_mut().for_each(|run| run.has_succeeded = true);
         // The client got its answer through another API or version.
         let fell_back = |_: &i16, run: &mut Run| {
-            codes.is_empty() && run.exchanges.last().is_some_and(|it| it.api != exchange.api)
+            codes.is_empty()
+                && run.exchanges.last().is_some_and(|failed| failed.api != exchange.api)
         };
         for (_, run) in runs.extract_if(.., fell_back) {
             finish(run, true);
@@ -106,16 +110,20 @@ impl Run {
         self.exchanges.last().map_or(0, Exchange::time)
     }
 
-    /// Without a success, the slowest retry continues a run, unless the error sent the client away.
+    /// Whether a request at `time` is too late to continue this run of failures. Until a request
+    /// succeeds, a retry after any pause continues the run, unless the error redirected the client
+    /// to another broker.
     fn has_ended(&self, time: i64) -> bool {
         let gap = time.saturating_sub(self.last());
-        match self.has_succeeded {
-            true => gap > MAX_GAP,
-            false => gap > MAX_SILENCE && is_redirect(self.code.0),
+        if self.has_succeeded {
+            gap > MAX_GAP
+        } else {
+            gap > MAX_SILENCE && is_redirect(self.code.0)
         }
     }
 
-    /// `is_over` says that the client went on to other attempts.
+    /// Judges a run of failures; `None` if it is harmless. `is_over` means that a later request of
+    /// the client ended the run, rather than the end of the capture.
     fn verdict(&self, is_over: bool, capture_end: i64) -> Option<Verdict> {
         let first = self.exchanges.first()?;
         let silence = capture_end.saturating_sub(self.last());

@@ -27,7 +27,7 @@ use crate::source::session::Exchange;
 pub(super) struct Streak<'a> {
     pub(super) client: ClientKey<'a>,
     pub(super) target: Target,
-    /// In time order; never empty.
+    /// The rejected requests in time order; never empty.
     pub(super) failures: Vec<Failure>,
     /// The first error message from the broker.
     pub(super) message: Option<String>,
@@ -61,7 +61,8 @@ impl Streak<'_> {
         self.persists_if(self.recovery.is_some())
     }
 
-    /// Like [`Self::persists`], for a caller that knows better whether the error was resolved.
+    /// Whether the error outlasted ordinary retries, where the caller decides whether the client
+    /// recovered.
     pub(super) fn persists_if(&self, is_resolved: bool) -> bool {
         persist(&self.failures, is_resolved)
     }
@@ -156,8 +157,8 @@ pub(super) fn longest(streaks: &[Streak<'_>]) -> i64 {
     streaks.iter().map(Streak::duration).max().unwrap_or(0)
 }
 
-/// The success that would make the last of some streaks harmless, unless one lasted too long for
-/// that.
+/// The period after the last failure that the capture must cover to rule out a successful retry;
+/// `None` if the error lasted long enough to be reported even after a success.
 pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<Absence> {
     let ends = streaks.iter().filter_map(|streak| Some((streak.failures.last()?, streak.client)));
     let (last, client) = ends.max_by_key(|(last, _)| last.answered)?;
