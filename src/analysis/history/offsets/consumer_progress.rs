@@ -11,9 +11,6 @@ use crate::analysis::history::{
     retries::{Resolution, outlasts_retries},
 };
 
-/// The default `auto.commit.interval.ms`.
-pub(crate) const COMMIT_INTERVAL: i64 = AUTO_COMMIT_INTERVAL;
-
 /// How a consumer's position in one partition changed during the capture.
 #[derive(Default)]
 pub(crate) struct ConsumerProgress {

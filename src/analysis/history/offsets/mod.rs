@@ -24,7 +24,7 @@ mod writes;
 pub(crate) use batches::{batches, count_records, partition_of, visit_records};
 pub(crate) use client::{ClientKey, Consumer};
 pub(crate) use collect::{Detail, Offsets};
-pub(crate) use consumer_progress::{COMMIT_INTERVAL, ConsumerProgress, Jump, JumpCause, Stored};
+pub(crate) use consumer_progress::{ConsumerProgress, Jump, JumpCause, Stored};
 pub(crate) use duplicates::Duplicate;
 pub(crate) use fetch_run::FetchRun;
 pub(crate) use fetches::Fetcher;
