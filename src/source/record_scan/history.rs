@@ -8,12 +8,13 @@ use std::{collections::VecDeque, mem, ops::ControlFlow, sync::Arc};
 use foldhash::{HashMap, HashSet};
 
 use super::{
+    clusters::Clusters,
     coordinator::{Moment, RequestGaps},
     fetch_sessions::{FIRST_SESSION_VERSION, FetchSessions, SessionKey},
     record::{Flow, Mark, Outcome, Provenance, Record},
     scan::Scan,
     sink::BatchMarks,
-    transactions::{Abort, End, Produced, Transactions, Writer},
+    transactions::{Abort, End, PartitionKey, Produced, ProducerKey, Transactions, Writer},
     visitor::{BatchStart, Visitor},
 };
 use crate::message::tree::Secrecy;
@@ -33,14 +34,15 @@ const MAX_LIVE_FACTS: usize = 400_000;
 /// Reads only what the history needs.
 const HEADERS_ONLY: Scan<'static> = Scan { marks: None, secrecy: Secrecy::Show };
 
-type Partition = (Option<Arc<str>>, Option<i32>);
-
 /// The retries and aborts among the exchanges or stored batches added so far.
 #[derive(Debug, Default)]
 pub(crate) struct History {
+    clusters: Clusters,
+    /// The cluster of the exchange being added. Stored batches are all in cluster 0.
+    cluster: usize,
     /// The exchange number and position of each batch that was sent before.
     retries: HashSet<(u32, usize)>,
-    recent: HashMap<(Partition, Sender), VecDeque<Attempt>>,
+    recent: HashMap<(PartitionKey, Sender), VecDeque<Attempt>>,
     transactions: Transactions,
     request_gaps: RequestGaps,
     fetch_sessions: FetchSessions,
@@ -50,7 +52,7 @@ pub(crate) struct History {
     /// The fetch session of the exchange being added.
     fetch_session: Option<SessionKey>,
     /// Each connection's reading of a partition, while it has open transactions.
-    readers: HashMap<(Partition, Option<u32>), Reader>,
+    readers: HashMap<(PartitionKey, Option<u32>), Reader>,
     /// When the response of the exchange being added arrived.
     response_time: Option<i64>,
 }
@@ -90,14 +92,30 @@ impl History {
     /// The history of all exchanges.
     pub(crate) fn of(session: &Session, index: &Index) -> History {
         let mut history = History::default();
+        // A capture that starts mid-connection shows batches before the Metadata of their cluster.
         for exchange in index.exchanges() {
-            history.add_exchange(session, index, &exchange);
+            history.clusters.add(session, &exchange);
+        }
+        for exchange in index.exchanges() {
+            history.add_batches_and_ends(session, index, &exchange);
         }
         history
     }
 
     /// Adds the next exchange.
     pub(crate) fn add_exchange(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        self.clusters.add(session, exchange);
+        self.add_batches_and_ends(session, index, exchange);
+    }
+
+    /// The marks for the batches of an exchange, or with `None` for stored batches.
+    pub(super) fn marks_of(&self, exchange: Option<&Exchange>) -> ClusterMarks<'_> {
+        let cluster = exchange.map_or(0, |exchange| self.clusters.cluster_of(exchange));
+        ClusterMarks { history: self, cluster }
+    }
+
+    fn add_batches_and_ends(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        self.cluster = self.clusters.cluster_of(exchange);
         self.fetch_session = match exchange.api {
             Some((key, FIRST_SESSION_VERSION..)) if ApiKey(key) == ApiKey::FETCH => {
                 self.fetch_sessions.add(session, exchange)
@@ -121,18 +139,27 @@ impl History {
     pub(crate) fn discard(&mut self, n: usize) {
         self.retries.retain(|&(exchange, _)| exchange as usize > n);
         self.fetch_offsets.retain(|&(exchange, _), _| exchange as usize > n);
+        if self.clusters.len() > MAX_LIVE_FACTS {
+            self.clusters = Clusters::default();
+            self.forget_evidence();
+        }
         let n_facts = self.recent.len() * MAX_RECENT_BATCHES
             + self.readers.len()
             + self.transactions.len()
             + self.request_gaps.len()
             + self.fetch_sessions.len();
         if n_facts > MAX_LIVE_FACTS {
-            *self = History {
-                retries: mem::take(&mut self.retries),
-                fetch_offsets: mem::take(&mut self.fetch_offsets),
-                ..History::default()
-            };
+            self.forget_evidence();
         }
+    }
+
+    fn forget_evidence(&mut self) {
+        *self = History {
+            clusters: mem::take(&mut self.clusters),
+            retries: mem::take(&mut self.retries),
+            fetch_offsets: mem::take(&mut self.fetch_offsets),
+            ..History::default()
+        };
     }
 
     /// Adds the next stored batch, which consists of `bytes`.
@@ -155,7 +182,7 @@ impl History {
             _ => {}
         };
         session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
-        let Some(producer) = id.zip(epoch) else {
+        let Some((id, epoch)) = id.zip(epoch) else {
             return;
         };
         let end = match is_committed {
@@ -164,6 +191,7 @@ impl History {
             }
             _ => End::Commit,
         };
+        let producer = ProducerKey { cluster: self.cluster, id, epoch };
         self.transactions.add_end(producer, Moment::of(exchange), end);
     }
 
@@ -174,7 +202,7 @@ impl History {
             Some(batch) => Sender::ProducerId(batch.producer_id),
             None => Sender::ClientId(provenance.client_id.clone()),
         };
-        let recent = self.recent.entry((partition(provenance), sender));
+        let recent = self.recent.entry((PartitionKey::new(self.cluster, provenance), sender));
         let recent = recent.or_default();
         let verdict = recent.iter().find_map(|attempt| attempt.is_repeated_by(start));
         if verdict == Some(true) {
@@ -200,7 +228,7 @@ impl History {
                 epoch: batch.producer_epoch,
                 next_offset: offset.saturating_add(batch.records_count.max(1).into()),
             };
-            let writer = writer(provenance, batch.producer_id);
+            let writer = Writer::new(self.cluster, provenance, batch.producer_id);
             self.transactions.add_produced(writer, offset, produced);
         }
     }
@@ -223,7 +251,8 @@ impl History {
         let Some((batch, base_offset)) = overview.batch.zip(start.base_offset) else {
             return false;
         };
-        let key = || (partition(start.provenance), start.provenance.connection);
+        let key =
+            || (PartitionKey::new(self.cluster, start.provenance), start.provenance.connection);
         let reader = match is_transactional {
             true => self.readers.entry(key()).or_default(),
             false if self.readers.is_empty() => return false,
@@ -248,7 +277,7 @@ impl History {
         }
         open.marker = is_marker.then_some(base_offset);
         if start.marks.has(Mark::Aborted) {
-            let writer = writer(start.provenance, batch.producer_id);
+            let writer = Writer::new(self.cluster, start.provenance, batch.producer_id);
             self.transactions.add_aborted(writer, base_offset);
         } else if !is_marker {
             open.base_offsets.push(base_offset);
@@ -291,14 +320,6 @@ impl Attempt {
     }
 }
 
-fn partition(provenance: &Provenance) -> Partition {
-    (provenance.topic.clone(), provenance.partition)
-}
-
-fn writer(provenance: &Provenance, producer_id: i64) -> Writer {
-    (provenance.topic.clone(), provenance.partition, producer_id)
-}
-
 impl Visitor for History {
     fn batch(&mut self, start: &BatchStart<'_>) -> bool {
         if start.provenance.direction == Flow::Produced {
@@ -311,7 +332,8 @@ impl Visitor for History {
 
     /// Ends a transaction at its marker.
     fn record(&mut self, marker: &Record<'_>) -> ControlFlow<()> {
-        let key = (partition(marker.provenance), marker.provenance.connection);
+        let key =
+            (PartitionKey::new(self.cluster, marker.provenance), marker.provenance.connection);
         if marker.marks.has(Mark::Control)
             && let Some(reader) = self.readers.get_mut(&key)
             && let Some((producer, end)) = marker.producer.zip(marker.offset)
@@ -319,7 +341,7 @@ impl Visitor for History {
             let open = reader.open.remove(&producer.id).unwrap_or_default();
             // A consumer that seeks backwards has also read batches after this marker.
             let offsets = open.base_offsets.into_iter().filter(|&offset| offset < end);
-            let writer = writer(marker.provenance, producer.id);
+            let writer = Writer::new(self.cluster, marker.provenance, producer.id);
             match marker.key.and_then(ControlType::of_key) {
                 Some(ControlType(0)) => {
                     for offset in offsets {
@@ -340,19 +362,25 @@ impl Visitor for History {
     }
 }
 
-impl BatchMarks for History {
+/// Marks the batches of one cluster as retried or aborted.
+pub(super) struct ClusterMarks<'h> {
+    history: &'h History,
+    cluster: usize,
+}
+
+impl BatchMarks for ClusterMarks<'_> {
     fn add_marks(&self, start: &mut BatchStart<'_>) {
         if let Some(n) = start.provenance.exchange {
             let key = (n, start.at);
-            start.marks.add_if(Mark::Retry, self.retries.contains(&key));
-            let session_offset = || self.fetch_offsets.get(&key).copied();
+            start.marks.add_if(Mark::Retry, self.history.retries.contains(&key));
+            let session_offset = || self.history.fetch_offsets.get(&key).copied();
             start.fetch_offset = start.fetch_offset.or_else(session_offset);
         }
         if start.overview.attributes.is_transactional()
             && let Some((batch, offset)) = start.overview.batch.zip(start.base_offset)
         {
-            let writer = writer(start.provenance, batch.producer_id);
-            match self.transactions.abort(writer, offset) {
+            let writer = Writer::new(self.cluster, start.provenance, batch.producer_id);
+            match self.history.transactions.abort(writer, offset) {
                 Some(Abort::Certain) => start.marks.add_if(Mark::Aborted, true),
                 Some(Abort::Possible(n)) => start.possible_abort = Some(n),
                 None => {}

@@ -8,6 +8,7 @@
 //! Invariant: a record that cannot be read is reported as a [`Loss`]. The only exception is the
 //! partial batch that may end a Fetch response, which the client discards and fetches again.
 
+mod clusters;
 mod context;
 mod coordinator;
 mod fetch_sessions;
@@ -49,7 +50,9 @@ impl Scanner<'_> {
         exchange: &Exchange,
         visitor: &mut dyn Visitor,
     ) -> ControlFlow<()> {
-        self.scan().exchange(session, index, exchange, visitor)
+        let marks = self.history.marks_of(Some(exchange));
+        Scan { marks: Some(&marks), secrecy: self.secrecy }
+            .exchange(session, index, exchange, visitor)
     }
 
     /// Visits the records of a segment's `batch`, which consists of `bytes`.
@@ -60,10 +63,7 @@ impl Scanner<'_> {
         bytes: &[u8],
         visitor: &mut dyn Visitor,
     ) -> ControlFlow<()> {
-        self.scan().batch(provenance, batch, bytes, visitor)
-    }
-
-    fn scan(&self) -> Scan<'_> {
-        Scan { marks: Some(self.history), secrecy: self.secrecy }
+        let marks = self.history.marks_of(None);
+        Scan { marks: Some(&marks), secrecy: self.secrecy }.batch(provenance, batch, bytes, visitor)
     }
 }

@@ -8,10 +8,46 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use foldhash::{HashMap, HashSet};
 
-use super::coordinator::Moment;
+use super::{coordinator::Moment, record::Provenance};
 
-/// A topic, a partition and the id of a producer that writes to it.
-pub(super) type Writer = (Option<Arc<str>>, Option<i32>, i64);
+/// A partition of a topic in one cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct PartitionKey {
+    cluster: usize,
+    topic: Option<Arc<str>>,
+    index: Option<i32>,
+}
+
+impl PartitionKey {
+    pub(super) fn new(cluster: usize, provenance: &Provenance) -> PartitionKey {
+        PartitionKey { cluster, topic: provenance.topic.clone(), index: provenance.partition }
+    }
+}
+
+/// A partition and the id of a producer that writes to it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Writer {
+    partition: PartitionKey,
+    producer_id: i64,
+}
+
+impl Writer {
+    pub(super) fn new(cluster: usize, provenance: &Provenance, producer_id: i64) -> Writer {
+        Writer { partition: PartitionKey::new(cluster, provenance), producer_id }
+    }
+
+    fn at_epoch(&self, epoch: i16) -> ProducerKey {
+        ProducerKey { cluster: self.partition.cluster, id: self.producer_id, epoch }
+    }
+}
+
+/// One epoch of a producer id in one cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct ProducerKey {
+    pub(super) cluster: usize,
+    pub(super) id: i64,
+    pub(super) epoch: i16,
+}
 
 /// What the input shows about the end of each transaction.
 #[derive(Debug, Default)]
@@ -23,7 +59,7 @@ pub(super) struct Transactions {
     /// The offset of each fetched COMMIT marker, and the first offset known to be in its transaction.
     commits: HashMap<Writer, BTreeMap<i64, i64>>,
     /// The ends of the transactions of each producer id and epoch.
-    ends: HashMap<(i64, i16), BTreeMap<Moment, End>>,
+    ends: HashMap<ProducerKey, BTreeMap<Moment, End>>,
 }
 
 /// An acknowledged transactional batch.
@@ -84,7 +120,7 @@ impl Transactions {
         }
     }
 
-    pub(super) fn add_end(&mut self, producer: (i64, i16), at: Moment, end: End) {
+    pub(super) fn add_end(&mut self, producer: ProducerKey, at: Moment, end: End) {
         self.ends.entry(producer).or_default().insert(at, end);
     }
 
@@ -97,7 +133,7 @@ impl Transactions {
         let (writer, _) = &key;
         let batches = self.produced.get(writer)?;
         let batch = *batches.get(&base_offset)?;
-        let ends = self.ends.get(&(writer.2, batch.epoch))?;
+        let ends = self.ends.get(&writer.at_epoch(batch.epoch))?;
         let (&ended, &End::Abort { complete_since }) = ends.range(batch.sent..).next()? else {
             return None;
         };
@@ -118,7 +154,7 @@ impl Transactions {
     fn end_if_committed(&mut self, writer: &Writer, batch: Produced) {
         let commit = self.next_commit(writer, batch);
         if commit.is_some_and(|(_, first_offset)| first_offset <= batch.next_offset) {
-            self.add_end((writer.2, batch.epoch), batch.sent, End::Commit);
+            self.add_end(writer.at_epoch(batch.epoch), batch.sent, End::Commit);
         }
     }
 

@@ -46,11 +46,11 @@ pub(crate) use position::Position;
 #[cfg(feature = "fuzzing")]
 pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
-pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub(crate) use retrieve::{
-    Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection, TopicInstance,
-    TopicInstances,
+    ClientClusters, Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
+    TopicInstance, TopicInstances,
 };
+pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub(crate) use tcp_segments::{AnalysisFlag, MAX_SEGMENTS, TcpFlags, TcpSegment, Window};
 pub use tls::{KeyLogError, KeyLogFile};

@@ -20,12 +20,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_host: BTreeMap<_, Vec<Exchange>> = BTreeMap::new();
     let (mut ids, mut granted) = (HashSet::new(), HashMap::new());
     for exchange in traffic.of_api(ApiKey::INIT_PRODUCER_ID) {
+        let cluster = traffic.cluster(&exchange);
         let id = traffic.response(&exchange).and_then(|it| it.int("ProducerId"));
         if let Some(host) = traffic.client(&exchange).address
-            && let Some(id) = id.filter(|&id| id >= 0 && ids.insert(id))
+            && let Some(id) = id.filter(|&id| id >= 0 && ids.insert((cluster, id)))
         {
             granted.insert(exchange.n, id);
-            by_host.entry(host).or_default().push(exchange);
+            by_host.entry((host, cluster)).or_default().push(exchange);
         }
     }
     let is_leak = |window: &[Exchange]| {
@@ -33,7 +34,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         seconds.len() >= MIN_SECONDS && span(window) <= MINUTE
     };
     by_host.retain(|_, exchanges| exchanges.windows(MIN_IDS).any(is_leak));
-    let incidents = by_host.into_iter().map(|(host, exchanges)| {
+    let incidents = by_host.into_iter().map(|((host, _), exchanges)| {
         let (n_ids, span) = (exchanges.len(), span(&exchanges));
         let evidence: Vec<_> = exchanges
             .iter()

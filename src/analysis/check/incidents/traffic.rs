@@ -80,6 +80,23 @@ impl<'a> Traffic<'a> {
         ClientKey::of(self.index, exchange)
     }
 
+    /// The number of the cluster that answers an exchange.
+    pub(super) fn cluster(&self, exchange: &Exchange) -> usize {
+        self.history.topology.cluster_of(exchange)
+    }
+
+    /// The number of the cluster that answers exchange `n`.
+    pub(super) fn cluster_at(&self, n: u32) -> Option<usize> {
+        Some(self.cluster(&self.index.exchange(n as usize)?))
+    }
+
+    /// Whether a response to one of `apis` has an error code that `is_wanted` selects.
+    pub(super) fn has_error(&self, apis: &[ApiKey], is_wanted: fn(i16) -> bool) -> bool {
+        apis.iter()
+            .flat_map(|&api| self.of_api(api))
+            .any(|exchange| self.index.errors(&exchange).iter().copied().any(is_wanted))
+    }
+
     /// The library that all of these connections use.
     pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
         let known =

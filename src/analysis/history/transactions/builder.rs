@@ -7,17 +7,12 @@ use std::{
 
 use super::{
     Event, Outcome, Producer, Transaction, TransactionEventKind, Transactional, Transactions,
+    epochs::{ProducerIdAndEpoch, is_fatal_error, is_verification},
 };
 use crate::analysis::history::{failure::Failure, fields::Fields};
 use crate::protocol::explain::Cluster;
-use crate::protocol::schema::{
-    ApiKey,
-    error_codes::{INVALID_PRODUCER_EPOCH, PRODUCER_FENCED},
-};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
-
-/// A producer id and its epoch.
-pub(super) type ProducerIdAndEpoch = (i64, i64);
 
 /// Producer index, epoch, topic and partition.
 type SequenceKey = (usize, i64, Box<str>, i32);
@@ -26,14 +21,18 @@ type SequenceKey = (usize, i64, Box<str>, i32);
 pub(super) struct TransactionsBuilder<'s> {
     pub(super) session: &'s Session,
     pub(super) index: &'s Index,
-    cluster: Arc<Cluster>,
+    topic_names: Arc<Cluster>,
     result: Transactions,
-    by_id: HashMap<Box<str>, usize>,
-    by_producer: HashMap<i64, usize>,
+    /// The number of the cluster that answers the exchange being added.
+    pub(super) cluster: usize,
+    /// Indices into [`Transactions::ids`], by cluster and transactional id.
+    by_id: HashMap<(usize, Box<str>), usize>,
+    /// Indices into [`Transactions::producers`], by cluster and producer id.
+    by_producer: HashMap<(usize, i64), usize>,
     /// By coordinator connection, the transactional ids used since the connection's last gap.
     by_coordinator: HashMap<u32, BTreeSet<usize>>,
-    /// Topic, partition and offset of each marker fetched so far.
-    pub(super) markers: HashSet<(Box<str>, i32, i64)>,
+    /// Cluster, topic, partition and offset of each marker fetched so far.
+    pub(super) markers: HashSet<(usize, Box<str>, i32, i64)>,
     /// Index into [`Producer::sequences`] for each partition and epoch.
     pub(super) sequences: HashMap<SequenceKey, usize>,
     /// Base sequences of batches that got an error and have not been counted yet.
@@ -45,8 +44,9 @@ impl<'s> TransactionsBuilder<'s> {
         TransactionsBuilder {
             session,
             index,
-            cluster: session.cluster(),
+            topic_names: session.cluster(),
             result: Transactions::default(),
+            cluster: 0,
             by_id: HashMap::new(),
             by_producer: HashMap::new(),
             by_coordinator: HashMap::new(),
@@ -58,6 +58,7 @@ impl<'s> TransactionsBuilder<'s> {
 
     pub(super) fn finish(mut self) -> Transactions {
         for entry in &mut self.result.ids {
+            entry.epochs.finish();
             entry.events.sort_by_key(|event| event.time);
         }
         for producer in &mut self.result.producers {
@@ -68,26 +69,20 @@ impl<'s> TransactionsBuilder<'s> {
 
     /// Returns the index of a transactional id, creating it if needed.
     pub(super) fn id(&mut self, id: &str, exchange: &Exchange) -> usize {
-        let at = match self.by_id.get(id) {
-            Some(&at) => at,
-            None => {
-                self.result.ids.push(Transactional { id: id.into(), ..Transactional::default() });
-                self.by_id.insert(id.into(), self.result.ids.len() - 1);
-                self.result.ids.len() - 1
-            }
-        };
-        let index = self.index;
-        if let (Some(entry), Some(client)) = (self.result.ids.get_mut(at), exchange.client_id) {
-            entry.clients.insert(index.name(client).into());
-        }
+        let at = *self.by_id.entry((self.cluster, id.into())).or_insert_with(|| {
+            self.result.ids.push(Transactional { id: id.into(), ..Transactional::default() });
+            self.result.ids.len() - 1
+        });
         let api = exchange.api_key();
-        // These do not use the producer's coordinator connection: Produce and TxnOffsetCommit go to
-        // other brokers, and AddPartitionsToTxn v4+ is sent by brokers.
-        let bypasses_coordinator = match (api, exchange.api) {
-            (ApiKey::ADD_PARTITIONS_TO_TXN, Some((_, version))) => version >= 4,
-            _ => matches!(api, ApiKey::PRODUCE | ApiKey::TXN_OFFSET_COMMIT),
-        };
+        // Produce and TxnOffsetCommit go to other brokers than the transaction coordinator, and
+        // verifications come from brokers, so none of them shows the producer's connection to it.
+        let bypasses_coordinator =
+            matches!(api, ApiKey::PRODUCE | ApiKey::TXN_OFFSET_COMMIT) || is_verification(exchange);
         if let Some(entry) = self.result.ids.get_mut(at) {
+            entry.connections.insert(exchange.connection);
+            if let Some(client) = exchange.client_id {
+                entry.clients.insert(self.index.name(client).into());
+            }
             match (api, exchange.api) {
                 (ApiKey::END_TXN, Some((_, version))) => entry.bumps_epoch = version >= 5,
                 (ApiKey::PRODUCE, Some((_, version))) => entry.bumps_epoch = version >= 12,
@@ -124,12 +119,12 @@ impl<'s> TransactionsBuilder<'s> {
         if producer_id < 0 {
             return None;
         }
-        if let Some(&at) = self.by_producer.get(&producer_id) {
+        if let Some(&at) = self.by_producer.get(&(self.cluster, producer_id)) {
             return Some(at);
         }
         self.result.producers.push(Producer { producer_id, ..Producer::default() });
         let at = self.result.producers.len() - 1;
-        self.by_producer.insert(producer_id, at);
+        self.by_producer.insert((self.cluster, producer_id), at);
         Some(at)
     }
 
@@ -159,9 +154,9 @@ impl<'s> TransactionsBuilder<'s> {
 
     /// The transactional id that a producer id belongs to.
     pub(super) fn id_of(&self, producer_id: i64) -> Option<usize> {
-        let at = *self.by_producer.get(&producer_id)?;
+        let at = *self.by_producer.get(&(self.cluster, producer_id))?;
         let id = self.result.producers.get(at)?.transactional_id.as_ref()?;
-        self.by_id.get(id).copied()
+        self.by_id.get(&(self.cluster, id.clone())).copied()
     }
 
     /// The topic of an array element, which identifies it by the field `name` or by topic id.
@@ -169,7 +164,7 @@ impl<'s> TransactionsBuilder<'s> {
         let text = row.text(name).filter(|text| !text.is_empty());
         match (text, row.id("TopicId")) {
             (Some(text), _) => text.into(),
-            (None, Some(id)) => self.cluster.topic_or_id(id).into(),
+            (None, Some(id)) => self.topic_names.topic_or_id(id).into(),
             (None, None) => "".into(),
         }
     }
@@ -178,11 +173,11 @@ impl<'s> TransactionsBuilder<'s> {
     pub(super) fn begin(
         &mut self,
         id: usize,
-        (producer_id, epoch): ProducerIdAndEpoch,
+        producer: ProducerIdAndEpoch,
         exchange: &Exchange,
     ) -> Option<usize> {
         let entry = self.result.ids.get_mut(id)?;
-        entry.reach_epoch((producer_id, epoch));
+        entry.reach_epoch(producer);
         // Once EndTxn is sent the transaction is over, even if the response was not captured.
         let open = entry.open.filter(|&open| {
             let transaction = entry.transactions.get(open);
@@ -192,8 +187,8 @@ impl<'s> TransactionsBuilder<'s> {
             Some(open) => open,
             None => {
                 entry.transactions.push(Transaction {
-                    producer_id,
-                    epoch,
+                    producer_id: producer.id,
+                    epoch: producer.epoch,
                     begun: Some(exchange.time()),
                     first: exchange.n,
                     last: exchange.n,
@@ -232,7 +227,8 @@ impl<'s> TransactionsBuilder<'s> {
     pub(super) fn event(
         &mut self,
         id: usize,
-        (time, n): (i64, u32),
+        time: i64,
+        n: u32,
         transaction: Option<usize>,
         what: TransactionEventKind,
     ) {
@@ -246,42 +242,40 @@ impl<'s> TransactionsBuilder<'s> {
     pub(super) fn errors(
         &mut self,
         id: usize,
-        producer_and_epoch: ProducerIdAndEpoch,
+        producer: ProducerIdAndEpoch,
         exchange: &Exchange,
         codes: &[i16],
     ) {
+        if let Some(entry) = self.transactional_mut(id) {
+            entry.epochs.add_errors(exchange, producer, codes);
+        }
         for failure in codes.iter().filter_map(|&code| Failure::of(exchange, code)) {
             let Some(entry) = self.result.ids.get_mut(id) else {
                 return;
             };
-            let at = (failure.last_time, failure.last);
+
             let open = entry.open;
             let is_counted = match entry.events.last_mut().map(|event| &mut event.what) {
                 Some(TransactionEventKind::Failed(before)) => before.merge(&failure),
                 _ => false,
             };
             if !is_counted {
-                self.event(id, at, open, TransactionEventKind::Failed(failure));
+                self.event(
+                    id,
+                    failure.last_time,
+                    exchange.n,
+                    open,
+                    TransactionEventKind::Failed(failure),
+                );
             }
-            let is_same_producer = self
-                .open(id)
-                .is_some_and(|open| (open.producer_id, open.epoch) == producer_and_epoch);
-            if is_fencing(exchange, failure.code) && is_same_producer {
-                self.close(id, at.0, at.1, Outcome::Fenced);
+            let is_same_producer = self.open(id).is_some_and(|open| open.producer() == producer);
+            if is_fatal_error(exchange.api_key(), failure.code)
+                && !is_verification(exchange)
+                && is_same_producer
+            {
+                self.close(id, failure.last_time, exchange.n, Outcome::Fenced);
             }
         }
-    }
-}
-
-/// Whether an error is fatal to the producer. A transaction timeout also bumps the epoch: Produce
-/// then fails with INVALID_PRODUCER_EPOCH, and the producer may abort and continue.
-fn is_fencing(exchange: &Exchange, code: i16) -> bool {
-    let api = exchange.api.map(|(key, version)| (ApiKey(key), version));
-    match api {
-        Some((ApiKey::PRODUCE, _)) => code == PRODUCER_FENCED,
-        // Sent by a broker, which passes either error on as INVALID_PRODUCER_EPOCH.
-        Some((ApiKey::ADD_PARTITIONS_TO_TXN, 4..)) => false,
-        _ => matches!(code, INVALID_PRODUCER_EPOCH | PRODUCER_FENCED),
     }
 }
 

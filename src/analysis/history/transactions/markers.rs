@@ -2,7 +2,8 @@
 
 use super::{
     Outcome, Transaction, TransactionEventKind, Transactional,
-    builder::{ProducerIdAndEpoch, TransactionsBuilder, topic_partitions},
+    builder::{TransactionsBuilder, topic_partitions},
+    epochs::ProducerIdAndEpoch,
 };
 use crate::analysis::history::fields::{Fields, fields};
 use crate::protocol::schema::Direction;
@@ -31,13 +32,15 @@ pub(super) fn write_txn_markers(builder: &mut TransactionsBuilder<'_>, exchange:
         let Some(id) = builder.id_of(producer_id) else {
             continue;
         };
-        let producer_and_epoch = (producer_id, marker.int("ProducerEpoch").unwrap_or(-1));
+        let producer = ProducerIdAndEpoch {
+            id: producer_id,
+            epoch: marker.int("ProducerEpoch").unwrap_or(-1),
+        };
         let commits = marker.flag("TransactionResult") == Some(true);
-        let transaction = builder
-            .transactional_mut(id)
-            .and_then(|entry| ended_by(entry, producer_and_epoch, commits));
+        let transaction =
+            builder.transactional_mut(id).and_then(|entry| ended_by(entry, producer, commits));
         let what = TransactionEventKind::MarkersWritten { commits, partitions };
-        builder.event(id, (exchange.time(), exchange.n), transaction, what);
+        builder.event(id, exchange.time(), exchange.n, transaction, what);
     }
 }
 
@@ -81,7 +84,7 @@ fn marker(
         _ => return,
     };
     if attributes & MARKER_ATTRIBUTES != MARKER_ATTRIBUTES
-        || !builder.markers.insert((topic.into(), partition, offset))
+        || !builder.markers.insert((builder.cluster, topic.into(), partition, offset))
     {
         return;
     }
@@ -92,10 +95,9 @@ fn marker(
     let Some(id) = builder.id_of(producer_id) else {
         return;
     };
-    let transaction = None;
     let what =
         TransactionEventKind::MarkerFetched { commits, topic: topic.into(), partition, offset };
-    builder.event(id, (response.time, exchange.n), transaction, what);
+    builder.event(id, response.time, exchange.n, None, what);
 }
 
 /// The transaction that a marker ends.
@@ -103,11 +105,7 @@ fn marker(
 /// The coordinator answers EndTxn before it sends markers, so the next transaction may have begun.
 /// A marker has the epoch after that of its transaction with KIP-890 and when the coordinator
 /// aborts on its own; otherwise it has the same epoch.
-fn ended_by(
-    id: &Transactional,
-    (producer_id, epoch): ProducerIdAndEpoch,
-    commits: bool,
-) -> Option<usize> {
+fn ended_by(id: &Transactional, producer: ProducerIdAndEpoch, commits: bool) -> Option<usize> {
     let matches_outcome = |transaction: &Transaction| match transaction.outcome {
         Outcome::Committed => commits,
         Outcome::Aborted | Outcome::Fenced | Outcome::Replaced => !commits,
@@ -116,15 +114,15 @@ fn ended_by(
     let latest = |epoch: i64, may_be_open: bool| {
         let mut recent = id.transactions.iter().enumerate().rev().take(MAX_RECENT_TRANSACTIONS);
         let entry = recent.find(|(_, transaction)| {
-            (transaction.producer_id, transaction.epoch) == (producer_id, epoch)
+            transaction.producer() == ProducerIdAndEpoch { epoch, ..producer }
                 && matches_outcome(transaction)
                 && (may_be_open || transaction.outcome != Outcome::Open)
         });
         entry.map(|(at, _)| at)
     };
-    let (bumped, ended) = (latest(epoch - 1, true), latest(epoch, false));
+    let (bumped, ended) = (latest(producer.epoch - 1, true), latest(producer.epoch, false));
     match id.bumps_epoch {
         true => bumped.or(ended),
-        false => ended.or(bumped).or(latest(epoch, true)),
+        false => ended.or(bumped).or(latest(producer.epoch, true)),
     }
 }

@@ -6,6 +6,7 @@
 //! captured number is accepted as is, and rejected batches are not counted.
 
 mod builder;
+mod epochs;
 mod gaps;
 mod markers;
 mod produce;
@@ -14,10 +15,12 @@ mod sequences;
 
 use std::collections::BTreeSet;
 
-use super::{ExchangeFilter, failure::Failure, usable::usable_exchange};
+use super::{ExchangeFilter, failure::Failure, topology::Topology, usable::usable_exchange};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Index, Session};
+use crate::source::session::{ClientClusters, Index, Session};
 
+use epochs::ProducerIdAndEpoch;
+pub(crate) use epochs::{Epochs, is_epoch_error};
 pub use sequences::{Fault, FaultKind, Sequence};
 
 /// The transactions and producers in a capture.
@@ -39,6 +42,9 @@ pub struct Transactional {
     pub transactions: Vec<Transaction>,
     /// Sorted by time.
     pub events: Vec<Event>,
+    pub(crate) epochs: Epochs,
+    /// The connections that named the transactional id. Another cluster may have the same id.
+    pub(crate) connections: BTreeSet<u32>,
     /// Index of the open transaction.
     pub(super) open: Option<usize>,
     /// The connection of the latest request to its coordinator.
@@ -118,15 +124,19 @@ impl Transactional {
 
     /// Calls [`Self::abandon_open`] if the open transaction has an earlier epoch. With KIP-890, each
     /// transaction has its own epoch.
-    fn reach_epoch(&mut self, (producer_id, epoch): builder::ProducerIdAndEpoch) {
+    fn reach_epoch(&mut self, producer: ProducerIdAndEpoch) {
         let open = self.open.and_then(|open| self.transactions.get(open));
-        if open.is_some_and(|open| open.producer_id == producer_id && open.epoch < epoch) {
+        if open.is_some_and(|open| open.producer_id == producer.id && open.epoch < producer.epoch) {
             self.abandon_open();
         }
     }
 }
 
 impl Transaction {
+    fn producer(&self) -> ProducerIdAndEpoch {
+        ProducerIdAndEpoch { id: self.producer_id, epoch: self.epoch }
+    }
+
     /// Duration in nanoseconds, if both the start and the end were captured.
     pub fn duration(&self) -> Option<i64> {
         Some(self.ended? - self.begun?)
@@ -191,6 +201,20 @@ pub struct Producer {
 
 /// Builds the timelines of all transactional ids and producers.
 pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Transactions {
+    transactions_in(session, index, &Topology::of_brokers(session, index), keep)
+}
+
+/// Builds the timelines of transactional ids and producers, separately for each cluster of `topology`.
+pub(super) fn transactions_in(
+    session: &Session,
+    index: &Index,
+    topology: &Topology,
+    keep: ExchangeFilter<'_>,
+) -> Transactions {
+    let mut clients = ClientClusters::default();
+    for snapshot in &topology.snapshots {
+        clients.add(&snapshot.exchange, snapshot.cluster());
+    }
     let mut builder = builder::TransactionsBuilder::new(session, index);
     let mut gaps = gaps::GapDetector::default();
     for exchange in index.exchanges_by_time() {
@@ -204,6 +228,7 @@ pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) 
         let Some(exchange) = usable.filter(|_| keep(&exchange)) else {
             continue;
         };
+        builder.cluster = clients.cluster_of(&topology.instances, &exchange);
         match api {
             ApiKey::PRODUCE => produce::produce(&mut builder, &exchange),
             ApiKey::INIT_PRODUCER_ID => requests::init_producer_id(&mut builder, &exchange),

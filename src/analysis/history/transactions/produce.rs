@@ -4,7 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::{
     TransactionEventKind,
-    builder::{ProducerIdAndEpoch, TransactionsBuilder},
+    builder::TransactionsBuilder,
+    epochs::ProducerIdAndEpoch,
     sequences::{self, Batch},
 };
 use crate::analysis::history::fields::{Fields, fields};
@@ -37,12 +38,12 @@ pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
                 let Some(batch) = batch(fields) else {
                     continue;
                 };
-                let producer_and_epoch = (batch.producer_id, batch.epoch);
+                let producer = ProducerIdAndEpoch { id: batch.producer_id, epoch: batch.epoch };
                 let id = transactional_id.filter(|_| is_transactional(fields));
                 builder.link_producer(batch.producer_id, id, exchange);
                 let is_duplicate =
                     sequences::batch(builder, exchange, (&topic, partition), batch, error);
-                last_producer = Some(producer_and_epoch);
+                last_producer = Some(producer);
                 match (id, error) {
                     (_, Some(code)) if !errors.contains(&code) => errors.push(code),
                     (_, Some(_)) | (None, None) => {}
@@ -56,11 +57,17 @@ pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
             }
         }
     }
-    if let (Some(id), Some(producer_and_epoch)) = (transactional_id, last_producer) {
+    if let (Some(id), Some(producer)) = (transactional_id, last_producer) {
         if written.batches > 0 {
-            add_produced(builder, exchange, id, producer_and_epoch, written);
+            add_produced(builder, exchange, id, producer, written);
         }
-        builder.errors(id, producer_and_epoch, exchange, &errors);
+        builder.errors(id, producer, exchange, &errors);
+    } else {
+        // The response can show a rejected epoch even if no batch header was captured.
+        let codes = builder.index.errors(exchange);
+        if let Some(entry) = transactional_id.and_then(|id| builder.transactional_mut(id)) {
+            entry.epochs.add_errors(exchange, ProducerIdAndEpoch::NONE, codes);
+        }
     }
 }
 
@@ -76,10 +83,10 @@ fn add_produced(
     builder: &mut TransactionsBuilder<'_>,
     exchange: &Exchange,
     id: usize,
-    producer_and_epoch: ProducerIdAndEpoch,
+    producer: ProducerIdAndEpoch,
     written: Written,
 ) {
-    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    let transaction = builder.begin(id, producer, exchange);
     if let Some(open) = builder.open(id) {
         open.partitions.extend(written.partitions.iter().cloned());
         open.batches += written.batches;
@@ -106,7 +113,7 @@ fn add_produced(
         requests: 1,
         last_time: time,
     };
-    builder.event(id, (time, exchange.n), transaction, what);
+    builder.event(id, time, exchange.n, transaction, what);
 }
 
 fn is_transactional(batch: &Fields) -> bool {

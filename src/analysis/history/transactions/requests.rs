@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use super::{
     Outcome, TransactionEventKind,
-    builder::{ProducerIdAndEpoch, TransactionsBuilder, topic_partitions},
+    builder::{TransactionsBuilder, topic_partitions},
+    epochs::ProducerIdAndEpoch,
 };
 use crate::analysis::history::fields::{Fields, fields};
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{Direction, error_codes::CONCURRENT_TRANSACTIONS};
 use crate::source::session::Exchange;
 
 fn decode_exchange(
@@ -21,7 +22,7 @@ fn decode_exchange(
 /// Reads a producer id and epoch from the named fields.
 fn read_producer(fields: &Fields, producer_id: &str, epoch: &str) -> ProducerIdAndEpoch {
     let int = |name| fields.int(name).unwrap_or(-1);
-    (int(producer_id), int(epoch))
+    ProducerIdAndEpoch { id: int(producer_id), epoch: int(epoch) }
 }
 
 /// Decodes a transactional exchange and returns it with its transactional id and producer. If the
@@ -32,48 +33,58 @@ fn decode_accepted(
 ) -> Option<(Fields, Option<Fields>, usize, ProducerIdAndEpoch)> {
     let (request, response) = decode_exchange(builder, exchange)?;
     let id = builder.id(request.text("TransactionalId").unwrap_or_default(), exchange);
-    let producer_and_epoch = read_producer(&request, "ProducerId", "ProducerEpoch");
-    builder.link_producer(producer_and_epoch.0, Some(id), exchange);
+    let producer = read_producer(&request, "ProducerId", "ProducerEpoch");
+    builder.link_producer(producer.id, Some(id), exchange);
     let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
     if !errors.is_empty() {
-        builder.errors(id, producer_and_epoch, exchange, &errors);
+        builder.errors(id, producer, exchange, &errors);
         return None;
     }
-    Some((request, response, id, producer_and_epoch))
+    Some((request, response, id, producer))
 }
 
-/// The time of the response (or of the request if there is none) and the exchange number.
-fn event_position(exchange: &Exchange) -> (i64, u32) {
-    let time = exchange.response.map(|response| response.time);
-    (time.unwrap_or(exchange.time()), exchange.n)
+/// The time of an exchange's response, or of its request if it has no response.
+fn event_time(exchange: &Exchange) -> i64 {
+    exchange.response.map_or(exchange.time(), |response| response.time)
 }
 
 pub(super) fn init_producer_id(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
     let Some((request, Some(response))) = decode_exchange(builder, exchange) else {
         return;
     };
-    let id = request.text("TransactionalId");
-    let id = id.map(|id| builder.id(id, exchange));
+    let id = request.text("TransactionalId").map(|id| builder.id(id, exchange));
+    // A running producer states its epoch to have it bumped (KIP-360); a new producer has none.
+    let previous = read_producer(&request, "ProducerId", "ProducerEpoch");
     let errors = response.errors();
     if !errors.is_empty() {
         if let Some(id) = id {
-            let producer_and_epoch = read_producer(&request, "ProducerId", "ProducerEpoch");
-            builder.errors(id, producer_and_epoch, exchange, &errors);
+            builder.errors(id, previous, exchange, &errors);
+            if !previous.is_valid()
+                && errors == [CONCURRENT_TRANSACTIONS]
+                && let Some(entry) = builder.transactional_mut(id)
+            {
+                entry.epochs.add_attempt(exchange);
+            }
         }
         return;
     }
-    let (producer_id, epoch) = read_producer(&response, "ProducerId", "ProducerEpoch");
-    builder.link_producer(producer_id, id, exchange);
+    let granted = read_producer(&response, "ProducerId", "ProducerEpoch");
+    builder.link_producer(granted.id, id, exchange);
     let Some(id) = id else {
         return;
     };
-    let at = event_position(exchange);
-    builder.close(id, at.0, at.1, Outcome::Replaced);
+    let time = event_time(exchange);
+    builder.close(id, time, exchange.n, Outcome::Replaced);
     if let Some(entry) = builder.transactional_mut(id) {
         entry.timeout_ms = request.int("TransactionTimeoutMs");
+        if previous.is_valid() {
+            entry.epochs.add_accepted(exchange, previous);
+        } else if granted.is_valid() {
+            entry.epochs.add_instance(exchange, granted);
+        }
     }
-    let what = TransactionEventKind::Initialised { producer_id, epoch };
-    builder.event(id, at, None, what);
+    let what = TransactionEventKind::Initialised { producer_id: granted.id, epoch: granted.epoch };
+    builder.event(id, time, exchange.n, None, what);
 }
 
 /// From version 4, a broker sends this request, for several transactions at once (KIP-890).
@@ -82,11 +93,10 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
         return;
     };
     if let Some(id) = request.text("V3AndBelowTransactionalId") {
-        let producer_and_epoch =
-            read_producer(&request, "V3AndBelowProducerId", "V3AndBelowProducerEpoch");
+        let producer = read_producer(&request, "V3AndBelowProducerId", "V3AndBelowProducerEpoch");
         let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
         let partitions = topic_partitions(builder, request.rows("V3AndBelowTopics"), "Partitions");
-        record_added_partitions(builder, exchange, id, producer_and_epoch, &errors, partitions);
+        record_added_partitions(builder, exchange, id, producer, &errors, partitions);
     }
     for row in request.rows("Transactions") {
         let id = row.text("TransactionalId").unwrap_or_default();
@@ -100,9 +110,9 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
         if row.flag("VerifyOnly") == Some(true) && errors.is_empty() {
             continue;
         }
-        let producer_and_epoch = read_producer(row, "ProducerId", "ProducerEpoch");
+        let producer = read_producer(row, "ProducerId", "ProducerEpoch");
         let partitions = topic_partitions(builder, row.rows("Topics"), "Partitions");
-        record_added_partitions(builder, exchange, id, producer_and_epoch, &errors, partitions);
+        record_added_partitions(builder, exchange, id, producer, &errors, partitions);
     }
 }
 
@@ -110,42 +120,49 @@ fn record_added_partitions(
     builder: &mut TransactionsBuilder<'_>,
     exchange: &Exchange,
     id: &str,
-    producer_and_epoch: ProducerIdAndEpoch,
+    producer: ProducerIdAndEpoch,
     errors: &[i16],
     partitions: BTreeSet<(Box<str>, i32)>,
 ) {
     let id = builder.id(id, exchange);
-    builder.link_producer(producer_and_epoch.0, Some(id), exchange);
+    builder.link_producer(producer.id, Some(id), exchange);
     if !errors.is_empty() {
-        builder.errors(id, producer_and_epoch, exchange, errors);
+        builder.errors(id, producer, exchange, errors);
         return;
     }
-    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    let transaction = builder.begin(id, producer, exchange);
     if let Some(open) = builder.open(id) {
         open.partitions.extend(partitions.iter().cloned());
     }
     builder.event(
         id,
-        event_position(exchange),
+        event_time(exchange),
+        exchange.n,
         transaction,
         TransactionEventKind::Partitions(partitions),
     );
 }
 
 pub(super) fn add_offsets(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, _, id, producer_and_epoch)) = decode_accepted(builder, exchange) else {
+    let Some((request, _, id, producer)) = decode_accepted(builder, exchange) else {
         return;
     };
     let group: Box<str> = request.text("GroupId").unwrap_or_default().into();
-    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    let transaction = builder.begin(id, producer, exchange);
     if let Some(open) = builder.open(id) {
         open.groups.insert(group.clone());
     }
-    builder.event(id, event_position(exchange), transaction, TransactionEventKind::Group(group));
+    builder.event(
+        id,
+        event_time(exchange),
+        exchange.n,
+        transaction,
+        TransactionEventKind::Group(group),
+    );
 }
 
 pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, _, id, producer_and_epoch)) = decode_accepted(builder, exchange) else {
+    let Some((request, _, id, producer)) = decode_accepted(builder, exchange) else {
         return;
     };
     let group: Box<str> = request.text("GroupId").unwrap_or_default().into();
@@ -157,17 +174,16 @@ pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Ex
             partitions.extend(partition.try_into().map(|partition| (topic.clone(), partition)));
         }
     }
-    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    let transaction = builder.begin(id, producer, exchange);
     if let Some(open) = builder.open(id) {
         open.groups.insert(group.clone());
     }
     let what = TransactionEventKind::Offsets { group, partitions };
-    builder.event(id, event_position(exchange), transaction, what);
+    builder.event(id, event_time(exchange), exchange.n, transaction, what);
 }
 
 pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response, id, producer_and_epoch)) = decode_accepted(builder, exchange)
-    else {
+    let Some((request, response, id, producer)) = decode_accepted(builder, exchange) else {
         return;
     };
     let Some(commits) = request.flag("Committed") else {
@@ -179,22 +195,25 @@ pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
         (Some(_), false) => Outcome::Aborted,
     };
     let is_answered = response.is_some();
-    let transaction = transaction_to_end(builder, id, producer_and_epoch, exchange, outcome);
-    let at = event_position(exchange);
+    if is_answered && let Some(entry) = builder.transactional_mut(id) {
+        entry.epochs.add_accepted(exchange, producer);
+    }
+    let transaction = transaction_to_end(builder, id, producer, exchange, outcome);
+    let time = event_time(exchange);
     match outcome {
         Outcome::Ending => {
             if let Some(open) = builder.open(id) {
                 open.outcome = outcome;
             }
         }
-        _ => builder.close(id, at.0, at.1, outcome),
+        _ => builder.close(id, time, exchange.n, outcome),
     }
     // From version 5, the producer continues with the next epoch (KIP-890).
     if let Some(producer_id) = response.and_then(|response| response.int("ProducerId")) {
         builder.link_producer(producer_id, Some(id), exchange);
     }
     let what = TransactionEventKind::Ended { commits, is_answered };
-    builder.event(id, at, transaction, what);
+    builder.event(id, time, exchange.n, transaction, what);
 }
 
 /// Finds the transaction that an EndTxn applies to: the open one, the previous one for a retry, or
@@ -202,28 +221,24 @@ pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
 fn transaction_to_end(
     builder: &mut TransactionsBuilder<'_>,
     id: usize,
-    producer_and_epoch: ProducerIdAndEpoch,
+    producer: ProducerIdAndEpoch,
     exchange: &Exchange,
     outcome: Outcome,
 ) -> Option<usize> {
     let entry = builder.transactional_mut(id)?;
-    entry.reach_epoch(producer_and_epoch);
+    entry.reach_epoch(producer);
     if entry.open.is_some() {
         return entry.open;
     }
     let last = entry.transactions.last();
     // The coordinator accepts the abort after all, so the epoch was bumped by a timeout.
     if outcome == Outcome::Aborted
-        && last.is_some_and(|last| {
-            (last.producer_id, last.epoch) == producer_and_epoch && last.outcome == Outcome::Fenced
-        })
+        && last.is_some_and(|last| last.producer() == producer && last.outcome == Outcome::Fenced)
     {
         entry.open = entry.transactions.len().checked_sub(1);
         return entry.open;
     }
-    let is_retry = last.is_some_and(|last| {
-        (last.producer_id, last.epoch) == producer_and_epoch && last.outcome == outcome
-    });
+    let is_retry = last.is_some_and(|last| last.producer() == producer && last.outcome == outcome);
     let follows_end = entry
         .events
         .iter()
@@ -239,7 +254,7 @@ fn transaction_to_end(
     if is_retry && follows_end {
         return entry.transactions.len().checked_sub(1);
     }
-    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    let transaction = builder.begin(id, producer, exchange);
     if let Some(open) = builder.open(id) {
         open.begun = None;
     }

@@ -20,4 +20,4 @@ pub(crate) use partitions::{Partition, PartitionReader, PartitionRow, PartitionR
 pub(crate) use projection::Projection;
 pub(super) use reassembly::reassemble;
 pub use reassembly::{Origin, ReassembledMessage};
-pub(crate) use topic_instances::{TopicInstance, TopicInstances};
+pub(crate) use topic_instances::{ClientClusters, TopicInstance, TopicInstances};

@@ -1,12 +1,15 @@
 //! Tells apart the topics that share a name: those of different clusters, and those before and after
 //! a deletion.
 
-use std::sync::Arc;
+use std::{net::IpAddr, sync::Arc};
 
 use foldhash::HashMap;
 use uuid::Uuid;
 
-use crate::source::session::Endpoint;
+use crate::source::session::{Endpoint, Exchange, NameId};
+
+/// Stands for the cluster of a server that none of several clusters lists.
+const UNKNOWN_CLUSTER: usize = usize::MAX;
 
 /// One of the topics with a certain name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -36,6 +39,17 @@ impl TopicInstances {
         self.other_cluster == 0 && self.generations.is_empty()
     }
 
+    /// Records that a Metadata response of a cluster came from `server`, or listed it, at `time`.
+    pub(crate) fn add_server(&mut self, server: Endpoint, time: i64, cluster: usize) {
+        let periods = self.servers.entry(server).or_default();
+        if periods.last().is_none_or(|&(since, previous)| previous != cluster && since <= time) {
+            periods.push((time, cluster));
+        }
+        if cluster > 0 {
+            self.other_cluster = UNKNOWN_CLUSTER;
+        }
+    }
+
     pub(crate) fn cluster_of(&self, server: Endpoint, time: i64) -> usize {
         let periods = self.servers.get(&server).map_or(&[][..], Vec::as_slice);
         let n_begun = periods.partition_point(|&(since, _)| since <= time);
@@ -48,5 +62,42 @@ impl TopicInstances {
         let starts = self.generations.get(&(cluster, name.into()));
         let generation = starts.map_or(0, |starts| starts.partition_point(|&at| at <= time));
         TopicInstance { cluster, generation }
+    }
+}
+
+/// The cluster from which each client gets its Metadata, by client address and client id.
+///
+/// Metadata does not give the address of a broker that advertises a host name. A producer's requests
+/// to such a broker must still be matched with its requests to the rest of the cluster.
+#[derive(Debug, Default)]
+pub(crate) struct ClientClusters(HashMap<(IpAddr, Option<NameId>), usize>);
+
+impl ClientClusters {
+    pub(crate) fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Records that a cluster answered a Metadata request. A client of several clusters has none.
+    pub(crate) fn add(&mut self, metadata: &Exchange, cluster: usize) {
+        if let Some(request) = metadata.request {
+            let known = self.0.entry((request.source.addr, metadata.client_id)).or_insert(cluster);
+            if *known != cluster {
+                *known = UNKNOWN_CLUSTER;
+            }
+        }
+    }
+
+    /// The cluster of an exchange's server or, if that is unknown, of its client.
+    pub(crate) fn cluster_of(&self, instances: &TopicInstances, exchange: &Exchange) -> usize {
+        if instances.is_trivial() {
+            return 0;
+        }
+        match instances.cluster_of(exchange.server(), exchange.time()) {
+            UNKNOWN_CLUSTER => exchange
+                .request
+                .and_then(|request| self.0.get(&(request.source.addr, exchange.client_id)).copied())
+                .unwrap_or(UNKNOWN_CLUSTER),
+            cluster => cluster,
+        }
     }
 }

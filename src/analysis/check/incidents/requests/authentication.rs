@@ -16,7 +16,7 @@ use crate::protocol::schema::{
 };
 use crate::source::session::{Exchange, Kind, Status};
 
-/// Reports one incident per client id and error.
+/// Reports one incident per cluster, client id and error.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Only the last step on a connection gives the result: SCRAM accepts the first one from anyone.
     let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
@@ -39,14 +39,16 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     last_steps.sort_by_key(|step| (step.time(), step.n));
     let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
     let is_failure = |code| matches!(code, SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM);
-    let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
+    let mut by_client: BTreeMap<_, Vec<Streak<'_>>> = BTreeMap::new();
     for streak in streaks(traffic, last_steps, is_failure).into_iter().chain(rejected_tokens) {
         let code = streak.failures.last().map_or(0, |last| last.code);
-        by_client.entry((clients([streak.client]), code)).or_default().push(streak);
+        let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
+        by_client.entry((clients([streak.client]), code, cluster)).or_default().push(streak);
     }
-    let failing = by_client.into_iter().filter(|((_, code), streaks)| is_reported(*code, streaks));
+    let failing =
+        by_client.into_iter().filter(|((_, code, _), streaks)| is_reported(*code, streaks));
     failing
-        .map(|((client, code), streaks)| report(traffic, &handshakes, client, code, &streaks))
+        .map(|((client, code, _), streaks)| report(traffic, &handshakes, client, code, &streaks))
         .collect()
 }
 

@@ -25,25 +25,29 @@ fn is_denial(code: i16) -> bool {
     )
 }
 
-/// Reports one incident per client id and type of resource.
+/// Reports one incident per cluster, client id and type of resource.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let denied = traffic.index.exchanges().filter(|exchange| {
         let mut codes = traffic.index.errors(exchange).iter();
         codes.any(|&code| is_denial(code))
     });
     let apis = BTreeMap::from_iter(denied.map(|it| (api_name(&it), it.api_key())));
-    let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
+    let mut by_client: BTreeMap<_, Vec<Streak<'_>>> = BTreeMap::new();
     // Dashboards ask for more than they may see, and go on without it.
     for api in apis.into_values().filter(|&api| !is_read_only_admin(api)) {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
             if streak.recovery.is_none() || streak.persists() {
                 let code = streak.failures.last().map_or(NONE, |last| last.code);
-                by_client.entry((clients([streak.client]), code)).or_default().push(streak);
+                let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
+                by_client
+                    .entry((clients([streak.client]), code, cluster))
+                    .or_default()
+                    .push(streak);
             }
         }
     }
     let denied = by_client.into_iter();
-    denied.map(|((client, code), streaks)| report(traffic, client, code, &streaks)).collect()
+    denied.map(|((client, code, _), streaks)| report(traffic, client, code, &streaks)).collect()
 }
 
 /// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.

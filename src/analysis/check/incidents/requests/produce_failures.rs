@@ -32,12 +32,13 @@ enum Verdict {
     Persistent,
 }
 
-/// Reports one incident per error code, since one cause often affects many topics and clients.
+/// Reports one incident per cluster and error code, since one cause often affects many topics and
+/// clients.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // A duplicate has been written before.
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers { traffic, requests: RecentRequests::default() };
-    let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
+    let mut by_code: BTreeMap<_, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
     for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
         // The retry that succeeds goes to another broker, which the capture may lack.
         let is_restart =
@@ -45,13 +46,26 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         if let Some((code, verdict)) = judge(&mut producers, &streak)
             && !streak.failures.iter().all(is_restart)
         {
-            let (worst, streaks) = by_code.entry(code).or_insert((verdict, Vec::new()));
+            let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
+            let (worst, streaks) = by_code.entry((code, cluster)).or_insert((verdict, Vec::new()));
             *worst = verdict.min(*worst);
             streaks.push(streak);
         }
     }
-    let causes = by_code.into_iter();
-    causes.map(|(code, (verdict, streaks))| report(traffic, code, verdict, streaks)).collect()
+    if by_code.is_empty() {
+        return Vec::new();
+    }
+    let mut requests_by_cluster: BTreeMap<usize, usize> = BTreeMap::new();
+    for exchange in traffic.of_api(ApiKey::PRODUCE) {
+        *requests_by_cluster.entry(traffic.cluster(&exchange)).or_default() += 1;
+    }
+    by_code
+        .into_iter()
+        .filter_map(|((code, cluster), (verdict, streaks))| {
+            let n_requests = *requests_by_cluster.get(&cluster?)?;
+            Some(report(traffic, code, verdict, streaks, n_requests))
+        })
+        .collect()
 }
 
 /// The error to report a streak under; `None` if the producer got over it.
@@ -155,6 +169,7 @@ fn report(
     code: i16,
     verdict: Verdict,
     mut streaks: Vec<Streak<'_>>,
+    n_requests: usize,
 ) -> Incident {
     let mut other_errors = Vec::new();
     let lasted = longest(&streaks);
@@ -167,7 +182,7 @@ fn report(
     let mut incident = incident(traffic, IncidentKind::ProduceFailures, subject, &streaks);
     incident.scope.topics = topics().map(str::to_owned).collect();
     incident.explained_exchanges = other_errors;
-    let (n_failed, n_requests) = (incident.evidence.len(), traffic.of_api(ApiKey::PRODUCE).count());
+    let n_failed = incident.evidence.len();
     let consequence = match verdict {
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),

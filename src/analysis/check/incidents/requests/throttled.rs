@@ -28,9 +28,9 @@ struct Throttle {
     nanos: i64,
 }
 
-/// Reports one incident per client id, to which quotas apply whatever the host.
+/// Reports one incident per cluster and client id, to which quotas apply whatever the host.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut by_client: BTreeMap<ClientKey<'_>, Vec<Throttle>> = BTreeMap::new();
+    let mut by_client: BTreeMap<_, Vec<Throttle>> = BTreeMap::new();
     for exchange in traffic.index.throttled_exchanges() {
         let Some((response, ms @ 1..)) =
             exchange.response.zip(traffic.index.throttle_ms(&exchange))
@@ -45,10 +45,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             true => response.time,
             false => response.time.saturating_sub(nanos),
         };
-        by_client.entry(client).or_default().push(Throttle { exchange, start, nanos });
+        by_client.entry((client, traffic.cluster(&exchange))).or_default().push(Throttle {
+            exchange,
+            start,
+            nanos,
+        });
     }
     let clients = by_client.into_iter();
-    clients.filter_map(|(client, throttles)| report(traffic, client, throttles)).collect()
+    clients.filter_map(|((client, _), throttles)| report(traffic, client, throttles)).collect()
 }
 
 fn report(

@@ -22,7 +22,7 @@ use crate::protocol::schema::{
 const APIS: [ApiKey; 4] =
     [ApiKey::METADATA, ApiKey::LIST_OFFSETS, ApiKey::FETCH, ApiKey::SHARE_FETCH];
 
-/// Reports one incident per topic.
+/// Reports one incident per cluster and topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_unknown = |code| {
         matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID | INVALID_TOPIC_EXCEPTION)
@@ -42,29 +42,41 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         &[ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::PRODUCE, ApiKey::FETCH],
     );
     let deleted = last_accepted(traffic, &[ApiKey::DELETE_TOPICS]);
-    let mut by_topic: BTreeMap<String, Vec<Streak<'_>>> = BTreeMap::new();
+    let mut by_topic: BTreeMap<(String, usize), Vec<Streak<'_>>> = BTreeMap::new();
     for streak in candidates {
         let topic = streak.target.name.as_str();
+        let Some(cluster) = streak.failures.first().and_then(|first| traffic.cluster_at(first.n))
+        else {
+            continue;
+        };
         // A client may wait for a topic that another creates, and then have no reason to ask again.
         let end = streak.failures.last().map(|last| last.sent);
-        let appears = streak.target.partition.is_none() && existing.get(topic).copied() > end;
-        if streak.persists_if(streak.recovery.is_some() || appears || deleted.contains_key(topic)) {
-            by_topic.entry(topic.to_owned()).or_default().push(streak);
+        let appears =
+            streak.target.partition.is_none() && existing.get(&(topic, cluster)).copied() > end;
+        if streak.persists_if(
+            streak.recovery.is_some() || appears || deleted.contains_key(&(topic, cluster)),
+        ) {
+            by_topic.entry((topic.to_owned(), cluster)).or_default().push(streak);
         }
     }
     let topics = by_topic.into_iter();
-    topics.map(|(topic, streaks)| report(traffic, &topic, &streaks, &existing, &deleted)).collect()
+    topics
+        .map(|((topic, cluster), streaks)| {
+            report(traffic, &topic, cluster, &streaks, &existing, &deleted)
+        })
+        .collect()
 }
 
 /// When each topic was last part of an exchange of these APIs without any error.
-fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<&'a str, i64> {
-    let mut times: HashMap<&str, i64> = HashMap::new();
+fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<(&'a str, usize), i64> {
+    let mut times: HashMap<(&str, usize), i64> = HashMap::new();
     for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
         if let Some(response) = exchange.response
             && traffic.index.errors(&exchange).is_empty()
         {
             for topic in traffic.index.topics(&exchange) {
-                let time = times.entry(topic).or_insert(response.time);
+                let time =
+                    times.entry((topic, traffic.cluster(&exchange))).or_insert(response.time);
                 *time = response.time.max(*time);
             }
         }
@@ -75,9 +87,10 @@ fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<&'a str,
 fn report(
     traffic: &Traffic<'_>,
     topic: &str,
+    cluster: usize,
     streaks: &[Streak<'_>],
-    existing: &HashMap<&str, i64>,
-    deleted: &HashMap<&str, i64>,
+    existing: &HashMap<(&str, usize), i64>,
+    deleted: &HashMap<(&str, usize), i64>,
 ) -> Incident {
     let subject = format!("topic {topic}");
     let mut incident = incident(traffic, IncidentKind::UnknownTopic, subject, streaks);
@@ -103,7 +116,7 @@ fn report(
          auto.create.topics.enable, and if the client allows it{}",
         traffic.library_of(&incident).mention(" with ", Setting::AutoCreateTopics),
     );
-    let (remark, advice) = if deleted.contains_key(topic) {
+    let (remark, advice) = if deleted.contains_key(&(topic, cluster)) {
         (
             "; it was deleted during the capture",
             "stop the clients that still use the topic, or create it again",
@@ -113,7 +126,7 @@ fn report(
             "",
             "check the assigned partitions against the topic's, and restart the client if the topic was recreated",
         )
-    } else if existing.get(topic).copied() > end {
+    } else if existing.get(&(topic, cluster)).copied() > end {
         ("; it exists afterwards", "create the topic before its clients start")
     } else {
         ("", create.as_str())

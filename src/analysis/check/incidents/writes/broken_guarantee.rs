@@ -19,7 +19,8 @@ use crate::analysis::history::{
 };
 use crate::protocol::event::counted;
 
-/// Reports one incident per guarantee, since a faulty broker breaks it for every topic.
+/// Reports one incident per cluster and guarantee, since a faulty broker breaks a guarantee for
+/// every topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let within_epoch = offsets.truncations.iter().filter(|cut| cut.is_within_epoch);
@@ -29,9 +30,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         at: cut.resumed,
         other: cut.reached,
     });
-    let mut by_guarantee: BTreeMap<Guarantee, Vec<Breach>> = BTreeMap::new();
+    let mut by_guarantee: BTreeMap<_, Vec<Breach>> = BTreeMap::new();
     for breach in offsets.audit.breaches.iter().copied().chain(reuses) {
-        by_guarantee.entry(breach.guarantee).or_default().push(breach);
+        let cluster = offsets.reader.instance(breach.partition.topic).cluster;
+        by_guarantee.entry((breach.guarantee, cluster)).or_default().push(breach);
     }
     let guarantees = by_guarantee.values();
     guarantees.filter_map(|breaches| incident(traffic, breaches)).collect()

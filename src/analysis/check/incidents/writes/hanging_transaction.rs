@@ -63,15 +63,15 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let timelines = OnceCell::new();
     let mut owners = Owners::default();
-    let mut by_subject: BTreeMap<String, Vec<Stall<'_>>> = BTreeMap::new();
+    let mut by_subject: BTreeMap<_, Vec<Stall<'_>>> = BTreeMap::new();
     for (&replica, log) in &offsets.logs {
         for mut stall in stalls(traffic, &mut owners, replica, log) {
             let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
-                let timelines: &HashMap<_, _> = timelines.get_or_init(|| {
-                    let all = traffic.history.transactions().ids.iter();
-                    all.map(|seen| (&*seen.id, seen)).collect()
-                });
-                timelines.get(id).copied()
+                let connection = stall.owner.produce?.connection;
+                timelines
+                    .get_or_init(|| timelines_by_connection(traffic))
+                    .get(&(connection, id))
+                    .copied()
             });
             if !is_hanging(traffic, &mut stall, timeline) {
                 continue;
@@ -81,12 +81,27 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 (None, Some(id)) => format!("producer {id}"),
                 (None, None) => format!("topic {}", offsets.reader.topic(replica.1)),
             };
-            by_subject.entry(subject).or_default().push(stall);
+            let cluster = offsets.reader.instance(replica.1.topic).cluster;
+            by_subject.entry((subject, cluster)).or_default().push(stall);
         }
     }
     let subjects = by_subject.into_iter();
-    let incidents = subjects.filter_map(|(who, stalls)| incident(traffic, offsets, who, stalls));
+    let incidents =
+        subjects.filter_map(|((subject, _), stalls)| incident(traffic, offsets, subject, stalls));
     incidents.collect()
+}
+
+/// The timeline that a transactional id stands for on each connection that names the id.
+fn timelines_by_connection<'t>(
+    traffic: &'t Traffic<'_>,
+) -> HashMap<(u32, &'t str), &'t Transactional> {
+    let mut timelines = HashMap::default();
+    for timeline in &traffic.history.transactions().ids {
+        for &connection in &timeline.connections {
+            timelines.insert((connection, &*timeline.id), timeline);
+        }
+    }
+    timelines
 }
 
 /// The stalls of a log that are long enough to examine.

@@ -39,11 +39,12 @@ struct Producer {
     pauses: Vec<(i64, u32)>,
 }
 
-/// Reports one incident per client.
+/// Reports one incident per cluster and client.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut producers: HashMap<ClientKey<'_>, Producer> = HashMap::default();
+    let mut producers: HashMap<_, Producer> = HashMap::default();
     for exchange in traffic.of_api(ApiKey::PRODUCE) {
-        let producer = producers.entry(traffic.client(&exchange)).or_default();
+        let producer =
+            producers.entry((traffic.client(&exchange), traffic.cluster(&exchange))).or_default();
         let pause = producer.acknowledged.map(|time| exchange.time().saturating_sub(time));
         let pause = pause.filter(|&pause| pause >= MIN_WAIT && exchange.records == 1);
         producer.pauses.extend(pause.map(|pause| (pause, exchange.n)));
@@ -51,7 +52,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         producer.n_requests += 1;
     }
     let producers = producers.into_iter();
-    producers.filter_map(|(client, producer)| incident(traffic, client, producer)).collect()
+    producers.filter_map(|((client, _), producer)| incident(traffic, client, producer)).collect()
 }
 
 fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) -> Option<Incident> {

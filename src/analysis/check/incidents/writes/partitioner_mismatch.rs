@@ -84,13 +84,13 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
         }
     }
     let exchange = |n: &u32| index.exchange(*n as usize);
-    let mut topics: HashMap<&str, HashMap<ClientKey<'_>, Vec<u32>>> = HashMap::default();
+    let mut topics: HashMap<_, HashMap<ClientKey<'_>, Vec<u32>>> = HashMap::default();
     for numbers in by_connection.values() {
         let Some(first) = numbers.first().and_then(exchange) else {
             continue;
         };
         for topic in index.topics(&first) {
-            let producers = topics.entry(topic).or_default();
+            let producers = topics.entry((topic, traffic.cluster(&first))).or_default();
             producers.entry(traffic.client(&first)).or_default().extend(numbers);
         }
     }

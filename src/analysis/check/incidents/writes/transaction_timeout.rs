@@ -45,16 +45,12 @@ struct Expiry<'t> {
 
 /// Reports one incident per transactional id.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let has_error = |api: ApiKey, codes: &[i16]| {
-        let mut exchanges = traffic.of_api(api);
-        exchanges.any(|it| traffic.index.errors(&it).iter().any(|code| codes.contains(code)))
-    };
     let mut incidents = Vec::new();
-    if has_error(ApiKey::INIT_PRODUCER_ID, &[INVALID_TRANSACTION_TIMEOUT]) {
+    if traffic.has_error(&[ApiKey::INIT_PRODUCER_ID], |code| code == INVALID_TRANSACTION_TIMEOUT) {
         incidents.extend(refused_timeouts(traffic));
     }
     // The timelines are expensive, and ordinary traffic has none of these errors.
-    if TRANSACTIONAL_APIS.into_iter().any(|api| has_error(api, &AFTER_ABORT)) {
+    if traffic.has_error(&TRANSACTIONAL_APIS, |code| AFTER_ABORT.contains(&code)) {
         let ids = traffic.history.transactions().ids.iter();
         incidents.extend(ids.filter_map(|timeline| expired(traffic, timeline)));
     }
@@ -63,20 +59,21 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Applications such as Flink make up an id for each transaction, so the timeout is the subject.
-    let mut by_timeout: BTreeMap<i64, (Vec<Exchange>, Vec<String>)> = BTreeMap::new();
+    let mut by_timeout: BTreeMap<_, (Vec<Exchange>, Vec<String>)> = BTreeMap::new();
     for (id, declarations) in &traffic.history.declarations().transaction_timeouts {
         for declared in declarations {
             if let Some((ms, exchange)) =
                 declared.value.zip(traffic.index.exchange(declared.n as usize))
                 && traffic.index.errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
             {
-                let (exchanges, ids) = by_timeout.entry(ms).or_default();
+                let (exchanges, ids) =
+                    by_timeout.entry((ms, traffic.cluster(&exchange))).or_default();
                 exchanges.push(exchange);
                 ids.push(id.to_string());
             }
         }
     }
-    let incidents = by_timeout.into_iter().map(|(ms, (exchanges, ids))| {
+    let incidents = by_timeout.into_iter().map(|((ms, _), (exchanges, ids))| {
         let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
         let evidence: Vec<_> = exchanges
             .iter()
