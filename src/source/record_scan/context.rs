@@ -20,14 +20,15 @@ pub(super) struct Message<'a> {
     /// The exchange number.
     pub(super) n: u32,
     pub(super) provenance: &'a dyn Fn() -> Provenance,
-    /// Reads the outcomes, fetch offsets or acquired ranges.
+    /// Reads what the exchange says about the records: the results in a Produce response, the
+    /// offsets in a Fetch request, or the ranges that a ShareFetch acquired.
     pub(super) read_peer: &'a dyn Fn() -> PartitionReader<'a>,
     pub(super) peer: Option<PartitionReader<'a>>,
     /// The message itself, as far as it has been read.
-    pub(super) own: PartitionReader<'a>,
+    pub(super) reader: PartitionReader<'a>,
     /// The outcome of produced records that the response does not mention.
     pub(super) default_outcome: Option<Outcome>,
-    /// Whether it is a ShareFetch response.
+    /// Whether the message is a ShareFetch response.
     pub(super) is_shared: bool,
 }
 
@@ -58,24 +59,25 @@ impl Partition {
 impl Message<'_> {
     /// The context of the partition that the message named last.
     pub(super) fn latest_partition(&mut self) -> Partition {
-        let own = self.own.body.rows.pop();
-        let topic = own.as_ref().and_then(|own| self.own.topic_name(own.partition));
-        let own = own.unwrap_or_default();
+        let latest = self.reader.body.rows.pop();
+        let topic = latest.as_ref().and_then(|latest| self.reader.topic_name(latest.partition));
+        let latest = latest.unwrap_or_default();
         let reader = self.peer.get_or_insert_with(|| {
             let mut reader = (self.read_peer)();
             reader.body.rows.sort_by_key(|row| row.partition);
             reader
         });
         let rows = &reader.body.rows;
-        let wanted = reader.partition(topic.map(AsRef::as_ref), own.partition.index);
-        let found = wanted.and_then(|it| rows.binary_search_by_key(&it, |row| row.partition).ok());
+        let wanted = reader.partition(topic.map(AsRef::as_ref), latest.partition.index);
+        let found = wanted
+            .and_then(|partition| rows.binary_search_by_key(&partition, |row| row.partition).ok());
         let mut peer = found.and_then(|idx| rows.get(idx)).cloned().unwrap_or_default();
         peer.acquired.sort_unstable();
         let provenance = Provenance {
             replica_id: reader.body.replica_id,
-            transactional_id: self.own.body.transactional_id.clone(),
+            transactional_id: self.reader.body.transactional_id.clone(),
             topic: topic.cloned(),
-            partition: Some(own.partition.index),
+            partition: Some(latest.partition.index),
             ..(self.provenance)()
         };
         let outcome = self.default_outcome.map(|default| match peer.error {
@@ -90,7 +92,7 @@ impl Message<'_> {
             outcome,
             is_shared: self.is_shared,
             next_offset: peer.base_offset.filter(|_| is_acknowledged),
-            aborted: own.aborted,
+            aborted: latest.aborted,
             peer,
         }
     }

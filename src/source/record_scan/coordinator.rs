@@ -68,10 +68,10 @@ impl RequestGaps {
     }
 
     fn add(&mut self, connection: &Connection, exchange: &Exchange) {
-        let (now, client) = (Moment::of(exchange), (connection.client.addr, exchange.client_id));
+        let now = Moment::of(exchange);
+        let client = (connection.client.addr, exchange.client_id);
         let is_lossy = connection.counts.a.lost > 0;
-        let stream = self.streams.entry(exchange.connection);
-        let stream = stream.or_insert_with(|| Stream {
+        let stream = self.streams.entry(exchange.connection).or_insert_with(|| Stream {
             next_seq: None,
             // Before a new connection, the coordinator may have been a broker that is not captured.
             complete_since: match self.first_transactions.get(&client) {
@@ -96,7 +96,7 @@ impl RequestGaps {
         if is_lossy {
             self.lossy_clients.insert(client);
         }
-        // It starts a transaction, unless each transaction has its own epoch.
+        // AddPartitionsToTxn starts a transaction, unless each transaction has its own epoch.
         if exchange.api_key() == ApiKey::ADD_PARTITIONS_TO_TXN {
             self.first_transactions.entry(client).or_insert(now);
         }

@@ -26,7 +26,7 @@ struct FetchSession {
 impl FetchSessions {
     /// Number of sessions and offsets.
     pub(super) fn len(&self) -> usize {
-        self.0.values().map(|it| it.offsets.len() + 1).sum()
+        self.0.values().map(|session| session.offsets.len() + 1).sum()
     }
 
     /// Applies the request of a Fetch exchange, and returns its session if it has one.
@@ -35,13 +35,16 @@ impl FetchSessions {
         let new_reader = || PartitionReader::new(session, PartitionRules::default());
         let mut reader = new_reader();
         let request = reader.read(exchange, Direction::Request);
-        let (broker, epoch) = (message.destination, request.session_epoch?);
+        let broker = message.destination;
+        let epoch = request.session_epoch?;
         let mut id = request.session_id;
         if epoch <= 0 {
             // A full request closes its session. With epoch 0, the response names a new one.
             self.0.remove(&(broker, id?));
-            id = (epoch == 0)
-                .then(|| new_reader().read(exchange, Direction::Response).session_id)?;
+            if epoch < 0 {
+                return None;
+            }
+            id = new_reader().read(exchange, Direction::Response).session_id;
         }
         let key = (broker, id.filter(|&id| id != 0)?);
         let state = self.0.entry(key).or_default();

@@ -73,7 +73,7 @@ struct Attempt {
     response_time: Option<i64>,
 }
 
-/// Consecutive batches of a partition.
+/// The transactions that are open in the consecutive batches that one consumer or segment has read.
 #[derive(Debug, Default)]
 struct Reader {
     next_offset: i64,
@@ -174,7 +174,9 @@ impl History {
         if !index.errors(exchange).is_empty() {
             return;
         }
-        let (mut id, mut epoch, mut is_committed) = (None, None, None);
+        let mut id = None;
+        let mut epoch = None;
+        let mut is_committed = None;
         let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
             ("ProducerId", Value::Int64(int)) => id = Some(int),
             ("ProducerEpoch", Value::Int16(int)) => epoch = Some(int),
@@ -196,14 +198,15 @@ impl History {
     }
 
     fn add_produced(&mut self, start: &BatchStart<'_>) {
-        let (provenance, overview) = (start.provenance, start.overview);
+        let provenance = start.provenance;
+        let overview = start.overview;
         let producer = overview.batch.filter(|batch| batch.producer_id >= 0);
         let sender = match producer {
             Some(batch) => Sender::ProducerId(batch.producer_id),
             None => Sender::ClientId(provenance.client_id.clone()),
         };
-        let recent = self.recent.entry((PartitionKey::new(self.cluster, provenance), sender));
-        let recent = recent.or_default();
+        let recent =
+            self.recent.entry((PartitionKey::new(self.cluster, provenance), sender)).or_default();
         let verdict = recent.iter().find_map(|attempt| attempt.is_repeated_by(start));
         if verdict == Some(true) {
             let n = provenance.exchange.unwrap_or_default();
@@ -271,7 +274,8 @@ impl History {
         }
         let is_marker = start.marks.has(Mark::Control);
         let open = reader.open.entry(batch.producer_id).or_default();
-        // A marker that the fetch size limit cut off is fetched again; any other has ended them.
+        // A marker that the fetch size limit cut off is fetched again at the same offset. A batch
+        // at any other offset means that the unread marker ended the producer's transaction.
         if open.marker.is_some_and(|offset| offset != base_offset) {
             open.base_offsets.clear();
         }
@@ -290,7 +294,8 @@ impl Attempt {
     /// Whether `later`, from the same sender to the same partition, sends these records again;
     /// `None` if it has other records.
     fn is_repeated_by(&self, later: &BatchStart<'_>) -> Option<bool> {
-        let (old, new) = (self.overview, later.overview);
+        let old = self.overview;
+        let new = later.overview;
         let has_failed = matches!(self.outcome, Some(Outcome::Failed(_)));
         let has_same_times =
             (old.base_timestamp, old.max_timestamp) == (new.base_timestamp, new.max_timestamp);

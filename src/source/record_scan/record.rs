@@ -147,15 +147,15 @@ impl Outcome {
 /// A reason not to take a row for an application's record being sent or received once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Mark {
-    /// The producer has sent it before.
+    /// The producer has sent the record before.
     Retry,
-    /// A broker fetched it.
+    /// A broker fetched the record.
     Replica,
-    /// Its transaction was aborted.
+    /// The record's transaction was aborted.
     Aborted,
     /// A transaction marker or a record of the metadata quorum.
     Control,
-    /// It precedes the fetch offset or was not acquired, so the consumer discards it.
+    /// The record precedes the fetch offset or was not acquired, so the consumer discards it.
     Skipped,
     /// The checksum of its batch is wrong, or the record is malformed.
     Corrupt,
@@ -203,8 +203,7 @@ impl Marks {
 
     /// The names of the marks in the set.
     pub(crate) fn names(self) -> impl Iterator<Item = &'static str> {
-        let marks = Mark::ALL.into_iter();
-        marks.filter(move |&mark| self.has(mark)).map(Mark::name)
+        Mark::ALL.into_iter().filter(move |&mark| self.has(mark)).map(Mark::name)
     }
 
     pub(super) fn add_if(&mut self, mark: Mark, applies: bool) {
@@ -226,8 +225,7 @@ impl<'a> Headers<'a> {
     /// The key and value of each header.
     pub(crate) fn iter(self) -> impl DoubleEndedIterator<Item = (&'a [u8], Option<&'a [u8]>)> {
         let slice = move |range: &Range<usize>| self.bytes.get(range.clone()).unwrap_or_default();
-        let ranges = self.ranges.iter();
-        ranges.map(move |(key, value)| (slice(key), value.as_ref().map(slice)))
+        self.ranges.iter().map(move |(key, value)| (slice(key), value.as_ref().map(slice)))
     }
 
     pub(crate) fn is_empty(self) -> bool {
@@ -262,9 +260,9 @@ impl OwnedRecord {
             bytes.extend_from_slice(part);
             bytes.len() - part.len()..bytes.len()
         };
-        let (key, value) = (record.key.map(&mut copy), record.value.map(&mut copy));
-        let headers = record.headers.iter();
-        let headers = headers.map(|(key, value)| (copy(key), value.map(&mut copy)));
+        let key = record.key.map(&mut copy);
+        let value = record.value.map(&mut copy);
+        let headers = record.headers.iter().map(|(key, value)| (copy(key), value.map(&mut copy)));
         let headers = headers.collect();
         OwnedRecord {
             provenance: Arc::clone(record.provenance),

@@ -54,7 +54,9 @@ impl Scan<'_> {
         };
         let catalogue = Catalogue::current();
         let frame = session.frame(message);
-        let (bytes, gaps, framing) = (&*frame.bytes, frame.missing.as_slice(), frame.framing());
+        let bytes = &*frame.bytes;
+        let gaps = frame.missing.as_slice();
+        let framing = frame.framing();
         let read_peer = || {
             let mut reader = PartitionReader::new(session, PartitionRules::default());
             if api == ApiKey::SHARE_FETCH {
@@ -91,14 +93,15 @@ impl Scan<'_> {
             provenance: &provenance,
             read_peer: &read_peer,
             peer: None,
-            own: PartitionReader::new(session, PartitionRules::default()),
-            default_outcome: (flow == Flow::Produced).then_some(match exchange.answered {
-                true => Outcome::Unknown,
-                false => Outcome::Unacknowledged,
+            reader: PartitionReader::new(session, PartitionRules::default()),
+            default_outcome: (flow == Flow::Produced).then_some(if exchange.answered {
+                Outcome::Unknown
+            } else {
+                Outcome::Unacknowledged
             }),
             is_shared: api == ApiKey::SHARE_FETCH,
         });
-        let mut sink = RecordSink::new(input, (bytes, gaps), self.marks, self.secrecy, visitor);
+        let mut sink = RecordSink::new(input, bytes, gaps, self.marks, self.secrecy, visitor);
         match direction {
             Direction::Request => decode::request(catalogue, framing, bytes, &mut sink),
             Direction::Response => {
@@ -120,7 +123,7 @@ impl Scan<'_> {
         visitor: &mut dyn Visitor,
     ) -> ControlFlow<()> {
         let input = Input::Stored(provenance, batch);
-        let mut sink = RecordSink::new(input, (bytes, &[]), self.marks, self.secrecy, visitor);
+        let mut sink = RecordSink::new(input, bytes, &[], self.marks, self.secrecy, visitor);
         if batch.is_batch() {
             decode::log(bytes, &mut sink);
         }

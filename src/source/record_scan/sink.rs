@@ -35,7 +35,7 @@ struct Entry {
     fetch_offset: Option<i64>,
     marks: Marks,
     is_wanted: bool,
-    /// Whether the broker cut it off at the fetch size limit.
+    /// Whether the broker cut the batch off at the fetch size limit.
     is_partial: bool,
     n_visited: u64,
     fault: Option<String>,
@@ -83,7 +83,8 @@ impl<'a, 'v> RecordSink<'a, 'v> {
     /// A sink for the events of `bytes`, of which `gaps` were not captured.
     pub(super) fn new(
         input: Input<'a>,
-        (bytes, gaps): (&'a [u8], &'a [Range<usize>]),
+        bytes: &'a [u8],
+        gaps: &'a [Range<usize>],
         marks: Option<&'a dyn BatchMarks>,
         secrecy: Secrecy,
         visitor: &'v mut dyn Visitor,
@@ -158,8 +159,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         let header = at..self.bytes.len().min(at + BATCH_HEADER_LEN);
         let gap = self.gaps.partition_point(|gap| gap.end <= at);
         let captured = self.gaps.get(gap).map_or(header.end, |gap| gap.start);
-        let header = self.bytes.get(at..header.end.min(captured));
-        let header = header.unwrap_or_default();
+        let header = self.bytes.get(at..header.end.min(captured)).unwrap_or_default();
         let (Some(overview), Some(provenance)) =
             (Overview::of(header), current_provenance(&self.input, &self.partition))
         else {
@@ -204,7 +204,8 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         }
         self.entry.is_wanted = self.visitor.batch(&start);
         self.entry.overview = Some(overview);
-        (self.entry.base_offset, self.entry.marks) = (start.base_offset, start.marks);
+        self.entry.base_offset = start.base_offset;
+        self.entry.marks = start.marks;
         self.entry.fetch_offset = start.fetch_offset;
         if let Some(n) = start.possible_abort {
             self.report(format!(
@@ -241,7 +242,9 @@ impl<'a, 'v> RecordSink<'a, 'v> {
     /// Passes the record that has just ended to the visitor.
     #[inline]
     fn close_record(&mut self) {
-        let (pending, entry, partition) = (&self.record, &self.entry, &self.partition);
+        let pending = &self.record;
+        let entry = &self.entry;
+        let partition = &self.partition;
         let (Some(overview), Some(provenance), 2.., ControlFlow::Continue(())) = (
             &entry.overview,
             current_provenance(&self.input, partition),
@@ -264,9 +267,10 @@ impl<'a, 'v> RecordSink<'a, 'v> {
             None => pending.offset,
         };
         let delivery_count = offset.and_then(|offset| partition.delivery_count(offset));
-        let is_skipped = match partition.is_shared {
-            true => delivery_count.is_none(),
-            false => offset.is_some() && offset < entry.fetch_offset,
+        let is_skipped = if partition.is_shared {
+            delivery_count.is_none()
+        } else {
+            offset.is_some() && offset < entry.fetch_offset
         };
         let mut marks = entry.marks;
         let masked = value
@@ -339,7 +343,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
             }
             _ => {
                 if let Input::Message(message) = &mut self.input {
-                    message.own.value(node, value, span);
+                    message.reader.value(node, value, span);
                 }
             }
         }

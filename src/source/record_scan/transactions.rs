@@ -143,9 +143,10 @@ impl Transactions {
         if later.is_some_and(|(_, later)| later.sent < ended) {
             return None;
         }
-        Some(match complete_since <= batch.sent {
-            true => Abort::Certain,
-            false => Abort::Possible(ended.exchange),
+        Some(if complete_since <= batch.sent {
+            Abort::Certain
+        } else {
+            Abort::Possible(ended.exchange)
         })
     }
 

@@ -177,8 +177,8 @@ pub(crate) const N_SECONDS: usize = 30;
 pub(crate) fn cluster(n_brokers: usize) -> (Network, Vec<Socket>) {
     let mut net = Network::new();
     let brokers = (1..=n_brokers).map(|id| net.connect(id as u8, 9092));
-    let mut sockets = Vec::from_iter(brokers);
-    let ids = Vec::from_iter(1..=n_brokers as i32);
+    let mut sockets: Vec<_> = brokers.collect();
+    let ids: Vec<_> = (1..=n_brokers as i32).collect();
     net.exchange(&mut sockets[0], METADATA, &metadata(&ids, 1));
     (net, sockets)
 }

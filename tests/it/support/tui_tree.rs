@@ -91,5 +91,5 @@ impl Tui {
 pub(crate) fn tree_rows(tui: &Tui) -> Vec<String> {
     let text = tui.text();
     let rows = text.lines().filter(|line| line.contains("+-"));
-    Vec::from_iter(rows.map(|row| row.trim_end_matches(['│', '┃', '!', '╬', '╪', ' ']).to_owned()))
+    rows.map(|row| row.trim_end_matches(['│', '┃', '!', '╬', '╪', ' ']).to_owned()).collect()
 }

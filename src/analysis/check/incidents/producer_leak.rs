@@ -9,19 +9,22 @@ use crate::protocol::event::{MILLISECOND, MINUTE, SECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
-/// This many ids within a minute are about 30,000 in the day that a broker keeps them.
+/// A host leaks producers if it obtains 20 new producer ids within a minute. At that rate, a broker
+/// holds about 30,000 ids during the day of `producer.id.expiration.ms`.
 const MIN_IDS: usize = 20;
 
-/// The producers of an application that starts are made within a few seconds, not in this many.
+/// The new producer ids must be spread over at least 5 different seconds, because a healthy
+/// application creates all its producers at once when it starts.
 const MIN_SECONDS: usize = 5;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Java numbers its client ids, so only the address identifies the application.
     let mut by_host: BTreeMap<_, Vec<Exchange>> = BTreeMap::new();
-    let (mut ids, mut granted) = (HashSet::new(), HashMap::new());
+    let mut ids = HashSet::new();
+    let mut granted = HashMap::new();
     for exchange in traffic.of_api(ApiKey::INIT_PRODUCER_ID) {
         let cluster = traffic.cluster(&exchange);
-        let id = traffic.response(&exchange).and_then(|it| it.int("ProducerId"));
+        let id = traffic.response(&exchange).and_then(|response| response.int("ProducerId"));
         if let Some(host) = traffic.client(&exchange).address
             && let Some(id) = id.filter(|&id| id >= 0 && ids.insert((cluster, id)))
         {
@@ -30,12 +33,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let is_leak = |window: &[Exchange]| {
-        let seconds: BTreeSet<_> = window.iter().map(|it| it.time() / SECOND).collect();
+        let seconds: BTreeSet<_> = window.iter().map(|exchange| exchange.time() / SECOND).collect();
         seconds.len() >= MIN_SECONDS && span(window) <= MINUTE
     };
     by_host.retain(|_, exchanges| exchanges.windows(MIN_IDS).any(is_leak));
     let incidents = by_host.into_iter().map(|((host, _), exchanges)| {
-        let (n_ids, span) = (exchanges.len(), span(&exchanges));
+        let n_ids = exchanges.len();
+        let span = span(&exchanges);
         let evidence: Vec<_> = exchanges
             .iter()
             .filter_map(|exchange| {

@@ -1,4 +1,5 @@
-//! The capture as detectors see it. They reason from its history, and cite its exchanges.
+//! Gives detectors the history of a capture, from which they derive incidents, and its exchanges,
+//! which they cite as evidence.
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
@@ -69,7 +70,7 @@ impl<'a> Traffic<'a> {
         fields(self.session, &usable, Direction::Request)
     }
 
-    /// Decodes the response, like [`Self::request`].
+    /// Decodes the response; `None` if it is absent, or too incomplete or malformed to rely on.
     pub(super) fn response(&self, exchange: &Exchange) -> Option<Fields> {
         let usable = usable_exchange(self.session, exchange)?;
         fields(self.session, &usable, Direction::Response)
@@ -97,18 +98,18 @@ impl<'a> Traffic<'a> {
             .any(|exchange| self.index.errors(&exchange).iter().copied().any(is_wanted))
     }
 
-    /// The library that all of these connections use.
+    /// The client library that all the given connections use; `Unknown` if they differ.
     pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
         let known =
             self.libraries.get_or_init(|| libraries::by_connection(self.session, self.index));
-        let of = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
+        let library = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
         let common = |a, b| if a == b { a } else { Library::Unknown };
-        connections.into_iter().map(of).reduce(common).unwrap_or(Library::Unknown)
+        connections.into_iter().map(library).reduce(common).unwrap_or(Library::Unknown)
     }
 
     /// The library that all clients in the evidence of an incident use.
     pub(super) fn library_of(&self, incident: &Incident) -> Library {
-        self.library(incident.evidence.iter().filter_map(|seen| seen.connection))
+        self.library(incident.evidence.iter().filter_map(|evidence| evidence.connection))
     }
 
     /// The numbers of a connection's exchanges with errors, in ascending order.
@@ -127,9 +128,10 @@ impl<'a> Traffic<'a> {
 
     /// The client ids, topics and brokers of some exchanges.
     pub(super) fn scope<'e>(&self, exchanges: impl IntoIterator<Item = &'e Exchange>) -> Scope {
-        let (mut lists, mut topics) = (HashSet::new(), BTreeSet::new());
+        let mut topic_lists = HashSet::new();
+        let mut topics = BTreeSet::new();
         let scope = self.scope_without_topics(exchanges.into_iter().inspect(|exchange| {
-            if lists.insert(exchange.topics) {
+            if topic_lists.insert(exchange.topics) {
                 topics.extend(self.index.topics(exchange));
             }
         }));
@@ -137,7 +139,7 @@ impl<'a> Traffic<'a> {
     }
 
     /// The client ids and brokers of some exchanges, for an incident that affects only some of
-    /// their topics. Its cost does not depend on how many they name.
+    /// their topics. The cost does not depend on how many topics the exchanges name.
     pub(super) fn scope_without_topics<'e>(
         &self,
         exchanges: impl IntoIterator<Item = &'e Exchange>,
@@ -158,12 +160,12 @@ impl<'a> Traffic<'a> {
         scope
     }
 
-    /// Evidence in exchange `n`.
+    /// Cites a field of exchange `n` as evidence.
     pub(super) fn cite(&self, n: u32, field: FieldRef, detail: String) -> Option<Evidence> {
         Some(Evidence::field(&self.index.exchange(n as usize)?, field, detail))
     }
 
-    /// Like [`Self::cite`], at the time of the response.
+    /// Cites a field of exchange `n` as evidence, dated by the exchange's response.
     pub(super) fn cite_response(
         &self,
         n: u32,

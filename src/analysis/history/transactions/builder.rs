@@ -1,4 +1,4 @@
-//! Accumulates transaction timelines, indexed by transactional id and producer id.
+//! Accumulates transaction timelines, indexed by cluster and by transactional id or producer id.
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
@@ -14,7 +14,8 @@ use crate::protocol::explain::Cluster;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
 
-/// Producer index, epoch, topic and partition.
+/// Identifies a run of sequence numbers: the producer's index, its epoch, the topic and the
+/// partition.
 type SequenceKey = (usize, i64, Box<str>, i32);
 
 /// The transaction timelines under construction.
@@ -133,15 +134,15 @@ impl<'s> TransactionsBuilder<'s> {
     }
 
     /// Records that a client used a producer id, with or without a transactional id.
-    pub(super) fn link_producer(
+    pub(super) fn record_producer_use(
         &mut self,
         producer_id: i64,
         id: Option<usize>,
         exchange: &Exchange,
     ) {
         let index = self.index;
-        let transactional_id = id.and_then(|id| self.result.ids.get(id));
-        let transactional_id = transactional_id.map(|entry| entry.id.clone());
+        let transactional_id =
+            id.and_then(|id| self.result.ids.get(id)).map(|entry| entry.id.clone());
         let producer = self.producer(producer_id);
         let Some(producer) = producer.and_then(|at| self.result.producers.get_mut(at)) else {
             return;
@@ -285,14 +286,14 @@ pub(super) fn topic_partitions<'f>(
     rows: impl Iterator<Item = &'f Fields>,
     partitions: &str,
 ) -> BTreeSet<(Box<str>, i32)> {
-    let mut entry = BTreeSet::new();
+    let mut collected = BTreeSet::new();
     for row in rows {
         let topic = builder.topic(row, "Name");
         for partition in row.ints(partitions) {
             if let Ok(partition) = partition.try_into() {
-                entry.insert((topic.clone(), partition));
+                collected.insert((topic.clone(), partition));
             }
         }
     }
-    entry
+    collected
 }

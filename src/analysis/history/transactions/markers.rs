@@ -21,7 +21,7 @@ const COMMIT: i64 = 1;
 const MAX_RECENT_TRANSACTIONS: usize = 16;
 
 /// Handles WriteTxnMarkers, sent by the coordinator to another broker. A marker is skipped if no
-/// captured request links its producer id to a transactional id.
+/// captured request names its producer id with a transactional id.
 pub(super) fn write_txn_markers(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
     let Some(request) = fields(builder.session, exchange, Direction::Request) else {
         return;
@@ -58,7 +58,7 @@ pub(super) fn fetch(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) 
                 continue;
             };
             for batch in records.siblings("RecordBatch") {
-                marker(builder, exchange, (&topic, partition), batch);
+                marker(builder, exchange, &topic, partition, batch);
             }
         }
     }
@@ -67,7 +67,8 @@ pub(super) fn fetch(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) 
 fn marker(
     builder: &mut TransactionsBuilder<'_>,
     exchange: &Exchange,
-    (topic, partition): (&str, i32),
+    topic: &str,
+    partition: i32,
     batch: &Fields,
 ) {
     let attributes = batch.int("attributes").unwrap_or(0);
@@ -77,8 +78,8 @@ fn marker(
         return;
     };
     let mut records = batch.rows("records");
-    let ty = records.find_map(|row| row.inner("key")?.int("type"));
-    let commits = match ty {
+    let control_type = records.find_map(|row| row.inner("key")?.int("type"));
+    let commits = match control_type {
         Some(ABORT) => false,
         Some(COMMIT) => true,
         _ => return,
@@ -120,9 +121,11 @@ fn ended_by(id: &Transactional, producer: ProducerIdAndEpoch, commits: bool) -> 
         });
         entry.map(|(at, _)| at)
     };
-    let (bumped, ended) = (latest(producer.epoch - 1, true), latest(producer.epoch, false));
-    match id.bumps_epoch {
-        true => bumped.or(ended),
-        false => ended.or(bumped).or(latest(producer.epoch, true)),
+    let bumped = latest(producer.epoch - 1, true);
+    let ended = latest(producer.epoch, false);
+    if id.bumps_epoch {
+        bumped.or(ended)
+    } else {
+        ended.or(bumped).or(latest(producer.epoch, true))
     }
 }

@@ -1,9 +1,10 @@
 //! Builds a timeline for each transactional id and tracks producer sequence numbers (KIP-98,
 //! KIP-890).
 //!
-//! A producer id is linked to a transactional id by any captured request that names both. As on a
-//! broker, a partition's sequence numbers must be contiguous within a producer epoch. The first
-//! captured number is accepted as is, and rejected batches are not counted.
+//! Transactional ids and producer ids are unique only within a cluster. A producer id belongs to a
+//! transactional id if any captured request names both. As on a broker, a partition's sequence
+//! numbers must be contiguous within a producer epoch. The first captured number is accepted as is,
+//! and rejected batches are not counted.
 
 mod builder;
 mod epochs;
@@ -26,7 +27,7 @@ pub use sequences::{Fault, FaultKind, Sequence};
 /// The transactions and producers in a capture.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transactions {
-    /// In order of first appearance.
+    /// The transactional ids, in order of first appearance.
     pub ids: Vec<Transactional>,
     /// All producers, including the transactional ones.
     pub producers: Vec<Producer>,
@@ -36,39 +37,40 @@ pub struct Transactions {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transactional {
     pub id: Box<str>,
-    /// Client ids that used it.
+    /// The client ids that used the transactional id.
     pub clients: BTreeSet<Box<str>>,
     pub timeout_ms: Option<i64>,
     pub transactions: Vec<Transaction>,
-    /// Sorted by time.
+    /// The events of the transactional id, sorted by time.
     pub events: Vec<Event>,
     pub(crate) epochs: Epochs,
     /// The connections that named the transactional id. Another cluster may have the same id.
     pub(crate) connections: BTreeSet<u32>,
     /// Index of the open transaction.
     pub(super) open: Option<usize>,
-    /// The connection of the latest request to its coordinator.
+    /// The connection of the producer's latest request to its transaction coordinator.
     pub(super) coordinator: Option<u32>,
-    /// Its producer uses transaction version 2, in which every end bumps the epoch (KIP-890).
+    /// Whether the producer uses transaction version 2, in which every commit or abort bumps the
+    /// epoch (KIP-890).
     pub(super) bumps_epoch: bool,
 }
 
-/// A transaction.
+/// One transaction of a producer, from its first added partition to its commit or abort.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transaction {
     pub producer_id: i64,
     pub epoch: i64,
-    /// When its first partition or group was added, in nanoseconds since 1970; `None` if that was
-    /// not captured.
+    /// When the transaction's first partition or group was added, in nanoseconds since 1970; `None`
+    /// if that was not captured.
     pub begun: Option<i64>,
-    /// Time of the response that ended it, normally to EndTxn.
+    /// Time of the response that ended the transaction, normally to EndTxn.
     pub ended: Option<i64>,
-    /// Number of its first exchange.
+    /// Number of the transaction's first exchange.
     pub first: u32,
-    /// Number of its last exchange.
+    /// Number of the transaction's last exchange.
     pub last: u32,
     pub partitions: BTreeSet<(Box<str>, i32)>,
-    /// Groups whose offsets it commits.
+    /// The consumer groups whose offsets the transaction commits.
     pub groups: BTreeSet<Box<str>>,
     pub batches: u64,
     pub records: u64,
@@ -78,18 +80,18 @@ pub struct Transaction {
 /// How a transaction ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Outcome {
-    /// Still open at the end of the capture.
+    /// The transaction is still open at the end of the capture.
     #[default]
     Open,
     /// EndTxn was sent, but the capture has no response.
     Ending,
     Committed,
     Aborted,
-    /// A coordinator rejected the epoch of its producer, which cannot continue.
+    /// A coordinator rejected the producer's epoch, so the producer cannot continue.
     Fenced,
     /// The transactional id was initialised again, which aborts the open transaction.
     Replaced,
-    /// Its end may be in uncaptured data. Later activity counts as a new transaction.
+    /// The transaction's end may be in uncaptured data. Later activity counts as a new transaction.
     Unknown,
 }
 
@@ -109,7 +111,8 @@ impl Outcome {
 }
 
 impl Transactional {
-    /// Whether the capture separates its transactions, by their EndTxn requests or their epochs.
+    /// Whether the capture shows where one transaction ends and the next begins: it has the
+    /// producer's requests to the coordinator, or each transaction has its own epoch.
     pub(crate) fn shows_ends(&self) -> bool {
         self.coordinator.is_some() || self.bumps_epoch
     }
@@ -122,8 +125,8 @@ impl Transactional {
         }
     }
 
-    /// Calls [`Self::abandon_open`] if the open transaction has an earlier epoch. With KIP-890, each
-    /// transaction has its own epoch.
+    /// Closes the open transaction with an unknown outcome if its producer now uses a later epoch.
+    /// With KIP-890, each transaction has its own epoch.
     fn reach_epoch(&mut self, producer: ProducerIdAndEpoch) {
         let open = self.open.and_then(|open| self.transactions.get(open));
         if open.is_some_and(|open| open.producer_id == producer.id && open.epoch < producer.epoch) {
@@ -160,7 +163,7 @@ pub struct Event {
 pub enum TransactionEventKind {
     /// InitProducerId returned a producer id and epoch.
     Initialised { producer_id: i64, epoch: i64 },
-    /// Partitions were added.
+    /// AddPartitionsToTxn added partitions to the transaction.
     Partitions(BTreeSet<(Box<str>, i32)>),
     /// AddOffsetsToTxn added a group.
     Group(Box<str>),
@@ -188,14 +191,15 @@ pub enum TransactionEventKind {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Producer {
     pub producer_id: i64,
-    /// Known if any request names both ids.
+    /// The producer's transactional id, if a captured request names it together with the producer
+    /// id.
     pub transactional_id: Option<Box<str>>,
     pub clients: BTreeSet<Box<str>>,
     /// Sequences by partition and epoch.
     pub sequences: Vec<Sequence>,
     /// Sequence anomalies, sorted by time.
     pub faults: Vec<Fault>,
-    /// Number of its transaction markers that consumers fetched.
+    /// Number of the producer's transaction markers that consumers fetched.
     pub markers: u64,
 }
 

@@ -21,8 +21,10 @@ pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
     };
     let response = fields(builder.session, exchange, Direction::Response);
     let rejected = partition_errors(builder, response.as_ref());
-    let transactional_id = request.text("TransactionalId").filter(|id| !id.is_empty());
-    let transactional_id = transactional_id.map(|id| builder.id(id, exchange));
+    let transactional_id = request
+        .text("TransactionalId")
+        .filter(|id| !id.is_empty())
+        .map(|id| builder.id(id, exchange));
     let mut written = Written::default();
     let mut errors = Vec::new();
     let mut last_producer = None;
@@ -40,9 +42,9 @@ pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
                 };
                 let producer = ProducerIdAndEpoch { id: batch.producer_id, epoch: batch.epoch };
                 let id = transactional_id.filter(|_| is_transactional(fields));
-                builder.link_producer(batch.producer_id, id, exchange);
+                builder.record_producer_use(batch.producer_id, id, exchange);
                 let is_duplicate =
-                    sequences::batch(builder, exchange, (&topic, partition), batch, error);
+                    sequences::batch(builder, exchange, &topic, partition, batch, error);
                 last_producer = Some(producer);
                 match (id, error) {
                     (_, Some(code)) if !errors.contains(&code) => errors.push(code),
@@ -137,15 +139,17 @@ fn partition_errors(
     builder: &TransactionsBuilder<'_>,
     response: Option<&Fields>,
 ) -> HashMap<(Box<str>, i32), i16> {
-    let mut entry = HashMap::new();
+    let mut errors = HashMap::new();
     for topic_row in response.iter().flat_map(|response| response.rows("Responses")) {
         let topic = builder.topic(topic_row, "Name");
         for row in topic_row.rows("PartitionResponses") {
             let code = row.int("ErrorCode").unwrap_or(0) as i16;
-            if let (true, Some(partition)) = (code != 0, row.int("Index")) {
-                entry.insert((topic.clone(), partition as i32), code);
+            if code != 0
+                && let Some(partition) = row.int("Index")
+            {
+                errors.insert((topic.clone(), partition as i32), code);
             }
         }
     }
-    entry
+    errors
 }

@@ -25,22 +25,28 @@ fn read_producer(fields: &Fields, producer_id: &str, epoch: &str) -> ProducerIdA
     ProducerIdAndEpoch { id: int(producer_id), epoch: int(epoch) }
 }
 
+/// A request of a transactional producer that got no error.
+struct Accepted {
+    request: Fields,
+    response: Option<Fields>,
+    /// The index of the transactional id.
+    id: usize,
+    producer: ProducerIdAndEpoch,
+}
+
 /// Decodes a transactional exchange and returns it with its transactional id and producer. If the
 /// broker rejected the request, records the errors and returns `None`.
-fn decode_accepted(
-    builder: &mut TransactionsBuilder<'_>,
-    exchange: &Exchange,
-) -> Option<(Fields, Option<Fields>, usize, ProducerIdAndEpoch)> {
+fn decode_accepted(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) -> Option<Accepted> {
     let (request, response) = decode_exchange(builder, exchange)?;
     let id = builder.id(request.text("TransactionalId").unwrap_or_default(), exchange);
     let producer = read_producer(&request, "ProducerId", "ProducerEpoch");
-    builder.link_producer(producer.id, Some(id), exchange);
+    builder.record_producer_use(producer.id, Some(id), exchange);
     let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
     if !errors.is_empty() {
         builder.errors(id, producer, exchange, &errors);
         return None;
     }
-    Some((request, response, id, producer))
+    Some(Accepted { request, response, id, producer })
 }
 
 /// The time of an exchange's response, or of its request if it has no response.
@@ -69,7 +75,7 @@ pub(super) fn init_producer_id(builder: &mut TransactionsBuilder<'_>, exchange: 
         return;
     }
     let granted = read_producer(&response, "ProducerId", "ProducerEpoch");
-    builder.link_producer(granted.id, id, exchange);
+    builder.record_producer_use(granted.id, id, exchange);
     let Some(id) = id else {
         return;
     };
@@ -87,7 +93,8 @@ pub(super) fn init_producer_id(builder: &mut TransactionsBuilder<'_>, exchange: 
     builder.event(id, time, exchange.n, None, what);
 }
 
-/// From version 4, a broker sends this request, for several transactions at once (KIP-890).
+/// Handles AddPartitionsToTxn. From version 4, a broker sends it, for several transactions at once
+/// (KIP-890).
 pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
     let Some((request, response)) = decode_exchange(builder, exchange) else {
         return;
@@ -125,7 +132,7 @@ fn record_added_partitions(
     partitions: BTreeSet<(Box<str>, i32)>,
 ) {
     let id = builder.id(id, exchange);
-    builder.link_producer(producer.id, Some(id), exchange);
+    builder.record_producer_use(producer.id, Some(id), exchange);
     if !errors.is_empty() {
         builder.errors(id, producer, exchange, errors);
         return;
@@ -144,7 +151,7 @@ fn record_added_partitions(
 }
 
 pub(super) fn add_offsets(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, _, id, producer)) = decode_accepted(builder, exchange) else {
+    let Some(Accepted { request, id, producer, .. }) = decode_accepted(builder, exchange) else {
         return;
     };
     let group: Box<str> = request.text("GroupId").unwrap_or_default().into();
@@ -162,7 +169,7 @@ pub(super) fn add_offsets(builder: &mut TransactionsBuilder<'_>, exchange: &Exch
 }
 
 pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, _, id, producer)) = decode_accepted(builder, exchange) else {
+    let Some(Accepted { request, id, producer, .. }) = decode_accepted(builder, exchange) else {
         return;
     };
     let group: Box<str> = request.text("GroupId").unwrap_or_default().into();
@@ -183,7 +190,8 @@ pub(super) fn offset_commit(builder: &mut TransactionsBuilder<'_>, exchange: &Ex
 }
 
 pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response, id, producer)) = decode_accepted(builder, exchange) else {
+    let Some(Accepted { request, response, id, producer }) = decode_accepted(builder, exchange)
+    else {
         return;
     };
     let Some(commits) = request.flag("Committed") else {
@@ -208,9 +216,9 @@ pub(super) fn end_txn(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
         }
         _ => builder.close(id, time, exchange.n, outcome),
     }
-    // From version 5, the producer continues with the next epoch (KIP-890).
+    // From EndTxn version 5, the producer continues with the next epoch (KIP-890).
     if let Some(producer_id) = response.and_then(|response| response.int("ProducerId")) {
-        builder.link_producer(producer_id, Some(id), exchange);
+        builder.record_producer_use(producer_id, Some(id), exchange);
     }
     let what = TransactionEventKind::Ended { commits, is_answered };
     builder.event(id, time, exchange.n, transaction, what);
@@ -231,7 +239,8 @@ fn transaction_to_end(
         return entry.open;
     }
     let last = entry.transactions.last();
-    // The coordinator accepts the abort after all, so the epoch was bumped by a timeout.
+    // The coordinator accepts an abort from a producer that seemed fenced, so a transaction timeout
+    // bumped the epoch, not another producer.
     if outcome == Outcome::Aborted
         && last.is_some_and(|last| last.producer() == producer && last.outcome == Outcome::Fenced)
     {

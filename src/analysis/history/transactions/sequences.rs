@@ -11,7 +11,7 @@ pub struct Sequence {
     pub partition: i32,
     /// The first sequence number among the batches that were accepted or have no response.
     pub first: i32,
-    /// The last such sequence number.
+    /// The last sequence number among the batches that were accepted or have no response.
     pub last: i32,
     pub batches: u64,
     pub records: u64,
@@ -55,7 +55,8 @@ pub(super) struct Batch {
 pub(super) fn batch(
     builder: &mut TransactionsBuilder<'_>,
     exchange: &Exchange,
-    (topic, partition): (&str, i32),
+    topic: &str,
+    partition: i32,
     batch: Batch,
     error: Option<i16>,
 ) -> bool {
@@ -92,11 +93,11 @@ pub(super) fn batch(
     let last = advance(batch.base_sequence, n_records - 1);
     let was_rejected = !builder.rejected.is_empty()
         && builder.rejected.remove(&(key.clone(), batch.base_sequence));
-    let Some(found) = builder.producer_mut(producer) else {
+    let Some(producer) = builder.producer_mut(producer) else {
         return false;
     };
-    let Some(sequence) = known.and_then(|at| found.sequences.get_mut(at)) else {
-        found.sequences.push(Sequence {
+    let Some(sequence) = known.and_then(|at| producer.sequences.get_mut(at)) else {
+        producer.sequences.push(Sequence {
             epoch: batch.epoch,
             topic: topic.into(),
             partition,
@@ -105,12 +106,12 @@ pub(super) fn batch(
             batches: 1,
             records: batch.records.unsigned_abs(),
         });
-        let at = found.sequences.len() - 1;
+        let at = producer.sequences.len() - 1;
         builder.sequences.insert(key, at);
         return false;
     };
     let trouble = sequence.extend(batch, last, was_rejected);
-    found.faults.extend(trouble.map(fault));
+    producer.faults.extend(trouble.map(fault));
     matches!(trouble, Some(FaultKind::Again { .. }))
 }
 
@@ -133,8 +134,7 @@ impl Sequence {
             return None;
         }
         self.last = last;
-        let found = first;
-        (found != expected).then_some(FaultKind::Gap { expected, found })
+        (first != expected).then_some(FaultKind::Gap { expected, found: first })
     }
 }
 

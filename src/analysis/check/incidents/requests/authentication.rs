@@ -1,4 +1,7 @@
 //! `auth-failures` of SASL: rejected credentials and mechanisms.
+//!
+//! These errors are not retriable, so one failure is reported if the client never logs in
+//! afterwards. Otherwise the error must persist or recur.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -18,7 +21,8 @@ use crate::source::session::{Exchange, Kind, Status};
 
 /// Reports one incident per cluster, client id and error.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    // Only the last step on a connection gives the result: SCRAM accepts the first one from anyone.
+    // Only the last SASL message on a connection shows whether the login succeeded: SCRAM accepts
+    // the first message from anyone.
     let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
     let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
     for step in
@@ -65,19 +69,22 @@ fn take_rejected_tokens<'a>(
     let rejected = tokens.filter(|token| {
         let connection = traffic.index.connection(token.connection);
         token.status == Status::Unanswered
-            && connection.is_some_and(|seen| seen.is_closed_by_server() && seen.counts.b.lost == 0)
+            && connection.is_some_and(|connection| {
+                connection.is_closed_by_server() && connection.counts.b.lost == 0
+            })
     });
     let rejected: HashMap<u32, Exchange> =
         rejected.map(|token| (token.connection, token)).collect();
-    let handshakes = last_steps.extract_if(.., |step| rejected.contains_key(&step.connection));
-    let handshakes: Vec<Exchange> = handshakes.collect();
+    let handshakes: Vec<Exchange> =
+        last_steps.extract_if(.., |step| rejected.contains_key(&step.connection)).collect();
     let logins = last_steps
         .iter()
         .filter(|step| step.response.is_some() && traffic.index.errors(step).is_empty());
     let last_logins: HashMap<_, Exchange> =
         logins.map(|step| (traffic.client(step), *step)).collect();
     let streaks = handshakes.iter().filter_map(|handshake| {
-        let (client, token) = (traffic.client(handshake), rejected.get(&handshake.connection)?);
+        let client = traffic.client(handshake);
+        let token = rejected.get(&handshake.connection)?;
         let recovery = last_logins.get(&client).filter(|login| login.time() > token.time());
         Some(Streak {
             client,
@@ -114,7 +121,7 @@ fn report(
     streaks: &[Streak<'_>],
 ) -> Incident {
     let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
-    let connections = incident.evidence.iter().filter_map(|seen| seen.connection);
+    let connections = incident.evidence.iter().filter_map(|evidence| evidence.connection);
     incident.explained_connections = connections.collect();
     let failures = streaks.iter().flat_map(|streak| &streak.failures);
     let connections: BTreeSet<u32> = failures
@@ -128,7 +135,8 @@ fn report(
         None => "SASL".to_owned(),
     };
     let n_failed = incident.evidence.len();
-    let (attempts, brokers) = (times(n_failed), list(&incident.scope.brokers));
+    let attempts = times(n_failed);
+    let brokers = list(&incident.scope.brokers);
     let library = traffic.library_of(&incident);
     if code == UNSUPPORTED_SASL_MECHANISM {
         let response = handshake.and_then(|handshake| traffic.response(handshake));
@@ -144,9 +152,10 @@ fn report(
         );
     } else {
         let is_raw = handshake.is_some_and(|handshake| matches!(handshake.api, Some((_, 0))));
-        let message = match is_raw {
-            true => "; the broker closed the connection in reply to the token".to_owned(),
-            false => quoted(streaks.iter().find_map(|streak| streak.message.as_deref())),
+        let message = if is_raw {
+            "; the broker closed the connection in reply to the token".to_owned()
+        } else {
+            quoted(streaks.iter().find_map(|streak| streak.message.as_deref()))
         };
         incident.summary =
             format!("{mechanism} authentication failed {attempts} at {brokers}{message}");

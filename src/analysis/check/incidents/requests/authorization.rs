@@ -1,4 +1,7 @@
 //! `auth-failures` of ACLs: operations that a client is denied and does not get through later.
+//!
+//! These errors are not retriable, so one denial is reported if the client never succeeds
+//! afterwards. Otherwise the error must persist. Describe and List requests are ignored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,9 +34,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let mut codes = traffic.index.errors(exchange).iter();
         codes.any(|&code| is_denial(code))
     });
-    let apis = BTreeMap::from_iter(denied.map(|it| (api_name(&it), it.api_key())));
+    let apis: BTreeMap<_, _> =
+        denied.map(|exchange| (api_name(&exchange), exchange.api_key())).collect();
     let mut by_client: BTreeMap<_, Vec<Streak<'_>>> = BTreeMap::new();
-    // Dashboards ask for more than they may see, and go on without it.
+    // Denied Describe and List requests are normal: monitoring tools ask for more than their ACLs
+    // allow, and work without the answer.
     for api in apis.into_values().filter(|&api| !is_read_only_admin(api)) {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
             if streak.recovery.is_none() || streak.persists() {
@@ -46,11 +51,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             }
         }
     }
-    let denied = by_client.into_iter();
-    denied.map(|((client, code, _), streaks)| report(traffic, client, code, &streaks)).collect()
+    by_client
+        .into_iter()
+        .map(|((client, code, _), streaks)| report(traffic, client, code, &streaks))
+        .collect()
 }
 
-/// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.
+/// Whether an API is an administrative query, which Kafka names with `Describe` or `List`.
+/// ListOffsets is excluded, because consumers need it.
 pub(crate) fn is_read_only_admin(api: ApiKey) -> bool {
     let name = api.name().filter(|_| api != ApiKey::LIST_OFFSETS);
     name.is_some_and(|name| name.contains("Describe") || name.starts_with("List"))
@@ -72,7 +80,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
                 names.extend(traffic.index.topics(&exchange).map(str::to_owned));
             }
             (TOPIC_AUTHORIZATION_FAILED, true) => _ = names.insert(streak.target.name.clone()),
-            // Thousands of partitions can share one request.
+            // Each request is decoded once, since thousands of denied partitions can share it.
             _ if !decoded.insert(exchange.n) => {}
             _ => names.extend(traffic.request(&exchange).and_then(|request| {
                 let id = request.text("TransactionalId");

@@ -6,7 +6,7 @@ use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{ApiKey, error_codes::NONE};
 use crate::source::session::Exchange;
 
-/// What a request addresses.
+/// The topic, partition, group or transactional id that a request addresses.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Target {
     /// The name of a topic, or for other APIs of a group or transactional id; may be empty.
@@ -14,7 +14,7 @@ pub(super) struct Target {
     pub(super) partition: Option<i64>,
 }
 
-/// The result for one target.
+/// The error code and message that a response gives for one topic, partition or other resource.
 pub(super) struct Outcome {
     pub(super) target: Target,
     pub(super) code: i16,
@@ -26,7 +26,8 @@ pub(super) struct Outcome {
 pub(super) struct Layout {
     topics: &'static str,
     name: &'static str,
-    /// The array and its index field; `None` if the result is per topic.
+    /// The names of the array of partitions and of its index field; `None` if the API has one
+    /// result per topic.
     partitions: Option<(&'static str, &'static str)>,
 }
 
@@ -65,7 +66,7 @@ impl Layout {
         })
     }
 
-    /// Each target in a message with its fields.
+    /// Lists the topics or partitions in a message, each with its fields.
     pub(super) fn rows<'f>(
         self,
         cluster: &Cluster,
@@ -91,8 +92,8 @@ impl Layout {
     }
 }
 
-/// The results in a response. An API without a [`Layout`] has a single one, with the first error
-/// code that `is_failure` selects.
+/// Reads the error code of each topic or partition in a response. Other APIs yield a single result,
+/// with the first error code that `is_failure` selects.
 pub(super) fn outcomes(
     traffic: &Traffic<'_>,
     cluster: &Cluster,
@@ -104,9 +105,9 @@ pub(super) fn outcomes(
     };
     let message = |fields: &Fields| {
         // The message of a rejected record is more specific than that of its batch.
-        let of_record =
+        let record_message =
             fields.rows("RecordErrors").find_map(|row| row.text("BatchIndexErrorMessage"));
-        let message = of_record.or(fields.text("ErrorMessage"));
+        let message = record_message.or(fields.text("ErrorMessage"));
         message.filter(|text| !text.is_empty()).map(str::to_owned)
     };
     let Some(layout) = Layout::of_response(exchange) else {
@@ -114,26 +115,31 @@ pub(super) fn outcomes(
         let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
         return vec![Outcome {
             target: Target {
-                name: traffic.request(exchange).and_then(owner).unwrap_or_default(),
+                name: traffic
+                    .request(exchange)
+                    .and_then(group_or_transactional_id)
+                    .unwrap_or_default(),
                 partition: None,
             },
             code,
             message: message(&response),
         }];
     };
-    let rows = layout.rows(cluster, &response).into_iter();
-    rows.filter_map(|(target, row)| {
-        Some(Outcome {
-            target,
-            code: row.int("ErrorCode")?.try_into().ok()?,
-            message: message(row),
+    layout
+        .rows(cluster, &response)
+        .into_iter()
+        .filter_map(|(target, row)| {
+            Some(Outcome {
+                target,
+                code: row.int("ErrorCode")?.try_into().ok()?,
+                message: message(row),
+            })
         })
-    })
-    .collect()
+        .collect()
 }
 
 /// The group or transactional id that a request names.
-fn owner(request: Fields) -> Option<String> {
+fn group_or_transactional_id(request: Fields) -> Option<String> {
     let names = ["GroupId", "TransactionalId", "V3AndBelowTransactionalId", "Key"];
     let arrays = ["CoordinatorKeys", "GroupIds", "Groups", "GroupsNames"];
     let name = names

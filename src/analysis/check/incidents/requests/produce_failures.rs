@@ -1,4 +1,7 @@
 //! `produce-failures`: batches that are rejected for good, or whose retries keep failing.
+//!
+//! An error is final if Kafka does not class it as retriable. Oversized batches that the producer
+//! splits and retries do not count.
 
 use std::collections::BTreeMap;
 
@@ -13,6 +16,7 @@ use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, libraries::Library, phrases::duration,
     settings::Setting, traffic::Traffic,
 };
+use crate::analysis::history::defaults::MAX_IN_FLIGHT;
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -21,11 +25,12 @@ use crate::protocol::schema::{ApiKey, error_codes::*};
 const RECOVERABLE: [i16; 3] =
     [OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID, CONCURRENT_TRANSACTIONS];
 
-/// The sequence errors of a streak that are examined: two rounds of the five batches that can be in
-/// flight. Longer streaks are judged by their duration.
-const MAX_SEQUENCE_ERRORS: usize = 10;
+/// How many consecutive OUT_OF_ORDER_SEQUENCE_NUMBER errors of a partition are examined: two rounds
+/// of the batches that can be in flight. Longer runs of errors are judged by their duration.
+const MAX_SEQUENCE_ERRORS: usize = 2 * MAX_IN_FLIGHT;
 
-/// Why a streak is reported.
+/// Why consecutive Produce failures are reported: an error is not retriable, or the retries keep
+/// failing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Verdict {
     Final,
@@ -35,14 +40,16 @@ enum Verdict {
 /// Reports one incident per cluster and error code, since one cause often affects many topics and
 /// clients.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    // A duplicate has been written before.
+    // DUPLICATE_SEQUENCE_NUMBER is not a failure: the broker has already written the batch.
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers { traffic, requests: RecentRequests::default() };
     let mut by_code: BTreeMap<_, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
     for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
-        // The retry that succeeds goes to another broker, which the capture may lack.
-        let is_restart =
-            |it: &Failure| it.exchange(traffic).is_some_and(|it| traffic.endings.is_restart(&it));
+        // Errors from a restarting broker are ignored: the successful retry goes to another broker,
+        // which the capture may lack.
+        let is_restart = |failure: &Failure| {
+            failure.exchange(traffic).is_some_and(|exchange| traffic.endings.is_restart(&exchange))
+        };
         if let Some((code, verdict)) = judge(&mut producers, &streak)
             && !streak.failures.iter().all(is_restart)
         {
@@ -68,7 +75,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         .collect()
 }
 
-/// The error to report a streak under; `None` if the producer got over it.
+/// The error code under which a partition's consecutive failures are reported; `None` if the
+/// producer recovered in time.
 fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16, Verdict)> {
     let is_final = |failure: &&Failure| match failure.code {
         MESSAGE_TOO_LARGE => !producers.will_split(&streak.target, failure),
@@ -87,7 +95,8 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     for failure in &streak.failures {
         *counts.entry(failure.code).or_default() += 1;
     }
-    // The batches in flight after a rejected one are out of sequence.
+    // OUT_OF_ORDER_SEQUENCE_NUMBER ranks last, because every batch in flight behind a rejected
+    // batch gets that error too.
     let rank = |&(code, count): &(i16, usize)| (code != OUT_OF_ORDER_SEQUENCE_NUMBER, count);
     let (code, _) = counts.into_iter().max_by_key(rank)?;
     Some((code, Verdict::Persistent))
@@ -111,11 +120,13 @@ impl Producers<'_, '_> {
         })
     }
 
-    /// Whether the producer gave up a batch that was out of sequence. One behind a failed batch
-    /// shares its fate. Only Java and franz-go, outside transactions, retry the oldest unacknowledged
-    /// one, with a new epoch.
+    /// Whether the producer gave up a batch after OUT_OF_ORDER_SEQUENCE_NUMBER. The error is final
+    /// for the oldest unacknowledged batch, and later batches succeed or fail with that batch. Only
+    /// Java and franz-go, outside transactions, retry it with a new epoch. An unrecognised library
+    /// must be seen to resume with the same producer id.
     fn has_final_sequence_error(&mut self, streak: &Streak<'_>) -> bool {
-        let (traffic, target) = (self.traffic, &streak.target);
+        let traffic = self.traffic;
+        let target = &streak.target;
         let errors =
             streak.failures.iter().filter(|failure| failure.code == OUT_OF_ORDER_SEQUENCE_NUMBER);
         let oldest = errors.take(MAX_SEQUENCE_ERRORS).find(|failure| {
@@ -141,12 +152,14 @@ impl Producers<'_, '_> {
         match (traffic.library([rejected.connection]), is_transactional) {
             (Library::Java | Library::FranzGo, false) => false,
             (Library::Other | Library::Unknown, false) => !resumes_with_same("producer_id"),
-            // If the epoch lives on, the batch was behind one whose failure was not captured.
+            // If the producer resumes at the same epoch, the rejected batch merely followed another
+            // batch whose failure was not captured.
             _ => !(resumes_with_same("producer_id") && resumes_with_same("producer_epoch")),
         }
     }
 
-    /// Whether the streak ended with a batch of the same producer, not one of a successor.
+    /// Whether the first accepted batch after the failures has the same producer id, so that it is
+    /// a retry and does not come from a restarted producer.
     fn is_retry_accepted(&mut self, streak: &Streak<'_>) -> bool {
         let mut producer = |n| self.batch_field(n, &streak.target, "producer_id");
         let ends = streak.failures.last().zip(streak.recovery);

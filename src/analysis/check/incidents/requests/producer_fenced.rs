@@ -2,6 +2,9 @@
 //!
 //! A new epoch alone is normal: restarts and, with KIP-890, every transaction bump it. So does a
 //! transaction timeout, from which a producer can recover (KIP-588).
+//!
+//! One rejection is reported, since it ends the producer, if the epoch is rejected for good (in any
+//! API but Produce) or after another instance initialised the transactional id.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -9,7 +9,8 @@ use super::outcomes::{Layout, Target};
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::fields::Fields;
 
-/// Streaks come in order of time, so neighbours share their few requests.
+/// How many decoded requests are cached. Failed partitions are examined in time order, so
+/// successive lookups need the same few requests.
 const CAPACITY: usize = 16;
 
 /// A decoded request.

@@ -18,13 +18,13 @@ use crate::protocol::records::LOG_OVERHEAD;
 use crate::protocol::schema::error_codes::*;
 use crate::source::session::Exchange;
 
-/// A cause that the capture shows, as a clause, and its remedy.
+/// Why the broker refused a batch, as a clause for the summary, and how to fix it.
 pub(super) struct Diagnosis {
     pub(super) cause: String,
     pub(super) remedy: Option<String>,
 }
 
-/// The last batch of a streak.
+/// The last of the consecutive batches that a broker refused for one partition.
 struct Refusal<'t, 'a> {
     traffic: &'t Traffic<'a>,
     exchange: Exchange,
@@ -66,28 +66,31 @@ impl Refusal<'_, '_> {
         if let Some(limit) = self.limit(TopicLimit::MaxMessageBytes) {
             cause += &format!(", and max.message.bytes is {limit}");
         }
-        let remedy = None;
-        Some(Diagnosis { cause, remedy })
+        Some(Diagnosis { cause, remedy: None })
     }
 
     fn replicas(&self) -> Option<Diagnosis> {
-        // In a transaction, these codes also stand for errors of the coordinator (KIP-890).
+        // In a transaction, NOT_ENOUGH_REPLICAS can also stand for an error of the transaction
+        // coordinator (KIP-890).
         if self.request.text("TransactionalId").is_some() {
             return None;
         }
-        let (topology, time) = (&self.traffic.history.topology, self.exchange.time());
+        let topology = &self.traffic.history.topology;
+        let time = self.exchange.time();
         let partition = TopicPartition {
             topic: topology.topic(topology.cluster_of(&self.exchange), &self.target.name, time),
             index: self.target.partition?.try_into().ok()?,
         };
         let row = &topology.state_at(&partition, time)?.row;
-        let (n_replicas, minimum) = (row.replicas.len(), self.limit(TopicLimit::MinInsyncReplicas));
+        let n_replicas = row.replicas.len();
+        let minimum = self.limit(TopicLimit::MinInsyncReplicas);
         let missing: Vec<_> = row.replicas.iter().filter(|id| !row.isr.contains(id)).collect();
         let remedy = match minimum {
             Some(minimum) if minimum > n_replicas as i64 => {
                 format!("add replicas, or lower min.insync.replicas to {n_replicas}")
             }
-            // Metadata may predate the failure of a follower, but a lone replica has none.
+            // The in-sync replicas in Metadata may be out of date, but a partition with one replica
+            // can only fail because min.insync.replicas is above 1.
             _ if n_replicas == 1 => "add replicas, or lower min.insync.replicas to 1".to_owned(),
             _ if missing.is_empty() => return None,
             _ => format!("bring the replicas on broker {} back in sync", list(missing)),
@@ -121,7 +124,8 @@ impl Refusal<'_, '_> {
     }
 
     fn timestamp(&self) -> Option<Diagnosis> {
-        let (timestamp, now) = (self.batch_field("max_timestamp")?, self.exchange.time());
+        let timestamp = self.batch_field("max_timestamp")?;
+        let now = self.exchange.time();
         let units = [("nanoseconds", 1), ("microseconds", 1_000), ("seconds", SECOND)];
         let is_now = |nanos: i64| (now / 2..now.saturating_mul(2)).contains(&nanos);
         let mut units = units.into_iter();
@@ -136,12 +140,15 @@ impl Refusal<'_, '_> {
         })
     }
 
-    /// INVALID_RECORD has many causes, and most topics accept records without a key.
+    /// Blames records without a key only if the broker's message does: INVALID_RECORD has many
+    /// causes, and most topics accept such records.
     fn missing_key(&self, message: &str) -> Option<Diagnosis> {
         if !message.contains("without key") {
             return None;
         }
-        let (traffic, mut n_records, mut n_keyless) = (self.traffic, 0, 0);
+        let traffic = self.traffic;
+        let mut n_records = 0;
+        let mut n_keyless = 0;
         visit_records((traffic.session, traffic.index), self.exchange.n, |record| {
             n_records += 1;
             n_keyless += usize::from(record.key.is_none());

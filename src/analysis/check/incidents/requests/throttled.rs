@@ -13,19 +13,23 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::analysis::history::{
+    defaults::QUOTA_WINDOW,
+    periods::{Period, Periods},
+};
+use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
-/// The least total delay to report: one quota sample (`quota.window.size.seconds`). Less is a
-/// burst that the quota smoothed out.
-const MIN_DELAY: i64 = SECOND;
+/// A client id is reported when its throttle times add up to one quota sample
+/// (`quota.window.size.seconds`). A shorter total is a burst that the quota smoothed out.
+const MIN_DELAY: i64 = QUOTA_WINDOW;
 
 /// A response with a throttle time.
 struct Throttle {
     exchange: Exchange,
-    start: i64,
-    nanos: i64,
+    /// When the quota held the client back.
+    period: Period,
 }
 
 /// Reports one incident per cluster and client id, to which quotas apply whatever the host.
@@ -41,18 +45,21 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         client.address = client.address.filter(|_| client.id.is_empty());
         let nanos = i64::from(ms) * MILLISECOND;
         // Before KIP-219 the delay precedes the response; since then it follows.
-        let start = match traffic.index.latency_net(&exchange) == exchange.latency() {
-            true => response.time,
-            false => response.time.saturating_sub(nanos),
+        let start = if traffic.index.latency_net(&exchange) == exchange.latency() {
+            response.time
+        } else {
+            response.time.saturating_sub(nanos)
         };
-        by_client.entry((client, traffic.cluster(&exchange))).or_default().push(Throttle {
-            exchange,
-            start,
-            nanos,
-        });
+        let period = Period::new(start, start.saturating_add(nanos));
+        by_client
+            .entry((client, traffic.cluster(&exchange)))
+            .or_default()
+            .push(Throttle { exchange, period });
     }
-    let clients = by_client.into_iter();
-    clients.filter_map(|((client, _), throttles)| report(traffic, client, throttles)).collect()
+    by_client
+        .into_iter()
+        .filter_map(|((client, _), throttles)| report(traffic, client, throttles))
+        .collect()
 }
 
 fn report(
@@ -60,25 +67,24 @@ fn report(
     client: ClientKey<'_>,
     mut throttles: Vec<Throttle>,
 ) -> Option<Incident> {
-    throttles.sort_by_key(|throttle| throttle.start);
+    throttles.sort_by_key(|throttle| throttle.period.start);
     // Delays on parallel connections and pipelined requests overlap, and count once.
-    let (mut delay, mut until) = (0_i64, i64::MIN);
+    let throttled: Periods = throttles.iter().map(|throttle| throttle.period).collect();
+    let delay = throttled.within(Period::ALWAYS).map(Period::length).fold(0, i64::saturating_add);
     let mut by_api: BTreeMap<(&str, ApiKey), i64> = BTreeMap::new();
-    for Throttle { exchange, start, nanos } in &throttles {
-        let end = start.saturating_add(*nanos).max(until);
-        delay = delay.saturating_add(end - until.max(*start));
-        until = end;
+    for Throttle { exchange, period } in &throttles {
         let total = by_api.entry((api_name(exchange), exchange.api_key())).or_default();
-        *total = total.saturating_add(*nanos);
+        *total = total.saturating_add(period.length());
     }
     if delay < MIN_DELAY {
         return None;
     }
-    let period = until.saturating_sub(throttles.first()?.start);
-    let longest = throttles.iter().map(|throttle| throttle.nanos).max()?;
+    let period = throttled.within(Period::ALWAYS).reduce(Period::union)?.length();
+    let longest = throttles.iter().map(|throttle| throttle.period.length()).max()?;
     let (&(_, main_api), _) = by_api.iter().max_by_key(|(_, total)| **total)?;
     let library = traffic.library(throttles.iter().map(|throttle| throttle.exchange.connection));
-    // Any response can be throttled for request time, but only these for bytes or mutations.
+    // The quota on request time applies to every API. The quotas on bytes and on partition
+    // mutations apply only to producing, fetching and changing topics.
     let advice = match main_api {
         ApiKey::PRODUCE => &format!(
             "raise the producer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or send less{}",
@@ -95,7 +101,7 @@ fn report(
         }
     };
     let evidence = throttles.iter().map(|throttle| {
-        let detail = format!("throttled for {}", duration(throttle.nanos));
+        let detail = format!("throttled for {}", duration(throttle.period.length()));
         Evidence::field(&throttle.exchange, FieldRef::response(&["ThrottleTimeMs"]), detail)
     });
     Some(Incident {
@@ -108,7 +114,7 @@ fn report(
             duration(longest),
         ),
         advice: advice.to_owned(),
-        primary: throttles.iter().position(|throttle| throttle.nanos == longest),
+        primary: throttles.iter().position(|throttle| throttle.period.length() == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),

@@ -1,4 +1,8 @@
 //! `unknown-topic`: clients that keep asking for a topic or partition that does not exist.
+//!
+//! The error must persist in Metadata, ListOffsets or a consumer's fetches. If the capture shows
+//! the topic being created or deleted, the error must last 30 s, which is librdkafka's
+//! `topic.metadata.propagation.max.ms`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -49,7 +53,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         else {
             continue;
         };
-        // A client may wait for a topic that another creates, and then have no reason to ask again.
+        // A client may wait for a topic that another client creates, and then not ask again.
         let end = streak.failures.last().map(|last| last.sent);
         let appears =
             streak.target.partition.is_none() && existing.get(&(topic, cluster)).copied() > end;
@@ -59,15 +63,16 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             by_topic.entry((topic.to_owned(), cluster)).or_default().push(streak);
         }
     }
-    let topics = by_topic.into_iter();
-    topics
+    by_topic
+        .into_iter()
         .map(|((topic, cluster), streaks)| {
             report(traffic, &topic, cluster, &streaks, &existing, &deleted)
         })
         .collect()
 }
 
-/// When each topic was last part of an exchange of these APIs without any error.
+/// By topic and cluster, the time of the last error-free response to one of `apis` that names the
+/// topic.
 fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<(&'a str, usize), i64> {
     let mut times: HashMap<(&str, usize), i64> = HashMap::new();
     for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
@@ -97,9 +102,10 @@ fn report(
     incident.scope.topics.insert(topic.to_owned());
     let first = streaks.first().and_then(|streak| streak.failures.first());
     let code = first.map_or(UNKNOWN_TOPIC_OR_PARTITION, |failure| failure.code);
-    let partitions = streaks.iter().map(|streak| streak.target.partition.map(|n| n.to_string()));
-    let partitions: Option<BTreeSet<String>> = partitions.collect();
-    let (n_failed, lasted) = (incident.evidence.len(), longest(streaks));
+    let partitions: Option<BTreeSet<String>> =
+        streaks.iter().map(|streak| streak.target.partition.map(|n| n.to_string())).collect();
+    let n_failed = incident.evidence.len();
+    let lasted = longest(streaks);
     incident.summary = format!(
         "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),

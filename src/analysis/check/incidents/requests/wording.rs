@@ -1,4 +1,4 @@
-//! Phrases that several of these detectors use.
+//! Phrases shared by the findings about rejected requests and writes.
 
 use std::collections::BTreeSet;
 
@@ -19,9 +19,10 @@ pub(super) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) ->
 /// Lists clients, e.g. `clients a and b` or `the client at 10.0.0.1`.
 pub(crate) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> String {
     let clients: BTreeSet<ClientKey<'_>> = clients.into_iter().collect();
-    match clients.iter().all(|client| !client.id.is_empty()) {
-        true => named("client", clients.iter().map(|client| client.id)),
-        false => list(clients.iter().map(ToString::to_string).collect::<BTreeSet<_>>()),
+    if clients.iter().all(|client| !client.id.is_empty()) {
+        named("client", clients.iter().map(|client| client.id))
+    } else {
+        list(clients.iter().map(ToString::to_string).collect::<BTreeSet<_>>())
     }
 }
 

@@ -1,5 +1,10 @@
 //! `broken-guarantee`: responses contradict what Kafka guarantees, so the broker or a proxy is at
 //! fault.
+//!
+//! One case is reported: an offset has two batches in one leader epoch, an idempotent batch is
+//! stored twice, OffsetFetch returns an earlier commit, or offsets descend within a response. A
+//! broker reads the limits of a log one after another, so records, the log start offset or the last
+//! stable offset must exceed their limit beyond the next response, or 10 times in a row.
 
 use std::collections::BTreeMap;
 
@@ -23,25 +28,26 @@ use crate::protocol::event::counted;
 /// every topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
-    let within_epoch = offsets.truncations.iter().filter(|cut| cut.is_within_epoch);
-    let reuses = within_epoch.map(|cut| Breach {
+    let within_epoch = offsets.truncations.iter().filter(|truncation| truncation.is_within_epoch);
+    let reuses = within_epoch.map(|truncation| Breach {
         guarantee: Guarantee::UniqueOffsets,
-        partition: cut.partition,
-        at: cut.resumed,
-        other: cut.reached,
+        partition: truncation.partition,
+        at: truncation.resumed,
+        other: truncation.reached,
     });
     let mut by_guarantee: BTreeMap<_, Vec<Breach>> = BTreeMap::new();
     for breach in offsets.audit.breaches.iter().copied().chain(reuses) {
         let cluster = offsets.reader.instance(breach.partition.topic).cluster;
         by_guarantee.entry((breach.guarantee, cluster)).or_default().push(breach);
     }
-    let guarantees = by_guarantee.values();
-    guarantees.filter_map(|breaches| incident(traffic, breaches)).collect()
+    by_guarantee.values().filter_map(|breaches| incident(traffic, breaches)).collect()
 }
 
-/// What a response did, what that means for clients, and its harm to records.
+/// Describes a broken guarantee: what the broker did, the consequence for clients, and the harm to
+/// records.
 fn describe(breach: &Breach) -> (String, &'static str, RecordHarm) {
-    let (offset, other) = (breach.at.offset, breach.other.offset);
+    let offset = breach.at.offset;
+    let other = breach.other.offset;
     match breach.guarantee {
         Guarantee::UniqueOffsets => (
             format!("went back from offset {other} to {offset} within one leader epoch"),
@@ -86,7 +92,8 @@ fn describe(breach: &Breach) -> (String, &'static str, RecordHarm) {
     }
 }
 
-/// The field that states an offset of a breach, or the limit that records exceed.
+/// The response field to cite for a broken guarantee: the contradictory offset, or the watermark
+/// that the records exceed.
 fn shown(guarantee: Guarantee, offset: i64) -> Shown {
     Shown::Own(match guarantee {
         Guarantee::UniqueOffsets => return Shown::LogEnd(offset),
@@ -104,7 +111,7 @@ fn shown(guarantee: Guarantee, offset: i64) -> Shown {
 
 fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
-    let first = breaches.iter().min_by_key(|it| (it.at.time, it.partition))?;
+    let first = breaches.iter().min_by_key(|breach| (breach.at.time, breach.partition))?;
     let mut evidence = Citations::default();
     for breach in breaches {
         evidence.add(
@@ -130,9 +137,11 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let subject = format!("partition {}", offsets.reader.label(first.partition));
     let kind = IncidentKind::BrokenGuarantee;
     let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
-    let (deed, consequence, records) = describe(first);
-    incident.summary =
-        format!("the broker {deed}, so {consequence} ({})", counted(breaches.len(), "such case"),);
+    let (violation, consequence, records) = describe(first);
+    incident.summary = format!(
+        "the broker {violation}, so {consequence} ({})",
+        counted(breaches.len(), "such case"),
+    );
     incident.advice = "Kafka's protocol rules this out and no client setting causes it; report \
                        these exchanges to the maker of the broker, or of a proxy before it"
         .to_owned();
@@ -143,7 +152,7 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
         ("contradicted_offset", first.other.offset),
     ];
     if first.guarantee == Guarantee::CommitKept {
-        // Another commit may have moved the group back.
+        // An OffsetCommit that the capture missed may have lowered the committed offset.
         incident.absences.push(Absence {
             period: Period::new(first.other.time, first.at.time),
             client: None,

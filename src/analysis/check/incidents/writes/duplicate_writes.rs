@@ -1,4 +1,9 @@
 //! `duplicate-writes`: a producer without idempotence retries a batch that was already stored.
+//!
+//! One case is reported, since it repeats data. The retry has the keys and values of a batch that
+//! got no response, a timeout, or an acknowledgement on a connection that the producer then
+//! replaced. The retry is acknowledged, and the first attempt was acknowledged, appears in a Fetch
+//! response, or fills a hole between acknowledged offsets.
 
 use std::collections::BTreeMap;
 
@@ -33,23 +38,26 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             topics.entry(duplicate.partition.topic).or_default().push(duplicate);
         }
     }
-    let topics = topics.into_values();
-    topics.filter_map(|duplicates| incident(traffic, offsets, &duplicates)).collect()
+    topics.into_values().filter_map(|duplicates| incident(traffic, offsets, &duplicates)).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) -> Option<Incident> {
+fn incident(
+    traffic: &Traffic<'_>,
+    offsets: &Offsets<'_>,
+    duplicates: &[&Duplicate],
+) -> Option<Incident> {
     let mut evidence = Citations::default();
-    for it in all {
-        let (offset, retry) = it.offset.zip(it.retry)?;
+    for duplicate in duplicates {
+        let (offset, retry) = duplicate.offset.zip(duplicate.retry)?;
         let detail = format!("stored at offset {offset}, and again at {}", retry.offset);
-        let field = match (it.error, it.first.response) {
+        let field = match (duplicate.error, duplicate.first.response) {
             (Some(code), _) => FieldRef::error(code),
             (None, Some(_)) => FieldRef::response(&["BaseOffset"]),
             (None, None) => FieldRef::request(&["Records"]),
         };
-        evidence.add(it.first.n, it.partition, Shown::Own(field), detail);
+        evidence.add(duplicate.first.n, duplicate.partition, Shown::Own(field), detail);
     }
-    let example = all.first()?;
+    let example = duplicates.first()?;
     let (offset, retry) = example.offset.zip(example.retry)?;
     let detail =
         format!("the retry stores the records of offset {offset} again at {}", retry.offset);
@@ -62,7 +70,7 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
     let subject = format!("topic {}", offsets.reader.topic(example.partition));
     let mut incident =
         evidence.incident((traffic, offsets), IncidentKind::DuplicateWrites, subject, None);
-    let records: i64 = all.iter().map(|it| it.repeated).sum();
+    let records: i64 = duplicates.iter().map(|duplicate| duplicate.repeated).sum();
     let outcome = match (example.error, example.first.response) {
         (Some(code), _) => format!("got {}", ErrorCode(code)),
         (None, None) => "got no response".to_owned(),
@@ -72,14 +80,14 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         "stored {} twice: {} sent a stored batch again {}, without a producer id; the first \
          {outcome} and is at offsets {} and {} of partition {}",
         counted(records as usize, "record"),
-        clients(all.iter().map(|it| traffic.client(&it.first))),
-        times(all.len()),
+        clients(duplicates.iter().map(|duplicate| traffic.client(&duplicate.first))),
+        times(duplicates.len()),
         offset,
         retry.offset,
         example.partition.index,
     );
     let library = traffic.library_of(&incident);
-    let remedy = match library {
+    incident.advice = match library {
         Library::KafkaGo => {
             "kafka-go has no idempotent producer, so let consumers discard repeats".to_owned()
         }
@@ -89,16 +97,16 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
             library.mention(", which needs ", Setting::AcksAll),
         ),
     };
-    incident.advice = remedy;
-    // A write that the capture dropped may be what fills a hole.
-    let other_writes = all.iter().map(|it| {
+    // If only a hole between acknowledged offsets shows that the first attempt was stored, a
+    // Produce request that the capture missed could fill the hole instead.
+    let other_writes = duplicates.iter().map(|duplicate| {
         Some(Absence {
-            period: Period::new(it.hole_since?, it.retry?.time),
+            period: Period::new(duplicate.hole_since?, duplicate.retry?.time),
             client: None,
-            server: Some(it.first.server()),
+            server: Some(duplicate.first.server()),
         })
     });
     incident.absences = other_writes.collect::<Option<_>>().unwrap_or_default();
-    incident.figures = vec![("batches", all.len() as i64), ("records", records)];
+    incident.figures = vec![("batches", duplicates.len() as i64), ("records", records)];
     Some(incident)
 }

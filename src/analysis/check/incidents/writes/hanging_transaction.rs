@@ -1,4 +1,8 @@
 //! `hanging-transaction`: the last stable offset is stuck while the high watermark advances.
+//!
+//! The offset must be stuck for the default `transaction.timeout.ms` of 60 s, unless the producer
+//! is still active within its own timeout. If the producer has disconnected or is unusually silent,
+//! 10 s are enough.
 
 use std::{
     cell::OnceCell,
@@ -7,7 +11,6 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::transaction_timeout::DEFAULT_TIMEOUT_MS;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
@@ -18,24 +21,24 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::offsets::{Log, Offsets, Replica, Watermarks};
 use crate::analysis::history::{
+    defaults::{TRANSACTION_CLEANUP_INTERVAL, TRANSACTION_TIMEOUT},
     fields::Fields,
+    offsets::{Log, Offsets, Replica, Watermarks},
     transactions::{Outcome, Transaction, Transactional},
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::event::MILLISECOND;
 use crate::source::session::Exchange;
 
-/// The default `transaction.timeout.ms`, which no ordinary transaction exceeds.
-const DEFAULT_TIMEOUT: i64 = DEFAULT_TIMEOUT_MS * MILLISECOND;
-/// The limit if the producer has given up: the interval at which the coordinator looks for
-/// expired transactions (`transaction.abort.timed.out.transaction.cleanup.interval.ms`).
-const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
-/// A connected producer has given up when it is silent this many times longer than any of its
-/// committed transactions took.
+/// How long a transaction that its producer has abandoned must block a partition: the interval at
+/// which the coordinator looks for expired transactions.
+const ABANDONED_TIMEOUT: i64 = TRANSACTION_CLEANUP_INTERVAL;
+/// A connected producer has abandoned its transaction when it is silent for 5 times as long as its
+/// longest committed transaction took.
 const UNUSUAL_FACTOR: i64 = 5;
 
-/// The tool's `abort` writes a marker to one partition and bypasses the coordinator (KIP-664).
+/// `kafka-transactions.sh abort` writes a marker to one partition and bypasses the coordinator
+/// (KIP-664), so the advice warns of it.
 const ABORT_CAUTION: &str = "abort a single partition only if find-hanging lists it, since a live \
     transaction would lose those records and commit the rest";
 
@@ -46,12 +49,12 @@ struct Stall<'r> {
     first: Watermarks,
     last: Watermarks,
     is_resolved: bool,
-    owner: Owner,
+    producer: BlockingProducer,
 }
 
-/// What the capture shows of the producer of the first unstable batch.
+/// What the capture shows of the producer whose batch is at the last stable offset.
 #[derive(Clone, Default)]
-struct Owner {
+struct BlockingProducer {
     producer_id: Option<i64>,
     transactional_id: Option<String>,
     produce: Option<Exchange>,
@@ -62,12 +65,12 @@ struct Owner {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let timelines = OnceCell::new();
-    let mut owners = Owners::default();
+    let mut producers = ProducerCache::default();
     let mut by_subject: BTreeMap<_, Vec<Stall<'_>>> = BTreeMap::new();
     for (&replica, log) in &offsets.logs {
-        for mut stall in stalls(traffic, &mut owners, replica, log) {
-            let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
-                let connection = stall.owner.produce?.connection;
+        for mut stall in stalls(traffic, &mut producers, replica, log) {
+            let timeline = stall.producer.transactional_id.as_deref().and_then(|id| {
+                let connection = stall.producer.produce?.connection;
                 timelines
                     .get_or_init(|| timelines_by_connection(traffic))
                     .get(&(connection, id))
@@ -76,7 +79,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             if !is_hanging(traffic, &mut stall, timeline) {
                 continue;
             }
-            let subject = match (&stall.owner.transactional_id, stall.owner.producer_id) {
+            let subject = match (&stall.producer.transactional_id, stall.producer.producer_id) {
                 (Some(id), _) => format!("transactional id {id}"),
                 (None, Some(id)) => format!("producer {id}"),
                 (None, None) => format!("topic {}", offsets.reader.topic(replica.1)),
@@ -104,40 +107,42 @@ fn timelines_by_connection<'t>(
     timelines
 }
 
-/// The stalls of a log that are long enough to examine.
+/// The periods in which a log's last stable offset stood still long enough to suspect a hanging
+/// transaction.
 fn stalls<'r>(
     traffic: &Traffic<'_>,
-    owners: &mut Owners,
+    producers: &mut ProducerCache,
     replica: Replica,
     log: &'r Log,
 ) -> Vec<Stall<'r>> {
     let is_same = |a: &Watermarks, b: &Watermarks| a.stable == b.stable && a.stable < a.high;
-    let newest = log.watermarks.last().map(|seen| seen.stable);
+    let newest = log.watermarks.last().map(|watermarks| watermarks.stable);
     let stalls = log.watermarks.chunk_by(is_same).filter_map(|watermarks| {
-        let (first, last) = (*watermarks.first()?, *watermarks.last()?);
+        let first = *watermarks.first()?;
+        let last = *watermarks.last()?;
         let is_resolved = newest > Some(last.stable);
-        let limit = if is_resolved { DEFAULT_TIMEOUT } else { ABANDONED_TIMEOUT };
+        let limit = if is_resolved { TRANSACTION_TIMEOUT } else { ABANDONED_TIMEOUT };
         (last.high > first.high && last.time.saturating_sub(first.time) >= limit).then(|| Stall {
             replica,
             watermarks,
             first,
             last,
             is_resolved,
-            owner: owners.find(traffic, replica, log, first).unwrap_or_default(),
+            producer: producers.find(traffic, replica, log, first).unwrap_or_default(),
         })
     });
     stalls.collect()
 }
 
-/// The producers of batches by exchange number. Thousands of stalls can share an exchange, which is
-/// decoded once.
+/// Caches the producers of batches by exchange number, since one exchange can cover thousands of
+/// blocked partitions.
 #[derive(Default)]
-struct Owners {
-    produced: HashMap<u32, Option<Owner>>,
+struct ProducerCache {
+    produced: HashMap<u32, Option<BlockingProducer>>,
     fetched: HashMap<u32, HashMap<(i64, i64), i64>>,
 }
 
-impl Owners {
+impl ProducerCache {
     /// Finds the batch at the last stable offset in the request that produced it, or else in the
     /// response that first reported it.
     fn find(
@@ -146,15 +151,18 @@ impl Owners {
         replica: Replica,
         log: &Log,
         first: Watermarks,
-    ) -> Option<Owner> {
-        if let Some(append) = log.appends.iter().find(|seen| seen.offset == first.stable) {
-            let owner = self.produced.entry(append.n);
-            return owner.or_insert_with(|| producer(traffic, append.n)).clone();
+    ) -> Option<BlockingProducer> {
+        if let Some(append) = log.appends.iter().find(|append| append.offset == first.stable) {
+            let producer = self.produced.entry(append.n);
+            return producer.or_insert_with(|| sender(traffic, append.n)).clone();
         }
-        let ids = self.fetched.entry(first.n);
-        let ids = ids.or_insert_with(|| unstable_producers(traffic, first.n));
+        let ids =
+            self.fetched.entry(first.n).or_insert_with(|| unstable_producers(traffic, first.n));
         let id = ids.get(&(replica.1.index.into(), first.stable));
-        Some(Owner { producer_id: id.copied().filter(|&id| id >= 0), ..Owner::default() })
+        Some(BlockingProducer {
+            producer_id: id.copied().filter(|&id| id >= 0),
+            ..BlockingProducer::default()
+        })
     }
 }
 
@@ -174,54 +182,65 @@ fn unstable_producers(traffic: &Traffic<'_>, n: u32) -> HashMap<(i64, i64), i64>
 }
 
 /// The sender of the Produce request of exchange `n`.
-fn producer(traffic: &Traffic<'_>, n: u32) -> Option<Owner> {
+fn sender(traffic: &Traffic<'_>, n: u32) -> Option<BlockingProducer> {
     let produce = traffic.index.exchange(n as usize)?;
     let request = traffic.request(&produce)?;
     let partitions = request.rows("TopicData").flat_map(|topic| topic.rows("PartitionData"));
     let producer_id = partitions.flat_map(batches).find_map(|batch| batch.int("producer_id"));
-    Some(Owner {
+    Some(BlockingProducer {
         producer_id: producer_id.filter(|&id| id >= 0),
         transactional_id: request.text("TransactionalId").map(str::to_owned),
         produce: Some(produce),
-        ..Owner::default()
+        ..BlockingProducer::default()
     })
 }
 
 fn batches(partition: &Fields) -> impl Iterator<Item = &Fields> {
-    let records = partition.inner("Records").into_iter();
-    records.flat_map(|records| records.siblings("RecordBatch"))
+    partition.inner("Records").into_iter().flat_map(|records| records.siblings("RecordBatch"))
 }
 
-/// Tells a hanging transaction from a long one, and completes the stall's owner.
-fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transactional>) -> bool {
+/// Whether a transaction hangs, and is not merely long. Also records its producer's timeout and
+/// whether the producer disconnected.
+fn is_hanging(
+    traffic: &Traffic<'_>,
+    stall: &mut Stall<'_>,
+    timeline: Option<&Transactional>,
+) -> bool {
     let stuck = stall.duration();
-    let found = of.zip(stall.owner.produce).and_then(|(timeline, produce)| {
-        let holds = |seen: &&Transaction| (seen.first..=seen.last).contains(&produce.n);
+    let found = timeline.zip(stall.producer.produce).and_then(|(timeline, produce)| {
+        let holds = |transaction: &&Transaction| {
+            (transaction.first..=transaction.last).contains(&produce.n)
+        };
         Some((timeline, timeline.transactions.iter().find(holds)?, produce))
     });
     let Some((timeline, transaction, produce)) = found else {
-        return stuck >= DEFAULT_TIMEOUT;
+        return stuck >= TRANSACTION_TIMEOUT;
     };
-    stall.owner.timeout_ms = timeline.timeout_ms;
+    stall.producer.timeout_ms = timeline.timeout_ms;
     let latest = traffic.index.exchange(transaction.last as usize).unwrap_or(produce);
     let silent = stall.last.time.saturating_sub(latest.time());
     let is_closed = |exchange: &Exchange| {
         let connection = traffic.index.connection(exchange.connection);
         connection.is_some_and(|connection| connection.is_closed_by_client())
     };
-    stall.owner.has_disconnected =
+    stall.producer.has_disconnected =
         transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
     let is_overdue = timeline.timeout_ms.is_some_and(|ms| stuck / MILLISECOND > ms);
-    let committed = timeline.transactions.iter().filter(|seen| seen.outcome == Outcome::Committed);
-    let usual = committed.filter_map(|seen| seen.ended?.checked_sub(seen.begun?)).max();
-    let has_given_up =
-        stall.owner.has_disconnected || usual.is_some_and(|usual| silent / UNUSUAL_FACTOR >= usual);
+    let committed = timeline
+        .transactions
+        .iter()
+        .filter(|transaction| transaction.outcome == Outcome::Committed);
+    let longest_committed = committed.filter_map(Transaction::duration).max();
+    let has_given_up = stall.producer.has_disconnected
+        || longest_committed
+            .is_some_and(|longest_committed| silent / UNUSUAL_FACTOR >= longest_committed);
     match transaction.outcome {
         Outcome::Open if has_given_up && silent >= ABANDONED_TIMEOUT => true,
-        _ if stuck < DEFAULT_TIMEOUT => false,
+        _ if stuck < TRANSACTION_TIMEOUT => false,
         Outcome::Fenced | Outcome::Replaced => true,
-        // A producer that still writes to its transaction, or ends it, is within its rights.
-        _ => is_overdue || silent >= DEFAULT_TIMEOUT,
+        // A long transaction is legitimate while its producer stays active and within the timeout
+        // that it declared.
+        _ => is_overdue || silent >= TRANSACTION_TIMEOUT,
     }
 }
 
@@ -235,12 +254,13 @@ impl Stall<'_> {
         field.in_partition(offsets.reader.topic(partition), partition.index)
     }
 
-    fn cite(&self, traffic: &Traffic<'_>, seen: &Watermarks) -> Option<Evidence> {
+    fn cite(&self, traffic: &Traffic<'_>, watermarks: &Watermarks) -> Option<Evidence> {
         let offsets = traffic.history.offsets();
-        let (label, Watermarks { stable, high, .. }) = (offsets.reader.label(self.replica.1), seen);
+        let label = offsets.reader.label(self.replica.1);
+        let Watermarks { stable, high, .. } = watermarks;
         let field = self.field(offsets, FieldRef::response(&["LastStableOffset"]));
         traffic.cite(
-            seen.n,
+            watermarks.n,
             field,
             format!("{label}: last stable offset {stable}, high watermark {high}"),
         )
@@ -254,42 +274,46 @@ fn incident(
     mut stalls: Vec<Stall<'_>>,
 ) -> Option<Incident> {
     stalls.sort_by_key(|stall| (std::cmp::Reverse(stall.duration()), stall.replica));
-    let (mut evidence, mut exchanges) = (Vec::new(), Vec::new());
+    let mut evidence = Vec::new();
+    let mut exchanges = Vec::new();
     let mut blocked = BTreeSet::new();
     for stall in &stalls {
-        let (label, stable) = (offsets.reader.label(stall.replica.1), stall.first.stable);
-        if let Some(produce) = stall.owner.produce {
+        let label = offsets.reader.label(stall.replica.1);
+        let stable = stall.first.stable;
+        if let Some(produce) = stall.producer.produce {
             let field = stall.field(offsets, FieldRef::request(&["producer_id"]).in_batch());
             let detail = format!("writes offset {stable} of {label} in a transaction");
             evidence.push(Evidence::field(&produce, field, detail));
             exchanges.push(produce);
         }
-        let mut shown = None;
-        for seen in stall.watermarks {
-            let exchange = traffic.index.exchange(seen.n as usize)?;
+        let mut cited_high_watermark = None;
+        for watermarks in stall.watermarks {
+            let exchange = traffic.index.exchange(watermarks.n as usize)?;
             let fetcher = offsets.fetchers.get(&exchange.connection);
-            if let Some(fetcher) = fetcher.filter(|by| by.is_read_committed && !by.is_replica)
+            if let Some(fetcher) =
+                fetcher.filter(|fetcher| fetcher.is_read_committed && !fetcher.is_replica)
                 && blocked.insert(fetcher.client)
             {
                 exchanges.push(exchange);
             }
-            if shown.replace(seen.high) != Some(seen.high) || seen.n == stall.last.n {
-                evidence.extend(stall.cite(traffic, seen));
+            if cited_high_watermark.replace(watermarks.high) != Some(watermarks.high)
+                || watermarks.n == stall.last.n
+            {
+                evidence.extend(stall.cite(traffic, watermarks));
             }
         }
     }
-    evidence.sort_by_key(|seen| seen.n);
-    evidence.dedup_by_key(|seen| seen.n);
+    evidence.sort_by_key(|piece| piece.n);
+    evidence.dedup_by_key(|piece| piece.n);
     let partitions: BTreeSet<_> = stalls.iter().map(|stall| stall.replica.1).collect();
     let longest = stalls.first()?;
-    let (owner, stable, high) = (&longest.owner, longest.last.stable, longest.last.high);
+    let producer = &longest.producer;
+    let stable = longest.last.stable;
+    let high = longest.last.high;
     let mut summary = format!(
         "an open transaction held back {} for {}: the last stable offset of {} stayed at {stable} \
          while the high watermark reached {high}",
-        match blocked.is_empty() {
-            true => "read_committed consumers".to_owned(),
-            false => list(&blocked),
-        },
+        if blocked.is_empty() { "read_committed consumers".to_owned() } else { list(&blocked) },
         duration(longest.duration()),
         offsets.reader.label(longest.replica.1),
     );
@@ -302,23 +326,24 @@ fn incident(
         ("high_watermark", high),
         ("duration_ms", longest.duration() / MILLISECOND),
     ];
-    if let Some(id) = owner.producer_id {
-        summary += &match owner.has_disconnected {
-            true => format!("; producer {id} disconnected with its transaction open"),
-            false => format!("; the transaction belongs to producer {id}"),
+    if let Some(id) = producer.producer_id {
+        summary += &if producer.has_disconnected {
+            format!("; producer {id} disconnected with its transaction open")
+        } else {
+            format!("; the transaction belongs to producer {id}")
         };
         figures.push(("producer_id", id));
     }
-    if let Some(ms) = owner.timeout_ms {
+    if let Some(ms) = producer.timeout_ms {
         summary += &format!(" (timeout {})", duration(ms.saturating_mul(MILLISECOND)));
         figures.push(("transaction_timeout_ms", ms));
     }
-    let advice = match (longest.is_resolved, &owner.transactional_id) {
+    let advice = match (longest.is_resolved, &producer.transactional_id) {
         (true, _) => format!(
             "the transaction has ended since; the coordinator aborts the next one sooner with a \
              lower timeout{}, which must still exceed the longest normal transaction",
             traffic
-                .library(owner.produce.map(|produce| produce.connection))
+                .library(producer.produce.map(|produce| produce.connection))
                 .mention(" in ", Setting::TransactionTimeout),
         ),
         (false, Some(_)) => format!(
@@ -332,11 +357,11 @@ fn incident(
         ),
     };
     let mut scope = traffic.scope_without_topics(&exchanges);
-    let topics = partitions.iter().map(|&seen| offsets.reader.topic(seen));
+    let topics = partitions.iter().map(|&partition| offsets.reader.topic(partition));
     scope.topics = topics.map(str::to_owned).collect();
     let brokers = stalls.iter().map(|stall| stall.replica.0);
     scope.brokers = brokers.map(|at| std::net::SocketAddr::from(at).to_string()).collect();
-    scope.transactional_ids.extend(owner.transactional_id.clone());
+    scope.transactional_ids.extend(producer.transactional_id.clone());
     Some(Incident {
         summary,
         advice,

@@ -1,8 +1,9 @@
 //! `linger-wait`: an application waits for each record before it sends the next, so each one waits
 //! out the producer's linger time alone.
 //!
-//! Only the timestamps of the records tell this from an application that sleeps. They are trusted
-//! if they agree with the capture's times of the preceding responses.
+//! Only the record timestamps distinguish lingering from an application that sleeps. For example, a
+//! request leaves 100 ms after the previous acknowledgement: if its record is 100 ms old, the
+//! record waited in the producer; if the record is new, the application slept.
 
 use foldhash::HashMap;
 
@@ -21,13 +22,23 @@ use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
-/// With a shorter wait, the producer reaches the rate of `tiny-batches`.
+/// The shortest linger time that is reported. A producer that waits less than 40 ms sends over 25
+/// requests a second, which is reported as `tiny-batches`.
 const MIN_WAIT: i64 = 40 * MILLISECOND;
-/// The requests that must wait alike, and the number of them that are decoded.
+/// A producer must send 10 single-record requests after similar waits. The record timestamps of 10
+/// such requests are then checked.
 const MIN_REQUESTS: usize = 10;
-/// Waits are alike within a tenth, and a habit if four in five are.
-const TOLERANCE: i64 = 10;
-const MAX_EXCEPTIONS: usize = 5;
+/// Two waits are similar if they differ by at most 10% of the producer's median wait.
+const TOLERANCE_PERCENT: i64 = 10;
+/// A producer is lingering if at least 80% of its requests follow similar waits.
+const MIN_SIMILAR_PERCENT: usize = 80;
+
+/// The time from a producer's previous acknowledgement to its request in exchange `n`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Pause {
+    nanos: i64,
+    n: u32,
+}
 
 /// The Produce requests of one client.
 #[derive(Default)]
@@ -35,8 +46,8 @@ struct Producer {
     n_requests: usize,
     /// When the previous request was acknowledged.
     acknowledged: Option<i64>,
-    /// The time from then to each request with one record, and its number.
-    pauses: Vec<(i64, u32)>,
+    /// The pause before each Produce request that has a single record.
+    pauses: Vec<Pause>,
 }
 
 /// Reports one incident per cluster and client.
@@ -45,38 +56,43 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     for exchange in traffic.of_api(ApiKey::PRODUCE) {
         let producer =
             producers.entry((traffic.client(&exchange), traffic.cluster(&exchange))).or_default();
-        let pause = producer.acknowledged.map(|time| exchange.time().saturating_sub(time));
-        let pause = pause.filter(|&pause| pause >= MIN_WAIT && exchange.records == 1);
-        producer.pauses.extend(pause.map(|pause| (pause, exchange.n)));
+        let pause = producer
+            .acknowledged
+            .map(|time| exchange.time().saturating_sub(time))
+            .filter(|&pause| pause >= MIN_WAIT && exchange.records == 1);
+        producer.pauses.extend(pause.map(|nanos| Pause { nanos, n: exchange.n }));
         producer.acknowledged = exchange.response.map(|response| response.last_time);
         producer.n_requests += 1;
     }
-    let producers = producers.into_iter();
-    producers.filter_map(|((client, _), producer)| incident(traffic, client, producer)).collect()
+    producers
+        .into_iter()
+        .filter_map(|((client, _), producer)| incident(traffic, client, producer))
+        .collect()
 }
 
 fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) -> Option<Incident> {
     let mut pauses = producer.pauses;
     pauses.sort_unstable();
-    let (wait, _) = *pauses.get(pauses.len() / 2)?;
-    let is_alike = |a: i64, b: i64| a.abs_diff(b) <= (wait / TOLERANCE).unsigned_abs();
-    pauses.retain(|&(pause, _)| is_alike(pause, wait));
-    let is_habit = |n_alike: usize, n: usize| (n - n_alike) * MAX_EXCEPTIONS <= n;
-    if pauses.len() < MIN_REQUESTS || !is_habit(pauses.len(), producer.n_requests) {
+    let wait = pauses.get(pauses.len() / 2)?.nanos;
+    let tolerance = wait.saturating_mul(TOLERANCE_PERCENT) / 100;
+    let is_similar = |a: i64, b: i64| a.abs_diff(b) <= tolerance.unsigned_abs();
+    pauses.retain(|pause| is_similar(pause.nanos, wait));
+    let is_most = |n_similar: usize, n: usize| n_similar * 100 >= n * MIN_SIMILAR_PERCENT;
+    if pauses.len() < MIN_REQUESTS || !is_most(pauses.len(), producer.n_requests) {
         return None;
     }
-    let exchange = |&(_, n): &(i64, u32)| traffic.index.exchange(n as usize);
+    let exchange = |pause: &Pause| traffic.index.exchange(pause.n as usize);
     let sample = pauses.iter().step_by(pauses.len() / MIN_REQUESTS).take(MIN_REQUESTS);
-    let lingered = sample.filter(|sent| {
-        let age = exchange(sent).and_then(|exchange| age(traffic, &exchange));
-        age.is_some_and(|age| is_alike(age, sent.0))
+    let lingered = sample.filter(|pause| {
+        let age = exchange(pause).and_then(|exchange| age(traffic, &exchange));
+        age.is_some_and(|age| is_similar(age, pause.nanos))
     });
-    if !is_habit(lingered.count(), MIN_REQUESTS) {
+    if !is_most(lingered.count(), MIN_REQUESTS) {
         return None;
     }
     let exchanges: Vec<_> = pauses.iter().filter_map(exchange).collect();
-    let evidence = exchanges.iter().zip(&pauses).map(|(exchange, &(pause, _))| {
-        let detail = format!("1 record, {} after the last acknowledgement", duration(pause));
+    let evidence = exchanges.iter().zip(&pauses).map(|(exchange, pause)| {
+        let detail = format!("1 record, {} after the last acknowledgement", duration(pause.nanos));
         let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
         Evidence::field(exchange, created, detail)
     });

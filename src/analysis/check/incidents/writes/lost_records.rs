@@ -1,4 +1,9 @@
 //! `lost-records`: a log is truncated below offsets that had been acknowledged or read.
+//!
+//! One truncation is reported: an acknowledged offset is lower than an earlier one, and is not for
+//! a retry of the last 5 batches (`max.in.flight.requests.per.connection`); a high watermark grows
+//! again from below; or a later leader epoch or OffsetForLeaderEpoch contradicts records that were
+//! read.
 
 use std::collections::BTreeMap;
 
@@ -16,43 +21,50 @@ use crate::protocol::event::counted;
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Vec<&Truncation>> = BTreeMap::new();
     let truncations = traffic.history.offsets().truncations.iter();
-    for cut in truncations.filter(|cut| !cut.is_within_epoch) {
-        topics.entry(cut.partition.topic).or_default().push(cut);
+    for truncation in truncations.filter(|truncation| !truncation.is_within_epoch) {
+        topics.entry(truncation.partition.topic).or_default().push(truncation);
     }
-    let topics = topics.values();
-    topics.filter_map(|cuts| incident(traffic, cuts)).collect()
+    topics.values().filter_map(|truncations| incident(traffic, truncations)).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
+fn incident(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
     let mut evidence = Citations::default();
-    let setback = |cut: &Truncation| format!("the log is back at offset {}", cut.resumed.offset);
-    for cut in cuts {
-        let (reached, resumed) = (cut.reached, cut.resumed);
+    let describe = |truncation: &Truncation| {
+        format!("the log is back at offset {}", truncation.resumed.offset)
+    };
+    for truncation in truncations {
+        let reached = truncation.reached;
+        let resumed = truncation.resumed;
         let detail = format!("the log reaches offset {}", reached.offset);
-        evidence.add(reached.n, cut.partition, Shown::LogEnd(reached.offset), detail);
-        evidence.add(resumed.n, cut.partition, Shown::LogEnd(resumed.offset), setback(cut));
+        evidence.add(reached.n, truncation.partition, Shown::LogEnd(reached.offset), detail);
+        evidence.add(
+            resumed.n,
+            truncation.partition,
+            Shown::LogEnd(resumed.offset),
+            describe(truncation),
+        );
     }
-    let n_lost = |cut: &Truncation| cut.reached.offset.saturating_sub(cut.resumed.offset);
-    let worst = *cuts.iter().max_by_key(|cut| n_lost(cut))?;
+    let n_lost = |truncation: &Truncation| {
+        truncation.reached.offset.saturating_sub(truncation.resumed.offset)
+    };
+    let worst = *truncations.iter().max_by_key(|truncation| n_lost(truncation))?;
     evidence.name(
         worst.resumed.n,
         worst.partition,
         Shown::LogEnd(worst.resumed.offset),
-        setback(worst),
+        describe(worst),
     );
-    let total = cuts.iter().map(|cut| n_lost(cut)).fold(0, i64::saturating_add);
-    let n_partitions = cuts.chunk_by(|a, b| a.partition == b.partition).count();
+    let total =
+        truncations.iter().map(|truncation| n_lost(truncation)).fold(0, i64::saturating_add);
+    let n_partitions = truncations.chunk_by(|a, b| a.partition == b.partition).count();
     let subject = format!("topic {}", offsets.reader.topic(worst.partition));
     let kind = IncidentKind::LostRecords;
     let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
     incident.summary = format!(
         "lost {} that had been {}: the log of partition {} was truncated from offset {} to {}",
         counted(total, "record"),
-        match worst.was_committed {
-            true => "committed",
-            false => "acknowledged by the leader alone",
-        },
+        if worst.was_committed { "committed" } else { "acknowledged by the leader alone" },
         worst.partition.index,
         worst.reached.offset,
         worst.resumed.offset,
@@ -60,7 +72,7 @@ fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
     if n_partitions > 1 {
         incident.summary += &format!(" ({n_partitions} partitions are affected)");
     }
-    let remedy = match outsider(traffic, worst) {
+    let remedy = match unclean_election(traffic, worst) {
         _ if !worst.was_committed => format!(
             "wait for all in-sync replicas{}, since a new leader lacks what was not replicated",
             traffic.library_of(&incident).mention(" with ", Setting::AcksAll),
@@ -89,14 +101,18 @@ fn incident(traffic: &Traffic<'_>, cuts: &[&Truncation]) -> Option<Incident> {
     Some(incident.after_last_change(traffic, &subjects, worst.resumed.time))
 }
 
-/// The new leader and the in-sync replicas before its election, if it was not one of them.
-fn outsider<'t>(traffic: &'t Traffic<'_>, cut: &Truncation) -> Option<(i64, &'t [i64])> {
-    let partition = traffic.history.offsets().identity(cut.partition);
+/// Finds an unclean election before a truncation. Returns the new leader, and the previous in-sync
+/// replicas, which did not include that broker.
+fn unclean_election<'t>(
+    traffic: &'t Traffic<'_>,
+    truncation: &Truncation,
+) -> Option<(i64, &'t [i64])> {
+    let partition = traffic.history.offsets().identity(truncation.partition);
     let states = traffic.history.topology.partitions.get(&partition)?;
-    let n_begun = states.partition_point(|state| state.time <= cut.resumed.time);
+    let n_begun = states.partition_point(|state| state.time <= truncation.resumed.time);
     let (new, earlier) = states.get(..n_begun)?.split_last()?;
     let leader = new.row.leader;
     let old = earlier.iter().rfind(|state| state.row.leader != leader)?;
-    let is_outsider = leader >= 0 && !old.row.isr.is_empty() && !old.row.isr.contains(&leader);
-    is_outsider.then_some((leader, &old.row.isr))
+    let is_unclean = leader >= 0 && !old.row.isr.is_empty() && !old.row.isr.contains(&leader);
+    is_unclean.then_some((leader, &old.row.isr))
 }

@@ -11,7 +11,8 @@ mod transaction_timeout;
 
 use super::Detector;
 
-/// Those that need no offsets come first, while another thread builds them.
+/// The detectors for writes. Detectors that do not read the history of offsets run first, while
+/// another thread builds that history.
 pub(super) const DETECTORS: &[Detector] = &[
     tiny_batches::detect,
     linger_wait::detect,

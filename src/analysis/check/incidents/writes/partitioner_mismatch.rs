@@ -21,14 +21,16 @@ use crate::analysis::history::{offsets::visit_records, topology::Topic};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
-/// The first requests of each producer and topic that are decoded.
+/// Keys are compared in the first 100 Produce requests of each producer and topic.
 const MAX_REQUESTS: usize = 100;
-/// The limits of the whole sample. Each request counts as at least one packet.
+/// To bound the cost of decoding, keys are compared in at most 2 MiB of Produce requests and 20,000
+/// records. Each request counts as at least one packet of 1,500 bytes.
 const MAX_SAMPLE_BYTES: u64 = 2 << 20;
 const MIN_REQUEST_BYTES: u32 = 1_500;
 const MAX_SAMPLE_RECORDS: u64 = 20_000;
 
-/// An application may write one or two keys to every partition on purpose, as markers.
+/// Producers must disagree on the partition of 3 keys, because an application may write one or two
+/// marker keys to every partition on purpose.
 const MIN_KEYS: usize = 3;
 
 /// Where one producer sent one key.
@@ -38,17 +40,17 @@ struct Placement {
     /// The position of the record in its request.
     ordinal: u32,
     partition: i32,
-    /// The records that it sent with this key, to any partition.
+    /// How many records the producer sent with this key, to any partition.
     n_records: usize,
 }
 
 /// The keys of one topic in the sample.
 #[derive(Default)]
 struct Keys<'a> {
-    /// The first placement by each producer.
+    /// For each record key, the partition to which each producer first sent the key.
     placements: HashMap<Vec<u8>, BTreeMap<ClientKey<'a>, Placement>>,
     /// The producers that sent a key to several partitions, and so do not partition by key.
-    spreaders: HashSet<ClientKey<'a>>,
+    unkeyed_producers: HashSet<ClientKey<'a>>,
 }
 
 /// Reports one incident per topic.
@@ -56,29 +58,29 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let topology = &traffic.history.topology;
     let mut topics: BTreeMap<Topic, Keys<'_>> = BTreeMap::new();
     for exchange in sample(traffic) {
-        let (n, client) = (exchange.n, traffic.client(&exchange));
+        let n = exchange.n;
+        let client = traffic.client(&exchange);
         let cluster = topology.cluster_of(&exchange);
         visit_records((traffic.session, traffic.index), n, |record| {
-            let from = record.provenance;
-            if let Some((name, partition)) = from.topic.as_deref().zip(from.partition)
+            let provenance = record.provenance;
+            if let Some((name, partition)) = provenance.topic.as_deref().zip(provenance.partition)
                 && let Some(key) = record.key.filter(|_| quoted_key(record.key).is_some())
             {
                 let keys = topics.entry(topology.topic(cluster, name, exchange.time()));
-                keys.or_default().add(key, client, (n, record.ordinal), partition);
+                keys.or_default().add(key, client, n, record.ordinal, partition);
             }
         });
     }
-    let topics = topics.iter();
-    topics.filter_map(|(topic, keys)| incident(traffic, topic, keys)).collect()
+    topics.iter().filter_map(|(topic, keys)| incident(traffic, topic, keys)).collect()
 }
 
-/// The first requests to the topics that have several producers, taken from each in turn.
+/// Samples the first Produce requests to topics with several producers, taking one request from
+/// each producer in turn.
 fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
     let index = traffic.index;
     let mut by_connection: HashMap<_, Vec<u32>> = HashMap::default();
     for exchange in traffic.of_api(ApiKey::PRODUCE) {
-        let numbers = by_connection.entry((exchange.connection, exchange.topics));
-        let numbers = numbers.or_default();
+        let numbers = by_connection.entry((exchange.connection, exchange.topics)).or_default();
         if numbers.len() < MAX_REQUESTS && index.errors(&exchange).is_empty() {
             numbers.push(exchange.n);
         }
@@ -100,7 +102,9 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
         numbers.sort_unstable();
         turns.extend(numbers.into_iter().take(MAX_REQUESTS).enumerate());
     }
-    let (mut taken, mut bytes, mut records) = (HashSet::default(), 0, 0);
+    let mut taken = HashSet::default();
+    let mut bytes = 0;
+    let mut records = 0;
     let numbers = turns.iter().filter(|(_, n)| taken.insert(*n));
     let within_limits = |exchange: &Exchange| {
         let size = exchange.request.map_or(0, |sent| sent.size);
@@ -112,33 +116,34 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
 }
 
 impl<'a> Keys<'a> {
-    fn add(&mut self, key: &[u8], client: ClientKey<'a>, (n, ordinal): (u32, u32), partition: i32) {
+    fn add(&mut self, key: &[u8], client: ClientKey<'a>, n: u32, ordinal: u32, partition: i32) {
         let producers = self.placements.entry(key.to_vec()).or_default();
         let first =
             producers.entry(client).or_insert(Placement { n, ordinal, partition, n_records: 0 });
         first.n_records += 1;
         if first.partition != partition {
-            self.spreaders.insert(client);
+            self.unkeyed_producers.insert(client);
         }
     }
 
-    /// A producer that keeps its keys together, and one that put this key elsewhere.
+    /// Finds two producers that sent one key to different partitions. The first of them always
+    /// sends equal keys to the same partition.
     fn disagreement(
         &self,
         producers: &BTreeMap<ClientKey<'a>, Placement>,
     ) -> Option<[(ClientKey<'a>, Placement); 2]> {
         let all = || producers.iter().map(|(&client, &placement)| (client, placement));
-        let keyed = all().find(|(client, _)| !self.spreaders.contains(client))?;
+        let keyed = all().find(|(client, _)| !self.unkeyed_producers.contains(client))?;
         let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
         Some([keyed, other])
     }
 }
 
 fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Incident> {
-    let shared = keys.placements.iter().filter(|(_, by)| by.len() > 1);
+    let shared = keys.placements.iter().filter(|(_, producers)| producers.len() > 1);
     let n_shared = shared.clone().count();
-    let split = shared.filter_map(|(key, by)| Some((key, keys.disagreement(by)?)));
-    let split = BTreeMap::from_iter(split);
+    let split: BTreeMap<_, _> =
+        shared.filter_map(|(key, producers)| Some((key, keys.disagreement(producers)?))).collect();
     if split.len() < MIN_KEYS || traffic.history.changes().has_grown(topic) {
         return None;
     }
@@ -170,12 +175,12 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         there.partition,
     );
     let settings = exchanges().filter_map(|exchange| {
-        let library =
-            Some(traffic.library([exchange.connection])).filter(|&it| it != Library::Java)?;
+        let library = Some(traffic.library([exchange.connection]))
+            .filter(|&library| library != Library::Java)?;
         let client = traffic.client(exchange);
         Some(format!("{} in {client}", library.name(Setting::JavaPartitioner)?))
     });
-    let settings = match list(BTreeSet::from_iter(settings)) {
+    let settings = match list(settings.collect::<BTreeSet<_>>()) {
         names if names.is_empty() => names,
         names => format!(", with {names}"),
     };
@@ -185,11 +190,12 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     );
     incident.scope = traffic.scope_without_topics(exchanges());
     incident.scope.topics.insert(topic.name.to_string());
-    let (mut n_records, mut n_affected) = (0, 0);
+    let mut n_records = 0;
+    let mut n_affected = 0;
     for (key, producers) in &keys.placements {
-        let of_key: usize = producers.values().map(|it| it.n_records).sum();
-        n_records += of_key;
-        n_affected += if split.contains_key(key) { of_key } else { 0 };
+        let n_with_key: usize = producers.values().map(|placement| placement.n_records).sum();
+        n_records += n_with_key;
+        n_affected += if split.contains_key(key) { n_with_key } else { 0 };
     }
     incident.share = n_affected as f64 / n_records as f64;
     incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_shared as i64)];

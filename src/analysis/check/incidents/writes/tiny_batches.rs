@@ -11,30 +11,37 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
+use crate::analysis::history::defaults::BATCH_SIZE;
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 
-/// Above this rate, a `linger.ms` of 100 would put at least three records into each request.
+/// Above 25 Produce requests a second, a `linger.ms` of 100 would put at least three records into
+/// each request.
 const REQUESTS_PER_SECOND: usize = 25;
 /// The mean number of records per request from which a producer counts as batching.
 const BATCHED_RECORDS: u64 = 2;
-/// Half of the default `batch.size`: two larger records would not share a batch.
-const MAX_REQUEST_BYTES: u64 = 16_384 / 2;
+/// Requests count as tiny if they average under half of `batch.size`. Two larger records would not
+/// share a batch.
+const MAX_REQUEST_BYTES: u64 = BATCH_SIZE / 2;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let produces = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
         exchange.records > 0
-            && exchange.request.is_some_and(|sent| sent.is_fully_captured())
+            && exchange.request.is_some_and(|request| request.is_fully_captured())
             && traffic.index.errors(exchange).is_empty()
     });
     let mut incidents = Vec::new();
     for (client, mut bursts) in bursts::by_client(traffic, produces, REQUESTS_PER_SECOND) {
-        let (mut records, mut bytes) = (0, 0);
+        let mut records = 0;
+        let mut bytes = 0;
         bursts.retain(|burst| {
-            let (n, sent) = (burst.len() as u64, totals(traffic, burst));
-            let is_tiny = sent.0 < n * BATCHED_RECORDS && sent.1 < n * MAX_REQUEST_BYTES;
+            let n_requests = burst.len() as u64;
+            let (burst_records, burst_bytes) = totals(traffic, burst);
+            let is_tiny = burst_records < n_requests * BATCHED_RECORDS
+                && burst_bytes < n_requests * MAX_REQUEST_BYTES;
             if is_tiny {
-                (records, bytes) = (records + sent.0, bytes + sent.1);
+                records += burst_records;
+                bytes += burst_bytes;
             }
             is_tiny
         });
@@ -71,9 +78,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 /// The records and bytes of some requests.
 fn totals(traffic: &Traffic<'_>, requests: &[Request]) -> (u64, u64) {
-    let exchanges = requests.iter().filter_map(|sent| sent.exchange(traffic));
+    let exchanges = requests.iter().filter_map(|request| request.exchange(traffic));
     exchanges.fold((0, 0), |(records, bytes), exchange| {
-        let size = exchange.request.map_or(0, |sent| u64::from(sent.size));
+        let size = exchange.request.map_or(0, |request| u64::from(request.size));
         (records + u64::from(exchange.records), bytes + size)
     })
 }

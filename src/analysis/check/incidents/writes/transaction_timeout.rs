@@ -1,5 +1,8 @@
 //! `transaction-timeout`: transactions outlast the timeout that their producer declared, or the
 //! coordinator refuses that timeout.
+//!
+//! A transaction has timed out if it is rejected when it is older than its `TransactionTimeoutMs`,
+//! or than the default `transaction.timeout.ms` if InitProducerId was not captured.
 
 use std::collections::BTreeMap;
 
@@ -18,6 +21,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
+    defaults::TRANSACTION_TIMEOUT,
     failure::Failure,
     transactions::{Transaction, TransactionEventKind, Transactional},
 };
@@ -26,10 +30,7 @@ use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
 
-/// The default `transaction.timeout.ms`.
-pub(super) const DEFAULT_TIMEOUT_MS: i64 = 60_000;
-
-/// What a producer gets once the coordinator has aborted its transaction.
+/// The errors that a producer gets once the coordinator has aborted its transaction.
 const AFTER_ABORT: [i16; 4] =
     [INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, PRODUCER_FENCED, TRANSACTION_ABORTABLE];
 
@@ -39,7 +40,7 @@ struct Expiry<'t> {
     failure: Failure,
     rejected: Exchange,
     age: i64,
-    /// `None` if the capture does not show it.
+    /// The producer's transaction timeout; `None` if its InitProducerId request was not captured.
     timeout_ms: Option<i64>,
 }
 
@@ -49,7 +50,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     if traffic.has_error(&[ApiKey::INIT_PRODUCER_ID], |code| code == INVALID_TRANSACTION_TIMEOUT) {
         incidents.extend(refused_timeouts(traffic));
     }
-    // The timelines are expensive, and ordinary traffic has none of these errors.
+    // Building the transactions decodes every Produce request, so it is skipped unless an error
+    // suggests that the coordinator aborted a transaction.
     if traffic.has_error(&TRANSACTIONAL_APIS, |code| AFTER_ABORT.contains(&code)) {
         let ids = traffic.history.transactions().ids.iter();
         incidents.extend(ids.filter_map(|timeline| expired(traffic, timeline)));
@@ -58,7 +60,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
-    // Applications such as Flink make up an id for each transaction, so the timeout is the subject.
+    // Refusals are grouped by the requested timeout, because applications such as Flink use a new
+    // transactional id for each transaction.
     let mut by_timeout: BTreeMap<_, (Vec<Exchange>, Vec<String>)> = BTreeMap::new();
     for (id, declarations) in &traffic.history.declarations().transaction_timeouts {
         for declared in declarations {
@@ -74,7 +77,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let incidents = by_timeout.into_iter().map(|((ms, _), (exchanges, ids))| {
-        let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
+        let subject = clients(exchanges.iter().map(|exchange| traffic.client(exchange)));
         let evidence: Vec<_> = exchanges
             .iter()
             .map(|exchange| {
@@ -108,7 +111,8 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
-    let (mut expiries, mut explained): (Vec<Expiry<'_>>, _) = (Vec::new(), Vec::new());
+    let mut expiries: Vec<Expiry<'_>> = Vec::new();
+    let mut explained = Vec::new();
     let mut is_aborted = false;
     for event in &timeline.events {
         match event.what {
@@ -117,8 +121,8 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
             }
             TransactionEventKind::Failed(failure) => {
                 let transaction = event.transaction.and_then(|idx| timeline.transactions.get(idx));
-                let expiry = transaction
-                    .and_then(|open| expiry(traffic, timeline, open, (event.n, failure)));
+                let expiry =
+                    transaction.and_then(|open| expiry(traffic, timeline, open, event.n, failure));
                 is_aborted = expiry.is_some();
                 explained.extend(is_aborted.then_some(failure.last));
                 expiries.extend(expiry);
@@ -130,7 +134,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         }
     }
     let longest = expiries.iter().max_by_key(|expiry| expiry.age)?;
-    let timeout_ms = longest.timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS);
+    let timeout_ms = longest.timeout_ms.unwrap_or(TRANSACTION_TIMEOUT / MILLISECOND);
     let evidence = expiries.iter().map(|expiry| {
         let code = expiry.failure.code;
         let detail = format!("{} after {}", ErrorCode(code), duration(expiry.age));
@@ -138,7 +142,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
     });
     let subject = format!("transactional id {}", timeline.id);
     let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence.collect());
-    let n_records: u64 = expiries.iter().map(|it| it.transaction.records).sum();
+    let n_records: u64 = expiries.iter().map(|expiry| expiry.transaction.records).sum();
     incident.summary = format!(
         "the coordinator aborted {} with {} for taking too long: {} stayed open for up to {}, \
          {} {}, and {} failed with {}",
@@ -161,7 +165,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         traffic.library_of(&incident).mention(" with ", Setting::TransactionTimeout),
     );
     incident.scope = traffic.scope(expiries.iter().map(|expiry| &expiry.rejected));
-    let partitions = expiries.iter().flat_map(|it| &it.transaction.partitions);
+    let partitions = expiries.iter().flat_map(|expiry| &expiry.transaction.partitions);
     incident.scope.topics.extend(partitions.map(|(topic, _)| topic.to_string()));
     incident.scope.transactional_ids.insert(timeline.id.to_string());
     incident.explained_exchanges = explained;
@@ -178,7 +182,8 @@ fn expiry<'t>(
     traffic: &Traffic<'_>,
     timeline: &Transactional,
     transaction: &'t Transaction,
-    (n, failure): (u32, Failure),
+    n: u32,
+    failure: Failure,
 ) -> Option<Expiry<'t>> {
     if !AFTER_ABORT.contains(&failure.code) || !timeline.shows_ends() {
         return None;
@@ -186,11 +191,6 @@ fn expiry<'t>(
     let (begun, rejected) = transaction.begun.zip(traffic.index.exchange(n as usize))?;
     let age = rejected.response?.time.saturating_sub(begun);
     let timeout_ms = traffic.history.declarations().transaction_timeout(&timeline.id, begun);
-    (age / MILLISECOND >= timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS)).then_some(Expiry {
-        transaction,
-        failure,
-        rejected,
-        age,
-        timeout_ms,
-    })
+    (age / MILLISECOND >= timeout_ms.unwrap_or(TRANSACTION_TIMEOUT / MILLISECOND))
+        .then_some(Expiry { transaction, failure, rejected, age, timeout_ms })
 }
