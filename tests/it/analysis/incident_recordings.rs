@@ -3,9 +3,12 @@
 
 use std::{collections::BTreeSet, fs};
 
-use crate::support::{planted_secrets::export, raised::raised};
+use crate::support::{
+    planted_secrets::export,
+    raised::raised,
+    recording::{DIRECTORY, recordings},
+};
 
-const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 /// Takes the place of the kind in the name of a control.
 const HEALTHY: &str = "healthy";
 
@@ -106,7 +109,8 @@ fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
         let [_, kind, subject] = raised(&original).remove(0);
         let filter = "api == 'Produce' || api == 'OffsetCommit'";
         let (excerpt, stderr) = export(&original, "pcap", &["--redact", "--filter", filter]);
-        let is_shown = raised(&excerpt).iter().any(|it| it[1] == kind && it[2] == subject);
+        let is_shown =
+            raised(&excerpt).iter().any(|finding| finding[1] == kind && finding[2] == subject);
         let warning = format!("does not show this finding: [{kind}] {subject}");
         assert_eq!(stderr.contains(&warning), !is_shown, "{name}: {stderr}");
         outcomes.insert(is_shown);
@@ -124,14 +128,6 @@ fn assert_first_finding(staged: &str, expected: Option<&str>) {
         .filter(|(_, kinds)| kinds.first().map(String::as_str) != expected)
         .collect();
     assert!(wrong.is_empty(), "expected {expected:?} first: {wrong:#?}");
-}
-
-fn recordings() -> Vec<String> {
-    fs::read_dir(DIRECTORY)
-        .unwrap()
-        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .filter(|name| name != "README.md")
-        .collect()
 }
 
 fn stages(name: &str, kind: &str) -> bool {

@@ -14,4 +14,5 @@ mod offset_flow;
 mod stats;
 mod stats_latency;
 mod timeline;
+mod two_clusters;
 mod waits;

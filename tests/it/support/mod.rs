@@ -17,6 +17,7 @@ pub(crate) mod program;
 pub(crate) mod pty;
 pub(crate) mod raised;
 pub(crate) mod random;
+pub(crate) mod recording;
 pub(crate) mod records;
 pub(crate) mod timed_capture;
 pub(crate) mod tls_fixtures;

@@ -1,0 +1,150 @@
+//! Rewrites and merges the recordings of `tests/data/incidents`, to test that a result does not
+//! depend on addresses, times or unrelated traffic. Checksums are not updated.
+
+use std::{collections::BTreeSet, fs, ops::Range, sync::LazyLock, time::Duration};
+
+use memchr::memmem;
+use regex::bytes::Regex;
+
+pub(crate) const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
+
+/// The header of every recording: little-endian pcap of Ethernet frames, with microseconds.
+const FILE_HEADER: &[u8] = b"\xd4\xc3\xb2\xa1\x02\0\x04\0\0\0\0\0\0\0\0\0\0\0\x04\0\x01\0\0\0";
+
+/// Where an Ethernet frame has its IPv4 source and destination addresses.
+const ADDRESSES: [Range<usize>; 2] = [26..30, 30..34];
+
+/// The file names of all recordings, sorted.
+pub(crate) fn recordings() -> Vec<String> {
+    let mut names: Vec<_> = fs::read_dir(DIRECTORY)
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+        .filter(|name| name != "README.md")
+        .collect();
+    names.sort();
+    names
+}
+
+#[derive(Clone)]
+pub(crate) struct Recording {
+    pub(crate) packets: Vec<Packet>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Packet {
+    pub(crate) time: Duration,
+    pub(crate) frame: Vec<u8>,
+    original_len: u32,
+}
+
+impl Recording {
+    pub(crate) fn read(name: &str) -> Recording {
+        let file =
+            zstd::decode_all(fs::File::open(format!("{DIRECTORY}/{name}")).unwrap()).unwrap();
+        let mut rest = file.strip_prefix(FILE_HEADER).unwrap();
+        let mut packets = Vec::new();
+        while let Some((header, data)) = rest.split_first_chunk::<16>() {
+            let [seconds, micros, len, original_len] =
+                [0, 4, 8, 12].map(|at| u32::from_le_bytes(*header[at..].first_chunk().unwrap()));
+            let time = Duration::new(seconds.into(), micros * 1_000);
+            packets.push(Packet { time, frame: data[..len as usize].to_vec(), original_len });
+            rest = &data[len as usize..];
+        }
+        Recording { packets }
+    }
+
+    pub(crate) fn to_pcap(&self) -> Vec<u8> {
+        let mut file = FILE_HEADER.to_vec();
+        for Packet { time, frame, original_len } in &self.packets {
+            for field in
+                [time.as_secs() as u32, time.subsec_micros(), frame.len() as u32, *original_len]
+            {
+                file.extend_from_slice(&field.to_le_bytes());
+            }
+            file.extend_from_slice(frame);
+        }
+        file
+    }
+
+    /// Delays every packet. The timestamps of Kafka records stay as they are.
+    pub(crate) fn delayed(mut self, delay: Duration) -> Recording {
+        for packet in &mut self.packets {
+            packet.time += delay;
+        }
+        self
+    }
+
+    /// Interleaves two recordings by time, keeping the order of packets within each.
+    pub(crate) fn merged(self, other: Recording) -> Recording {
+        let mut others = other.packets.into_iter().peekable();
+        let mut packets = Vec::new();
+        for packet in self.packets {
+            while let Some(earlier) = others.next_if(|other| other.time < packet.time) {
+                packets.push(earlier);
+            }
+            packets.push(packet);
+        }
+        packets.extend(others);
+        Recording { packets }
+    }
+
+    /// Moves all hosts from 127.0.x.x to 127.9.x.x and from 10.x.x.x to 11.x.x.x, in IP headers and
+    /// in the addresses that brokers advertise.
+    pub(crate) fn with_other_addresses(mut self) -> Recording {
+        static ADDRESS: LazyLock<Regex> =
+            LazyLock::new(|| Regex::new(r"(?-u)((?:127\.0|10\.\d+)\.\d+\.\d+)").unwrap());
+        for old in self.find_all(&ADDRESS) {
+            let new = match old.strip_prefix("127.0") {
+                Some(rest) => format!("127.9{rest}"),
+                None => old.replacen("10", "11", 1),
+            };
+            self.replace(&old, &new);
+        }
+        for packet in &mut self.packets {
+            for range in ADDRESSES {
+                match &mut packet.frame[range] {
+                    [127, second @ 0, ..] => *second = 9,
+                    [first @ 10, ..] => *first = 11,
+                    address => panic!("unexpected address {address:?}"),
+                }
+            }
+        }
+        self
+    }
+
+    /// Gives every cluster another id.
+    pub(crate) fn with_other_cluster_ids(mut self) -> Recording {
+        for id in self.cluster_ids() {
+            self.replace(&id, &id.chars().rev().collect::<String>());
+        }
+        self
+    }
+
+    /// The cluster ids in Metadata responses: strings of 22 base64 digits before a controller id.
+    /// The member ids of KIP-848 look the same, and may be included.
+    pub(crate) fn cluster_ids(&self) -> BTreeSet<String> {
+        static ID: LazyLock<Regex> =
+            LazyLock::new(|| Regex::new(r"(?-u)\x00[\x16\x17]([\w-]{22})[\x00\xff]").unwrap());
+        self.find_all(&ID)
+    }
+
+    /// Replaces a text with another of the same length, wherever it lies within one packet.
+    pub(crate) fn replace(&mut self, old: &str, new: &str) {
+        let finder = memmem::Finder::new(old);
+        for packet in &mut self.packets {
+            let positions: Vec<_> = finder.find_iter(&packet.frame).collect();
+            for at in positions {
+                packet.frame[at..at + old.len()].copy_from_slice(new.as_bytes());
+            }
+        }
+    }
+
+    /// The distinct texts that the first group of `pattern` matches in any packet.
+    fn find_all(&self, pattern: &Regex) -> BTreeSet<String> {
+        self.packets
+            .iter()
+            .flat_map(|packet| pattern.captures_iter(&packet.frame))
+            .map(|groups| String::from_utf8(groups[1].to_vec()).unwrap())
+            .collect()
+    }
+}
