@@ -60,8 +60,10 @@ impl<'s> GroupsBuilder<'s> {
             expiry::add_expired_members(group);
             group.events.sort_by_key(|event| event.time);
             let nodes = self.nodes.get(&group.id).map_or(&[][..], Vec::as_slice);
+            let named = sole_coordinator(&group.coordinators, nodes);
             for coordinator in &mut group.coordinators {
-                coordinator.node = node(coordinator, nodes);
+                coordinator.node = named
+                    .or_else(|| self.session.broker_at(self.index, coordinator.endpoint, None));
             }
         }
         self.groups
@@ -301,13 +303,12 @@ impl<'s> GroupsBuilder<'s> {
     }
 }
 
-/// Finds a coordinator's node id by address and port. A host name matches any address, since the
-/// capture does not resolve names.
-fn node(coordinator: &Coordinator, nodes: &[Node]) -> Option<i32> {
-    let endpoint = coordinator.endpoint;
-    let matches_endpoint = |node: &&Node| {
-        node.port == endpoint.port
-            && node.host.parse().map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
+/// The node id of a coordinator that never moved: FindCoordinator named one broker, and the group
+/// used one server. This identifies the broker even if it advertises a host name.
+fn sole_coordinator(coordinators: &[Coordinator], nodes: &[Node]) -> Option<i32> {
+    let ([Coordinator { endpoint, .. }], [node]) = (coordinators, nodes) else {
+        return None;
     };
-    nodes.iter().rev().find(matches_endpoint).map(|node| node.id)
+    let is_other_host = node.host.parse().is_ok_and(|addr: std::net::IpAddr| addr != endpoint.addr);
+    (node.port == endpoint.port && !is_other_host).then_some(node.id)
 }
