@@ -45,22 +45,25 @@ pub(super) struct Findings {
 
 /// One occurrence of a finding, and the field or TCP segment that shows it.
 #[derive(Debug)]
-pub(super) struct Sighting {
+pub(super) struct CitedOccurrence {
     occurrence: Occurrence,
     pointer: Option<Pointer>,
 }
 
-impl Sighting {
+impl CitedOccurrence {
     /// An occurrence that concerns a whole file, and so cites no field or TCP segment.
-    pub(super) fn of_file(detail: String) -> Sighting {
-        Sighting { occurrence: Occurrence { detail, ..Occurrence::default() }, pointer: None }
+    pub(super) fn of_file(detail: String) -> CitedOccurrence {
+        CitedOccurrence {
+            occurrence: Occurrence { detail, ..Occurrence::default() },
+            pointer: None,
+        }
     }
 }
 
-impl From<Evidence> for Sighting {
-    fn from(evidence: Evidence) -> Sighting {
+impl From<Evidence> for CitedOccurrence {
+    fn from(evidence: Evidence) -> CitedOccurrence {
         let Evidence { n, connection, batch, time, detail, pointer } = evidence;
-        Sighting {
+        CitedOccurrence {
             occurrence: Occurrence { n, connection, batch, time, detail },
             pointer: Some(pointer),
         }
@@ -150,7 +153,7 @@ impl Findings {
         severity: Severity,
         kind: Kind,
         subject: String,
-        cited: impl Into<Sighting>,
+        cited: impl Into<CitedOccurrence>,
         detail: impl FnOnce() -> String,
     ) {
         self.add_attributed(FindingKey::new(severity, kind, subject), cited.into(), detail);
@@ -201,7 +204,7 @@ impl Findings {
     fn add_attributed(
         &mut self,
         key: FindingKey,
-        cited: Sighting,
+        cited: CitedOccurrence,
         detail: impl FnOnce() -> String,
     ) {
         let FindingKey { severity, kind, .. } = key;
@@ -269,7 +272,7 @@ impl Findings {
         &mut self,
         key: FindingKey,
         cause: Option<Cause>,
-        Sighting { occurrence, pointer }: Sighting,
+        CitedOccurrence { occurrence, pointer }: CitedOccurrence,
         detail: impl FnOnce() -> String,
     ) -> usize {
         let idx = *self.by_key.entry((key, cause)).or_insert_with_key(|(key, _)| {

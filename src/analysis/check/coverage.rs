@@ -4,13 +4,10 @@ use std::{collections::BTreeSet, net::IpAddr};
 
 use super::{
     Severity,
-    collector::{Findings, Sighting},
+    collector::{CitedOccurrence, Findings},
     findings::Kind,
 };
-use crate::analysis::history::{
-    periods::Period,
-    topology::{Topology, canonical},
-};
+use crate::analysis::history::{History, periods::Period, topology::canonical};
 use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session, host_address};
@@ -46,7 +43,7 @@ pub(crate) struct Loss {
 /// Reports each [`Loss`], so that the result cannot be taken for an all-clear.
 pub(super) fn check(session: &Session, index: &Index, findings: &mut Findings) {
     for loss in Coverage::losses(session, index) {
-        let sighting = Sighting::of_file(String::new());
+        let sighting = CitedOccurrence::of_file(String::new());
         findings.add(loss.severity, Kind::Capture, loss.subject.to_owned(), sighting, || loss.text);
     }
 }
@@ -79,8 +76,9 @@ impl Coverage {
         present.collect()
     }
 
-    pub(crate) fn of(session: &Session, index: &Index) -> Coverage {
-        let topology = Topology::of_brokers(session, index);
+    pub(crate) fn of(history: &History<'_>) -> Coverage {
+        let History { session, index, topology, .. } = history;
+
         let cluster = session.cluster();
         let encrypted = encrypted(index);
         let decoded = index.connections().iter().filter(|connection| connection.n_exchanges > 0);

@@ -2,7 +2,7 @@
 
 use super::{
     Extent, Severity,
-    collector::{Findings, Sighting},
+    collector::{CitedOccurrence, Findings},
     findings::{Cited, Kind},
 };
 use crate::protocol::event::{Code, FieldRef};
@@ -23,7 +23,7 @@ pub(crate) fn check_index_file(file: &IndexFile, extent: Extent) -> Vec<Cited> {
             FieldRef::Field(field) => format!("{}.{field}", file.layout().name),
             _ => file.layout().name.to_owned(),
         };
-        let occurrence = Sighting::of_file(problem.message.clone());
+        let occurrence = CitedOccurrence::of_file(problem.message.clone());
         findings.add(problem.severity, kind, subject, occurrence, || problem.message);
     }
     findings.finish()

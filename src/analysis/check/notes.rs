@@ -5,7 +5,7 @@ use std::{borrow::Cow, collections::HashSet};
 
 use super::{
     Severity,
-    collector::{Findings, Sighting},
+    collector::{CitedOccurrence, Findings},
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
@@ -21,7 +21,7 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
         let Classification { severity, kind, subject, detail } = classify(index, note);
         let occurrence = match segment(index, note) {
             Some(segment) => Evidence::segment(segment, None, text.clone()).into(),
-            None => Sighting::of_file(text.clone()),
+            None => CitedOccurrence::of_file(text.clone()),
         };
         let detail = || detail.map_or(text, Cow::into_owned);
         findings.add(severity, kind, subject, occurrence, detail);
@@ -32,7 +32,7 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             Severity::Warning,
             Kind::Unlisted,
             "capture".to_owned(),
-            Sighting::of_file(String::new()),
+            CitedOccurrence::of_file(String::new()),
             detail,
         );
     }

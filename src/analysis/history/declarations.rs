@@ -108,7 +108,8 @@ impl Declarations {
     /// A topic's `max.message.bytes` or `min.insync.replicas` at `time`.
     pub(crate) fn topic_limit(
         &self,
-        (cluster, topic): (usize, &str),
+        cluster: usize,
+        topic: &str,
         limit: TopicLimit,
         time: i64,
     ) -> Option<i64> {

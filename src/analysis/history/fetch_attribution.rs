@@ -26,7 +26,7 @@ const MIN_HEAD_START: i64 = 10;
 
 /// The consumers of each partition.
 pub(crate) struct FetchAttribution<'a> {
-    pub(crate) flows: BTreeMap<(Consumer<'a>, Partition), ConsumerProgress>,
+    pub(crate) progress: BTreeMap<(Consumer<'a>, Partition), ConsumerProgress>,
     /// The consumer for which each connection fetches each partition. Fetches that may belong to
     /// several groups are absent.
     pub(crate) consumers: HashMap<(u32, Partition), Consumer<'a>>,
@@ -55,7 +55,7 @@ enum AttributionKey<'a> {
 impl<'a> FetchAttribution<'a> {
     pub(crate) fn new(topology: &Topology, offsets: &Offsets<'a>) -> FetchAttribution<'a> {
         let mut attribution = FetchAttribution {
-            flows: BTreeMap::new(),
+            progress: BTreeMap::new(),
             consumers: HashMap::default(),
             fetches: BTreeMap::new(),
             fetches_without_group: Starts::new(),
@@ -77,7 +77,8 @@ impl<'a> FetchAttribution<'a> {
     pub(crate) fn fetcher<'o>(
         &self,
         offsets: &'o Offsets<'a>,
-        (group, partition): (&str, Partition),
+        group: &str,
+        partition: Partition,
         time: i64,
     ) -> Option<&'o Fetcher<'a>> {
         let starts = self.fetches_of(group, partition);
@@ -189,22 +190,22 @@ impl<'a> FetchAttribution<'a> {
             {
                 progress.start_on_new_partition(n, time, stored);
             }
-            self.flows.insert((consumer, partition), progress);
+            self.progress.insert((consumer, partition), progress);
         }
     }
 
     fn follow_recreations(&mut self, offsets: &Offsets<'a>) {
-        let jumps = self.flows.iter().filter_map(|((consumer, partition), progress)| {
+        let jumps = self.progress.iter().filter_map(|((consumer, partition), progress)| {
             let mut instance = offsets.reader.instance(partition.topic);
             instance.generation = instance.generation.checked_sub(1)?;
             let topic = offsets.reader.number(offsets.reader.topic(*partition), instance)?;
             let old = (consumer.clone(), Partition { topic, ..*partition });
-            let jump = progress.jump_after_recreation(self.flows.get(&old)?)?;
+            let jump = progress.jump_after_recreation(self.progress.get(&old)?)?;
             Some(((consumer.clone(), *partition), jump))
         });
         let jumps: Vec<_> = jumps.collect();
         for (key, jump) in jumps {
-            if let Some(progress) = self.flows.get_mut(&key) {
+            if let Some(progress) = self.progress.get_mut(&key) {
                 progress.jumps.insert(0, jump);
             }
         }

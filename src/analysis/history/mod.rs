@@ -81,8 +81,7 @@ impl<'a> History<'a> {
 
     /// The timelines of all groups.
     pub(crate) fn groups(&self) -> &[Group] {
-        let build = || groups_in(self.session, self.index, &self.topology, &|_| true);
-        self.groups.get_or_init(build)
+        self.groups.get_or_init(|| groups_in(self))
     }
 
     /// The transactions. Building them decodes every Produce request.

@@ -157,7 +157,7 @@ impl GroupDescriber<'_, '_> {
         };
         let read = self
             .attribution
-            .flows
+            .progress
             .range(key(0, i32::MIN)..=key(usize::MAX, i32::MAX))
             .map(|((_, partition), _)| self.offsets.identity(*partition))
             .filter(|partition| partition.topic == current(&partition.topic.name));
@@ -195,8 +195,8 @@ impl GroupDescriber<'_, '_> {
         let key = (Consumer::Group(group.to_owned()), partition);
         let end = self.growth.get(&partition).map(|(_, high)| high.offset);
         let nothing = Default::default();
-        let positions = self.attribution.flows.get(&key).unwrap_or(&nothing);
-        Progress::of(self.offsets, (partition, end), Some(group), positions)
+        let positions = self.attribution.progress.get(&key).unwrap_or(&nothing);
+        Progress::of(self.offsets, partition, end, Some(group), positions)
     }
 
     fn owner(
@@ -222,8 +222,7 @@ impl GroupDescriber<'_, '_> {
     ) -> Option<(i64, i64)> {
         let (first, last) = progress.committed.filter(|(first, last)| first.n != last.n)?;
         let mut lag = |commit: Position| {
-            let fetcher =
-                self.attribution.fetcher(self.offsets, (group, partition), commit.time)?;
+            let fetcher = self.attribution.fetcher(self.offsets, group, partition, commit.time)?;
             Some(self.ends.sample(fetcher, partition, commit)?.lag)
         };
         lag(first).zip(lag(last))

@@ -46,7 +46,7 @@ pub(crate) fn topic_clients<'a>(
     let software = software(session, index, &|_| true);
     let mut groups = BTreeMap::new();
     let attribution = FetchAttribution::new(&topology, &offsets);
-    for ((consumer, partition), progress) in &attribution.flows {
+    for ((consumer, partition), progress) in &attribution.progress {
         let connections = progress.fetch_runs.iter().map(|run| run.connection);
         groups.extend(
             connections.map(|connection| ((connection, partition.topic), consumer.group())),

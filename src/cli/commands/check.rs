@@ -4,8 +4,9 @@ use std::fmt::Write;
 
 use crate::analysis::check::{
     Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, check_index_file, check_logs,
-    check_with_incidents,
+    check_with_history,
 };
+use crate::analysis::history::endings::Endings;
 use crate::analysis::query::{Filter, Matches};
 use crate::cli::{
     Outcome,
@@ -63,7 +64,8 @@ fn run_on_capture(
         Options { extent, slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64) };
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
-    let entries = check_with_incidents(&session, &index, &keep, options);
+    let endings = Endings::of(&session, &index);
+    let (entries, history) = check_with_history(&session, &index, &endings, &keep, options);
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
     print_entries(args, &entries, &places, output)?;
     if !args.json && (!entries.is_empty() || !index.is_empty()) {
@@ -80,11 +82,11 @@ fn run_on_capture(
             counted(connections.len() - n_silent, "connection")
         );
         let cut = screen::truncation(args.wide);
-        let coverage = coverage_lines(&Coverage::of(&session, &index)).join("\n");
+        let coverage = coverage_lines(&Coverage::of(&history)).join("\n");
         output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}\n{coverage}")))?;
     }
     if args.coverage {
-        output.json(&coverage_json(&Coverage::of(&session, &index)))?;
+        output.json(&coverage_json(&Coverage::of(&history)))?;
     }
     if index.is_empty() {
         output.note(&session.explain_no_exchanges());

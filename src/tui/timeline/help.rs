@@ -1,7 +1,7 @@
 //! The keys and the legend of the timeline, for the footer and the help.
 
 use crate::analysis::stats::timeline::MarkKind;
-use crate::output::render::timeline::wording::{BLIND, mark_names};
+use crate::output::render::timeline::wording::{CAPTURE_GAP, mark_names};
 use crate::tui::keys::{Action, Hint};
 
 /// Each hint and what its keys do here, most important first.
@@ -35,7 +35,7 @@ pub(crate) fn legend() -> Vec<(&'static str, String)> {
     vec![
         ("├──┤ !", "the period of a finding; a lane that a finding names".to_owned()),
         ("▂▅█", "a broker's longest wait or a group's lag, with the peak at right".to_owned()),
-        ("▁ ░", format!("quiet; {BLIND}. A blank means no traffic")),
+        ("▁ ░", format!("quiet; {CAPTURE_GAP}. A blank means no traffic")),
         ("marks", marks.join(", ")),
     ]
 }

@@ -26,7 +26,7 @@ use std::{
 };
 
 use super::{
-    ExchangeFilter,
+    ExchangeFilter, History,
     failure::Failure,
     offsets::{Detail, Offsets},
     periods::Period,
@@ -380,16 +380,10 @@ pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec
 }
 
 /// Builds the timelines of all groups, with the [`JobOutcome`] of every member that left.
-pub(super) fn groups_in(
-    session: &Session,
-    index: &Index,
-    topology: &Topology,
-    keep: ExchangeFilter<'_>,
-) -> Vec<Group> {
-    let mut groups = timelines(session, index, topology, keep);
+pub(super) fn groups_in(history: &History<'_>) -> Vec<Group> {
+    let mut groups = timelines(history.session, history.index, &history.topology, &|_| true);
     if groups.iter().any(|group| group.n_members_left() > 0) {
-        let offsets = Offsets::collect(session, index, topology, keep, Detail::Findings);
-        jobs::add_job_outcomes(&mut groups, topology, &offsets);
+        jobs::add_job_outcomes(&mut groups, &history.topology, history.offsets());
     }
     groups
 }

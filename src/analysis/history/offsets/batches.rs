@@ -52,7 +52,8 @@ fn count_wrapped(wrapper: &[u8]) -> i64 {
 
 /// Visits the application's records in exchange `n`, with credentials masked.
 pub(crate) fn visit_records(
-    (session, index): (&Session, &Index),
+    session: &Session,
+    index: &Index,
     n: u32,
     mut visit: impl FnMut(&Record<'_>),
 ) {

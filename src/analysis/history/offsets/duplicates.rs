@@ -147,7 +147,7 @@ impl Retries {
                 is_wanted |= !state.attempts.is_empty();
             }
             if is_wanted {
-                visit_records((session, index), exchange.n, |record| {
+                visit_records(session, index, exchange.n, |record| {
                     let partition = partition_of(reader, record);
                     if let Some(state) = partition.and_then(|at| pending.get_mut(&(client, at))) {
                         state.add(&mut all, &exchange, record);

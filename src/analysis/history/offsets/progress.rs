@@ -18,7 +18,8 @@ impl Progress {
     /// [`Offsets::growth`].
     pub(crate) fn of(
         offsets: &Offsets<'_>,
-        (partition, highest_end): (Partition, Option<i64>),
+        partition: Partition,
+        highest_end: Option<i64>,
         group: Option<&str>,
         progress: &ConsumerProgress,
     ) -> Progress {

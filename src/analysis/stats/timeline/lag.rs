@@ -64,7 +64,7 @@ impl<'h, 'a> Lags<'h, 'a> {
         for partition in partitions {
             let (positions, last_active) = self.positions(group, partition);
             let until = troubled_until.unwrap_or(i64::MIN).max(last_active);
-            let fetcher = attribution.fetcher(offsets, (group, partition), until);
+            let fetcher = attribution.fetcher(offsets, group, partition, until);
             let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
             let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
             let ends = self

@@ -11,8 +11,9 @@ use super::{
     text,
 };
 use crate::analysis::check::{
-    Coverage, Entry, Extent, Options, check_logs, timeline::check_with_timeline,
+    Coverage, Entry, Extent, Options, check_logs, check_with_history, timeline::spans,
 };
+use crate::analysis::history::endings::Endings;
 use crate::analysis::stats::timeline::{Selection, Timeline};
 use crate::output::render::coverage_lines;
 use crate::source::log_segment::BatchIndex;
@@ -119,7 +120,10 @@ pub(crate) fn of_capture(
             return capture_table(input, id).into();
         }
         let options = Options { extent: Extent::All, slow: None };
-        let (entries, timeline) = check_with_timeline(session, input.index, input.keep, options);
+        let endings = Endings::of(session, input.index);
+        let (entries, history) =
+            check_with_history(session, input.index, &endings, input.keep, options);
+        let timeline = Timeline::of(&history, input.keep, spans(&entries));
         let mut built = of_entries(&entries, Some(input.index));
         built.timeline = timeline.map(|mut timeline| {
             // Each span must have the index of its row, and routine notes share the last row.
@@ -127,7 +131,7 @@ pub(crate) fn of_capture(
             timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
             timeline
         });
-        let coverage = coverage_lines(&Coverage::of(session, input.index)).join("; ");
+        let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
         built.data.placeholder += &format!("; {coverage}");
         for row in &mut built.data.rows {
             row.details.push(Detail::new("", &coverage).toned(Tone::Dim));

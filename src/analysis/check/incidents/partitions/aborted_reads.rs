@@ -48,7 +48,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let AbortedReads { evidence, n_aborted, n_delivered } = reads;
         let kind = IncidentKind::AbortedReads;
         let subject = consumer.to_string();
-        let incident = evidence.incident((traffic, offsets), kind, subject, consumer.group());
+        let incident = evidence.incident(traffic, offsets, kind, subject, consumer.group());
         Incident {
             summary: format!(
                 "received {} of aborted transactions from {}, because it fetches with \

@@ -125,7 +125,8 @@ pub(in crate::analysis::check::incidents) struct Load {
 /// Starts an incident whose evidence is the requests of `bursts`; `None` if there are none.
 pub(in crate::analysis::check::incidents) fn incident(
     traffic: &Traffic<'_>,
-    (kind, client): (IncidentKind, ClientKey<'_>),
+    kind: IncidentKind,
+    client: ClientKey<'_>,
     mut bursts: Vec<Vec<Request>>,
     field: &FieldRef,
     detail: impl Fn(&Exchange) -> String,

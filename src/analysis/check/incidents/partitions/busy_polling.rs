@@ -50,7 +50,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     }
     let mut incidents = Vec::new();
     for ((client, max_wait_ms, min_bytes), bursts) in clients {
-        let what = (IncidentKind::BusyPolling, client);
+        let kind = IncidentKind::BusyPolling;
         let (field, detail) = match min_bytes {
             0 => (
                 FieldRef::request(&["MinBytes"]),
@@ -61,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 format!("waits {max_wait_ms} ms, and gets no records"),
             ),
         };
-        let started = bursts::incident(traffic, what, bursts, &field, |_| detail.clone());
+        let started = bursts::incident(traffic, kind, client, bursts, &field, |_| detail.clone());
         let Some((mut incident, load)) = started else {
             continue;
         };

@@ -70,7 +70,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             figures: vec![("commits", tally.n_short as i64), ("records", repeated)],
             records: RecordHarm::of_jumps(0, repeated),
             share: tally.n_short as f64 / tally.n_commits as f64,
-            ..tally.evidence.incident((traffic, offsets), kind, subject, Some(group))
+            ..tally.evidence.incident(traffic, offsets, kind, subject, Some(group))
         })
     });
     incidents.collect()

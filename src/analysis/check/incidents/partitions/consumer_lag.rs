@@ -62,7 +62,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     for (group, partitions) in &offsets.committed {
         for (&partition, commits) in partitions {
             let samples = commits.iter().filter_map(|&at| {
-                let fetcher = attribution.fetcher(offsets, (group, partition), at.time)?;
+                let fetcher = attribution.fetcher(offsets, group, partition, at.time)?;
                 ends.sample(fetcher, partition, at)
             });
             let trend = LagTrend::of(samples.collect(), true);
@@ -297,7 +297,7 @@ fn cite(
         let group = consumer.group()?;
         let commit = latest(offsets.commits(group, partition), sample.at.time)
             .filter(|commit| commit.n == sample.at.n)?;
-        let fetcher = attribution.fetcher(offsets, (group, partition), commit.time)?;
+        let fetcher = attribution.fetcher(offsets, group, partition, commit.time)?;
         Some((partition, ends.sample(fetcher, partition, commit)?))
     };
     let (shown, lag) = match partitions {
@@ -334,7 +334,7 @@ fn advice(
     let Some(group) = consumer.group() else {
         return "process records faster, or divide the partitions among more consumers";
     };
-    let client_of = |at| Some(attribution.fetcher(offsets, (group, at), i64::MAX)?.client);
+    let client_of = |at| Some(attribution.fetcher(offsets, group, at, i64::MAX)?.client);
     let behind: BTreeSet<_> = partitions.iter().filter_map(|&at| client_of(at)).collect();
     let all = attribution.fetches.get(group).into_iter().flat_map(Starts::keys);
     let theirs = all.filter(|&&at| client_of(at).is_some_and(|client| behind.contains(&client)));

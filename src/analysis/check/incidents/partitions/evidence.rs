@@ -108,7 +108,8 @@ impl Citations {
     /// topics that are cited.
     pub(in crate::analysis::check::incidents) fn incident(
         self,
-        (traffic, offsets): (&Traffic<'_>, &Offsets<'_>),
+        traffic: &Traffic<'_>,
+        offsets: &Offsets<'_>,
         kind: IncidentKind,
         subject: String,
         group: Option<&str>,
@@ -155,7 +156,7 @@ pub(super) fn by_consumer<'t>(
 ) -> BTreeMap<(&'t Consumer<'t>, usize), PartitionProgress<'t>> {
     let offsets = traffic.history.offsets();
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().flows {
+    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().progress {
         consumers
             .entry((consumer, offsets.cluster(*partition)))
             .or_default()

@@ -48,7 +48,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag])
         return Vec::new();
     }
     let partitions =
-        traffic.history.fetch_attribution().flows.iter().filter_map(
+        traffic.history.fetch_attribution().progress.iter().filter_map(
             |((_, partition), progress)| Some((*partition, progress.fetch_runs.last()?)),
         );
     let waiting: BTreeSet<_> = partitions
@@ -122,7 +122,7 @@ fn dominant_key(
     let mut keys: BTreeMap<Option<Vec<u8>>, (usize, u32, u32)> = BTreeMap::new();
     let mut total = 0;
     for response in all.iter().step_by(all.len().div_ceil(MAX_SAMPLES).max(1)) {
-        visit_records((traffic.session, traffic.index), response.n, |record| {
+        visit_records(traffic.session, traffic.index, response.n, |record| {
             if partition_of(&offsets.reader, record) == Some(partition) {
                 let of_key = keys.entry(record.key.map(<[u8]>::to_vec)).or_default();
                 *of_key = (of_key.0 + 1, response.n, record.ordinal);

@@ -38,12 +38,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             let is_version_0 = matches!(first.api, Some((_, 0)));
             request.array("Topics").is_none_or(|topics| is_version_0 && topics.is_empty())
         });
-        let what = (IncidentKind::MetadataStorm, client);
+        let kind = IncidentKind::MetadataStorm;
         let field = FieldRef::request(&["Topics"]);
-        let (mut incident, load) = bursts::incident(traffic, what, bursts, &field, |exchange| {
-            let size = exchange.response.map_or(0, |response| response.size);
-            format!("asks again, and gets {size} bytes")
-        })?;
+        let (mut incident, load) =
+            bursts::incident(traffic, kind, client, bursts, &field, |exchange| {
+                let size = exchange.response.map_or(0, |response| response.size);
+                format!("asks again, and gets {size} bytes")
+            })?;
         incident.summary = format!(
             "repeated a Metadata request{} {} times in {} ({} per second, {bytes} bytes of \
              responses)",

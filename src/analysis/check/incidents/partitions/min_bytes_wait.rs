@@ -131,7 +131,7 @@ fn incident(
 ) -> Incident {
     let kind = IncidentKind::MinBytesWait;
     let subject = client.to_string();
-    let incident = held.evidence.incident((traffic, offsets), kind, subject, None);
+    let incident = held.evidence.incident(traffic, offsets, kind, subject, None);
     let library = traffic.library_of(&incident);
     Incident {
         summary: format!(

@@ -40,7 +40,7 @@ struct Run<'o> {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let partitions = traffic.history.fetch_attribution().flows.iter();
+    let partitions = traffic.history.fetch_attribution().progress.iter();
     let mut runs: Vec<_> = partitions
         .filter_map(|((consumer, partition), progress)| {
             Run::of(offsets, consumer.group()?, *partition, progress)
@@ -126,7 +126,7 @@ fn incident(
     evidence.name_jump(run.partition, jumps.first()?);
     let kind = IncidentKind::NewGroupSkip;
     let subject = client.to_string();
-    let incident = evidence.incident((traffic, offsets), kind, subject, Some(run.group));
+    let incident = evidence.incident(traffic, offsets, kind, subject, Some(run.group));
     let first_fetch = traffic.index.exchange(run.start.n as usize)?;
     let library = traffic.library([first_fetch.connection]);
     Some(Incident {

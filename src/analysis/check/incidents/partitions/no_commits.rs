@@ -116,7 +116,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                     .into_iter()
                     .map(|(from, to)| nothing_between(traffic, from, to))
                     .collect(),
-                ..evidence.incident((traffic, offsets), kind, subject, Some(id))
+                ..evidence.incident(traffic, offsets, kind, subject, Some(id))
             })
         });
     incidents.collect()

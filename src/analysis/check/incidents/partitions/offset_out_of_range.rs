@@ -46,7 +46,7 @@ struct Topic {
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Topic> = BTreeMap::new();
-    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().flows {
+    for ((consumer, partition), progress) in &traffic.history.fetch_attribution().progress {
         let topic = topics.entry(partition.topic).or_default();
         let before = topic.positions.len();
         topic.add(offsets, *partition, progress);
@@ -109,7 +109,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
     }
     let subject = format!("topic {}", offsets.reader.topic(partition));
     let mut incident =
-        evidence.incident((traffic, offsets), IncidentKind::OffsetOutOfRange, subject, None);
+        evidence.incident(traffic, offsets, IncidentKind::OffsetOutOfRange, subject, None);
     incident.scope.groups = topic.groups;
     let (skipped, rewound) = distances(topic.jumps.iter().map(|(_, jump)| jump));
     let partitions: BTreeSet<_> = topic.positions.iter().map(|(at, _)| at).collect();

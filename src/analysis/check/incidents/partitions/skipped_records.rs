@@ -34,7 +34,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let (skipped, _) = distances(skips.iter().map(|(_, jump)| *jump));
         let kind = IncidentKind::SkippedRecords;
         let subject = consumer.to_string();
-        let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(group));
+        let mut incident = evidence.incident(traffic, offsets, kind, subject, Some(group));
         let connection = traffic.index.exchange(to.n as usize)?.connection;
         let earliest = traffic.library([connection]).mention(" with ", Setting::ResetToEarliest);
         let (how, remedy) = match cause {

@@ -170,7 +170,7 @@ fn incident(
         ),
         figures,
         absences: vec![nothing_between(traffic, first, last)],
-        ..evidence.incident((traffic, offsets), kind, subject, consumer.group())
+        ..evidence.incident(traffic, offsets, kind, subject, consumer.group())
     };
     // A restarting consumer closes its connections, so this incident explains the unanswered last
     // fetch of each attempt.
@@ -210,7 +210,7 @@ fn suspect(
     // For each value format, the number of records, and the first record that the consumer's first
     // attempt received.
     let mut formats: BTreeMap<Format, (usize, Option<Example>)> = BTreeMap::new();
-    visit_records((traffic.session, traffic.index), last.n, |record| {
+    visit_records(traffic.session, traffic.index, last.n, |record| {
         if partition_of(&offsets.reader, record) == Some(partition) {
             let (count, example) = formats.entry(Format::of(record.value)).or_default();
             *count += 1;

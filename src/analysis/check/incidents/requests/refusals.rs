@@ -149,7 +149,7 @@ impl Refusal<'_, '_> {
         let traffic = self.traffic;
         let mut n_records = 0;
         let mut n_keyless = 0;
-        visit_records((traffic.session, traffic.index), self.exchange.n, |record| {
+        visit_records(traffic.session, traffic.index, self.exchange.n, |record| {
             n_records += 1;
             n_keyless += usize::from(record.key.is_none());
         });
@@ -164,8 +164,8 @@ impl Refusal<'_, '_> {
 
     fn limit(&self, limit: TopicLimit) -> Option<i64> {
         let history = &self.traffic.history;
-        let topic = (history.topology.cluster_of(&self.exchange), &*self.target.name);
-        history.declarations().topic_limit(topic, limit, self.exchange.time())
+        let cluster = history.topology.cluster_of(&self.exchange);
+        history.declarations().topic_limit(cluster, &*self.target.name, limit, self.exchange.time())
     }
 
     fn batch_field(&self, name: &str) -> Option<i64> {

@@ -136,7 +136,7 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     );
     let subject = format!("partition {}", offsets.reader.label(first.partition));
     let kind = IncidentKind::BrokenGuarantee;
-    let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
+    let mut incident = evidence.incident(traffic, offsets, kind, subject, None);
     let (violation, consequence, records) = describe(first);
     incident.summary = format!(
         "the broker {violation}, so {consequence} ({})",

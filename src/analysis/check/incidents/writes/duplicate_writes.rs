@@ -69,7 +69,7 @@ fn incident(
     );
     let subject = format!("topic {}", offsets.reader.topic(example.partition));
     let mut incident =
-        evidence.incident((traffic, offsets), IncidentKind::DuplicateWrites, subject, None);
+        evidence.incident(traffic, offsets, IncidentKind::DuplicateWrites, subject, None);
     let records: i64 = duplicates.iter().map(|duplicate| duplicate.repeated).sum();
     let outcome = match (example.error, example.first.response) {
         (Some(code), _) => format!("got {}", ErrorCode(code)),

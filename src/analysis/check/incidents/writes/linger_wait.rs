@@ -117,7 +117,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
 /// The time from the timestamp of a request's record to the request.
 fn age(traffic: &Traffic<'_>, exchange: &Exchange) -> Option<i64> {
     let mut created = None;
-    visit_records((traffic.session, traffic.index), exchange.n, |record| {
+    visit_records(traffic.session, traffic.index, exchange.n, |record| {
         created = record.timestamp;
     });
     exchange.time().checked_sub(created?.checked_mul(MILLISECOND)?)

@@ -60,7 +60,7 @@ fn incident(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incide
     let n_partitions = truncations.chunk_by(|a, b| a.partition == b.partition).count();
     let subject = format!("topic {}", offsets.reader.topic(worst.partition));
     let kind = IncidentKind::LostRecords;
-    let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
+    let mut incident = evidence.incident(traffic, offsets, kind, subject, None);
     incident.summary = format!(
         "lost {} that had been {}: the log of partition {} was truncated from offset {} to {}",
         counted(total, "record"),

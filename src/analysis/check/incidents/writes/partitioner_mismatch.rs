@@ -61,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let n = exchange.n;
         let client = traffic.client(&exchange);
         let cluster = topology.cluster_of(&exchange);
-        visit_records((traffic.session, traffic.index), n, |record| {
+        visit_records(traffic.session, traffic.index, n, |record| {
             let provenance = record.provenance;
             if let Some((name, partition)) = provenance.topic.as_deref().zip(provenance.partition)
                 && let Some(key) = record.key.filter(|_| quoted_key(record.key).is_some())

@@ -45,10 +45,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             }
             is_tiny
         });
-        let what = (IncidentKind::TinyBatches, client);
+        let kind = IncidentKind::TinyBatches;
         let field = FieldRef::request(&["records_count"]).in_batch();
         let Some((mut incident, load)) =
-            bursts::incident(traffic, what, bursts, &field, |exchange| {
+            bursts::incident(traffic, kind, client, bursts, &field, |exchange| {
                 counted(exchange.records as usize, "record")
             })
         else {

@@ -70,7 +70,7 @@ fn revocation(member: &Member, event: &Event, has_lost: Option<bool>) -> Option<
     (from == Some(to) && is_revocation && wait.duration() >= MIN_WAIT).then_some(wait)
 }
 
-/// How partitions moved between members.
+/// Tracks each member's latest assignment and the events in which members gained partitions.
 #[derive(Default)]
 struct Moves<'g> {
     /// The last assignment of each member.

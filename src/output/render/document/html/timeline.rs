@@ -87,7 +87,7 @@ impl Figures<'_> {
         let class = worst.map_or("value", |span| span.severity.name());
         for (cells, reading) in runs(&readings, |reading| reading.is_capture_gap) {
             if reading.is_capture_gap {
-                self.bar(cells, 1.0, "blind", wording::BLIND, None)?;
+                self.bar(cells, 1.0, "blind", wording::CAPTURE_GAP, None)?;
             }
         }
         // All that stay at the baseline make one bar.

@@ -51,27 +51,28 @@ pub(crate) fn topic_offsets_table(
 ) -> AccountTable {
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
-    let flows = FetchAttribution::new(&topology, &offsets).flows;
+    let by_consumer = FetchAttribution::new(&topology, &offsets).progress;
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
         duplicates.entry(duplicate.partition).or_default().push(duplicate);
     }
-    let read = BTreeSet::from_iter(flows.keys().map(|(_, partition)| partition));
+    let read = BTreeSet::from_iter(by_consumer.keys().map(|(_, partition)| partition));
     let unread = offsets.writes.keys().filter(|at| !read.contains(at));
     let nothing = ConsumerProgress::default();
-    let flows = flows.iter().map(|((by, at), flow)| (*at, Some(by), flow));
-    let mut entries = Vec::from_iter(flows.chain(unread.map(|&at| (at, None, &nothing))));
+    let by_consumer = by_consumer.iter().map(|((by, at), positions)| (*at, Some(by), positions));
+    let mut entries = Vec::from_iter(by_consumer.chain(unread.map(|&at| (at, None, &nothing))));
     entries.retain(|&(at, ..)| topic.is_none_or(|name| offsets.reader.topic(at) == name));
-    entries.sort_by_key(|&(at, consumer, flow)| {
-        let is_sound =
-            flow.skipped() == 0 && flow.stall().is_empty() && !duplicates.contains_key(&at);
+    entries.sort_by_key(|&(at, consumer, positions)| {
+        let is_sound = positions.skipped() == 0
+            && positions.stall().is_empty()
+            && !duplicates.contains_key(&at);
         (is_sound, offsets.identity(at), consumer)
     });
-    let rows = entries.into_iter().map(|(at, consumer, flow)| {
+    let rows = entries.into_iter().map(|(at, consumer, positions)| {
         let end = growth.get(&at).map(|(_, high)| high.offset);
         let duplicates = duplicates.get(&at).map_or(&[][..], Vec::as_slice);
-        row((&offsets, &topology), (at, end, duplicates), consumer, flow)
+        row((&offsets, &topology), (at, end, duplicates), consumer, positions)
     });
     AccountTable {
         noun: "partition",
@@ -90,7 +91,7 @@ fn row(
     (offsets, topology): (&Offsets<'_>, &Topology),
     (partition, end, duplicates): (Partition, Option<i64>, &[&Duplicate]),
     consumer: Option<&Consumer<'_>>,
-    flow: &ConsumerProgress,
+    positions: &ConsumerProgress,
 ) -> AccountRow {
     let group = consumer.and_then(Consumer::group);
     let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
@@ -98,11 +99,11 @@ fn row(
     let acks = writes.map_or(&[][..], |writes| &writes.acknowledged);
     let produced = writes.map_or(0, |writes| writes.produced);
     let acked: i64 = acks.iter().map(|(_, count)| count).sum();
-    let progress = Progress::of(offsets, (partition, end), group, flow);
+    let progress = Progress::of(offsets, partition, end, group, positions);
     let (appended, fetched, committed) = (progress.appended, progress.fetched, progress.committed);
     let (end, lag) = (progress.log_end, progress.lag());
     let duplicated: i64 = duplicates.iter().map(|it| it.repeated).sum();
-    let stuck = flow.stall().first().map(|pass| pass.start.offset);
+    let stuck = positions.stall().first().map(|pass| pass.start.offset);
 
     let instance = offsets.reader.instance(partition.topic);
     let cluster_id = topology.cluster_ids.get(instance.cluster);
@@ -131,7 +132,7 @@ fn row(
     let ends = |ends: Option<(Position, Position)>| {
         ends.map(|(first, last)| json!({"first": position(first), "last": position(last)}))
     };
-    let jumps = flow.jumps.iter().map(|Jump { from, to, cause }| {
+    let jumps = positions.jumps.iter().map(|Jump { from, to, cause }| {
         let (time, cause) = (time_of_day(to.time), cause.name());
         (
             "jump",
@@ -143,7 +144,7 @@ fn row(
         let (n, again) = (it.first.n, retry.offset);
         ("duplicate", format!("exchange {n} at offset {offset}, exchange {} at {again}", retry.n))
     });
-    let passes = flow.fetch_runs.iter();
+    let passes = positions.fetch_runs.iter();
     let fetches = BTreeSet::from_iter(passes.map(|pass| pass.connection)).into_iter();
     let fetches = fetches.filter_map(|at| offsets.fetched.get(&(at, partition))).flatten();
     let stated = fetches.chain(commits).chain(acks.iter().map(|(at, _)| at));
@@ -163,8 +164,8 @@ fn row(
             range(fetched),
             range(committed),
             optional(lag),
-            count(flow.skipped().unsigned_abs()).toned(Tone::Warning),
-            count(flow.refetched.unsigned_abs()),
+            count(positions.skipped().unsigned_abs()).toned(Tone::Warning),
+            count(positions.refetched.unsigned_abs()),
             count(duplicated.unsigned_abs()).toned(Tone::Warning),
             optional(stuck).toned(Tone::Warning),
         ],
@@ -187,11 +188,11 @@ fn row(
             "fetched": ends(fetched),
             "committed": ends(committed),
             "lag": lag,
-            "skipped": flow.skipped(),
-            "refetched": flow.refetched,
+            "skipped": positions.skipped(),
+            "refetched": positions.refetched,
             "duplicated": duplicated,
             "stuck_at": stuck,
-            "jumps": Vec::from_iter(flow.jumps.iter().map(|it| {
+            "jumps": Vec::from_iter(positions.jumps.iter().map(|it| {
                 json!({"cause": it.cause.name(), "from": position(it.from), "to": position(it.to)})
             })),
             "duplicates": Vec::from_iter(copies.map(|(it, offset, retry)| {

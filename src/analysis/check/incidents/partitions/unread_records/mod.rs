@@ -87,7 +87,7 @@ fn incident(
     }
     let kind = IncidentKind::UnreadRecords;
     let subject = format!("group {}", group.id);
-    let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(&group.id));
+    let mut incident = evidence.incident(traffic, offsets, kind, subject, Some(&group.id));
     let members: BTreeSet<_> = waits.iter().map(|wait| wait.ownership.member).collect();
     let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();
     let client_ids = members.iter().filter_map(|member| member.client_id.as_deref());

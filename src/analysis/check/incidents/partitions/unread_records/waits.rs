@@ -274,7 +274,7 @@ impl<'s> UnreadSearch<'s> {
     /// that level, `read_committed` is assumed, so records in open transactions do not count as
     /// unread.
     fn timeline(&self, partition: Partition) -> Option<&Timeline> {
-        let fetcher = self.attribution.fetcher(self.offsets, (self.group, partition), i64::MAX);
+        let fetcher = self.attribution.fetcher(self.offsets, self.group, partition, i64::MAX);
         self.log_ends.timeline(partition, fetcher.is_none_or(|fetcher| fetcher.is_read_committed))
     }
 

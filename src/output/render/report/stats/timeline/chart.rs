@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::wording::{BLIND, clock, lane_name, mark_names, peak_text};
+use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text};
 use crate::analysis::stats::timeline::{Axis, Lane, Reading, Span, Timeline};
 use crate::output::render::{
     report::stats::{cells::Tone, chart::Glyphs},
@@ -189,7 +189,7 @@ impl Chart<'_> {
         let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
         if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
-            parts.push(format!("{} {BLIND}", self.gap_symbol()));
+            parts.push(format!("{} {CAPTURE_GAP}", self.gap_symbol()));
         }
         let names = kinds.into_iter().rev().map(mark_names);
         parts.extend(names.map(|(symbol, _, meaning)| format!("{symbol} {meaning}")));

@@ -9,7 +9,7 @@ use crate::output::render::{
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 
-pub(crate) const BLIND: &str = "capture incomplete";
+pub(crate) const CAPTURE_GAP: &str = "capture incomplete";
 
 pub(crate) fn lane_name(lane: &Lane) -> String {
     escape_unquoted(&lane.id.to_string())
@@ -59,7 +59,7 @@ pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
     let parts = [
         reading.sample.map(sample_text),
         reading.mark.or(reading.ongoing).map(mark_text),
-        reading.is_capture_gap.then(|| BLIND.to_owned()),
+        reading.is_capture_gap.then(|| CAPTURE_GAP.to_owned()),
     ];
     let parts: Vec<_> = parts.into_iter().flatten().collect();
     if parts.is_empty() { "nothing measured".to_owned() } else { parts.join("; ") }
