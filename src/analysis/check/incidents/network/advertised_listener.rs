@@ -58,8 +58,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     for snapshot in &topology.snapshots {
         snapshots.entry(snapshot.client).or_default().push(snapshot);
     }
-    // The listeners of all brokers are usually configured alike, so they are one incident.
-    let mut by_bootstrap_port: BTreeMap<u16, Vec<Unreached<'_>>> = BTreeMap::new();
+    // The listeners of a cluster's brokers are usually configured alike, so they are one incident.
+    let mut by_bootstrap_port: BTreeMap<(u16, usize), Vec<Unreached<'_>>> = BTreeMap::new();
     for ((client, server), attempts) in failed {
         let reached = reached.get(&(client, server.port));
         if !reached.is_some_and(|reached| reached.contains(&server.addr))
@@ -68,7 +68,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             && unreached.is_misconfigured(topology, reached.map_or(0, HashSet::len))
             && let Some(response) = unreached.snapshot.exchange.response
         {
-            by_bootstrap_port.entry(response.source.port).or_default().push(unreached);
+            by_bootstrap_port
+                .entry((response.source.port, unreached.snapshot.cluster()))
+                .or_default()
+                .push(unreached);
         }
     }
     by_bootstrap_port.values().map(|group| incident(traffic, group)).collect()

@@ -6,7 +6,7 @@ use std::{
     net::IpAddr,
 };
 
-use super::connections::{Connections, TcpConnection, is_broker, scope_of};
+use super::connections::{Connections, TcpConnection, cluster_of, is_broker, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
@@ -41,12 +41,17 @@ struct Stuck<'c> {
     stall: Stall,
 }
 
-/// Returns one incident for the responses that are lost, and one for the requests.
+/// Returns, for each cluster, one incident for the lost responses and one for the lost requests.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
-    let of_direction = |is_request: bool| {
+    let mut by_cluster: BTreeMap<usize, Vec<&TcpConnection<'_>>> = BTreeMap::new();
+    for connection in
+        connections.by_server.values().filter(|connections| is_broker(connections)).flatten()
+    {
+        by_cluster.entry(cluster_of(traffic, connection)).or_default().push(connection);
+    }
+    let of_direction = |connections: &[&TcpConnection<'_>], is_request: bool| {
         let mut by_path: BTreeMap<(IpAddr, IpAddr), Vec<HalfConnection<'_>>> = BTreeMap::new();
-        let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
-        for connection in brokers.flatten() {
+        for &connection in connections {
             let info = connection.info;
             let client = connection.info.client_end();
             let sender = if is_request { client } else { client.other() };
@@ -58,7 +63,13 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let stuck: Vec<_> = stuck.into_iter().flatten().collect();
         incident(traffic, &stuck, passed.into_iter().max()?, is_request)
     };
-    [false, true].into_iter().filter_map(of_direction).collect()
+    by_cluster
+        .values()
+        .flat_map(|connections| {
+            [false, true].map(|is_request| of_direction(connections, is_request))
+        })
+        .flatten()
+        .collect()
 }
 
 /// If only large segments are lost between two hosts, returns the stuck connections and the size of

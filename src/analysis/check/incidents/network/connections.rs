@@ -50,6 +50,11 @@ impl<'a> Connections<'a> {
     }
 }
 
+/// The number of the cluster to which a connection's server belongs.
+pub(super) fn cluster_of(traffic: &Traffic<'_>, connection: &TcpConnection<'_>) -> usize {
+    traffic.history.topology.instances.cluster_of(connection.info.server, connection.tcp.start)
+}
+
 /// Whether the connections to one server show that it is a broker.
 pub(super) fn is_broker(connections: &[TcpConnection<'_>]) -> bool {
     let mut served = connections.iter().filter(|connection| connection.last_heard().is_some());

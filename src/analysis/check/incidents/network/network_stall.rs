@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     black_hole,
-    connections::{Connections, TcpConnection, is_broker, scope_of},
+    connections::{Connections, TcpConnection, cluster_of, is_broker, scope_of},
 };
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
@@ -76,7 +76,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     let is_stalled = |connection: &&TcpConnection<'_>| {
         !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
     };
-    let mut by_cause: BTreeMap<(StallCause, bool), Vec<Delay<'_>>> = BTreeMap::new();
+    let mut by_cause: BTreeMap<(StallCause, bool, usize), Vec<Delay<'_>>> = BTreeMap::new();
     let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
     for connection in brokers.flatten().filter(is_stalled) {
         let exchanges: Vec<Exchange> =
@@ -86,11 +86,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             if let Some(delay) = delay(connection, &exchanges, stall, is_request) {
                 // Packet loss is a property of the path, whichever direction it hits.
                 let is_request = is_request && stall.cause != StallCause::Retransmission;
-                by_cause.entry((stall.cause, is_request)).or_default().push(delay);
+                let cluster = cluster_of(traffic, connection);
+                by_cause.entry((stall.cause, is_request, cluster)).or_default().push(delay);
             }
         }
     }
-    for ((cause, is_request), delays) in by_cause {
+    for ((cause, is_request, _), delays) in by_cause {
         incidents.extend(incident(traffic, cause, is_request, &delays));
     }
     incidents

@@ -41,11 +41,54 @@ pub(super) fn detect(
 ) {
     let mut delays = delays::find(traffic, connections);
     delays.sort_by_key(|delay| (delay.period.start, delay.exchange.n));
-    leave_to_outages(&mut delays, incidents);
+
     if delays.is_empty() {
         return;
     }
     let activity = BrokerActivity::of(traffic, connections);
+    let mut by_cluster: BTreeMap<usize, ClusterDelays> = BTreeMap::new();
+    for (n, period) in possible_symptoms(traffic, connections) {
+        if let Some(cluster) = traffic.cluster_at(n) {
+            by_cluster.entry(cluster).or_default().symptoms.push((n, period));
+        }
+    }
+    for delay in delays {
+        by_cluster.entry(traffic.cluster(&delay.exchange)).or_default().delays.push(delay);
+    }
+    for (cluster, mut delayed) in by_cluster {
+        let is_in_cluster = |outage: &Incident| {
+            outage.evidence.iter().any(|piece| {
+                let connection = piece.connection.and_then(|n| traffic.index.connection(n));
+                connection.zip(piece.time).is_some_and(|(connection, time)| {
+                    traffic.history.topology.instances.cluster_of(connection.server, time)
+                        == cluster
+                })
+            })
+        };
+        let outages = incidents
+            .iter_mut()
+            .filter(|incident| incident.kind == BrokerUnavailable && is_in_cluster(incident));
+        leave_to_outages(&mut delayed.delays, outages);
+        add_incidents(traffic, &activity, delayed, incidents);
+    }
+}
+
+/// The long waits in one cluster, and the other exchanges that a stalled broker could explain there.
+#[derive(Default)]
+struct ClusterDelays {
+    delays: Vec<Delay>,
+    symptoms: Vec<(u32, Period)>,
+}
+
+/// Adds an incident for each cause of the long waits in one cluster.
+fn add_incidents(
+    traffic: &Traffic<'_>,
+    activity: &BrokerActivity<'_, '_>,
+    delayed: ClusterDelays,
+    incidents: &mut Vec<Incident>,
+) {
+    let ClusterDelays { delays, mut symptoms } = delayed;
+    symptoms.extend(delays.iter().map(|delay| (delay.exchange.n, delay.period)));
     let mut by_cause: BTreeMap<_, Vec<Episode<'_>>> = BTreeMap::new();
     for (part, ..) in WaitPart::ALL {
         for mut episode in episodes(delays.iter().filter(|delay| delay.part == part)) {
@@ -56,7 +99,6 @@ pub(super) fn detect(
             }
         }
     }
-    let symptoms = possible_symptoms(traffic, connections, &delays);
     let mut explained = BTreeSet::new();
     for ((kind, _), mut episodes) in by_cause {
         if kind == LongWait {
@@ -64,7 +106,7 @@ pub(super) fn detect(
                 episode.delays.iter().any(|delay| !explained.contains(&delay.exchange.n))
             });
         }
-        let Some(mut incident) = incident(traffic, &activity, kind, &episodes) else {
+        let Some(mut incident) = incident(traffic, activity, kind, &episodes) else {
             continue;
         };
         if incident.kind != LongWait {
@@ -85,12 +127,9 @@ pub(super) fn detect(
 
 /// Removes the delays that overlap a broker outage, and makes each a symptom of the earliest such
 /// outage. `delays` must be sorted by their start.
-fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
-    let mut outages: Vec<_> = incidents
-        .iter_mut()
-        .filter(|incident| incident.kind == BrokerUnavailable)
-        .filter_map(|outage| Some((outage.period()?, outage)))
-        .collect();
+fn leave_to_outages<'i>(delays: &mut Vec<Delay>, outages: impl Iterator<Item = &'i mut Incident>) {
+    let mut outages: Vec<_> =
+        outages.filter_map(|outage| Some((outage.period()?, outage))).collect();
     outages.sort_by_key(|&(period, _)| period);
     let mut outages = outages.into_iter().peekable();
     delays.retain(|delay| {
@@ -106,22 +145,17 @@ fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
     });
 }
 
-/// The numbers and periods of the exchanges that a stalled broker could explain: delays, failover
+/// The numbers and periods of the exchanges that a stalled broker could explain: failover
 /// errors and unanswered requests.
-fn possible_symptoms(
-    traffic: &Traffic<'_>,
-    connections: &Connections<'_>,
-    delays: &[Delay],
-) -> Vec<(u32, Period)> {
+fn possible_symptoms(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<(u32, Period)> {
     let (_, capture_end) = traffic.index.times().unwrap_or_default();
-    let waits = delays.iter().map(|delay| (delay.exchange.n, delay.period));
     let errors = failover_errors(traffic).into_iter().map(|(time, n)| (n, Period::at(time)));
     let open = connections
         .all()
         .flat_map(unanswered)
         .map(|exchange| (exchange.n, Period::new(exchange.time(), exchange.time() + MIN_DELAY)))
         .filter(|(_, period)| period.end <= capture_end);
-    waits.chain(errors).chain(open).collect()
+    errors.chain(open).collect()
 }
 
 /// The incident for the episodes of one cause, if their delays are long or sustained.
