@@ -33,7 +33,7 @@ use self::{
     groups::{Group, groups_in},
     offsets::{Detail, Offsets},
     topology::Topology,
-    transactions::{Transactions, transactions},
+    transactions::{Transactions, transactions_in},
 };
 use crate::source::session::{Exchange, Index, Session};
 
@@ -86,7 +86,8 @@ impl<'a> History<'a> {
 
     /// The transactions. Building them decodes every Produce request.
     pub(crate) fn transactions(&self) -> &Transactions {
-        self.transactions.get_or_init(|| transactions(self.session, self.index, &|_| true))
+        self.transactions
+            .get_or_init(|| transactions_in(self.session, self.index, &self.topology, &|_| true))
     }
 
     pub(crate) fn fetch_attribution(&self) -> &FetchAttribution<'a> {

@@ -26,9 +26,6 @@ const BODY_AT: usize = 8;
 /// The first version of Metadata whose response has a cluster id (KIP-78).
 const CLUSTER_ID_VERSION: i16 = 2;
 
-/// The cluster number of a server that none of a capture's several clusters lists.
-pub(super) const UNKNOWN_CLUSTER: usize = usize::MAX;
-
 /// A broker: the number of its cluster within the capture, and its node id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Node {
@@ -153,11 +150,7 @@ impl Reader<'_> {
             Some(Endpoint { addr, port })
         });
         for server in listed.chain([response.source]) {
-            let periods = self.instances.servers.entry(server).or_default();
-            let last = periods.last();
-            if last.is_none_or(|&(since, cluster)| cluster != body.cluster && since <= time) {
-                periods.push((time, body.cluster));
-            }
+            self.instances.add_server(server, time, body.cluster);
         }
         Some(MetadataSnapshot {
             exchange,
@@ -174,8 +167,6 @@ impl Reader<'_> {
         }
         let number = self.cluster_ids.len();
         self.cluster_ids.push(id.to_owned());
-        // Among several clusters, a server that none of them lists is not assumed to be in any.
-        self.instances.other_cluster = if number == 0 { 0 } else { UNKNOWN_CLUSTER };
         number
     }
 

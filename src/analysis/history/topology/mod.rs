@@ -148,7 +148,7 @@ impl Topology {
         let known = [server, canonical_server(server)]
             .into_iter()
             .map(|server| self.instances.cluster_of(server, time))
-            .find(|&cluster| cluster != metadata::UNKNOWN_CLUSTER);
+            .find(|&cluster| cluster != TopicInstances::UNKNOWN_CLUSTER);
         if let Some(cluster) = known {
             return Some(Node { cluster, id });
         }

@@ -8,9 +8,6 @@ use uuid::Uuid;
 
 use crate::source::session::{Endpoint, Exchange, NameId};
 
-/// Stands for the cluster of a server that none of several clusters lists.
-const UNKNOWN_CLUSTER: usize = usize::MAX;
-
 /// One of the topics with a certain name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct TopicInstance {
@@ -34,6 +31,9 @@ pub(crate) struct TopicInstances {
 }
 
 impl TopicInstances {
+    /// Stands for the cluster of a server that none of several clusters lists.
+    pub(crate) const UNKNOWN_CLUSTER: usize = usize::MAX;
+
     /// Whether every name stands for one topic.
     pub(crate) fn is_trivial(&self) -> bool {
         self.other_cluster == 0 && self.generations.is_empty()
@@ -46,7 +46,7 @@ impl TopicInstances {
             periods.push((time, cluster));
         }
         if cluster > 0 {
-            self.other_cluster = UNKNOWN_CLUSTER;
+            self.other_cluster = TopicInstances::UNKNOWN_CLUSTER;
         }
     }
 
@@ -82,7 +82,7 @@ impl ClientClusters {
         if let Some(request) = metadata.request {
             let known = self.0.entry((request.source.addr, metadata.client_id)).or_insert(cluster);
             if *known != cluster {
-                *known = UNKNOWN_CLUSTER;
+                *known = TopicInstances::UNKNOWN_CLUSTER;
             }
         }
     }
@@ -93,10 +93,10 @@ impl ClientClusters {
             return 0;
         }
         match instances.cluster_of(exchange.server(), exchange.time()) {
-            UNKNOWN_CLUSTER => exchange
+            TopicInstances::UNKNOWN_CLUSTER => exchange
                 .request
                 .and_then(|request| self.0.get(&(request.source.addr, exchange.client_id)).copied())
-                .unwrap_or(UNKNOWN_CLUSTER),
+                .unwrap_or(TopicInstances::UNKNOWN_CLUSTER),
             cluster => cluster,
         }
     }
