@@ -9,6 +9,7 @@ use super::{
     triggers,
     waits::{MemberWait, waits},
 };
+use crate::analysis::history::periods::{Period, Periods};
 use crate::source::session::Index;
 
 /// The rebalances and faults of a group. Strings from the wire are not escaped.
@@ -42,6 +43,20 @@ impl<'g> GroupAnalysis<'g> {
     /// The periods in which the group waited unusually long for one member, sorted by start.
     pub(crate) fn waits(&self, index: &Index) -> Vec<MemberWait> {
         waits(self.group, index)
+    }
+
+    /// The periods from the trigger of each classic rebalance to its last assignment.
+    pub(crate) fn rebalancing(&self) -> Periods {
+        self.rebalances
+            .iter()
+            .zip(&self.group.epochs)
+            .filter_map(|(rebalance, epoch)| {
+                Some(Period::new(
+                    rebalance.time.min(epoch.asked?),
+                    epoch.settled.unwrap_or(epoch.start),
+                ))
+            })
+            .collect()
     }
 
     /// Whether the group was in a rebalance loop at `time`.

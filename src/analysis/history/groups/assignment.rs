@@ -1,5 +1,6 @@
 //! Reads partition assignments from the responses of each group protocol.
 
+use super::Trigger;
 use crate::analysis::history::fields::Fields;
 use crate::protocol::explain::Cluster;
 
@@ -46,6 +47,20 @@ pub(super) fn consumer_protocol(fields: &Fields) -> Option<Vec<Assigned>> {
         assigned(AssignmentTarget::Topic(name.into()), row)
     });
     Some(topics.collect())
+}
+
+/// Whether a `ConsumerProtocolAssignment` has standby tasks of Kafka Streams in its user data.
+pub(super) fn has_standby_tasks(fields: &Fields) -> bool {
+    fields.inner("UserData").is_some_and(|data| data.rows("StandbyTasks").next().is_some())
+}
+
+/// Why a `ConnectProtocolAssignment` makes its worker rejoin, if it does (KIP-415).
+pub(super) fn connect_follow_up(fields: &Fields) -> Option<Trigger> {
+    if fields.rows("Revoked").next().is_some() {
+        Some(Trigger::SecondRound)
+    } else {
+        (fields.int("ScheduledDelay")? > 0).then_some(Trigger::Scheduled)
+    }
 }
 
 /// Reads the assignment in a ConsumerGroupHeartbeat or ShareGroupHeartbeat response.

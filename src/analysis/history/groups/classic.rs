@@ -2,7 +2,8 @@
 //! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
 
 use super::{
-    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, assignment::consumer_protocol,
+    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment,
+    assignment::{connect_follow_up, consumer_protocol, has_standby_tasks},
     builder::GroupsBuilder,
 };
 use crate::analysis::history::fields::{Fields, fields};
@@ -104,6 +105,11 @@ fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange) {
     member.topics = topics.unwrap_or_default();
     let mut sorted = member.topics.clone();
     sorted.sort_unstable();
+    let config_offset = subscription.and_then(|metadata| metadata.int("ConfigOffset"));
+    let previous_config_offset = match member.joins.last() {
+        Some(join) => join.config_offset,
+        None => subscription.and_then(|metadata| metadata.inner("Allocation")?.int("ConfigOffset")),
+    };
     member.joins.push(JoinRequest {
         time: exchange.time(),
         n: exchange.n,
@@ -111,6 +117,8 @@ fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange) {
         is_new: request.text("MemberId") == Some(""),
         reason: non_empty(request.text("Reason")),
         subscription: (!sorted.is_empty()).then_some(sorted),
+        config_offset,
+        has_new_config: previous_config_offset.is_some() && previous_config_offset < config_offset,
     });
     member.left = None;
 }
@@ -135,6 +143,17 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     let moment = Moment::new(message.time, exchange.n);
     if let Some(epoch) = builder.epoch(group, number, moment, None) {
         epoch.settled = epoch.settled.max(Some(message.time));
+        // The leader's request also has the assignments of members that were not captured.
+        let follow_up = request
+            .rows("Assignments")
+            .chain([&response])
+            .find_map(|row| connect_follow_up(row.inner("Assignment")?));
+        epoch.follow_up = epoch.follow_up.take().or(follow_up);
+    }
+    if response.inner("Assignment").is_some_and(has_standby_tasks)
+        && let Some(member) = builder.member_mut(group, member)
+    {
+        member.last_standby_assignment = Some(exchange.n);
     }
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
     let what = if response.is_empty("Assignment") {

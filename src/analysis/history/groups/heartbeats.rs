@@ -182,6 +182,8 @@ fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
             is_new,
             reason: None,
             subscription,
+            config_offset: None,
+            has_new_config: false,
         });
     }
 }

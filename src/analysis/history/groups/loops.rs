@@ -2,8 +2,9 @@
 //!
 //! The number of rebalances alone proves nothing, because a scale-out, a rolling restart and a
 //! shutdown cause one or two per member. A loop needs a member that keeps restarting, or repeated
-//! rebalances of the same members. Second rounds of cooperative rebalances do not count, nor do the
-//! runs of a lone member that finishes its work and leaves.
+//! rebalances of the same members. Second rounds of cooperative rebalances do not count, nor do
+//! changes to Connect's configuration or the runs of a lone member that finishes its work and
+//! leaves.
 
 use std::{collections::HashSet, ops::Range};
 

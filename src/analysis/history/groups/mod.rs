@@ -151,6 +151,8 @@ pub struct Member {
     /// The periods in which a Streams coordinator assigned the member no tasks, because the topics
     /// do not fit the topology.
     withheld: Vec<MemberWait>,
+    /// The last SyncGroup exchange that gave the member standby tasks of Kafka Streams.
+    pub(crate) last_standby_assignment: Option<u32>,
 }
 
 impl Member {
@@ -158,6 +160,10 @@ impl Member {
     pub(crate) fn client(&self) -> &str {
         let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
         client_id.unwrap_or(&self.id)
+    }
+
+    pub(crate) fn has_committed(&self) -> bool {
+        self.committed.is_some()
     }
 
     /// When the coordinator last accepted a request of the member; `None` if none was captured.
@@ -206,6 +212,10 @@ struct JoinRequest {
     reason: Option<Box<str>>,
     /// The subscribed topics and patterns, sorted; `None` if the request does not show them.
     subscription: Option<Vec<Box<str>>>,
+    /// How far a Connect worker has read the config topic.
+    config_offset: Option<i64>,
+    /// Whether a Connect worker has read further in the config topic since it last joined.
+    has_new_config: bool,
 }
 
 impl JoinRequest {
@@ -238,6 +248,8 @@ pub struct Epoch {
     pub settled: Option<i64>,
     /// When each member of the previous epoch was last seen before this one began.
     pub(super) last_seen_before: HashMap<usize, i64>,
+    /// The further rebalance that the assignments of a Connect group call for.
+    follow_up: Option<Trigger>,
 }
 
 impl Epoch {

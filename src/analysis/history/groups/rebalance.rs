@@ -44,6 +44,10 @@ pub(crate) enum Trigger {
     },
     SubscriptionChanged,
     MetadataChanged,
+    /// A Connect worker read new records in the config topic, as when a connector is created.
+    ConfigChanged,
+    /// A Connect leader had put off reassigning the tasks of a departed worker (KIP-415).
+    Scheduled,
     /// Assigns the partitions that a cooperative rebalance revoked (KIP-429).
     SecondRound,
     /// A member rejoined of its own accord.
@@ -66,6 +70,8 @@ impl Trigger {
             Self::Rejected { .. } => "rejected",
             Self::SubscriptionChanged => "subscription-changed",
             Self::MetadataChanged => "metadata-changed",
+            Self::ConfigChanged => "config-changed",
+            Self::Scheduled => "scheduled",
             Self::SecondRound => "second-round",
             Self::Requested { .. } => "requested",
             Self::Unknown => "unknown",
@@ -87,6 +93,8 @@ impl Trigger {
             }
             Self::SubscriptionChanged => format!("{member} changed its subscription"),
             Self::MetadataChanged => format!("{member} saw the topic metadata change"),
+            Self::ConfigChanged => format!("{member} saw the Connect configuration change"),
+            Self::Scheduled => "the leader had scheduled a delayed rebalance".to_owned(),
             Self::SecondRound => "second round of a cooperative rebalance".to_owned(),
             Self::Requested { reason: None } => format!("{member} rejoined without a reason"),
             Self::Requested { reason: Some(reason) } => format!("{member} rejoined ({reason})"),

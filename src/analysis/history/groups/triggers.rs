@@ -218,6 +218,7 @@ fn rejoin_cause(
         responses.partition_point(|event| event.time <= join.time && event.n != join.n);
     if let Some(event) = n_responses.checked_sub(1).and_then(|idx| responses.get(idx))
         && let GroupEventKind::Failed(failure) = event.what
+        && !(failure.code == REBALANCE_IN_PROGRESS && join.has_new_config)
     {
         let trigger = Trigger::Rejected { api: failure.api, code: failure.code };
         return (failure.code != REBALANCE_IN_PROGRESS)
@@ -225,8 +226,9 @@ fn rejoin_cause(
     }
     let reason = join.reason.as_deref().unwrap_or_default();
     let says = |phrases: &[&str]| phrases.iter().any(|phrase| reason.contains(phrase));
-    let trigger = if says(&["already rebalancing", "REBALANCE_IN_PROGRESS", "RebalanceInProgress"])
-    {
+    let trigger = if join.has_new_config {
+        Trigger::ConfigChanged
+    } else if says(&["already rebalancing", "REBALANCE_IN_PROGRESS", "RebalanceInProgress"]) {
         return None;
     } else if says(&["revok", "cooperative", "followup rebalance"]) {
         Trigger::SecondRound
@@ -372,7 +374,7 @@ fn is_job(group: &Group, member_idx: usize, epoch: usize) -> bool {
 
 /// Recognises the second round of a cooperative rebalance (KIP-429) if no member gave a reason for
 /// rejoining. Revoked partitions are meant to have no owner between the rounds, so the first round
-/// does not report them as unowned.
+/// does not report them as unowned. Connect's assignments state whether another round follows.
 pub(super) fn mark_second_rounds(group: &Group, rebalances: &mut [Rebalance]) {
     for (epoch_idx, epoch) in group.epochs.iter().enumerate() {
         let Some([first, second]) = rebalances.get_mut(epoch_idx..epoch_idx + 2) else {
@@ -384,7 +386,9 @@ pub(super) fn mark_second_rounds(group: &Group, rebalances: &mut [Rebalance]) {
         };
         let is_unexplained =
             matches!(second.trigger, Trigger::Unknown | Trigger::Requested { reason: None });
-        if is_unexplained && has_revoked && is_cooperative(epoch) {
+        if is_unexplained && let Some(follow_up) = &epoch.follow_up {
+            second.trigger = follow_up.clone();
+        } else if is_unexplained && has_revoked && is_cooperative(epoch) {
             second.trigger = Trigger::SecondRound;
         }
         if second.trigger == Trigger::SecondRound
@@ -395,9 +399,8 @@ pub(super) fn mark_second_rounds(group: &Group, rebalances: &mut [Rebalance]) {
     }
 }
 
-/// Whether the protocol is that of a cooperative assignor, Kafka Streams or incremental Connect.
+/// Whether the protocol is that of a cooperative assignor or of Kafka Streams.
 fn is_cooperative(epoch: &Epoch) -> bool {
     let protocol = epoch.protocol.as_deref().unwrap_or_default();
-    protocol.to_ascii_lowercase().contains("cooperative")
-        || matches!(protocol, "stream" | "compatible" | "sessioned")
+    protocol.to_ascii_lowercase().contains("cooperative") || protocol == "stream"
 }

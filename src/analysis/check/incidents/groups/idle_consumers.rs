@@ -1,5 +1,6 @@
 //! `idle-consumers`: members of a group have no partitions for at least two heartbeat intervals,
-//! and get none before the group shuts down or the capture ends.
+//! and get none before the group shuts down or the capture ends. A member with standby tasks of
+//! Kafka Streams is not idle.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,20 +14,36 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind};
+use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind, Member};
 use crate::protocol::event::{MILLISECOND, counted};
 
-pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let groups = traffic.groups().iter();
-    // Share groups assign partitions to several members, and other protocols have no partitions.
-    let groups = groups.filter(|group| match group.kind {
-        Some(GroupKind::Classic) => group.protocol_type.as_deref() == Some("consumer"),
-        kind => kind == Some(GroupKind::Consumer),
-    });
-    groups.filter_map(|group| incident(traffic, group)).collect()
+/// The members of a group that have no partitions.
+struct IdleMembers<'g> {
+    /// Each idle member, the exchange with its empty assignment, and for how long it was idle.
+    idle: Vec<(&'g Member, u32, i64)>,
+    n_members: usize,
+    n_partitions: usize,
+    remedy: &'static str,
 }
 
-fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    traffic.groups().iter().filter_map(|group| incident(traffic, group)).collect()
+}
+
+/// How to give work to the idle members of a group; `None` if it is not known to have any.
+pub(in crate::analysis::check::incidents) fn remedy(group: &Group) -> Option<&'static str> {
+    Some(idle_members(group)?.remedy)
+}
+
+fn idle_members(group: &Group) -> Option<IdleMembers<'_>> {
+    // Share groups assign partitions to several members, and other protocols have no partitions.
+    let divides_partitions = match group.kind {
+        Some(GroupKind::Classic) => group.protocol_type.as_deref() == Some("consumer"),
+        kind => kind == Some(GroupKind::Consumer),
+    };
+    if !divides_partitions {
+        return None;
+    }
     // Each member's number of partitions, and the event that last changed it.
     let mut owned: BTreeMap<usize, (usize, &Event)> = BTreeMap::new();
     // Ignore the group's last heartbeat interval, because partitions move about during a shutdown.
@@ -51,10 +68,31 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         .filter_map(|(&member_idx, &(n, event))| {
             let member = group.members.get(member_idx)?;
             let time = member.last.saturating_sub(event.time);
-            (n == 0 && time >= MIN_SETTLED).then_some((member, event.n, time))
+            let is_standby = member.last_standby_assignment >= Some(event.n);
+            (n == 0 && !is_standby && time >= MIN_SETTLED).then_some((member, event.n, time))
         })
         .collect();
-    let longest = idle.iter().map(|&(.., time)| time).max().filter(|_| n_partitions > 0)?;
+    let assignor = group.epochs.iter().rev().find_map(|epoch| epoch.protocol.as_deref());
+    let remedy = if owned.values().all(|&(n, _)| n <= 1) {
+        "add partitions"
+    } else if assignor == Some("range") && idle.iter().any(|(member, ..)| member.topics.len() > 1) {
+        "replace the range assignor, which divides each topic separately, with one that balances \
+         all topics together, such as a sticky or round-robin one"
+    } else {
+        "check that the members subscribe to the same topics, and whether their assignor can \
+         separate the partitions that one member owns"
+    };
+    (!idle.is_empty() && n_partitions > 0).then_some(IdleMembers {
+        idle,
+        n_members: owned.len(),
+        n_partitions,
+        remedy,
+    })
+}
+
+fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
+    let IdleMembers { idle, n_members, n_partitions, remedy } = idle_members(group)?;
+    let longest = idle.iter().map(|&(.., time)| time).max()?;
     let members = || idle.iter().map(|&(member, ..)| member);
     let evidence = idle.iter().filter_map(|&(member, n, _)| {
         traffic.cite(
@@ -67,22 +105,21 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         summary: format!(
             "{} of {} had no partitions for up to {} ({}); the others own {}",
             idle.len(),
-            counted(owned.len(), "member"),
+            counted(n_members, "member"),
             duration(longest),
             list(members().map(|member| member.client()).collect::<BTreeSet<_>>()),
             counted(n_partitions, "partition"),
         ),
-        advice: if n_partitions < owned.len() {
-            "add partitions or run fewer members, unless the idle ones are standbys"
+        advice: if n_partitions < n_members {
+            format!("{remedy} or run fewer members, unless the idle ones are standbys")
         } else {
-            "use an assignor that balances all topics together, such as a sticky one"
-        }
-        .to_owned(),
+            remedy.to_owned()
+        },
         scope: scope(group, members()),
         primary: idle.iter().position(|&(.., time)| time == longest),
         figures: vec![
             ("idle_members", idle.len() as i64),
-            ("members", owned.len() as i64),
+            ("members", n_members as i64),
             ("partitions", n_partitions as i64),
             ("duration_ms", longest / MILLISECOND),
         ],

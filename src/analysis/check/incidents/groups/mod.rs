@@ -3,7 +3,7 @@
 mod assignments;
 mod commit_per_record;
 mod evidence;
-mod idle_consumers;
+pub(super) mod idle_consumers;
 mod inconsistent_assignors;
 mod non_member_commits;
 mod poll_timeout;

@@ -91,7 +91,8 @@ fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: String) -> Option<
         Trigger::MetadataChanged | Trigger::Requested { .. } => {
             FieldRef::request(&["Reason", "MemberId"])
         }
-        Trigger::SecondRound | Trigger::Unknown => {
+        Trigger::ConfigChanged => FieldRef::request(&["ConfigOffset"]),
+        Trigger::SecondRound | Trigger::Scheduled | Trigger::Unknown => {
             FieldRef::response(&["GenerationId", "MemberEpoch"])
         }
     };
@@ -120,7 +121,11 @@ fn restarts(kind: Option<GroupKind>, library: Library) -> String {
 
 fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Option<String> {
     Some(match trigger {
-        Trigger::Joined | Trigger::Restarted | Trigger::SecondRound => return None,
+        Trigger::Joined
+        | Trigger::Restarted
+        | Trigger::SecondRound
+        | Trigger::ConfigChanged
+        | Trigger::Scheduled => return None,
         Trigger::Left { .. } | Trigger::Dropped => restarts(kind, library),
         Trigger::PollTimeout => alternatives(&[
             &library.mention("raise ", Setting::PollInterval),
