@@ -4,14 +4,15 @@
 //! A Fetch request names no group. It belongs to the groups for which the same client id on the
 //! same host commits the partition or asks for its offset, or else to the groups in which that
 //! client is a member. Among several such groups, only those count that the client was in when it
-//! began to fetch.
+//! began to fetch. Several consumers can share a client id, so membership alone does not count for a
+//! topic that the member evidently does not read.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
 };
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     offsets::{ClientKey, Consumer, ConsumerProgress, FetchRun, Fetcher, Offsets, Starts, Stored},
@@ -50,6 +51,15 @@ enum AttributionKey<'a> {
     Member(usize, ClientKey<'a>),
     /// A transactional producer on the host commits the partition.
     Transaction(Option<IpAddr>, Partition),
+}
+
+/// The first fetch of a partition on a connection, and the groups that it may belong to.
+struct FirstFetch<'o, 'a> {
+    fetcher: &'o Fetcher<'a>,
+    partition: Partition,
+    time: i64,
+    connection: u32,
+    groups: BTreeSet<&'o String>,
 }
 
 impl<'a> FetchAttribution<'a> {
@@ -97,6 +107,7 @@ impl<'a> FetchAttribution<'a> {
                 of_client.push((time, connection));
             }
         }
+        let mut first_fetches = Vec::new();
         for ((client, partition), mut starts) in starts {
             starts.sort_unstable();
             let keys = [
@@ -117,15 +128,20 @@ impl<'a> FetchAttribution<'a> {
                     nearest = Some(candidate);
                 }
                 current.retain(|(period, _)| time < period.end);
-                let fetcher = offsets.fetchers.get(&connection);
+                let Some(fetcher) = offsets.fetchers.get(&connection) else {
+                    continue;
+                };
                 let fallback = nearest.filter(|(period, _)| {
-                    current.is_empty()
-                        && fetcher.is_some_and(|fetcher| !fetcher.has_ended_by(period.start))
+                    current.is_empty() && !fetcher.has_ended_by(period.start)
                 });
                 let candidates = current.iter().copied().chain(fallback);
                 let groups: BTreeSet<_> = candidates.map(|&(_, group)| group).collect();
-                self.add_fetch(client, partition, time, connection, &groups);
+                first_fetches.push(FirstFetch { fetcher, partition, time, connection, groups });
             }
+        }
+        exclude_other_consumers(offsets, &mut first_fetches);
+        for fetch in first_fetches {
+            self.add_fetch(fetch);
         }
         let all = self.fetches.values_mut().chain([&mut self.fetches_without_group]);
         for starts in all.flat_map(Starts::values_mut) {
@@ -133,15 +149,9 @@ impl<'a> FetchAttribution<'a> {
         }
     }
 
-    fn add_fetch(
-        &mut self,
-        client: ClientKey<'a>,
-        partition: Partition,
-        time: i64,
-        connection: u32,
-        groups: &BTreeSet<&String>,
-    ) {
-        for &group in groups {
+    fn add_fetch(&mut self, fetch: FirstFetch<'_, 'a>) {
+        let FirstFetch { fetcher, partition, time, connection, groups } = fetch;
+        for &group in &groups {
             let starts = self.fetches.entry(group.clone()).or_default();
             starts.entry(partition).or_default().push((time, connection));
         }
@@ -149,7 +159,7 @@ impl<'a> FetchAttribution<'a> {
             None => {
                 let starts = self.fetches_without_group.entry(partition).or_default();
                 starts.push((time, connection));
-                Consumer::Client(client)
+                Consumer::Client(fetcher.client)
             }
             Some(&group) if groups.len() == 1 => Consumer::Group(group.clone()),
             Some(_) => return,
@@ -242,6 +252,45 @@ fn candidate_groups<'o, 'a>(
         candidate_groups.sort_by_key(|&(period, id)| (period.start, id));
     }
     candidate_groups
+}
+
+/// Removes a group from the fetches of consumers that only share a client id with its member.
+///
+/// Such a consumer fetches a topic whose offsets the group neither commits nor asks for, and which
+/// the member's subscription lacks. If no subscription was captured, it is known by its connection:
+/// the member fetches from the same broker on another one.
+fn exclude_other_consumers(offsets: &Offsets<'_>, fetches: &mut [FirstFetch<'_, '_>]) {
+    let stored_topics: HashSet<_> = offsets
+        .groups
+        .iter()
+        .flat_map(|(id, group)| group.stored.keys().map(move |partition| (id, partition.topic)))
+        .collect();
+    let mut member_connections: HashMap<_, HashSet<u32>> = HashMap::default();
+    for fetch in fetches.iter() {
+        for &group in &fetch.groups {
+            if stored_topics.contains(&(group, fetch.partition.topic)) {
+                let key = (group, fetch.fetcher.client, fetch.fetcher.broker);
+                member_connections.entry(key).or_default().insert(fetch.connection);
+            }
+        }
+    }
+    for FirstFetch { fetcher, partition, connection, groups, .. } in fetches {
+        groups.retain(|&id| {
+            if stored_topics.contains(&(id, partition.topic))
+                || offsets.reader.is_unnamed(partition.topic)
+            {
+                return true;
+            }
+            match offsets.groups.get(id).and_then(|group| group.subscriptions.get(&fetcher.client))
+            {
+                Some(Some(topics)) => topics.contains(offsets.reader.topic(*partition)),
+                Some(None) => true,
+                None => member_connections
+                    .get(&(id, fetcher.client, fetcher.broker))
+                    .is_none_or(|connections| connections.contains(&*connection)),
+            }
+        });
+    }
 }
 
 /// By group and topic, when the group is first known to have a committed offset in the topic.

@@ -22,6 +22,8 @@ pub(crate) struct Coordination<'a> {
     pub(crate) has_truncated_commits: bool,
     pub(crate) stored: HashMap<Partition, Stored>,
     pub(crate) clients: BTreeMap<ClientKey<'a>, GroupClient>,
+    /// The topics in all JoinGroup requests of each client; `None` if a request does not show them.
+    pub(crate) subscriptions: HashMap<ClientKey<'a>, Option<BTreeSet<String>>>,
 }
 
 /// What one client sent to the coordinator of a group.
@@ -101,6 +103,7 @@ impl<'a> Offsets<'a> {
                 | ApiKey::SYNC_GROUP
                 | ApiKey::CONSUMER_GROUP_HEARTBEAT
                 | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, cluster, &exchange),
+                ApiKey::JOIN_GROUP => self.join(session, index, &exchange),
                 ApiKey::OFFSET_FETCH => self.offset_fetch(index, &exchange),
                 ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
                     match self.commit(index, cluster, &exchange) {
@@ -143,6 +146,26 @@ impl<'a> Offsets<'a> {
             group.group_client(index, exchange);
             let connections = group.members.entry((cluster, ClientKey::of(index, exchange)));
             connections.or_default().insert(exchange.connection);
+        }
+    }
+
+    fn join(&mut self, session: &Session, index: &'a Index, exchange: &Exchange) {
+        let request = fields(session, exchange, Direction::Request).unwrap_or_default();
+        let Some(id) = request.text("GroupId") else {
+            return;
+        };
+        let group = self.groups.entry(id.to_owned()).or_default();
+        let known = group
+            .subscriptions
+            .entry(ClientKey::of(index, exchange))
+            .or_insert(Some(BTreeSet::new()));
+        let is_whole = exchange.request.is_some_and(|request| request.is_fully_captured());
+        let metadata = request.rows("Protocols").find_map(|row| row.inner("Metadata"));
+        match known.as_mut().zip(metadata) {
+            Some((topics, metadata)) if is_whole => {
+                topics.extend(metadata.texts("Topics").map(str::to_owned))
+            }
+            _ => *known = None,
         }
     }
 

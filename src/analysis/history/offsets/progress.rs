@@ -1,6 +1,9 @@
 //! How far a consumer has come in a partition by the end of the capture.
 
-use super::{collect::Offsets, consumer_progress::ConsumerProgress, log::Position};
+use super::{
+    collect::Offsets, consumer_progress::ConsumerProgress, fetch_run::FetchRun, log::Position,
+};
+use crate::analysis::history::defaults::AUTO_COMMIT_INTERVAL;
 use crate::source::session::Partition;
 
 /// The first and last offsets that the capture shows to be appended to a partition, and fetched and
@@ -11,6 +14,8 @@ pub(crate) struct Progress {
     pub(crate) fetched: Option<(Position, Position)>,
     pub(crate) committed: Option<(Position, Position)>,
     pub(crate) log_end: Option<i64>,
+    /// Whether a consumer without a group read to the end of the log and then stopped.
+    is_finished: bool,
 }
 
 impl Progress {
@@ -38,13 +43,38 @@ impl Progress {
             fetched: fetched.map(|(first, last)| (first.start, after(&last.position, last.end))),
             committed: commits.first().copied().zip(commits.last().copied()),
             log_end: highest_end.max(appended.map(|(_, last)| last.offset)),
+            is_finished: group.is_none()
+                && accepted()
+                    .next_back()
+                    .and_then(|last| stopped_at_log_end(offsets, partition, last))
+                    .unwrap_or(false),
         }
     }
 
     /// The number of offsets between the end of the log and the consumer's last commit, or its last
-    /// fetched record if it has no commits.
+    /// fetched record if it has no commits. A consumer that has finished has no lag.
     pub(crate) fn lag(&self) -> Option<i64> {
-        let (_, last) = self.committed.or(self.fetched)?;
+        let (_, last) = self.committed.or(self.fetched).filter(|_| !self.is_finished)?;
         Some(self.log_end?.saturating_sub(last.offset).max(0))
     }
+}
+
+/// Whether a fetch run reached the end of the log, and was long over when the log last grew.
+fn stopped_at_log_end(
+    offsets: &Offsets<'_>,
+    partition: Partition,
+    fetch_run: &FetchRun,
+) -> Option<bool> {
+    let log =
+        offsets.logs.get(&(offsets.fetchers.get(&fetch_run.connection)?.broker, partition))?;
+    let answered = fetch_run.answered?;
+    let n_earlier = log.watermarks.partition_point(|reported| reported.time <= answered);
+    let end = log.watermarks.get(n_earlier.checked_sub(1)?)?.stable;
+    let last_append = log.appends.last().map_or(i64::MIN, |append| append.time);
+    let last_growth = log.watermarks.last()?.time.max(last_append);
+    Some(
+        fetch_run.end >= end
+            && last_growth.saturating_sub(answered) >= AUTO_COMMIT_INTERVAL
+            && !offsets.is_fetching(fetch_run.connection, partition, last_growth),
+    )
 }

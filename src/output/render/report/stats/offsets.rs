@@ -81,7 +81,8 @@ pub(crate) fn topic_offsets_table(
         note: Some(
             "A range is the first position in the capture and the last. Produced, acked, appended \
              and duplicated belong to the partition, and repeat for each of its consumers. Lag \
-             counts from the last commit, or else from the last record fetched."
+             counts from the last commit, or else from the last record fetched. A client without a \
+             group has none once it has read to the end and stopped."
                 .to_owned(),
         ),
     }
