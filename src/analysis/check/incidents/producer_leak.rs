@@ -53,16 +53,31 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 counted(n_ids, "new producer id"),
                 duration(span)
             ),
-            advice:
-                "create one producer and share it, since brokers keep the state of every producer \
-                     id in memory for producer.id.expiration.ms"
-                    .to_owned(),
+            advice: advice(traffic, &exchanges).to_owned(),
             scope: traffic.scope(&exchanges),
             figures: vec![("producer_ids", n_ids as i64), ("duration_ms", span / MILLISECOND)],
             ..Incident::new(IncidentKind::ProducerLeak, format!("host {host}"), evidence)
         }
     });
     incidents.collect()
+}
+
+/// A producer has one open transaction at a time, so a two-phase commit cannot share one producer.
+fn advice(traffic: &Traffic<'_>, exchanges: &[Exchange]) -> &'static str {
+    let n_transactional = exchanges
+        .iter()
+        .rev()
+        .take(MIN_IDS)
+        .filter_map(|exchange| traffic.request(exchange))
+        .filter(|request| request.text("TransactionalId").is_some())
+        .count();
+    if n_transactional > MIN_IDS / 2 {
+        "reuse transactional ids or, if a framework takes new ones at each checkpoint, checkpoint \
+         less often, since brokers keep every id in memory for transactional.id.expiration.ms"
+    } else {
+        "create one producer and share it, since brokers keep the state of every producer id in \
+         memory for producer.id.expiration.ms"
+    }
 }
 
 fn span(exchanges: &[Exchange]) -> i64 {

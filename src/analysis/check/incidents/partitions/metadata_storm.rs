@@ -1,6 +1,6 @@
 //! `metadata-storm`: a client keeps asking for metadata that it has already received.
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::bursts;
 use crate::analysis::check::{
@@ -16,6 +16,9 @@ use crate::protocol::schema::{ApiKey, error_codes::*};
 /// (`metadata.max.age.ms`), and their retries slow down to one per second (`retry.backoff.max.ms`)
 /// or, in Sarama, stay at four.
 const REQUESTS_PER_SECOND: usize = 5;
+/// The most Metadata requests that one ListOffsets accounts for: to list the topics, to describe
+/// them, and to find their leaders.
+const REQUESTS_PER_LOOKUP: usize = 3;
 /// The errors after which a client is expected to ask again.
 const RETRIABLE: [i16; 3] = [UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_ID];
 
@@ -28,6 +31,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             && !asked.insert((exchange.connection, exchange.topics.idx()))
     });
     let clients = bursts::by_client(traffic, repeated, REQUESTS_PER_SECOND).into_iter();
+    let mut offset_lookups: HashMap<_, usize> = HashMap::default();
+    for exchange in traffic.of_api(ApiKey::LIST_OFFSETS) {
+        *offset_lookups
+            .entry((traffic.cluster(&exchange), traffic.client(&exchange)))
+            .or_default() += 1;
+    }
     let incidents = clients.filter_map(|(client, bursts)| {
         let requests = bursts.iter().flatten();
         let responses = requests.filter_map(|sent| sent.exchange(traffic)?.response);
@@ -38,6 +47,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             let is_version_0 = matches!(first.api, Some((_, 0)));
             request.array("Topics").is_none_or(|topics| is_version_0 && topics.is_empty())
         });
+        let n_lookups = offset_lookups.get(&(traffic.cluster(&first), traffic.client(&first)));
+        let polls_offsets =
+            n_lookups.is_some_and(|n| n * REQUESTS_PER_LOOKUP >= bursts.iter().flatten().count());
         let kind = IncidentKind::MetadataStorm;
         let field = FieldRef::request(&["Topics"]);
         let (mut incident, load) =
@@ -53,12 +65,18 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             duration(load.duration),
             load.per_second,
         );
-        incident.advice = format!(
-            "cache the result instead of listing or describing topics in a loop{}",
-            traffic
-                .library_of(&incident)
-                .mention(", and check for a low ", Setting::MetadataMaxAge),
-        );
+        incident.advice = if polls_offsets {
+            "poll for new offsets less often, as with a longer trigger or scrape interval, since \
+             the client also repeats ListOffsets and looks up the leaders for it"
+                .to_owned()
+        } else {
+            format!(
+                "cache the result instead of listing or describing topics in a loop{}",
+                traffic
+                    .library_of(&incident)
+                    .mention(", and check for a low ", Setting::MetadataMaxAge),
+            )
+        };
         if is_for_all_topics {
             // The topics of the cluster say nothing about whom the storm affects.
             incident.scope.topics.clear();
