@@ -135,7 +135,7 @@ impl<'h> PartitionOwners<'h> {
 
     /// Whether a partition is in the group's cluster. Another cluster may use the same group id.
     pub(crate) fn is_in_cluster(&self, offsets: &Offsets<'_>, partition: Partition) -> bool {
-        offsets.identity(partition).topic.instance.cluster == self.cluster
+        offsets.cluster(partition) == self.cluster
     }
 
     /// The periods in which the capture shows who owns a partition, or that nobody does, in time

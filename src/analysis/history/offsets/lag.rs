@@ -52,20 +52,26 @@ impl<'r, 'a> Ends<'r, 'a> {
         ends.or_insert_with(|| Timeline::of(&[log], fetcher.is_read_committed)).sample(at)
     }
 
-    /// The total lag of a group over `partitions` at its commits, at most one sample per second.
+    /// The total lag of one member over its `partitions` at the `times` of its commits. Of the
+    /// commits within a second, only the last is sampled.
     ///
     /// A client may commit only the partitions that it has advanced, so each partition keeps its
     /// last committed offset, or its first fetch offset until then. `at.offset` counts the records
-    /// consumed since.
+    /// consumed since. Only a partition's own commit shows a delay, because the next may not be due.
     pub(crate) fn totals(
         &mut self,
         commits: &HashMap<Partition, &[Position]>,
         partitions: &Starts,
+        mut times: Vec<Position>,
     ) -> Vec<Sample> {
-        let mut times: Vec<Position> = commits.values().copied().flatten().copied().collect();
-        times.sort_by_key(|at| at.time);
-        times.dedup_by(|later, earlier| later.time.saturating_sub(earlier.time) < SECOND);
-        let totals = times.into_iter().filter_map(|at| {
+        times.sort_by_key(|at| (at.time, at.n));
+        let mut rest = times.as_slice();
+        let sampled = std::iter::from_fn(|| {
+            let start = rest.first()?.time;
+            let len = rest.partition_point(|at| at.time.saturating_sub(start) < SECOND);
+            rest.split_off(..len)?.last().copied()
+        });
+        let totals = sampled.filter_map(|at| {
             let at = Position { offset: 0, ..at };
             let mut total = Sample { at, lag: 0, delay: 0 };
             for (&partition, starts) in partitions {
@@ -76,7 +82,8 @@ impl<'r, 'a> Ends<'r, 'a> {
                 };
                 let fetched = |connection| self.offsets.fetched.get(&(connection, partition));
                 let initial = fetched(starts.first()?.1)?.first()?;
-                let offset = match (latest(commits, at.time), commits.first()) {
+                let last_commit = latest(commits, at.time);
+                let offset = match (last_commit, commits.first()) {
                     (Some(last), _) => last.offset,
                     // The consumer was behind its fetches when the capture began.
                     (None, Some(next)) if next.offset < initial.offset => return None,
@@ -89,6 +96,10 @@ impl<'r, 'a> Ends<'r, 'a> {
                 let position = Position { time, offset, ..at };
                 if let Some(sample) = self.sample(fetcher, partition, position) {
                     total.lag = total.lag.saturating_add(sample.lag);
+                }
+                if let Some(sample) =
+                    last_commit.and_then(|commit| self.sample(fetcher, partition, commit))
+                {
                     total.delay = total.delay.max(sample.delay);
                 }
                 total.at.offset = total.at.offset.saturating_add(consumed);

@@ -7,9 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::backoffs::Backoffs;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        groups::idle_consumers,
         incident::Incident,
         kind::IncidentKind,
         phrases::{duration, list},
@@ -17,12 +19,13 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    Absence, FetchAttribution,
-    defaults::{AUTO_COMMIT_INTERVAL, FETCH_MAX_WAIT},
-    offsets::{Consumer, Ends, Offsets, Sample, Starts, latest},
-    periods::Period,
+    Absence,
+    defaults::{AUTO_COMMIT_INTERVAL, CONSUMER_MAX_HEARTBEAT_INTERVAL, FETCH_MAX_WAIT},
+    groups::{Group, GroupAnalysis},
+    offsets::{Consumer, Ends, Offsets, Position, Sample, Starts, latest},
+    periods::{Period, Periods},
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::Partition;
 
 /// Lag is reported only if the consumer's next record has waited for `auto.commit.interval.ms`.
@@ -37,7 +40,7 @@ const MIN_GROWTH: i64 = 2 * CAUGHT_UP;
 /// never sees.
 const MIN_RECORDS: i64 = 10;
 
-/// How one consumer's lag developed in one partition, or in all its partitions together.
+/// How one consumer's lag developed in one partition, or in all partitions of one member.
 struct LagTrend {
     is_committed: bool,
     /// The change in lag from the first sample to the last.
@@ -88,32 +91,60 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
             partitions.insert(partition, trend);
         }
     }
-    let incidents = consumers.into_iter().filter_map(|((consumer, cluster), partitions)| {
-        let total =
-            consumer.group().and_then(|id| total(&mut ends, offsets, attribution, cluster, id));
-        let lagging = match total.filter(|(all, trend)| all.len() > 1 && trend.growth.is_some()) {
-            Some(total) => vec![total],
-            // Lag is not reported if its sum does not grow: a consumer may work through a backlog
-            // one partition at a time, while the lag of the others rises.
-            None if sum(partitions.values().map(|trend| trend.change)) <= 0 => return None,
-            None => {
-                partitions.into_iter().map(|(partition, trend)| (vec![partition], trend)).collect()
-            }
-        };
-        lag(traffic, &mut ends, &consumer, &lagging)
+    let groups: BTreeMap<_, _> = traffic
+        .groups()
+        .iter()
+        .map(|group| ((group.cluster(&traffic.history.topology), &*group.id), group))
+        .collect();
+    let mut backoffs = Backoffs::new(&traffic.history);
+    let incidents = consumers.into_iter().filter_map(|((consumer, cluster), mut partitions)| {
+        let mut lagging = consumer
+            .group()
+            .and_then(|id| member_totals(traffic, &mut ends, cluster, id))
+            .unwrap_or_default();
+        lagging.retain(|(_, trend)| trend.growth.is_some());
+        for partition in lagging.iter().flat_map(|(covered, _)| covered) {
+            partitions.remove(partition);
+        }
+        // Lag is not reported if its sum does not grow: a consumer may work through a backlog one
+        // partition at a time, while the lag of the others rises.
+        if sum(partitions.values().map(|trend| trend.change)) > 0 {
+            let growing = partitions.into_iter().filter(|(_, trend)| trend.growth.is_some());
+            lagging.extend(growing.map(|(partition, trend)| (vec![partition], trend)));
+        }
+        if lagging.is_empty() {
+            return None;
+        }
+        let group = consumer.group().and_then(|id| groups.get(&(cluster, id)).copied());
+        let rebalances = group.and_then(ordinary_rebalances);
+        lagging.retain(|(partitions, trend)| {
+            let backoff = partitions.iter().map(|partition| backoffs.of(partition.topic)).max();
+            !trend.is_intended(backoff.unwrap_or(0), rebalances.as_ref())
+        });
+        lag(traffic, &mut ends, &consumer, group, &lagging)
     });
     incidents.collect()
 }
 
-/// The trend of a group's total lag, and the partitions that the total covers: those of committed
-/// topics that are fetched by members which commit.
-fn total(
+/// When a group was rebalancing, as in a deployment; `None` if it has a rebalance loop or a poll
+/// timeout, of which lag is a symptom.
+fn ordinary_rebalances(group: &Group) -> Option<Periods> {
+    let analysis = GroupAnalysis::of(group);
+    (analysis.loops.is_empty() && analysis.poll_timeouts.is_empty()).then(|| analysis.rebalancing())
+}
+
+/// The partitions and the trend of the total lag of each member that reads several partitions of
+/// committed topics. Members commit at different moments, so no moment shows the lag of them all.
+///
+/// A member is known by the connection of its commits, since several can share a client id.
+fn member_totals(
+    traffic: &Traffic<'_>,
     ends: &mut Ends<'_, '_>,
-    offsets: &Offsets<'_>,
-    attribution: &FetchAttribution<'_>,
     cluster: usize,
     group: &str,
-) -> Option<(Vec<Partition>, LagTrend)> {
+) -> Option<Vec<(Vec<Partition>, LagTrend)>> {
+    let offsets = traffic.history.offsets();
+    let attribution = traffic.history.fetch_attribution();
     let coordination = offsets.groups.get(group);
     let clients = &coordination.filter(|group| !group.has_truncated_commits)?.clients;
     let commits = &offsets.commits_in_cluster(group, cluster);
@@ -130,8 +161,38 @@ fn total(
         });
         topics.contains(&partition.topic) && !starts.is_empty()
     });
-    let trend = LagTrend::of(ends.totals(commits, &partitions), true);
-    Some((partitions.into_keys().collect(), trend))
+    let exchange_of = |commit: &Position| traffic.index.exchange(commit.n as usize);
+    let mut by_client: BTreeMap<_, BTreeSet<u32>> = BTreeMap::new();
+    for exchange in commits.values().filter_map(|commits| exchange_of(commits.last()?)) {
+        by_client.entry(traffic.client(&exchange)).or_default().insert(exchange.connection);
+    }
+    let owner = |partition: Partition| match commits.get(&partition) {
+        Some(commits) => Some(exchange_of(commits.last()?)?.connection),
+        None => {
+            let client = attribution.fetcher(offsets, group, partition, i64::MAX)?.client;
+            by_client.get(&client).filter(|members| members.len() == 1)?.first().copied()
+        }
+    };
+    let mut members: BTreeMap<u32, Starts> = BTreeMap::new();
+    for (partition, starts) in partitions {
+        if let Some(connection) = owner(partition) {
+            members.entry(connection).or_default().insert(partition, starts);
+        }
+    }
+    members.retain(|_, owned| owned.len() > 1);
+    let totals = members.into_iter().map(|(connection, owned)| {
+        let times = owned
+            .keys()
+            .flat_map(|&partition| offsets.commits(group, partition))
+            .copied()
+            .filter(|commit| {
+                exchange_of(commit).is_some_and(|exchange| exchange.connection == connection)
+            })
+            .collect();
+        let trend = LagTrend::of(ends.totals(commits, &owned, times), true);
+        (owned.into_keys().collect(), trend)
+    });
+    Some(totals.collect())
 }
 
 impl LagTrend {
@@ -149,6 +210,17 @@ impl LagTrend {
             change: ends.map_or(0, |(first, last)| last.lag - first.lag),
             growth: growth(&samples).map(<[Sample]>::to_vec),
         }
+    }
+
+    /// Whether the records waited only for their `backoff`, or mostly for `rebalances`.
+    fn is_intended(&self, backoff: i64, rebalances: Option<&Periods>) -> bool {
+        let Some([first, .., peak]) = self.growth.as_deref() else {
+            return false;
+        };
+        let period = Period::new(first.at.time, peak.at.time);
+        let pauses = rebalances.into_iter().flat_map(|rebalances| rebalances.within(period));
+        peak.delay.saturating_sub(backoff) < MIN_DELAY
+            || sum(pauses.map(|pause| pause.intersection(period).length())) > period.length() / 2
     }
 }
 
@@ -190,6 +262,7 @@ fn lag(
     traffic: &Traffic<'_>,
     ends: &mut Ends<'_, '_>,
     consumer: &Consumer<'_>,
+    group: Option<&Group>,
     series: &[(Vec<Partition>, LagTrend)],
 ) -> Option<Lag> {
     let mut evidence = Vec::new();
@@ -198,6 +271,8 @@ fn lag(
     let offsets = traffic.history.offsets();
     let mut affected = Vec::<Partition>::new();
     let mut worst: Option<(i64, Evidence)> = None;
+    let mut consumed = 0.0;
+    let mut produced = 0.0;
     for (partitions, trend) in series {
         let Some(samples) = &trend.growth else {
             continue;
@@ -211,11 +286,20 @@ fn lag(
         }
         let first = *samples.first()?;
         let peak = *samples.last()?;
-
+        // A consumer that has caught up may wait for records, which says nothing of its speed.
+        let busy = samples
+            .iter()
+            .find(|sample| sample.delay > CAUGHT_UP && sample.at.time < peak.at.time)
+            .unwrap_or(&first);
+        let seconds = peak.at.time.saturating_sub(busy.at.time) as f64 / SECOND as f64;
+        let read = peak.at.offset.saturating_sub(busy.at.offset) as f64;
+        consumed += read / seconds;
+        produced += (read + (peak.lag - busy.lag) as f64) / seconds;
         exchanges.extend(traffic.index.exchange(peak.at.n as usize));
         lagging.push((first, peak));
         affected.extend(partitions);
     }
+    affected.sort_unstable();
     // One exchange can state the positions of many partitions.
     evidence.sort_by_key(|piece| piece.n);
     evidence.dedup_by_key(|piece| piece.n);
@@ -224,14 +308,6 @@ fn lag(
     let delay = lagging.iter().map(|(_, peak)| peak.delay).max()?;
     let from = sum(lagging.iter().map(|(first, _)| first.lag));
     let to = sum(lagging.iter().map(|(_, peak)| peak.lag));
-    let mut consumed = 0.0;
-    let mut produced = 0.0;
-    for (first, peak) in &lagging {
-        let seconds = peak.at.time.saturating_sub(first.at.time) as f64 / SECOND as f64;
-        let read = peak.at.offset.saturating_sub(first.at.offset) as f64;
-        consumed += read / seconds;
-        produced += (read + (peak.lag - first.lag) as f64) / seconds;
-    }
     // A single commit that the capture missed could explain a growth of up to one commit interval's
     // records.
     let is_marginal = to.saturating_sub(from) as f64 <= produced * (MIN_DELAY / SECOND) as f64;
@@ -253,12 +329,14 @@ fn lag(
     let incident = Incident {
         summary: format!(
             "fell at least {} behind on {}: it reads {consumed} of the {produced} records written \
-             per second, so its lag grew from {from} to {to} in {}",
+             there per second, so its lag grew from {from} to {to} in {}",
             duration(delay),
             list(affected.iter().map(|&partition| offsets.reader.label(partition))),
             duration(period),
         ),
-        advice: advice(traffic, consumer, &affected).to_owned(),
+        advice: group
+            .and_then(advice_for_idle_members)
+            .unwrap_or_else(|| advice(traffic, consumer, &affected).to_owned()),
         scope,
         figures: vec![
             ("partitions", affected.len() as i64),
@@ -321,6 +399,30 @@ fn cite(
     );
     let field = field.in_partition(offsets.reader.topic(partition), partition.index);
     Some((partition_sample.lag, traffic.cite(sample.at.n, field, detail)?))
+}
+
+/// The advice for a group that has members with nothing to do, which more members would not help.
+fn advice_for_idle_members(group: &Group) -> Option<String> {
+    if let Some(remedy) = idle_consumers::remedy(group) {
+        return Some(format!(
+            "{remedy}, or process records faster; the group already has members without partitions"
+        ));
+    }
+    // Without the assignments, an idle member shows only by not committing as the others do.
+    let end = group.members.iter().map(|member| member.last).max()?;
+    let (busy, idle): (Vec<_>, Vec<_>) = group
+        .members
+        .iter()
+        .filter(|member| member.last_request.is_some() && member.left.is_none())
+        .filter(|member| end.saturating_sub(member.last) <= CONSUMER_MAX_HEARTBEAT_INTERVAL)
+        .partition(|member| member.has_committed());
+    (!busy.is_empty() && !idle.is_empty()).then(|| {
+        format!(
+            "process records faster, and check how the assignor divides the partitions, since {} \
+             committed nothing",
+            counted(idle.len(), "member")
+        )
+    })
 }
 
 /// More consumers help only if a client that is behind reads several partitions.

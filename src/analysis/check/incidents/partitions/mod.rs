@@ -1,6 +1,7 @@
 //! Detectors for how clients read from partitions.
 
 mod aborted_reads;
+mod backoffs;
 pub(super) mod bursts;
 mod busy_polling;
 mod commit_off_by_one;

@@ -59,10 +59,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let timelines: HashMap<(usize, &str), &Group> = traffic
         .groups()
         .iter()
-        .filter_map(|group| {
-            let exchange = traffic.index.exchange(group.events.first()?.n as usize)?;
-            Some(((traffic.history.topology.cluster_of(&exchange), &*group.id), group))
-        })
+        .map(|group| ((group.cluster(&traffic.history.topology), &*group.id), group))
         .collect();
     let incidents =
         by_consumer(traffic).into_iter().filter_map(|((consumer, cluster), partitions)| {

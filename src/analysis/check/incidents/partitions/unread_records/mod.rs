@@ -2,15 +2,19 @@
 //! member reads them for a long time. The detector relies on elapsed time and the growth of the
 //! log, so it also works if the consumer sends nothing.
 
+mod activity;
 mod progress;
 mod waits;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Citations, Shown, n_records};
+use super::{
+    backoffs::Backoffs,
+    evidence::{Citations, Shown, n_records},
+};
 use crate::analysis::check::incidents::{
     incident::Incident,
-    kind::IncidentKind,
+    kind::{Impact, IncidentKind},
     libraries::Library,
     phrases::{duration, list},
     settings::Setting,
@@ -26,19 +30,24 @@ use crate::analysis::history::{
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
-use waits::{Obstacle, UnreadSearch, Wait};
+use waits::{MIN_WAIT, Obstacle, UnreadSearch, Wait};
 
 /// Reports one incident for each group and each reason why its records went unread.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let attribution = traffic.history.fetch_attribution();
     let log_ends = LogEnds::of(offsets);
+    let mut backoffs = Backoffs::new(&traffic.history);
     let mut incidents = Vec::new();
     for owners in PartitionOwners::of_groups(&traffic.history, offsets, attribution) {
         let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
         for wait in
             UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends).waits()
         {
-            if has_unseen_ending(traffic, &owners, &wait) {
+            let is_backing_off =
+                matches!(wait.obstacle, Obstacle::NotFetched | Obstacle::NotProcessed)
+                    && wait.period.length().saturating_sub(backoffs.of(wait.partition.topic))
+                        < MIN_WAIT;
+            if is_backing_off || has_unseen_ending(traffic, &owners, &wait) {
                 continue;
             }
             by_obstacle.entry(wait.obstacle).or_default().push(wait);
@@ -107,6 +116,10 @@ fn incident(
         state(traffic, owners, longest, partitions.len(), &clients),
     );
     incident.advice = advice(traffic, longest, &partitions, library);
+    if waits.iter().all(|wait| wait.may_be_intended) {
+        incident.impact = Impact::Waste;
+        incident.advice.insert_str(0, "unless the pause is intended, ");
+    }
     incident.figures = vec![
         ("partitions", partitions.len() as i64),
         ("records", records),

@@ -10,19 +10,22 @@ use std::{cell::OnceCell, collections::BTreeMap, net::IpAddr};
 
 use foldhash::HashMap;
 
-use super::progress::{Pause, advances, pauses};
+use super::{
+    activity::Activity,
+    progress::{Pause, advances, pauses},
+};
 use crate::analysis::history::{
     FetchAttribution, OwnershipPeriod, OwnershipState, PartitionOwners,
     defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT},
     groups::{JobOutcome, LogEnds, Member},
-    offsets::{Offsets, Position, Timeline, latest},
+    offsets::{ClientKey, Offsets, Position, Timeline, latest},
     periods::Period,
 };
 use crate::source::session::{Index, Partition};
 
 /// Records that are never read are reported after three automatic commit intervals (15 s). By then
 /// a member has also learnt of any new assignment (`group.consumer.max.heartbeat.interval.ms`).
-const MIN_WAIT: i64 = 3 * AUTO_COMMIT_INTERVAL;
+pub(super) const MIN_WAIT: i64 = 3 * AUTO_COMMIT_INTERVAL;
 /// Records that are read in the end are reported only if they waited for `request.timeout.ms`.
 const MIN_RESOLVED_WAIT: i64 = REQUEST_TIMEOUT;
 /// A member that sends heartbeats has stopped reading only if its pause is this many times as long
@@ -56,6 +59,9 @@ pub(super) struct Wait {
     pub(super) n_records: i64,
     /// The exchange with the last failed fetch.
     pub(super) failure: Option<u32>,
+    /// Whether the owner may have paused on purpose: it resumed by itself, or set the whole topic
+    /// aside while it read others.
+    pub(super) may_be_intended: bool,
     /// How many records were appended to the partition during the wait.
     n_arrived: i64,
     /// How many records the owner had received before the wait, and may still have been processing.
@@ -71,6 +77,7 @@ pub(super) struct UnreadSearch<'s> {
     log_ends: &'s LogEnds<'s>,
     group: &'s str,
     capture: Period,
+    activity: Activity<'s>,
     /// By client host, the times of commits that advanced but still left old records unread.
     backlog_commits: OnceCell<HashMap<Option<IpAddr>, Vec<i64>>>,
 }
@@ -92,6 +99,7 @@ impl<'s> UnreadSearch<'s> {
             log_ends,
             group: &owners.group().id,
             capture: Period::new(start, end),
+            activity: Activity::of(offsets, attribution, owners),
             backlog_commits: OnceCell::new(),
         }
     }
@@ -195,7 +203,10 @@ impl<'s> UnreadSearch<'s> {
             .map(|positions| latest(positions, middle.end))
             .into_iter()
             .any(|position| position.is_some_and(|position| middle.start <= position.time));
-        if period.length() < min_wait || !is_confirmed {
+        if period.length() < min_wait
+            || !is_confirmed
+            || self.activity.may_read_by_id(partition, middle.start)
+        {
             return None;
         }
         let failure = self.last_failure(partition, Period::new(pause.period.start, period.end));
@@ -205,6 +216,9 @@ impl<'s> UnreadSearch<'s> {
             // or replicated yet.
             _ if self.is_fetched(partition, middle) => return None,
             OwnershipState::Assigned if self.is_delegated(partition) => return None,
+            OwnershipState::Assigned if self.is_own_output(partition, ownership, last) => {
+                return None;
+            }
             OwnershipState::Assigned => Obstacle::NotFetched,
             OwnershipState::Rebalancing => Obstacle::Rebalance,
             OwnershipState::Unassigned => Obstacle::Unassigned,
@@ -213,6 +227,10 @@ impl<'s> UnreadSearch<'s> {
             OwnershipState::NoMembers if self.may_have_left_on_purpose(ownership) => return None,
             OwnershipState::NoMembers => Obstacle::NoMembers,
         };
+        let has_resumed = pause.resumed_at.is_some() && ownership.period.contains(pause.period.end);
+        let is_set_aside = self.client(ownership).is_some_and(|client| {
+            self.activity.reads_only_other_topics(client, partition.topic, middle.end)
+        });
         let before = latest(&ends.0, first.time.saturating_sub(1)).unwrap_or(first);
         Some(Wait {
             partition,
@@ -222,6 +240,7 @@ impl<'s> UnreadSearch<'s> {
             observed_ends: [first, last],
             n_records: last.offset.saturating_sub(position),
             failure: failure.filter(|_| obstacle == Obstacle::FailedFetches),
+            may_be_intended: obstacle == Obstacle::NotFetched && (has_resumed || is_set_aside),
             n_arrived: last.offset.saturating_sub(before.offset),
             n_held: pause.n_held,
         })
@@ -265,6 +284,7 @@ impl<'s> UnreadSearch<'s> {
             observed_ends: [first, last],
             n_records,
             failure: None,
+            may_be_intended: false,
             n_arrived: n_records,
             n_held: 0,
         })
@@ -280,6 +300,36 @@ impl<'s> UnreadSearch<'s> {
 
     fn member(&self, ownership: &OwnershipPeriod) -> Option<&Member> {
         self.owners.group().members.get(ownership.member)
+    }
+
+    fn client(&self, ownership: &OwnershipPeriod) -> Option<ClientKey<'s>> {
+        let (_, n) = self.member(ownership)?.last_request?;
+        Some(ClientKey::of(self.index, &self.index.exchange(n as usize)?))
+    }
+
+    /// Whether the owner itself wrote the records up to `end`, to a topic that is not the group's
+    /// input: the group commits other topics, but not this one. An example is a changelog, which is
+    /// read only to recover.
+    fn is_own_output(
+        &self,
+        partition: Partition,
+        ownership: &OwnershipPeriod,
+        end: Position,
+    ) -> bool {
+        let committed = &self.activity.committed_topics;
+        !committed.is_empty()
+            && !committed.contains(&partition.topic)
+            && self
+                .last_writer(partition, end)
+                .is_some_and(|writer| Some(writer) == self.client(ownership))
+    }
+
+    /// The client whose records were appended last when a response showed `end`.
+    fn last_writer(&self, partition: Partition, end: Position) -> Option<ClientKey<'s>> {
+        let broker = self.index.exchange(end.n as usize)?.server();
+        let log = self.offsets.logs.get(&((broker.addr, broker.port), partition))?;
+        let produce = self.index.exchange(latest(&log.appends, end.time)?.n as usize)?;
+        Some(ClientKey::of(self.index, &produce))
     }
 
     /// The last time before `limit` at which the owner's host committed part of a backlog. A
@@ -338,7 +388,7 @@ impl<'s> UnreadSearch<'s> {
     /// Whether only clients outside the group fetch the partition. In some frameworks a driver
     /// joins the group, and separate executors fetch the records.
     fn is_delegated(&self, partition: Partition) -> bool {
-        !self.attribution.fetches.contains_key(self.group)
+        self.activity.fetched_topics.is_empty()
             && self.attribution.fetches_without_group.contains_key(&partition)
     }
 
