@@ -1,5 +1,6 @@
 //! Filters, statistics and findings.
 
+mod applications;
 mod check;
 mod check_report;
 mod connection_ends;

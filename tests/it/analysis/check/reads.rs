@@ -577,3 +577,51 @@ fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
         assert_eq!(skipped, if starts_again { json!([]) } else { json!([106]) });
     }
 }
+
+#[test]
+fn records_whose_commit_is_not_due_are_not_lag() {
+    let mut random = Random(30);
+    for _ in 0..12 {
+        let all: Vec<_> = (0..2 + random.below(4)).collect();
+        let interval = 5 + random.below(26);
+        let phases: Vec<_> = all.iter().map(|_| random.below(interval)).collect();
+        let mut scene = Scene::new(all.len());
+        scene.run(20 + random.below(26), |scene, second| {
+            scene.fetch(&all);
+            scene.heartbeat();
+            for &partition in all.iter().filter(|&&at| second % interval == phases[at]) {
+                scene.commit(&[partition], 0);
+            }
+        });
+        scene.assert_quiet();
+    }
+}
+
+#[test]
+fn the_read_rate_leaves_out_the_time_without_records() {
+    for idle_seconds in [0, 30] {
+        let mut scene = Scene::new(4);
+        scene.read(2, &[0, 1, 2, 3]);
+        scene.traffic.wait(idle_seconds * SECOND);
+        scene.run(31, |scene, second| {
+            scene.fetch(&[0, 1, 2, 3]);
+            for partition in (0..4).filter(|_| second > 0 && second % 5 == 0) {
+                scene.commit(&[partition], second as i64);
+            }
+        });
+        scene.only("consumer-lag", "reads 4 of the 8 records");
+    }
+}
+
+#[test]
+fn more_consumers_are_advised_only_if_every_member_commits() {
+    for (other, advice) in [("m", "add consumers"), ("spare", "1 member committed nothing")] {
+        let mut scene = Scene::new(2);
+        scene.run(25, |scene, second| {
+            scene.fetch(&[0, 1]);
+            scene.commit(&[0, 1], second as i64);
+            scene.call(("Heartbeat", 4), json!({"MemberId": other}), json!({}));
+        });
+        scene.only("consumer-lag", advice);
+    }
+}
