@@ -152,10 +152,10 @@ impl<'s, 'a> Indexer<'s, 'a> {
     }
 
     /// See [`ConnectionTable::discard_before`]. No summary may be pending.
-    pub(super) fn discard(&mut self, packet: u64, finished: &[u32]) -> u64 {
+    pub(super) fn discard(&mut self, packet: u64, finished: &[u32], index: &Index) -> u64 {
         self.tls.keep_embedded_secrets();
         self.flows.forget(finished);
-        self.connections.discard_before(packet, finished)
+        self.connections.discard_before(packet, finished, index)
     }
 
     /// Completes the existing rows.

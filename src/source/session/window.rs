@@ -170,7 +170,7 @@ impl Session {
         indexer.flush(index);
         index.discard(mark.index, mark.horizon.packet, &mark.finished);
         self.copy_messages_before(&mark.horizon, index);
-        let n_unfinished = indexer.discard(mark.horizon.packet, &mark.finished);
+        let n_unfinished = indexer.discard(mark.horizon.packet, &mark.finished, index);
         self.window.n_unfinished_bytes.fetch_add(n_unfinished, Ordering::Relaxed);
         self.decrypted.discard_before(FileOffset::derived(mark.horizon.n_derived));
         self.capture.discard_before(mark.horizon);

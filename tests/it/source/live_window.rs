@@ -93,6 +93,15 @@ fn a_message_that_takes_longer_than_the_window_is_reported() {
 }
 
 #[test]
+fn an_unfinished_first_request_that_leaves_the_window_is_reported() {
+    let mut traffic = Traffic::new();
+    traffic.send(1, Direction::Request, &[0, 16, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1, 0, 1, b'a']);
+    (0..2).for_each(|_| fill_window(&mut traffic));
+    let run = traffic.run(&["list", "--window=4M"]);
+    assert!(run.stderr.contains("15 bytes left the window"), "{}", run.stderr);
+}
+
+#[test]
 fn followed_files_are_freed_once_they_are_printed() {
     let (dir, capture) = (tempfile::tempdir().unwrap(), busy_traffic());
     let (header, mut rest) = capture.split_at(24);

@@ -89,6 +89,14 @@ impl Framer {
         }
     }
 
+    /// Whether a connection is Kafka, or was opened to a known broker. A connection is classified
+    /// only once its first request is complete.
+    pub(super) fn expects_kafka(&self, streams: &KafkaStreams, index: &Index) -> bool {
+        let hints = self.hints(streams, index);
+        streams.conversation.client().is_some()
+            || hints.initiator.is_some() && hints.server.is_some()
+    }
+
     /// Gives up the ended connections that have bytes in packets before `packet`, or are `finished`.
     pub(super) fn discard_before(&mut self, packet: u64, finished: &[u32]) {
         self.undecided.retain(|_, connections| {

@@ -7,7 +7,7 @@ use super::transport::Transport;
 use crate::protocol::wire::prefetch;
 use crate::source::session::{
     Options,
-    index::{Connection, Subject},
+    index::{Connection, Index, Subject},
     stream_event::{StreamEvent, side_of},
     tls::TlsStage,
 };
@@ -59,7 +59,7 @@ impl<'a> ConnectionTable<'a> {
 
     /// Forgets the packets before `packet`, and the `finished` connections. Returns the number of
     /// bytes that incomplete Kafka messages lose.
-    pub(crate) fn discard_before(&mut self, packet: u64, finished: &[u32]) -> u64 {
+    pub(crate) fn discard_before(&mut self, packet: u64, finished: &[u32], index: &Index) -> u64 {
         self.first_packet = packet;
         self.slots.remove(finished);
         self.framer.discard_before(packet, finished);
@@ -75,7 +75,7 @@ impl<'a> ConnectionTable<'a> {
                 Transport::Tls(tls) => tls.discard_before(packet),
                 Transport::Plaintext => {}
             }
-            let is_kafka = connection.streams.conversation.client().is_some();
+            let is_kafka = self.framer.expects_kafka(&connection.streams, index);
             n_bytes += connection.streams.discard_before(packet) * u64::from(is_kafka);
         }
         n_bytes
