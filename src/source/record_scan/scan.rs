@@ -111,7 +111,10 @@ impl Scan<'_> {
         let n_missing = message.size.saturating_sub(message.captured);
         sink.finish((n_missing > 0).then(|| {
             let size = n_bytes(message.size.into());
-            format!("the capture lacks {n_missing} of the message's {size}")
+            match message.ended {
+                Some(_) => format!("the connection ended in the middle of the message's {size}"),
+                None => format!("the capture lacks {n_missing} of the message's {size}"),
+            }
         }))
     }
 
