@@ -10,6 +10,7 @@ mod excerpts;
 mod exchange_fields;
 mod filter;
 mod groups;
+mod host_names;
 mod incident_recordings;
 mod offset_flow;
 mod stats;

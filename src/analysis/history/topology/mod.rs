@@ -8,6 +8,7 @@ mod admin;
 mod brokers;
 mod metadata;
 mod node_ids;
+mod served_partitions;
 mod topics;
 
 use std::sync::Arc;
@@ -48,7 +49,7 @@ impl Topology {
         let actions = admin::actions(session, index, &instances);
         topics::add_generations(&snapshots, &actions, &mut instances);
         let (partitions, moves) = topics::partitions(&snapshots, &instances);
-        Topology {
+        let mut topology = Topology {
             cluster_ids,
             brokers: Brokers::of(&snapshots),
             snapshots,
@@ -57,7 +58,10 @@ impl Topology {
             actions,
             instances: Arc::new(instances),
             node_ids: NodeIds::of(session, index),
-        }
+        };
+        let inferred = served_partitions::node_ids(&topology, session, index);
+        topology.node_ids.add_servers(index, &inferred);
+        topology
     }
 
     /// Reads only the clusters and their brokers, which is much faster than following every

@@ -1,4 +1,5 @@
-//! The node id behind each connection and server address, as [`Session::broker_of`] finds it.
+//! The node id behind each connection and server address, as [`Session::broker_of`] finds it or
+//! else as the served partitions show it.
 
 use foldhash::HashMap;
 
@@ -32,6 +33,22 @@ impl NodeIds {
             }
         }
         ids
+    }
+
+    /// Adds the ids of servers that neither an address nor a name identifies.
+    pub(super) fn add_servers(&mut self, index: &Index, ids: &HashMap<Endpoint, i32>) {
+        for (connection, n) in index.numbered_connections() {
+            let server = canonical_server(connection.server);
+            if let Some(&id) = ids.get(&server) {
+                self.by_connection.insert(n, id);
+                self.by_server.insert(server, Some(id));
+            }
+        }
+    }
+
+    /// Whether any connection to `server` has a node id or a TLS server name.
+    pub(super) fn has(&self, server: Endpoint) -> bool {
+        self.by_server.contains_key(&canonical_server(server))
     }
 
     pub(super) fn of_connection(&self, n: u32) -> Option<i32> {

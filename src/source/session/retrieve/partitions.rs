@@ -71,6 +71,7 @@ pub(crate) struct PartitionRow {
     pub(crate) last_stable_offset: Option<i64>,
     pub(crate) log_start_offset: Option<i64>,
     pub(crate) leader: Option<i64>,
+    /// The leader epoch that a response reports, or that a request expects.
     pub(crate) leader_epoch: Option<i64>,
     /// A compressed message set counts as one record, to avoid decompressing it.
     pub(crate) n_records: u64,
@@ -298,7 +299,7 @@ impl<'s> PartitionReader<'s> {
             ("LastStableOffset", Some(row)) => row.last_stable_offset = known,
             ("LogStartOffset", Some(row)) => row.log_start_offset = known,
             ("LeaderId", Some(row)) => row.leader = known,
-            ("LeaderEpoch", Some(row)) => row.leader_epoch = known,
+            ("LeaderEpoch" | "CurrentLeaderEpoch", Some(row)) => row.leader_epoch = known,
             ("ProducerId", Some(_)) => position.producer_id = Some(int),
             ("FirstOffset", Some(row)) => {
                 position.first_offset = int;
