@@ -10,11 +10,11 @@ use super::{
 use crate::analysis::history::{History, periods::Period, topology::canonical};
 use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
-use crate::source::session::{Endpoint, Index, Session, host_address};
+use crate::source::session::{Connection, Endpoint, Index, Session, host_address};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage {
-    /// The times of the first and the last message, in nanoseconds since 1970.
+    /// The times of the first and the last TCP segment, in nanoseconds since 1970.
     pub(crate) period: Option<Period>,
     /// The number of brokers that Metadata and other responses name.
     pub(crate) n_listed_brokers: usize,
@@ -57,7 +57,17 @@ impl Coverage {
             let n_dropped = Some(capture.n_dropped()).filter(|&n| n > 0)?;
             Some(counted(n_dropped, "packet") + " dropped while capturing")
         });
-        let dropped = dropped.map(|text| text + ", so the results are incomplete");
+        // The kernel's count of drops includes traffic other than Kafka.
+        let has_gap = |connection: &Connection| {
+            connection.n_exchanges > 0 && connection.counts.a.lost + connection.counts.b.lost > 0
+        };
+        let (drop_severity, effect) =
+            if capture.has_fallen_behind() || index.connections().iter().any(has_gap) {
+                (Severity::Warning, ", so the results are incomplete")
+            } else {
+                (Severity::Note, ", but no decoded connection has a gap")
+            };
+        let dropped = dropped.map(|text| text + effect);
         let discarded = Some(index.n_discarded()).filter(|&n| n > 0).map(|n| {
             let exchanges = counted(n, "exchange");
             format!("the results lack the oldest {exchanges}; raise --window")
@@ -67,7 +77,7 @@ impl Coverage {
         let losses = [
             (Severity::Error, "recording", end),
             (Severity::Error, "--write", capture.abandoned_copy()),
-            (Severity::Warning, "packet loss", dropped),
+            (drop_severity, "packet loss", dropped),
             (Severity::Warning, "window", discarded),
         ];
         let present = losses
@@ -129,7 +139,7 @@ impl Coverage {
         };
         unseen_brokers.retain(|id| !is_uncertain(id));
         Coverage {
-            period: index.times().map(|(start, end)| Period::new(start, end)),
+            period: examined_period(history),
             n_listed_brokers,
             n_seen_brokers,
             unseen_brokers,
@@ -145,5 +155,20 @@ impl Coverage {
                 })
                 .count(),
         }
+    }
+}
+
+/// The period of all messages and TCP segments. Findings also rest on segments without a message,
+/// such as failed connection attempts.
+pub(super) fn examined_period(history: &History<'_>) -> Option<Period> {
+    let messages = history.index.times().map(|(start, end)| Period::new(start, end));
+    let finished = history.endings.connections.iter().filter(|connection| connection.is_finished());
+    let spans =
+        finished.map(|connection| Period::new(connection.attempt_start(), connection.tcp.end));
+    let whole = spans.chain(messages).reduce(Period::union)?;
+    match messages {
+        // A connection can be older than the traffic that `--window` has kept.
+        Some(kept) if history.index.n_discarded() > 0 => Some(Period::new(kept.start, whole.end)),
+        _ => Some(whole),
     }
 }

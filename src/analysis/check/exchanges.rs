@@ -6,6 +6,7 @@ use std::collections::HashMap;
 use super::{
     Severity,
     collector::Findings,
+    coverage::examined_period,
     deadlines::Deadlines,
     evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
@@ -28,7 +29,7 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     let History { session, index, endings, .. } = *history;
-    let activity = Activity::of(index);
+    let activity = Activity::of(history);
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -107,9 +108,11 @@ pub(super) fn check(
 /// When messages were seen, per connection and for the whole capture.
 struct Activity {
     by_connection: HashMap<u32, ConnectionActivity>,
-    /// Time of the last message in the capture.
+    /// Time of the last TCP segment in the capture.
     end: i64,
     has_responses: bool,
+    /// Whether any broker answered a request that needs Kafka 0.10 or later.
+    has_modern_broker: bool,
 }
 
 /// When messages were seen on one connection.
@@ -123,20 +126,23 @@ struct ConnectionActivity {
 }
 
 impl Activity {
-    fn of(index: &Index) -> Activity {
-        let mut activity =
-            Activity { by_connection: HashMap::new(), end: i64::MIN, has_responses: false };
-        for exchange in index.exchanges() {
+    fn of(history: &History<'_>) -> Activity {
+        let mut activity = Activity {
+            by_connection: HashMap::new(),
+            end: examined_period(history).map_or(i64::MIN, |period| period.end),
+            has_responses: false,
+            has_modern_broker: false,
+        };
+        for exchange in history.index.exchanges() {
             let on_connection = activity.by_connection.entry(exchange.connection).or_default();
             if let Some(request) = exchange.request {
                 let first = on_connection.first_request;
                 let earlier = first.map_or(request.time, |first| first.min(request.time));
                 on_connection.first_request = Some(earlier);
-                activity.end = activity.end.max(request.last_time);
             }
-            if let Some(response) = exchange.response {
+            if exchange.response.is_some() {
                 activity.has_responses = true;
-                activity.end = activity.end.max(response.last_time);
+                activity.has_modern_broker |= needs_modern_broker(&exchange);
                 if exchange.request.is_some() {
                     on_connection.last_answered = on_connection.last_answered.max(Some(exchange.n));
                 } else if exchange.status == Status::Unexpected {
@@ -146,6 +152,15 @@ impl Activity {
         }
         activity
     }
+}
+
+/// Whether the API or version of a request is too new for Kafka 0.9.
+fn needs_modern_broker(exchange: &Exchange) -> bool {
+    exchange.api.is_some_and(|(key, version)| match ApiKey(key) {
+        ApiKey::METADATA => version > 0,
+        ApiKey::OFFSET_COMMIT => version > 2,
+        _ => version > 1 || key >= ApiKey::SASL_HANDSHAKE.0,
+    })
 }
 
 /// The API name to use as a finding's subject.
@@ -213,13 +228,17 @@ fn report_unanswered(
         let detail = "no response: the broker closed the connection during a long poll";
         (Severity::Note, detail)
     } else if matches!(ending.outcome, Outcome::Server(_)) {
-        let detail = if is_api_versions {
+        let detail = if is_api_versions && !activity.has_modern_broker {
             "no response: the broker closed the connection, as brokers before 0.10 do on an \
              unknown request"
         } else {
             "no response: the broker closed the connection"
         };
         (Severity::Warning, detail)
+    } else if is_waiting && activity.end - exchange.time() >= GRACE_NANOS {
+        let detail =
+            "no response yet: the request was still being sent in the capture's last second";
+        (Severity::Note, detail)
     } else if is_waiting {
         let detail =
             "no response yet: the request was sent less than a second before the capture ends";

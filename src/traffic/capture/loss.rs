@@ -30,6 +30,14 @@ impl Capture {
         self.monitor()?.status().drop_warning()
     }
 
+    /// Whether kafscope itself, rather than the kernel, left out packets of a live source.
+    pub(crate) fn has_fallen_behind(&self) -> bool {
+        self.monitor().is_some_and(|monitor| {
+            let status = monitor.status();
+            status.n_skipped > 0 || status.is_proxy() && status.n_dropped > Some(0)
+        })
+    }
+
     /// Why the proxy's file is no longer written, although its packets are still read.
     pub(crate) fn abandoned_copy(&self) -> Option<String> {
         Some(self.monitor()?.status()).filter(LiveStatus::is_proxy)?.copy_failure

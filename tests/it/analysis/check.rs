@@ -359,10 +359,7 @@ fn close_by_the_broker_is_reported() {
         traffic.run(&["check"]).stdout
     };
     let text = output(("ApiVersions", 3), Direction::Response);
-    assert!(
-        text.contains("no response: the broker closed the connection, as brokers before 0.10"),
-        "{text}"
-    );
+    assert!(text.contains("no response: the broker closed the connection (exchange 3)"), "{text}");
     let text = output(("Metadata", 9), Direction::Response);
     assert!(text.contains("no response: the broker closed the connection (exchange 3)"), "{text}");
     let text = output(("Metadata", 9), Direction::Request);

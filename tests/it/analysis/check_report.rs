@@ -118,10 +118,10 @@ fn the_report_ends_with_what_was_examined() {
     let check =
         |args: &[&str]| kafscope(&[&["check", "samples/cluster.pcap.zst"], args].concat(), "");
     let whole = check(&[]).stdout;
-    assert!(whole.contains("2 of 2 brokers in Metadata; none of the bytes encrypted"), "{whole}");
+    assert!(whole.contains("to 2 of 2 advertised brokers; none of the bytes encrypted"), "{whole}");
     let one = check(&["--port", "21092"]).stdout;
     let last = one.lines().last().unwrap();
-    assert!(one.contains("1 of 2 brokers in Metadata"), "{one}");
+    assert!(one.contains("traffic to 1 of 2 advertised brokers"), "{one}");
     assert!(last.starts_with("not judged: the partitions and groups of 1 broker (2)"), "{one}");
 
     assert!(!check(&["--json"]).stdout.contains("coverage"));

@@ -367,7 +367,7 @@ fn check_and_stats_report_after_the_duration_or_an_interrupt() {
 fn losses_are_in_the_reports_themselves() {
     let failing = format!("cat {TOPICS}; echo dumpcap: The interface disappeared >&2; exit 1");
     for (script, expected, status) in [
-        (dumpcap(3), "3 packets dropped by the kernel", 1),
+        (dumpcap(3), "3 packets dropped by the kernel", 0),
         (failing, "UTC was recorded: dumpcap stopped: The interface", 2),
     ] {
         let programs = Programs::new(&[("dumpcap", &script)]);
@@ -389,7 +389,7 @@ fn a_pcapng_file_keeps_the_number_of_dropped_packets() {
     assert!(terminal.end().success());
     let assert_dropped = |expected: &str| {
         let run = programs.run("check --json k.pcapng");
-        assert!(run.status == 1 && run.stdout.contains(expected), "{}", run.stdout);
+        assert!(run.status == 0 && run.stdout.contains(expected), "{}", run.stdout);
     };
     assert_dropped("\"7 packets dropped");
 

@@ -20,7 +20,7 @@ pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
     });
     let brokers = match (coverage.n_seen_brokers, coverage.n_listed_brokers) {
         (seen, 0) => format!("{} and no Metadata", counted(seen, "server")),
-        (seen, listed) => format!("{seen} of {} in Metadata", counted(listed, "broker")),
+        (seen, listed) => format!("traffic to {seen} of {}", counted(listed, "advertised broker")),
     };
     let share = |n: u64| match 100.0 * n as f64 / coverage.n_bytes.max(1) as f64 {
         _ if n == 0 => "none".to_owned(),
