@@ -10,6 +10,7 @@ use crate::support::{
     capture_builder::lines,
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
+    random::Random,
 };
 
 const PARTS: &str = "sending network queue throttle intended broker unknown receiving";
@@ -35,7 +36,13 @@ fn split(net: &Network) -> String {
 
 /// A connection whose handshake takes 2 ms, and that has been served.
 fn connect(net: &mut Network, broker: u8) -> Socket {
+    connect_from(net, 1, broker)
+}
+
+/// Like [`connect`], from the client at 10.0.0.`host`.
+fn connect_from(net: &mut Network, host: u8, broker: u8) -> Socket {
     let mut socket = net.socket(broker, 9092);
+    socket.ends[CLIENT].0[3] = host;
     net.packet(&mut socket, CLIENT, "S", &[]);
     net.wait(2);
     net.packet(&mut socket, SERVER, "S.", &[]);
@@ -243,4 +250,79 @@ fn the_timeline_and_the_findings_both_excuse_throttling() {
         assert!((peak - broker_ms as f64).abs() < 5.0, "{lane}");
         assert_eq!(json!(net.findings()).to_string().contains("slow-broker"), broker_ms > 3_000);
     }
+}
+
+#[test]
+fn a_broker_is_not_blamed_while_it_serves_the_same_requests_of_another_host() {
+    let mut random = Random(7);
+    for (acks, other_acks, kind) in
+        [(1, 1, "long-wait"), (-1, -1, "long-wait"), (-1, 1, "slow-replication")]
+    {
+        let mut net = Network::new();
+        let mut slow = connect_from(&mut net, 1, 2);
+        let mut other = connect_from(&mut net, 2, 2);
+        let held = produce(&mut net, &mut slow, acks);
+        for _ in 0..6 + random.below(20) {
+            let response = produce(&mut net, &mut other, other_acks);
+            answer(&mut net, &mut other, random.below(200) as u64, &response);
+            net.wait(1_000);
+        }
+        answer(&mut net, &mut slow, 0, &held);
+        let finding = net.only(kind).to_string();
+        let is_comparable = acks == other_acks;
+        assert_eq!(finding.contains("path from 10.0.0.1 to broker 2"), is_comparable, "{finding}");
+        assert_eq!(finding.contains("No comparable request"), !is_comparable, "{finding}");
+    }
+}
+
+#[test]
+fn a_response_that_tcp_holds_back_is_network_time() {
+    for (ms_after_ack, expected) in [(0, "network 4002"), (900, "network 2, broker 4900")] {
+        let mut net = Network::new();
+        let mut socket = connect(&mut net, 1);
+        let first = produce(&mut net, &mut socket, -1);
+        let second = produce(&mut net, &mut socket, -1);
+        let mut retransmitter = socket;
+        answer(&mut net, &mut socket, 0, &first);
+        answer(&mut net, &mut retransmitter, 300, &first);
+        net.wait(3_700);
+        net.packet(&mut socket, CLIENT, ".", &[]);
+        answer(&mut net, &mut socket, ms_after_ack, &second);
+        assert_eq!(split(&net), expected);
+    }
+}
+
+#[test]
+fn a_request_that_is_still_being_sent_does_not_wait_for_the_broker() {
+    let mut net = Network::new();
+    let mut socket = connect(&mut net, 1);
+    let [request, _] = net.frames(METADATA, &json!({}));
+    net.packet(&mut socket, CLIENT, ".", &request[..19]);
+    answer(&mut net, &mut socket, 2, &[]);
+    net.wait(12_000);
+    net.packet(&mut socket, CLIENT, ".", &request[19..20]);
+    answer(&mut net, &mut socket, 2, &[]);
+    let report = kafscope(&["check", "--all", "-"], &net.file).stdout;
+    assert!(report.contains("the request was still being sent"), "{report}");
+    net.wait(20_000);
+    net.close(&mut socket, CLIENT);
+    let finding = net.only("long-wait").to_string();
+    assert!(finding.contains("(sending 32 s)"), "{finding}");
+}
+
+#[test]
+fn a_leader_change_in_another_cluster_excuses_no_wait() {
+    let mut net = Network::new();
+    let mut sockets = [connect(&mut net, 2), net.connect(7, 9092)];
+    let mut describe = |net: &mut Network, cluster: usize, leader| {
+        let mut response = metadata(&[[1, 2], [7, 8]][cluster], leader);
+        response["ClusterId"] = json!(format!("cluster-{cluster}"));
+        net.exchange(&mut sockets[cluster], METADATA, &response);
+    };
+    describe(&mut net, 0, 2);
+    describe(&mut net, 1, 7);
+    describe(&mut net, 1, 8);
+    let response = produce(&mut net, &mut sockets[0], 1);
+    answer(&mut net, &mut sockets[0], 6_000, &response);
+    net.only("slow-broker");
 }

@@ -11,14 +11,18 @@ pub(crate) use requests::{RequestClass, allowed_wait, is_intended_wait};
 pub(crate) use unintended::UnintendedWait;
 
 use crate::protocol::event::MILLISECOND;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{End, Exchange, Index, Session, StallCause, Timeline};
+
+/// TCP sends the data that it has held back within this time of an acknowledgment.
+const MAX_RELEASE_DELAY: i64 = 5 * MILLISECOND;
 
 /// A part of a wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum WaitPart {
     /// From the first to the last byte of the request.
     Sending,
-    /// The round trip between the capture point and the broker, and late acknowledgments.
+    /// The round trip between the capture point and the broker, late acknowledgments, and the time
+    /// for which TCP held back the response.
     Network,
     /// Waiting behind earlier requests: a broker serves a connection one request at a time.
     Queue,
@@ -72,7 +76,11 @@ impl Wait {
             .map(|timeline| timeline.acks.of(connection.client_end()))
             .filter(|acks| acks.is_measured || acks.has_bare);
         let mut split = Splitter { wait: Wait::default(), now: request.time, end };
-        split.until(WaitPart::Sending, request.last_time);
+        // A broker cannot begin to serve a request whose last bytes were never sent.
+        let is_unfinished = exchange.response.is_none()
+            && !request.is_fully_captured()
+            && connection.counts.a.lost == 0;
+        split.until(WaitPart::Sending, if is_unfinished { end } else { request.last_time });
         if let Some(acks) = acks {
             let part = |is_known| if is_known { WaitPart::Network } else { WaitPart::Unknown };
             split.take(part(acks.is_measured), acks.fastest.unwrap_or(0));
@@ -96,6 +104,9 @@ impl Wait {
         split.until(WaitPart::Throttle, free.saturating_add(muted));
         split.take(WaitPart::Throttle, held_by_quota(index, exchange));
         split.take(WaitPart::Intended, allowed_wait(session, index, exchange));
+        if timeline.is_some_and(|tcp| is_held_back(tcp, connection.client_end().other(), end)) {
+            split.until(WaitPart::Network, end);
+        }
 
         // The remaining time is the broker's only if no uncaptured exchange can have delayed the
         // request.
@@ -144,6 +155,20 @@ impl Splitter {
     fn take(&mut self, part: WaitPart, nanos: i64) {
         self.until(part, self.now.saturating_add(nanos));
     }
+}
+
+/// Whether TCP kept `sender` from sending until `time`: the receive window was closed, or earlier
+/// data was overdue for an acknowledgment on a connection with retransmissions.
+fn is_held_back(tcp: &Timeline, sender: End, time: i64) -> bool {
+    let just_before = time.saturating_sub(MAX_RELEASE_DELAY);
+    let stall = tcp.stalls.get(tcp.stalls.partition_point(|stall| stall.end < just_before));
+    let is_window_closed = stall.is_some_and(|stall| {
+        stall.cause == StallCause::ZeroWindow && stall.sender == sender && stall.start < just_before
+    });
+    let late_acks = &tcp.acks.of(sender).late;
+    let late = late_acks.get(late_acks.partition_point(|late| late.end < just_before));
+    let is_overdue = late.is_some_and(|late| late.start < just_before);
+    is_window_closed || is_overdue && !tcp.retransmissions.of(sender).is_empty()
 }
 
 fn throttle(index: &Index, exchange: &Exchange) -> i64 {

@@ -2,7 +2,12 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::support::network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata};
+use crate::support::{
+    network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
+    program::kafscope,
+    random::Random,
+};
+
 const CLIENT_HELLO: &[u8] = &[22, 3, 1, 0, 200, 1, 0, 0, 196, 3, 3];
 
 #[track_caller]
@@ -236,4 +241,75 @@ fn only_retransmissions_after_a_timeout_are_stalls() {
     // Tail-loss probes, and copies from an interface whose clock differs.
     repeated(40, false).assert_healthy();
     repeated(204, true).assert_healthy();
+}
+
+/// Sends a SYN to broker 2, and again a second later.
+fn time_out(net: &mut Network) {
+    let attempt = net.socket(2, 9092);
+    net.packet(&mut { attempt }, CLIENT, "S", &[]);
+    net.wait(1_000);
+    net.packet(&mut { attempt }, CLIENT, "S", &[]);
+}
+
+#[test]
+fn a_broker_that_serves_another_host_has_not_gone_down() {
+    let mut random = Random(2);
+    for round in 0..8 {
+        let is_serving = round % 2 == 0;
+        let is_refused = round % 4 < 2;
+        let mut net = Network::new();
+        // A path can be blocked from the start, or after the host has used it.
+        net.bootstrap(if is_serving && round < 4 { 1 } else { 2 }, 9092);
+        let mut other = net.socket(2, 9092);
+        other.ends[CLIENT].0 = [10, 0, 0, 2];
+        net.exchange(&mut other, METADATA, &metadata(&[1, 2], 2));
+        for _ in 0..3 + random.below(10) {
+            if is_refused {
+                net.refuse(2, 9092, 1)
+            } else {
+                time_out(&mut net)
+            }
+            net.wait(500 + random.below(2_000) as u64);
+            if is_serving {
+                net.exchange(&mut other, METADATA, &metadata(&[1, 2], 2));
+            }
+        }
+        if is_serving {
+            let subject = "path from 10.0.0.1 to broker 2 at 10.0.1.2:9092";
+            assert_eq!(net.only("network-stall")["subject"], subject);
+        } else {
+            assert_mentions(&net.only("broker-unavailable"), "went down");
+        }
+    }
+}
+
+#[test]
+fn the_failed_attempts_of_the_only_host_do_not_prove_a_crash() {
+    let mut net = Network::new();
+    net.bootstrap(2, 9092);
+    (0..3).for_each(|_| time_out(&mut net));
+    let finding = net.only("broker-unavailable");
+    assert_mentions(&finding, "was unreachable from 10.0.0.1");
+    assert_mentions(&finding, "no other host's traffic");
+    let report = kafscope(&["check", "-"], &net.file).stdout;
+    assert!(report.contains("(3.00 s); traffic to 1 of 2"), "{report}");
+
+    let mut net = Network::new();
+    let mut survivor = net.bootstrap(2, 9092);
+    net.refuse(2, 9092, 20);
+    net.wait(2_000);
+    net.exchange(&mut survivor, METADATA, &metadata(&[1, 2], 2));
+    assert_mentions(&net.only("broker-unavailable"), "accepted no connections");
+}
+
+#[test]
+fn a_close_on_api_versions_suggests_an_old_broker_only_if_all_requests_are_old() {
+    for version in [0, 1] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9092);
+        net.exchange(&mut socket, ("Metadata", version), &json!({}));
+        net.ask(&mut socket, ("ApiVersions", 0), &json!({}));
+        net.close(&mut socket, SERVER);
+        assert_eq!(net.only("unanswered").to_string().contains("before 0.10"), version == 0);
+    }
 }

@@ -8,7 +8,10 @@ use std::{
     net::IpAddr,
 };
 
-use super::connections::{Connections, TcpConnection, canonical, outcome};
+use super::{
+    blocked_paths::BlockedPath,
+    connections::{Connections, TcpConnection, canonical, outcome},
+};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
@@ -37,7 +40,11 @@ struct Unreached<'c> {
     attempts: Vec<&'c TcpConnection<'c>>,
 }
 
-pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+pub(super) fn detect(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    blocked: &[BlockedPath<'_>],
+) -> Vec<Incident> {
     let topology = &traffic.history.topology;
     if !connections.all().any(TcpConnection::has_failed) {
         return Vec::new();
@@ -53,6 +60,20 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
                 reached.entry((client, server.port)).or_default().insert(server.addr);
             }
         }
+    }
+    // If other hosts reach the address, and this host reaches other advertised addresses, the
+    // listeners are right and the path is at fault.
+    let mut served_hosts = HashSet::new();
+    for (&(host, port), addresses) in &reached {
+        if addresses
+            .iter()
+            .any(|&addr| topology.broker_at(Endpoint { addr, port }, i64::MAX).is_some())
+        {
+            served_hosts.insert(host);
+        }
+    }
+    for path in blocked.iter().filter(|path| served_hosts.contains(&path.host)) {
+        failed.remove(&(path.host, path.server));
     }
     let mut snapshots: HashMap<IpAddr, Vec<&MetadataSnapshot>> = HashMap::new();
     for snapshot in &topology.snapshots {
@@ -101,6 +122,13 @@ impl<'c> Unreached<'c> {
         (is_identified && is_persistent).then_some(Unreached { snapshot, listeners, attempts })
     }
 
+    /// Whether the attempts went to the very host that sent the Metadata, so that only the port
+    /// can be wrong.
+    fn is_host_reached(&self) -> bool {
+        let host = canonical(self.snapshot.exchange.server().addr);
+        self.attempts.iter().any(|attempt| canonical(attempt.info.server.addr) == host)
+    }
+
     /// Whether the advertised address is at fault. It is not if its broker left Metadata, or if the
     /// client reached enough addresses on that port (`n_reached`) to account for every host name.
     fn is_misconfigured(&self, topology: &Topology, n_reached: usize) -> bool {
@@ -131,12 +159,14 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let start = attempts.iter().map(|connection| connection.attempt_start()).min();
     let end = attempts.iter().map(|connection| connection.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
+    let wrong_field: &[&str] =
+        if group.iter().any(Unreached::is_host_reached) { &["Port"] } else { &["Host"] };
     let listings = group.iter().filter_map(|unreached| {
         let n = unreached.snapshot.exchange.n;
         let listener = unreached.listeners.first()?;
-        let host = FieldRef::response(&["Host"]).beside_int(&["NodeId"], listener.node.id);
+        let field = FieldRef::response(wrong_field).beside_int(&["NodeId"], listener.node.id);
         let detail = format!("Metadata advertises {listener} for broker {}", listener.node.id);
-        Some((n, traffic.cite_response(n, host, detail)?))
+        Some((n, traffic.cite_response(n, field, detail)?))
     });
     let listings: BTreeMap<_, _> = listings.rev().collect();
     let evidence =

@@ -6,7 +6,9 @@ use std::{
     net::IpAddr,
 };
 
-use super::connections::{Connections, TcpConnection, cluster_of, is_broker, scope_of};
+use super::connections::{
+    Connections, TcpConnection, broker_names, cluster_of, is_broker, scope_of,
+};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
@@ -133,7 +135,8 @@ fn incident(
     let hosts: BTreeSet<_> =
         connections.iter().map(|connection| connection.info.client.addr).collect();
     let clients = list(hosts);
-    let brokers = list(&scope.brokers);
+    let servers = connections.iter().map(|connection| connection.info.server).collect();
+    let brokers = broker_names(traffic, &servers, stuck.first()?.stall.start);
     let (subject, messages) = if is_request {
         (format!("path from {clients} to {brokers}"), "requests")
     } else {

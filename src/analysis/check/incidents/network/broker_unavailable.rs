@@ -8,7 +8,11 @@
 use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{
-    connections::{Connections, TcpConnection, broker_name, canonical, outcome, scope_of},
+    blocked_paths::BlockedPath,
+    connections::{
+        Connections, TcpConnection, broker_name, canonical, cluster_of, may_be_same_cluster,
+        outcome, scope_of, sole,
+    },
     offline_partition,
     outages::{self, Outage, unanswered},
 };
@@ -56,9 +60,13 @@ const FAILOVER_ERRORS: &[&str] = &[
     "OFFSET_NOT_AVAILABLE",
 ];
 
-pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+pub(super) fn detect(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    blocked: &[BlockedPath<'_>],
+) -> Vec<Incident> {
     let topology = &traffic.history.topology;
-    let outages = outages::find(connections, topology);
+    let outages = outages::find(connections, blocked, topology);
     if outages.is_empty() {
         return Vec::new();
     }
@@ -72,6 +80,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         .collect();
     closed.sort_by_key(|&(time, _)| time);
     let mut incidents = Vec::new();
+    let mut sole_hosts = BTreeMap::new();
     for outage in outages {
         let failover = Failover::of(&outage, topology, &final_leaders);
         if !is_proven(&outage, &failover, topology)
@@ -81,10 +90,18 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         {
             continue;
         }
-        let mut incident = incident(traffic, &outage, &failover);
+        let sole_host = *sole_hosts
+            .entry(outage.servers.clone())
+            .or_insert_with(|| sole(connections.hosts_of(&outage.servers)));
+        let sole_witness = sole_host.filter(|_| may_be_path_failure(&outage, &failover, topology));
+        let mut incident = incident(traffic, &outage, &failover, sole_witness);
         let end =
             incident.period().map_or(outage.start, |Period { end, .. }| end) + REQUEST_TIMEOUT;
-        let failed = during(&errors, Period::new(outage.start, end)).copied();
+        let connection = outage.interrupted.first().or(outage.attempts.first());
+        let cluster = connection.map(|connection| cluster_of(traffic, connection));
+        let failed = during(&errors, Period::new(outage.start, end)).copied().filter(|&n| {
+            cluster.zip(traffic.cluster_at(n)).is_some_and(|(a, b)| may_be_same_cluster(a, b))
+        });
         let explained = failed.chain(outgoing_requests(&closed, &outage));
         incident.explained_exchanges.extend(explained);
         incidents.push(incident);
@@ -171,14 +188,20 @@ fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) 
         return false;
     }
     let is_interrupted = !outage.interrupted.is_empty();
-    let is_fenced = || {
-        outage
-            .node
-            .is_some_and(|node| topology.brokers.first_omission(node, outage.start).is_some())
-    };
     n_failed >= MIN_FAILED_ATTEMPTS
         || is_interrupted && (n_failed > 0 || outage.attempts.len() >= MIN_UNSERVED_ATTEMPTS)
-        || failover.moves().next().is_some() && is_fenced()
+        || failover.moves().next().is_some() && is_fenced(outage, topology)
+}
+
+fn is_fenced(outage: &Outage<'_>, topology: &Topology) -> bool {
+    outage.node.is_some_and(|node| topology.brokers.first_omission(node, outage.start).is_some())
+}
+
+/// Whether packets merely went unanswered, and the cluster was not seen to miss the broker.
+fn may_be_path_failure(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
+    outage.attempts.iter().all(|attempt| attempt.tcp.handshake == Handshake::TimedOut)
+        && failover.moves().next().is_none()
+        && !is_fenced(outage, topology)
 }
 
 /// Whether the broker had left Metadata, or handed over all its partitions, before it stopped.
@@ -190,6 +213,7 @@ fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Top
     let snapshots = topology.snapshots_from(outage.start - REQUEST_TIMEOUT).iter();
     let latest = snapshots
         .take_while(|snapshot| snapshot.time <= outage.start + RECONNECT_BACKOFF_MAX)
+        .filter(|snapshot| outage.node.is_some_and(|node| node.cluster == snapshot.cluster()))
         .last();
     outage.node.zip(latest).is_some_and(|(node, snapshot)| snapshot.omits(node))
         || failover.n_handed_over > 0 && failover.stranded.is_empty()
@@ -259,7 +283,13 @@ fn outgoing_requests(closed: &[(i64, &TcpConnection<'_>)], outage: &Outage<'_>) 
     outgoing.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>) -> Incident {
+/// `sole_witness` is the only captured client host, if the fault may as well lie in its path.
+fn incident(
+    traffic: &Traffic<'_>,
+    outage: &Outage<'_>,
+    failover: &Failover<'_>,
+    sole_witness: Option<IpAddr>,
+) -> Incident {
     let topology = &traffic.history.topology;
     let node = outage.servers.iter().find_map(|&server| topology.broker_at(server, outage.start));
     let subject = broker_name(node, &list(&outage.servers));
@@ -277,10 +307,17 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     }
     let downtime = outage.recovered.map(|time| time - outage.start);
     figures.extend(downtime.map(|nanos| ("downtime_ms", nanos / MILLISECOND)));
-    let mut summary = match downtime {
-        Some(nanos) => format!("went down for {}: {}", duration(nanos), list(symptoms)),
-        None => format!("went down and was not seen again: {}", list(symptoms)),
+    let what = match sole_witness {
+        Some(host) => format!("was unreachable from {host}"),
+        None if outage.has_survivor => "accepted no connections".to_owned(),
+        None if downtime.is_some() => "went down".to_owned(),
+        None => "went down and was not seen again".to_owned(),
     };
+    let how_long = downtime.map(|nanos| format!(" for {}", duration(nanos))).unwrap_or_default();
+    let mut summary = format!("{what}{how_long}: {}", list(symptoms));
+    if sole_witness.is_some() {
+        summary += "; no other host's traffic to it was captured";
+    }
 
     let interrupted =
         outage.interrupted.iter().map(|connection| interruption(connection, outage.start));
@@ -348,6 +385,10 @@ fn advice(outage: &Outage<'_>) -> &'static str {
         (false, false) => {
             "it stopped serving although its port accepts connections, so look in its log for a \
              crash or a pause, and check any proxy in front of it"
+        }
+        (true, _) if outage.has_survivor => {
+            "it kept serving older connections, so check its listener, and any firewall or proxy in \
+             front of it"
         }
         (true, _) => {
             "its process ended without handing over its partitions, so look in its log and that of \

@@ -1,13 +1,16 @@
 //! The TCP connections and connection attempts of a capture, by server.
 
-use std::collections::{BTreeMap, HashSet};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashSet},
+    net::IpAddr,
+};
 
 pub(super) use crate::analysis::check::incidents::connections::scope_of;
-use crate::analysis::check::incidents::traffic::Traffic;
+use crate::analysis::check::incidents::{phrases::list, traffic::Traffic};
 pub(super) use crate::analysis::history::endings::TcpConnection;
 use crate::analysis::history::topology::Node;
 pub(super) use crate::analysis::history::topology::canonical;
-use crate::source::session::{Endpoint, Handshake};
+use crate::source::session::{Endpoint, Handshake, TopicInstances};
 
 /// All connections of a capture.
 pub(super) struct Connections<'a> {
@@ -48,6 +51,32 @@ impl<'a> Connections<'a> {
     pub(super) fn all(&self) -> impl Iterator<Item = &TcpConnection<'a>> {
         self.by_server.values().flatten()
     }
+
+    /// The hosts that connected to any of `servers`, with repetitions.
+    pub(super) fn hosts_of(&self, servers: &BTreeSet<Endpoint>) -> impl Iterator<Item = IpAddr> {
+        servers
+            .iter()
+            .filter_map(|&server| {
+                self.by_server.get(&Endpoint { addr: canonical(server.addr), ..server })
+            })
+            .flatten()
+            .map(client_host)
+    }
+}
+
+pub(super) fn client_host(connection: &TcpConnection<'_>) -> IpAddr {
+    canonical(connection.info.client.addr)
+}
+
+/// The only distinct host among `hosts`.
+pub(super) fn sole(mut hosts: impl Iterator<Item = IpAddr>) -> Option<IpAddr> {
+    let first = hosts.next()?;
+    hosts.all(|host| host == first).then_some(first)
+}
+
+/// Whether two cluster numbers are equal, or either is unknown.
+pub(super) fn may_be_same_cluster(a: usize, b: usize) -> bool {
+    a == b || [a, b].contains(&TopicInstances::UNKNOWN_CLUSTER)
 }
 
 /// The number of the cluster to which a connection's server belongs.
@@ -81,4 +110,28 @@ pub(super) fn broker_name(node: Option<Node>, addresses: &str) -> String {
         Some(node) => format!("broker {} at {addresses}", node.id),
         None => format!("the broker at {addresses}"),
     }
+}
+
+/// The brokers that were at `servers` at `time`, as the subject of a finding.
+pub(super) fn broker_names(
+    traffic: &Traffic<'_>,
+    servers: &BTreeSet<Endpoint>,
+    time: i64,
+) -> String {
+    let topology = &traffic.history.topology;
+    list(
+        servers
+            .iter()
+            .map(|&server| broker_name(topology.broker_at(server, time), &server.to_string())),
+    )
+}
+
+/// The network between some client hosts and brokers, as the subject of a finding.
+pub(super) fn path_name(
+    traffic: &Traffic<'_>,
+    hosts: &[IpAddr],
+    servers: &BTreeSet<Endpoint>,
+    time: i64,
+) -> String {
+    format!("path from {} to {}", list(hosts), broker_names(traffic, servers, time))
 }

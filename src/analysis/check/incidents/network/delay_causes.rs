@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     broker_unavailable::has_error,
-    connections::Connections,
+    connections::{Connections, may_be_same_cluster},
     delays::{Delay, MIN_DELAY},
 };
 use crate::analysis::check::incidents::{kind::IncidentKind, traffic::Traffic};
@@ -68,14 +68,17 @@ pub(super) struct BrokerActivity<'c, 'a> {
     response_times: BTreeMap<Endpoint, BTreeSet<i64>>,
     /// When each server had an open connection that it had already served.
     serving: BTreeMap<Endpoint, Periods>,
-    /// When a leader or coordinator was seen to change.
-    handovers: BTreeSet<i64>,
+    /// When a leader or coordinator was seen to change, by cluster.
+    handovers: BTreeMap<usize, BTreeSet<i64>>,
 }
 
 impl<'c, 'a> BrokerActivity<'c, 'a> {
     pub(super) fn of(traffic: &'c Traffic<'a>, connections: &Connections<'_>) -> Self {
         let moves = traffic.history.topology.moves.iter().filter(|moved| moved.from.id >= 0);
-        let mut handovers: BTreeSet<_> = moves.map(|moved| moved.time).collect();
+        let mut handovers: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for moved in moves {
+            handovers.entry(moved.from.cluster).or_default().insert(moved.time);
+        }
         let mut response_times: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         let mut serving: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for connection in connections.all() {
@@ -88,7 +91,7 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
                 since.get_or_insert(response.time);
                 times.insert(response.time - response.time % (10 * MILLISECOND));
                 if has_error(traffic, &exchange, HANDOVER_ERRORS) {
-                    handovers.insert(response.time);
+                    handovers.entry(traffic.cluster(&exchange)).or_default().insert(response.time);
                 }
             }
             if let Some(since) = since {
@@ -105,10 +108,13 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
 
     /// Whether an episode looks like part of a rolling restart: all its delays are too short for a
     /// failover (7 s), and a leader or coordinator changed within that time of the episode.
-    pub(super) fn is_planned_restart(&self, episode: &Episode<'_>) -> bool {
+    pub(super) fn is_planned_restart(&self, cluster: usize, episode: &Episode<'_>) -> bool {
         let Period { start, end } = episode.period;
+        let around = Period::new(start - MIN_FAILOVER, end + MIN_FAILOVER);
         episode.delays.iter().all(|delay| delay.period.length() < MIN_FAILOVER)
-            && has_time_in(&self.handovers, Period::new(start - MIN_FAILOVER, end + MIN_FAILOVER))
+            && self.handovers.iter().any(|(&other, times)| {
+                may_be_same_cluster(cluster, other) && has_time_in(times, around)
+            })
     }
 
     /// Finds the cause of an episode, and keeps only the delays that show that cause.
@@ -168,8 +174,7 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
 
     /// Whether the server answered any request in the middle half of a delay.
     pub(super) fn is_responsive(&self, delay: &Delay) -> bool {
-        let quarter = delay.period.length() / 4;
-        let middle = Period::new(delay.period.start + quarter, delay.period.end - quarter);
+        let middle = delay.middle();
         self.response_times.get(&delay.server).is_some_and(|times| has_time_in(times, middle))
     }
 

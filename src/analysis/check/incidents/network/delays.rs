@@ -1,10 +1,12 @@
 //! Finds the delays: exchanges, answered or not, in which one part of the wait was long for no
 //! intended reason.
 
+use std::net::IpAddr;
+
 use foldhash::HashMap;
 
 use super::{
-    connections::{Connections, TcpConnection},
+    connections::{Connections, TcpConnection, client_host},
     outages::unanswered,
 };
 use crate::analysis::check::incidents::traffic::Traffic;
@@ -31,12 +33,22 @@ const MIN_RUN: usize = 10;
 /// An exchange that waited long, with the largest unintended part of its wait.
 pub(super) struct Delay {
     pub(super) exchange: Exchange,
+    /// The client's host.
+    pub(super) host: IpAddr,
     pub(super) server: Endpoint,
     pub(super) class: RequestClass,
     pub(super) wait: UnintendedWait,
     pub(super) part: WaitPart,
     /// A period as long as the largest unintended part, placed at the end of the wait.
     pub(super) period: Period,
+}
+
+impl Delay {
+    /// The middle half of the delay, when its cause was certainly at work.
+    pub(super) fn middle(&self) -> Period {
+        let quarter = self.period.length() / 4;
+        Period::new(self.period.start + quarter, self.period.end - quarter)
+    }
 }
 
 pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Delay> {
@@ -113,6 +125,7 @@ fn delay(
     }
     Some(Delay {
         exchange,
+        host: client_host(connection),
         server: exchange.request?.destination,
         class: RequestClass::of(traffic.session, &exchange),
         wait,

@@ -2,6 +2,7 @@
 
 mod advertised_listener;
 mod black_hole;
+mod blocked_paths;
 mod broker_unavailable;
 mod connection_churn;
 mod connections;
@@ -10,6 +11,7 @@ mod delays;
 mod network_stall;
 mod not_forwarded;
 mod offline_partition;
+mod other_hosts;
 mod outages;
 mod security_mismatch;
 mod shared_address;
@@ -23,13 +25,15 @@ pub(super) const DETECTORS: &[Detector] = &[detect];
 /// Runs the network detectors, which share one index of the connections by server.
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
+    let blocked = blocked_paths::find(&connections);
     let mut incidents = security_mismatch::detect(traffic, &connections);
-    incidents.extend(advertised_listener::detect(traffic, &connections));
+    incidents.extend(advertised_listener::detect(traffic, &connections, &blocked));
+    incidents.extend(blocked_paths::detect(traffic, &blocked, &incidents));
     incidents.extend(shared_address::detect(traffic, &connections));
     incidents.extend(offline_partition::detect(traffic));
-    incidents.extend(broker_unavailable::detect(traffic, &connections));
+    incidents.extend(broker_unavailable::detect(traffic, &connections, &blocked));
     slow_brokers::detect(traffic, &connections, &mut incidents);
-    incidents.extend(network_stall::detect(traffic, &connections));
+    network_stall::detect(traffic, &connections, &mut incidents);
     incidents.extend(connection_churn::detect(traffic, &connections));
     incidents.extend(not_forwarded::detect(traffic, &incidents));
     incidents

@@ -7,7 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     black_hole,
-    connections::{Connections, TcpConnection, cluster_of, is_broker, scope_of},
+    connections::{
+        Connections, TcpConnection, broker_names, client_host, cluster_of, is_broker, path_name,
+        scope_of, sole,
+    },
 };
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
@@ -69,10 +72,14 @@ impl Delay<'_> {
     }
 }
 
-pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
-    let mut incidents = black_hole::detect(traffic, connections);
-    let explained: BTreeSet<_> =
-        incidents.iter().flat_map(|incident| &incident.explained_connections).copied().collect();
+/// Adds incidents for the stalls that no `network-stall` in `incidents` explains yet.
+pub(super) fn detect(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    incidents: &mut Vec<Incident>,
+) {
+    incidents.extend(black_hole::detect(traffic, connections));
+    let explained = stalled_connections(incidents);
     let is_stalled = |connection: &&TcpConnection<'_>| {
         !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
     };
@@ -94,7 +101,16 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     for ((cause, is_request, _), delays) in by_cause {
         incidents.extend(incident(traffic, cause, is_request, &delays));
     }
+}
+
+/// The connections that a `network-stall` in `incidents` explains.
+pub(super) fn stalled_connections(incidents: &[Incident]) -> BTreeSet<u32> {
     incidents
+        .iter()
+        .filter(|incident| incident.kind == IncidentKind::NetworkStall)
+        .flat_map(|incident| &incident.explained_connections)
+        .copied()
+        .collect()
 }
 
 /// Matches a TCP stall with the exchange that it delayed; `None` if TCP was not what cost the time.
@@ -170,10 +186,10 @@ fn incident(
     let library = traffic.library(connections.iter().map(|connection| connection.n));
     let (what, detail, advice) = match cause {
         StallCause::Retransmission => (
-            format!("packet loss held up data {occasions} (TCP retransmission timeout)"),
+            format!("lost or late packets held up data {occasions} (TCP retransmission timeout)"),
             "waiting for a retransmission",
-            "find the hop between client and broker that drops packets, by its interface's drop \
-             and error counters"
+            "find the hop between client and broker that drops or queues packets, by its link's \
+             utilisation and its drop and error counters"
                 .to_owned(),
         ),
         StallCause::ZeroWindow => (
@@ -225,6 +241,8 @@ fn incident(
         (cause, is_request),
         (StallCause::DelayedAck, true) | (StallCause::ZeroWindow, false)
     );
+    let servers = connections.iter().map(|connection| connection.info.server).collect();
+    let onset = delays.iter().map(|delay| delay.stall.start).min()?;
     let subject = if is_client_at_fault {
         list(
             connections
@@ -232,8 +250,12 @@ fn incident(
                 .map(|connection| connection.client(traffic).to_string())
                 .collect::<BTreeSet<_>>(),
         )
+    } else if cause == StallCause::Retransmission
+        && let Some(host) = sole(connections.iter().copied().map(client_host))
+    {
+        path_name(traffic, &[host], &servers, onset)
     } else {
-        format!("broker at {}", list(&scope.brokers))
+        broker_names(traffic, &servers, onset)
     };
     Some(Incident {
         summary: format!(

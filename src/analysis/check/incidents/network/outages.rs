@@ -6,7 +6,10 @@
 
 use std::collections::BTreeSet;
 
-use super::connections::{Connections, TcpConnection, is_broker};
+use super::{
+    blocked_paths::BlockedPath,
+    connections::{Connections, TcpConnection, is_broker},
+};
 use crate::analysis::history::{
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::Period,
@@ -29,6 +32,8 @@ pub(super) struct Outage<'c> {
     pub(super) start: i64,
     /// When the broker served a new connection again.
     pub(super) recovered: Option<i64>,
+    /// Whether a connection outlived all failed attempts, so that the process cannot have ended.
+    pub(super) has_survivor: bool,
     /// The established connections that the outage interrupted.
     pub(super) interrupted: Vec<&'c TcpConnection<'c>>,
     /// The connection attempts that failed during the outage.
@@ -36,13 +41,20 @@ pub(super) struct Outage<'c> {
 }
 
 /// Returns the possible outages. An outage without failed connection attempts needs more evidence.
-pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) -> Vec<Outage<'c>> {
+/// Attempts on `blocked` paths say nothing about the broker.
+pub(super) fn find<'c>(
+    connections: &'c Connections<'c>,
+    blocked: &[BlockedPath<'_>],
+    topology: &Topology,
+) -> Vec<Outage<'c>> {
+    let ignored: BTreeSet<_> =
+        blocked.iter().flat_map(|path| &path.attempts).map(|attempt| attempt.n).collect();
     let mut port_outages = Vec::new();
     for (&server, connections) in &connections.by_server {
         let mut port = Port { server, open: Vec::new(), last_heard: None, was_up: false };
         let is_broker = is_broker(connections);
         let mut attempts = Vec::new();
-        for connection in connections {
+        for connection in connections.iter().filter(|connection| !ignored.contains(&connection.n)) {
             if connection.has_failed() || is_broker && is_unserved(connection) {
                 attempts.push(connection);
             } else if connection.last_heard().is_some() {
@@ -178,11 +190,15 @@ impl<'c> Port<'c> {
             listing.is_some_and(|snapshot| snapshot.time < last_attempt)
                 && (recovered.is_some() || topology.brokers.first_omission(node, start).is_some())
         };
+        let has_survivor = attempts
+            .last()
+            .is_some_and(|last| last_heard > Some(last.tcp.end + RECONNECT_BACKOFF_MAX));
         (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {
             node,
             servers: BTreeSet::from([self.server]),
             start,
             recovered,
+            has_survivor,
             interrupted,
             attempts,
         })
@@ -237,6 +253,7 @@ impl<'c> Outage<'c> {
         self.node = self.node.or(other.node);
         self.servers.extend(other.servers);
         self.recovered = self.recovered.max(other.recovered);
+        self.has_survivor |= other.has_survivor;
         self.interrupted.extend(other.interrupted);
         self.attempts.extend(other.attempts);
     }

@@ -1,13 +1,20 @@
 //! Attributes long waits to a broker (`slow-broker`, or `broker-unavailable` if it is fenced), to
 //! replication (`slow-replication`), or to nothing that the capture shows (`long-wait`).
+//!
+//! Neither a broker nor replication is blamed for the waits of one host while others were served.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use super::{
     broker_unavailable::failover_errors,
-    connections::{Connections, broker_name},
+    connections::{Connections, broker_names, path_name, sole},
     delay_causes::{BrokerActivity, Episode, LONG_DELAY, MIN_FAILOVER, episodes, total_length},
     delays::{self, Delay, MIN_DELAY},
+    network_stall::stalled_connections,
+    other_hosts::OtherHosts,
     outages::unanswered,
 };
 use crate::analysis::check::{
@@ -15,7 +22,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{duration, list, occasions},
+        phrases::{duration, occasions},
         traffic::Traffic,
     },
 };
@@ -33,19 +40,22 @@ use IncidentKind::{BrokerUnavailable, LongWait, SlowBroker, SlowReplication};
 const LONG_WAIT: i64 = OFFSETS_COMMIT_TIMEOUT;
 
 /// Adds incidents for long waits. Waits during a broker outage that is already in `incidents`
-/// become symptoms of that outage.
+/// become symptoms of that outage, and waits on a blocked path are left to its incident.
 pub(super) fn detect(
     traffic: &Traffic<'_>,
     connections: &Connections<'_>,
     incidents: &mut Vec<Incident>,
 ) {
     let mut delays = delays::find(traffic, connections);
+    let blocked = stalled_connections(incidents);
+    delays.retain(|delay| !blocked.contains(&delay.exchange.connection));
     delays.sort_by_key(|delay| (delay.period.start, delay.exchange.n));
 
     if delays.is_empty() {
         return;
     }
     let activity = BrokerActivity::of(traffic, connections);
+    let other_hosts = OtherHosts::of(traffic, &delays);
     let mut by_cluster: BTreeMap<usize, ClusterDelays> = BTreeMap::new();
     for (n, period) in possible_symptoms(traffic, connections) {
         if let Some(cluster) = traffic.cluster_at(n) {
@@ -69,7 +79,7 @@ pub(super) fn detect(
             .iter_mut()
             .filter(|incident| incident.kind == BrokerUnavailable && is_in_cluster(incident));
         leave_to_outages(&mut delayed.delays, outages);
-        add_incidents(traffic, &activity, delayed, incidents);
+        add_incidents(traffic, &activity, &other_hosts, cluster, delayed, incidents);
     }
 }
 
@@ -84,6 +94,8 @@ struct ClusterDelays {
 fn add_incidents(
     traffic: &Traffic<'_>,
     activity: &BrokerActivity<'_, '_>,
+    other_hosts: &OtherHosts<'_, '_>,
+    cluster: usize,
     delayed: ClusterDelays,
     incidents: &mut Vec<Incident>,
 ) {
@@ -92,21 +104,25 @@ fn add_incidents(
     let mut by_cause: BTreeMap<_, Vec<Episode<'_>>> = BTreeMap::new();
     for (part, ..) in WaitPart::ALL {
         for mut episode in episodes(delays.iter().filter(|delay| delay.part == part)) {
-            let is_planned = activity.is_planned_restart(&episode);
-            let kind = activity.attribute(&mut episode).unwrap_or(LongWait);
+            let is_planned = activity.is_planned_restart(cluster, &episode);
+            let lone_host = other_hosts.lone_sufferer(&episode.delays);
+            let kind = match lone_host {
+                Some(_) => LongWait,
+                None => activity.attribute(&mut episode).unwrap_or(LongWait),
+            };
             if kind == BrokerUnavailable || !is_planned {
-                by_cause.entry((kind, part)).or_default().push(episode);
+                by_cause.entry((kind, part, lone_host)).or_default().push(episode);
             }
         }
     }
     let mut explained = BTreeSet::new();
-    for ((kind, _), mut episodes) in by_cause {
+    for ((kind, _, lone_host), mut episodes) in by_cause {
         if kind == LongWait {
             episodes.retain(|episode| {
                 episode.delays.iter().any(|delay| !explained.contains(&delay.exchange.n))
             });
         }
-        let Some(mut incident) = incident(traffic, activity, kind, &episodes) else {
+        let Some(mut incident) = incident(traffic, activity, kind, lone_host, &episodes) else {
             continue;
         };
         if incident.kind != LongWait {
@@ -158,11 +174,13 @@ fn possible_symptoms(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     errors.chain(open).collect()
 }
 
-/// The incident for the episodes of one cause, if their delays are long or sustained.
+/// The incident for the episodes of one cause, if their delays are long or sustained. `lone_host`
+/// is the host that waited, if other hosts did not.
 fn incident(
     traffic: &Traffic<'_>,
     activity: &BrokerActivity<'_, '_>,
     mut kind: IncidentKind,
+    lone_host: Option<IpAddr>,
     episodes: &[Episode<'_>],
 ) -> Option<Incident> {
     let topology = &traffic.history.topology;
@@ -190,7 +208,17 @@ fn incident(
     }
     let servers: BTreeSet<_> = delays.iter().map(|delay| delay.server).collect();
     let node = |&server: &Endpoint| topology.broker_at(server, first);
-    let subject = list(servers.iter().map(|server| broker_name(node(server), &server.to_string())));
+    let subject = match lone_host {
+        Some(host) => path_name(traffic, &[host], &servers, first),
+        None => broker_names(traffic, &servers, first),
+    };
+    let is_uncompared = matches!(kind, SlowBroker | SlowReplication)
+        && sole(delays.iter().map(|delay| delay.host)).is_some();
+    let comparison = match lone_host {
+        Some(_) => ". Other hosts got prompt responses meanwhile",
+        None if is_uncompared => ". No comparable request of another host was captured",
+        None => "",
+    };
     let occasions = occasions(&lengths);
     let what = match kind {
         BrokerUnavailable => format!("stopped answering {occasions}, and was fenced"),
@@ -202,11 +230,11 @@ fn incident(
     let evidence: Vec<_> = delays.iter().map(|delay| cite(delay)).collect();
     let incident = Incident {
         summary: format!(
-            "{what}. {} waited; at worst, {}",
+            "{what}. {} waited; at worst, {}{comparison}",
             counted(delays.len(), "request"),
             cite(worst).detail,
         ),
-        advice: advice(activity, kind, &delays, worst).to_owned(),
+        advice: advice(activity, kind, lone_host, &delays, worst).to_owned(),
         scope: traffic.scope(delays.iter().map(|delay| &delay.exchange)),
         figures: vec![
             ("requests", delays.len() as i64),
@@ -236,6 +264,7 @@ fn incident(
 fn advice(
     activity: &BrokerActivity<'_, '_>,
     kind: IncidentKind,
+    lone_host: Option<IpAddr>,
     delays: &[&Delay],
     worst: &Delay,
 ) -> &'static str {
@@ -247,6 +276,9 @@ fn advice(
         }
         (LongWait, WaitPart::Sending | WaitPart::Network | WaitPart::Receiving) => {
             "the time went in transit, so look for congestion or packet loss on the path"
+        }
+        (LongWait, _) if lone_host.is_some() => {
+            "check this host's link and any proxy on its path, then the partitions that only it uses"
         }
         (LongWait, _) => {
             "compare the broker's RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs for this \
