@@ -71,7 +71,11 @@ impl<'s> TransactionsBuilder<'s> {
     /// Returns the index of a transactional id, creating it if needed.
     pub(super) fn id(&mut self, id: &str, exchange: &Exchange) -> usize {
         let at = *self.by_id.entry((self.cluster, id.into())).or_insert_with(|| {
-            self.result.ids.push(Transactional { id: id.into(), ..Transactional::default() });
+            self.result.ids.push(Transactional {
+                id: id.into(),
+                cluster: self.cluster,
+                ..Transactional::default()
+            });
             self.result.ids.len() - 1
         });
         let api = exchange.api_key();

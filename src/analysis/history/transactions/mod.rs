@@ -44,7 +44,9 @@ pub struct Transactional {
     /// The events of the transactional id, sorted by time.
     pub events: Vec<Event>,
     pub(crate) epochs: Epochs,
-    /// The connections that named the transactional id. Another cluster may have the same id.
+    /// The number of the cluster. Another cluster may have the same id.
+    pub(crate) cluster: usize,
+    /// The connections that named the transactional id.
     pub(crate) connections: BTreeSet<u32>,
     /// Index of the open transaction.
     pub(super) open: Option<usize>,

@@ -58,8 +58,10 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         TableId::Group(id) => groups::rebalances(input, id),
         TableId::GroupEvents(id) => groups::events(input, id),
         TableId::Transactions => transactions::transactions(input),
-        TableId::Transaction(id, nth) => transactions::events(input, id, *nth),
-        TableId::ProducerFaults(id) => transactions::faults(input, *id),
+        TableId::Transaction { cluster, id, nth } => {
+            transactions::events(input, *cluster, id, *nth)
+        }
+        TableId::ProducerFaults { id, n } => transactions::faults(input, *id, *n),
         TableId::Connections => connections::connections(input),
         TableId::Apis => reference::apis(),
         TableId::Errors => reference::errors(),

@@ -25,10 +25,18 @@ pub(crate) enum TableId {
     /// The timeline of the group with this id.
     GroupEvents(String),
     Transactions,
-    /// The events of a transactional id: of the transaction at this index, or all.
-    Transaction(String, Option<usize>),
-    /// The sequence faults of the producer with this id.
-    ProducerFaults(i64),
+    /// The events of a transactional id: of the transaction at index `nth`, or all.
+    Transaction {
+        cluster: usize,
+        id: String,
+        nth: Option<usize>,
+    },
+    /// The sequence faults of the producer that has one in exchange `n`. Its id is unique only
+    /// within a cluster.
+    ProducerFaults {
+        id: i64,
+        n: u32,
+    },
     Connections,
     /// TCP segments, in capture order.
     Segments(SegmentScope),

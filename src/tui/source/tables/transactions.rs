@@ -1,6 +1,6 @@
 //! The table of transactions and idempotent producers, and the tables of their events.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::{
     TableInput,
@@ -40,8 +40,13 @@ const COLUMNS: [TableColumn; 10] = [
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {
     let found = stats::transactions(input.session, input.index, input.keep);
-    let timelines = timelines(&found);
+    let timelines = timelines(input, &found);
     let mut traffic = by_entity(input, Entity::TransactionalId);
+    // Traffic is counted by id alone, so it does not describe an id that several clusters have.
+    let mut seen = HashSet::new();
+    for repeated in found.ids.iter().filter(|id| !seen.insert(&id.id)) {
+        traffic.remove(&*repeated.id);
+    }
     let mut rows = Vec::new();
     for (id, timelines) in found.ids.iter().zip(&timelines) {
         let n_earlier = rows.len();
@@ -63,7 +68,7 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
         producer.transactional_id.is_none() && has_batches
     });
     let n_idempotent = idempotent.clone().count() as u64;
-    rows.extend(idempotent.map(producer_row));
+    rows.extend(idempotent.enumerate().map(|(idx, producer)| producer_row(idx, producer)));
     rows.extend(traffic.into_iter().map(|(id, traffic)| {
         let row = mentioned_row(Entity::TransactionalId, id, traffic, COLUMNS.len());
         (false, row)
@@ -85,21 +90,29 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
 }
 
 /// The events of the transaction at index `nth` of an id or, without one, of all of the id.
-pub(super) fn events(input: TableInput<'_>, id: &str, nth: Option<usize>) -> TableData {
+pub(super) fn events(
+    input: TableInput<'_>,
+    cluster: usize,
+    id: &str,
+    nth: Option<usize>,
+) -> TableData {
     let found = stats::transactions(input.session, input.index, input.keep);
-    let mut timelines = found.ids.iter().zip(timelines(&found));
-    let (transaction, entries) = match timelines.find(|(it, _)| *it.id == *id) {
-        Some((it, mut timelines)) => match nth {
-            Some(at) => (it.transactions.get(at), timelines.remove(&nth)),
-            None => (None, Some(timelines.into_values().flatten().collect())),
-        },
-        None => (None, None),
+    let mut timelines = found.ids.iter().zip(timelines(input, &found));
+    let (timeline, by_transaction) =
+        timelines.find(|(timeline, _)| timeline.cluster == cluster && *timeline.id == *id).unzip();
+    let mut by_transaction = by_transaction.unwrap_or_default();
+    let transaction = timeline.and_then(|timeline| timeline.transactions.get(nth?));
+    let mut entries: Vec<Entry<'_>> = match nth {
+        Some(_) => by_transaction.remove(&nth).unwrap_or_default(),
+        None => by_transaction.into_values().flatten().collect(),
     };
-    let mut entries: Vec<Entry<'_>> = entries.unwrap_or_default();
+    let namesakes = found.ids.iter().filter(|other| other.cluster != cluster && *other.id == *id);
+    let foreign: HashSet<u32> = namesakes.flat_map(|other| &other.connections).copied().collect();
     entries.sort_by_key(Entry::place);
     let own = input.index.exchanges().filter(|exchange| {
         let ids = || input.session.entity_ids(exchange, Entity::TransactionalId);
         transaction.is_none_or(|it| (it.first..=it.last).contains(&exchange.n))
+            && !foreign.contains(&exchange.connection)
             && (input.keep)(exchange)
             && ids().iter().any(|named| named == id)
     });
@@ -112,11 +125,13 @@ pub(super) fn events(input: TableInput<'_>, id: &str, nth: Option<usize>) -> Tab
     event_table(input, &entries, &ExchangeSet::of_numbers(label, numbers))
 }
 
-/// The sequence faults of an idempotent producer.
-pub(super) fn faults(input: TableInput<'_>, producer_id: i64) -> TableData {
+/// The sequence faults of the idempotent producer that has one in exchange `n`.
+pub(super) fn faults(input: TableInput<'_>, producer_id: i64, n: u32) -> TableData {
     let found = stats::transactions(input.session, input.index, input.keep);
     let producers = found.producers.iter();
-    let producers = producers.filter(|producer| producer.producer_id == producer_id);
+    let producers = producers.filter(|producer| {
+        producer.producer_id == producer_id && producer.faults.iter().any(|fault| fault.n == n)
+    });
     let entries = Vec::from_iter(producers.flat_map(|it| &it.faults).map(Entry::Fault));
     let numbers = entries.iter().map(|entry| entry.place().1);
     let label = format!("faults of producer {producer_id}");
@@ -181,14 +196,19 @@ impl Entry<'_> {
 type Timelines<'a> = HashMap<Option<usize>, Vec<Entry<'a>>>;
 
 /// For each transactional id, its events and the sequence faults of its producers.
-fn timelines(found: &Transactions) -> Vec<Timelines<'_>> {
-    let mut faults: HashMap<&str, Vec<&Fault>> = HashMap::new();
+fn timelines<'a>(input: TableInput<'_>, found: &'a Transactions) -> Vec<Timelines<'a>> {
+    // The connection tells apart equal ids in different clusters.
+    let mut faults: HashMap<(&str, u32), Vec<&Fault>> = HashMap::new();
     for producer in &found.producers {
         if let Some(id) = &producer.transactional_id {
             // A rejected batch is already an event of its transactional id.
             let own = producer.faults.iter();
             let own = own.filter(|fault| !matches!(fault.trouble, FaultKind::Refused { .. }));
-            faults.entry(id).or_default().extend(own);
+            for fault in own {
+                if let Some(exchange) = input.index.exchange(fault.n as usize) {
+                    faults.entry((id, exchange.connection)).or_default().push(fault);
+                }
+            }
         }
     }
     let timelines = found.ids.iter().map(|id| {
@@ -197,7 +217,8 @@ fn timelines(found: &Transactions) -> Vec<Timelines<'_>> {
             let own = timelines.entry(event.transaction).or_default();
             own.push(Entry::Event(event));
         }
-        for fault in faults.remove(&*id.id).unwrap_or_default() {
+        let own = id.connections.iter().filter_map(|&n| faults.remove(&(&*id.id, n)));
+        for fault in own.flatten() {
             let mut transactions = id.transactions.iter();
             let nth = transactions.rposition(|it| (it.first..=it.last).contains(&fault.n));
             timelines.entry(nth).or_default().push(Entry::Fault(fault));
@@ -234,7 +255,7 @@ fn transaction_row(
     owner.extend(timeout.map(|nanos| format!("timeout {}", wording::duration(nanos))));
     about.extend(details([("outcome", outcome), ("id", owner.join(", "))]));
     let row = TableRow {
-        id: format!("{nth:?} {}", id.id),
+        id: format!("{nth:?} {} {}", id.cluster, id.id),
         cells: vec![
             text(name),
             nth.map_or_else(TableCell::missing, |nth| number(nth + 1)),
@@ -248,14 +269,18 @@ fn transaction_row(
             cell(&|it| text(wording::partitions(&it.partitions))),
         ],
         details: about,
-        target: Some(RowTarget::Table(TableId::Transaction(id.id.to_string(), nth))),
+        target: Some(RowTarget::Table(TableId::Transaction {
+            cluster: id.cluster,
+            id: id.id.to_string(),
+            nth,
+        })),
         ..TableRow::default()
     };
     (n_faults > 0 || matches!(tone, Tone::Error | Tone::Warning), row)
 }
 
 /// The row of an idempotent producer, and whether it has faults.
-fn producer_row(producer: &Producer) -> (bool, TableRow) {
+fn producer_row(idx: usize, producer: &Producer) -> (bool, TableRow) {
     let entries = Vec::from_iter(producer.faults.iter().map(Entry::Fault));
     let (n_faults, faults_cell, mut about) = summarise_faults(&entries);
     let sequences = producer.sequences.iter();
@@ -268,20 +293,22 @@ fn producer_row(producer: &Producer) -> (bool, TableRow) {
         ("producer", wording::producer_summary(producer)),
         ("wrote to", partitions.clone()),
     ]));
-    let target = match producer.faults.is_empty() {
+    let target = match producer.faults.last() {
         // Exchanges have no field for the producer id.
-        true => {
+        None => {
             let id = producer.producer_id;
             RowTarget::Filter(format!(
                 "api == \"Produce\" && request.body.TopicData.exists(t, t.PartitionData.exists(p, \
                  p.Records.exists(b, b.producer_id == {id})))"
             ))
         }
-        false => RowTarget::Table(TableId::ProducerFaults(producer.producer_id)),
+        Some(fault) => {
+            RowTarget::Table(TableId::ProducerFaults { id: producer.producer_id, n: fault.n })
+        }
     };
     let clients = list(producer.clients.iter().map(|id| escape_str(id)), ", ");
     let row = TableRow {
-        id: producer.producer_id.to_string(),
+        id: format!("{idx} {}", producer.producer_id),
         cells: vec![
             text(format!("(client {clients})")).toned(Tone::Dim),
             TableCell::missing(),
