@@ -36,7 +36,7 @@ impl EvidenceLink {
 
     pub(super) fn switch_side(&mut self) {
         self.is_switched = !self.is_switched;
-        self.is_selected = self.is_switched;
+        self.is_selected = false;
     }
 
     /// Follows the table's cursor, and selects the field once its message is open.
@@ -48,7 +48,12 @@ impl EvidenceLink {
         let Some(message) = message.and_then(|id| panes.find_mut(id)) else {
             return;
         };
-        if let Some(Pointer::Field(field)) = self.piece().map(|piece| &piece.evidence.pointer) {
+        let pointer = if self.is_switched {
+            self.list.counterpart(self.row)
+        } else {
+            self.piece().map(|piece| &piece.evidence.pointer)
+        };
+        if let Some(Pointer::Field(field)) = pointer {
             match field.find(&message.tree) {
                 Some(node) => message.select_centred(node),
                 None => message.select_worst(),

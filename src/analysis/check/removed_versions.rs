@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, HashMap};
 use super::{
     Severity,
     client::{Client, ClientUsage, RemovedVersions},
-    collector::{FindingKey, Findings},
+    collector::{FindingKey, Findings, MessageProblem},
     evidence::{Evidence, FieldRef},
     findings::Kind,
 };
 use crate::analysis::history::{ExchangeFilter, endings::is_removed};
 use crate::analysis::stats::software;
-use crate::protocol::schema::ApiKey;
-use crate::source::session::{Index, Session};
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{Connection, Index, Session};
 
 /// Number of clients listed by name in a finding's message.
 const MAX_LISTED_CLIENTS: usize = 5;
@@ -71,28 +71,48 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     for (removal, clients) in usage_by_client(session, index, keep) {
-        report(removal, clients, findings);
+        report(index, removal, clients, findings);
     }
 }
 
-fn report(removal: Removal, clients: HashMap<Client, Usage>, findings: &mut Findings) {
+fn report(
+    index: &Index,
+    removal: Removal,
+    clients: HashMap<Client, Usage>,
+    findings: &mut Findings,
+) {
     let (severity, why) = removal.describe();
     for (subject, (mut uses, mut users)) in group_by_versions(clients) {
         users.sort_by(|a, b| b.count.cmp(&a.count).then(a.client.cmp(&b.client)));
         let names = list_clients(&users);
         uses.evidence.sort_by_key(|evidence| evidence.n);
+        let key = FindingKey::new(severity, Kind::RemovedVersion, subject.clone());
+        let detail = || format!("{why}; used by {names}");
         for evidence in uses.evidence {
-            findings.add(severity, Kind::RemovedVersion, subject.clone(), evidence, || {
-                format!("{why}; used by {names}")
-            });
+            // A note must not absorb the warning about the unanswered request.
+            if severity > Severity::Note && is_refused(index, &evidence) {
+                let defect = MessageProblem { key: key.clone(), evidence, detail: detail() };
+                findings.add_defect(Direction::Request, defect, std::iter::empty());
+            } else {
+                findings.add(severity, Kind::RemovedVersion, subject.clone(), evidence, detail);
+            }
         }
         let versions = uses.counts.into_iter();
         let removed = RemovedVersions {
             versions: versions.map(|((key, v), n)| (ApiKey(key), v, n)).collect(),
             users,
         };
-        findings.set_removed(FindingKey::new(severity, Kind::RemovedVersion, subject), removed);
+        findings.set_removed(key, removed);
     }
+}
+
+/// Whether the broker closed the connection instead of answering, as Kafka does on a version that
+/// it does not support.
+fn is_refused(index: &Index, evidence: &Evidence) -> bool {
+    evidence.n.and_then(|n| index.exchange(n as usize)).is_some_and(|exchange| {
+        exchange.response.is_none()
+            && index.connection(exchange.connection).is_some_and(Connection::is_closed_by_server)
+    })
 }
 
 /// Collects each client's use of removed versions, by reason for removal.

@@ -36,8 +36,8 @@ pub(crate) struct Declared {
 /// The transaction timeouts and topic settings that a capture shows, each list in time order.
 #[derive(Default)]
 pub(crate) struct Declarations {
-    /// `TransactionTimeoutMs` in InitProducerId, by transactional id.
-    pub(crate) transaction_timeouts: HashMap<Box<str>, Vec<Declared>>,
+    /// `TransactionTimeoutMs` in InitProducerId, by cluster and transactional id.
+    pub(crate) transaction_timeouts: HashMap<(usize, Box<str>), Vec<Declared>>,
     /// The values of `max.message.bytes` and `min.insync.replicas`, by cluster and topic name.
     topic_limits: HashMap<(usize, Arc<str>, TopicLimit), Vec<Declared>>,
 }
@@ -68,14 +68,14 @@ impl Declarations {
             else {
                 continue;
             };
+            let cluster = history.topology.cluster_of(&exchange);
             if let Some((id, ms)) = body.text(name).zip(body.int("TransactionTimeoutMs")) {
                 declarations
                     .transaction_timeouts
-                    .entry(id.into())
+                    .entry((cluster, id.into()))
                     .or_default()
                     .push(Declared::new(&exchange, ms));
             }
-            let cluster = history.topology.cluster_of(&exchange);
             for row in body.rows(array) {
                 if let Some(topic) = row.text(name) {
                     declarations.add_topic(&exchange, cluster, topic, row);
@@ -101,8 +101,8 @@ impl Declarations {
     }
 
     /// The timeout of a transactional id at `time`, in milliseconds.
-    pub(crate) fn transaction_timeout(&self, id: &str, time: i64) -> Option<i64> {
-        value_at(self.transaction_timeouts.get(id)?, time).filter(|&ms| ms > 0)
+    pub(crate) fn transaction_timeout(&self, cluster: usize, id: &str, time: i64) -> Option<i64> {
+        value_at(self.transaction_timeouts.get(&(cluster, id.into()))?, time).filter(|&ms| ms > 0)
     }
 
     /// A topic's `max.message.bytes` or `min.insync.replicas` at `time`.

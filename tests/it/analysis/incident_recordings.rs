@@ -50,6 +50,7 @@ kinds! {
     non_member_commits: "non-member-commits",
     offline_partition: "offline-partition",
     offset_out_of_range: "offset-out-of-range",
+    offset_rewind: "offset-rewind",
     partitioner_mismatch: "partitioner-mismatch",
     persistent_error: "persistent-error",
     poll_timeout: "poll-timeout",

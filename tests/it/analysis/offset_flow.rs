@@ -7,6 +7,7 @@ use crate::support::{
     capture_builder::{SegmentKind, Traffic, lines},
     planted_secrets::export,
     program::kafscope,
+    random::Random,
 };
 
 const SECOND: u64 = 1_000_000;
@@ -274,6 +275,77 @@ fn a_reset_from_outside_the_group_skips_records() {
     };
     only(&committing(-1), "skipped-records", "skipped 490 offsets");
     assert_quiet(&committing(2));
+}
+
+fn rewind(traffic: &Traffic) -> Option<Json> {
+    traffic.json(&["check"]).into_iter().find(|finding| finding["kind"] == "offset-rewind")
+}
+
+#[test]
+fn every_commit_below_the_previous_one_is_a_rewind() {
+    let mut random = Random(7);
+    for disorder in [1, 2, 5, 20] {
+        let offsets: Vec<i64> = (0..30).map(|n| n + random.below(disorder) as i64).collect();
+        let mut traffic = Traffic::new();
+        fetch(&mut traffic, 1, 0..50);
+        offsets.iter().for_each(|&offset| commit(&mut traffic, 1, 1, offset));
+        let steps = offsets.windows(2).map(|pair| pair[0] - pair[1]).filter(|&step| step > 0);
+        let expected = steps
+            .clone()
+            .max()
+            .map(|max| json!({"rewinds": steps.count(), "max_rewound_offsets": max}));
+        assert_eq!(rewind(&traffic).map(|found| found["figures"].clone()), expected);
+    }
+}
+
+#[test]
+fn only_a_return_to_committed_records_is_a_rewind() {
+    let message = |step: fn(&mut Traffic)| {
+        let mut traffic = Traffic::new();
+        fetch(&mut traffic, 1, 0..20);
+        commit(&mut traffic, 1, 1, 10);
+        traffic.wait(1_000);
+        step(&mut traffic);
+        assert_quiet(&traffic);
+        rewind(&traffic).map(|found| found["message"].to_string())
+    };
+    assert_eq!(message(|traffic| fetch(traffic, 1, 10..20)), None);
+    assert_eq!(message(|traffic| resume(traffic, 1, 10)), None);
+    assert!(message(|traffic| fetch(traffic, 1, 0..20)).unwrap().contains("went back"));
+    assert!(message(|traffic| commit(traffic, 2, -1, 3)).unwrap().contains("was moved back"));
+    assert!(message(|traffic| resume(traffic, 2, -1)).unwrap().contains("vanished"));
+}
+
+#[test]
+fn a_longer_retention_is_advised_only_if_nothing_else_deleted_the_records() {
+    let expect = |phrase: &str, before: &dyn Fn(&mut Traffic)| {
+        let mut traffic = Traffic::new();
+        before(&mut traffic);
+        traffic.wait(SECOND);
+        resume(&mut traffic, 1, 20);
+        fetch_with(&mut traffic, 1, 150, json!({"LogStartOffset": 150, "HighWatermark": 200}));
+        let advice = only(&traffic, "offset-out-of-range", phrase)["advice"].to_string();
+        assert_eq!(advice.contains("retention"), phrase == "retention.ms", "{advice}");
+    };
+    let write = |timestamp: i64, append_time: i64| {
+        move |traffic: &mut Traffic| {
+            let mut batch = batch(0..1);
+            batch["base_timestamp"] = json!(timestamp);
+            produce(
+                traffic,
+                &batch,
+                Some(json!({"BaseOffset": 30, "LogAppendTimeMs": append_time})),
+            );
+        }
+    };
+    expect("are in seconds", &write(1_700_000_000, -1));
+    expect("days old when they were written", &write(1_500_000_000_000, -1));
+    expect("retention.ms", &write(1_700_000_000, 1_700_000_000_000));
+    expect("retention.ms", &write(-1, -1));
+    expect("client admin had removed records", &|traffic: &mut Traffic| {
+        let body = json!({"Topics": [{"Name": "orders", "Partitions": [{}]}]});
+        traffic.exchange(2, "admin", ("DeleteRecords", 2), &body, &body);
+    });
 }
 
 /// Sends a batch to `orders-0`. Without a result, the broker closes the connection.

@@ -88,3 +88,19 @@ fn routine_notes_share_a_row_and_keep_their_evidence() {
     tui.press("G").find("MEMBER_ID_REQUIRED");
     tui.press("<enter>").find(" shows");
 }
+
+#[test]
+fn the_other_side_of_a_refused_field_is_its_error() {
+    for (name, field) in [
+        ("kafkago-4.4.0-persistent-error-session-timeout", "SessionTimeoutMs"),
+        ("java-4.4.0-produce-failures-three-nodes", "batch_length"),
+    ] {
+        let mut tui = open(&recording(name), 120, 40);
+        tui.press("3 <enter> <enter>").assert_selected(field);
+        tui.press("r").assert_selected("ErrorCode");
+        tui.press("r").assert_selected(field);
+        // Of later refusals, only the error is listed.
+        tui.press("n n").assert_selected("ErrorCode");
+        tui.press("r").assert_selected(field);
+    }
+}

@@ -74,8 +74,8 @@ fn one_key_shows_the_main_problem_and_another_its_evidence() {
     }
     tui.press("<enter>");
     let heading = title(&tui);
-    assert!(heading.contains("50 of 70 Produce requests"), "{heading}");
-    assert_shows(&tui, "ErrorCode");
+    assert!(heading.contains("50 of 50 Produce requests"), "{heading}");
+    assert_shows(&tui, "batch_length");
     // Esc leaves the message, and then the evidence.
     tui.press("<enter> <esc>");
     assert_eq!(title(&tui), heading);

@@ -138,6 +138,29 @@ impl FieldRef {
         self.inside(Within::Record(ordinal))
     }
 
+    /// Restricts the search for the field to the group, topic and partition of a field in the
+    /// exchange's other message.
+    pub(super) fn beside(mut self, other: &FieldRef) -> FieldRef {
+        let shared = other.within.iter().filter(|within| {
+            matches!(within, Within::Group(_) | Within::Topic(_) | Within::Partition(_))
+        });
+        self.within = shared.cloned().chain(self.within).collect();
+        self
+    }
+
+    /// Whether the field is described as part of one topic.
+    pub(super) fn is_in_topic(&self) -> bool {
+        self.within.iter().any(|within| matches!(within, Within::Topic(_)))
+    }
+
+    /// The error code that this describes in a response with `codes`; `None` for any other field.
+    pub(super) fn error_code(&self, codes: &[i16]) -> Option<i16> {
+        match self.target {
+            Target::Error(wanted) => wanted.or(codes.first().copied()),
+            _ => None,
+        }
+    }
+
     fn enclosed(mut self, within: Within) -> FieldRef {
         self.within.insert(0, within);
         self

@@ -5,6 +5,7 @@
 
 mod field;
 mod places;
+mod refusal;
 mod segment;
 
 pub(crate) use field::FieldRef;

@@ -105,7 +105,7 @@ incident_kinds! {
         .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]),
     OffsetOutOfRange => row("offset-out-of-range", Failure)
         .with(&[Discontinuity])
-        .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]),
+        .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, OffsetRewind, BusyPolling]),
     InconsistentAssignors => row("inconsistent-assignors", Failure)
         .causes(&[RebalanceWait])
         .shares(BLOCKED_CLIENT_EFFECTS),
@@ -121,7 +121,7 @@ incident_kinds! {
         .with(&[Recurring, ShowsLate])
         .shares(FAILED_MEMBER_EFFECTS),
     NonMemberCommits => row("non-member-commits", Failure)
-        .causes(&[NoCommits, SkippedRecords]),
+        .causes(&[NoCommits, SkippedRecords, OffsetRewind]),
     NoCommits => row("no-commits", Failure)
         .causes(&[SkippedRecords]),
     RebalanceLoop => row("rebalance-loop", Failure)
@@ -131,7 +131,8 @@ incident_kinds! {
         .with(&[ShowsLate])
         .shares(BLOCKED_CLIENT_EFFECTS),
     SkippedRecords => row("skipped-records", Failure)
-        .with(&[Discontinuity, LosesRecords]),
+        .with(&[Discontinuity, LosesRecords])
+        .causes(&[OffsetRewind]),
     PersistentError => row("persistent-error", Failure)
         .with(&[Unspecific])
         .shares(BLOCKED_CLIENT_EFFECTS),
@@ -150,6 +151,8 @@ incident_kinds! {
     PartitionerMismatch => row("partitioner-mismatch", Waste)
         .with(&[ComparesKeys]),
     NewGroupSkip => row("new-group-skip", Waste),
+    OffsetRewind => row("offset-rewind", Waste)
+        .with(&[Discontinuity]),
     CommitOffByOne => row("commit-off-by-one", Waste),
     AbortedReads => row("aborted-reads", Waste),
     MinBytesWait => row("min-bytes-wait", Waste),
@@ -204,6 +207,7 @@ const DAMAGED_LOG_EFFECTS: &[IncidentKind] = &[
     StuckConsumer,
     SkippedRecords,
     UnreadRecords,
+    OffsetRewind,
     ConnectionChurn,
     MetadataStorm,
 ];

@@ -29,6 +29,8 @@ pub(crate) struct EvidenceList {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Piece {
     pub evidence: Evidence,
+    /// The refused field of an error code, or the error code of a refused field.
+    counterpart: Option<Pointer>,
     /// The kind of the cause or symptom.
     kind: &'static str,
     /// The API of its exchange, if it has one.
@@ -88,6 +90,18 @@ impl EvidenceList {
         self.n_omitted += n_omitted;
     }
 
+    /// The field to select in the other message of a piece's exchange: one that is listed, or else
+    /// the other half of a refusal.
+    pub(crate) fn counterpart(&self, row: usize) -> Option<&Pointer> {
+        let piece = self.pieces.get(row)?;
+        let (idx, side) = piece.message()?;
+        let listed = self.pieces.iter().find(|other| {
+            other.message() == Some((idx, side.other()))
+                && matches!(other.evidence.pointer, Pointer::Field(_))
+        });
+        listed.map(|other| &other.evidence.pointer).or(piece.counterpart.as_ref())
+    }
+
     pub(crate) fn table(&self) -> TableData {
         let has_batches = self.pieces.iter().any(|piece| piece.evidence.batch.is_some());
         let unit = if has_batches { "batch" } else { "n" };
@@ -120,6 +134,7 @@ impl Piece {
         let api = exchange.filter(|it| it.api.is_some()).map(|it| it.api_key());
         Piece {
             evidence: evidence.clone(),
+            counterpart: index.and_then(|index| evidence.counterpart(index)),
             kind,
             api: api.map(|api| api.to_string()).unwrap_or_default(),
             server: connection.map(|it| it.server.to_string()).unwrap_or_default(),

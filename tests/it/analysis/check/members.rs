@@ -419,7 +419,7 @@ fn one_final_error_is_enough_if_the_client_gives_up() {
     });
     let phrases = ["with no retry", "holds its instance id, pod-0"];
     assert_only(&traffic, "persistent-error", &phrases);
-    fail(&mut traffic, ("Heartbeat", 3), 0);
+    traffic.call(1, ("Heartbeat", 3), json!({"GroupId": "g"}), json!({}));
     assert_healthy(&traffic);
     assert_healthy(&attempts(1, 4, |traffic| fail(traffic, ("Heartbeat", 3), 22)));
 }

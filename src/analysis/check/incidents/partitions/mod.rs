@@ -6,6 +6,7 @@ pub(super) mod bursts;
 mod busy_polling;
 mod commit_off_by_one;
 mod consumer_lag;
+mod early_deletion;
 pub(super) mod evidence;
 mod hot_partition;
 mod metadata_storm;
@@ -13,6 +14,7 @@ mod min_bytes_wait;
 mod new_group_skip;
 mod no_commits;
 mod offset_out_of_range;
+mod offset_rewind;
 mod skipped_records;
 mod stale_leader;
 mod stuck_consumer;
@@ -43,6 +45,7 @@ fn detect_in_offsets(traffic: &Traffic<'_>) -> Vec<Incident> {
         new_group_skip::detect,
         no_commits::detect,
         offset_out_of_range::detect,
+        offset_rewind::detect,
         skipped_records::detect,
         stuck_consumer::detect,
         unread_records::detect,

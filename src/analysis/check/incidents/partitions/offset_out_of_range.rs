@@ -6,7 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Citations, Shown, distances, n_offsets, nothing_between};
+use super::{
+    early_deletion,
+    evidence::{Citations, Shown, distances, n_offsets, nothing_between},
+};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
@@ -137,6 +140,9 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         ),
         n => format!("{who} got OFFSET_OUT_OF_RANGE {} at {place}; {consequence}", times(n)),
     };
+    let skip = topic.jumps.first().filter(|_| rewound == 0);
+    let deletion =
+        skip.and_then(|(partition, jump)| early_deletion::explain(traffic, *partition, jump.to));
     let advice = match (skipped, rewound) {
         (0, 0) => {
             "seek to a valid offset or reset the group (kafka-consumer-groups.sh --reset-offsets), \
@@ -155,6 +161,11 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         "{advice}; a reset to the earliest offset{} skips the fewest records, but can repeat some",
         traffic.library_of(&incident).mention(" with ", Setting::ResetToEarliest),
     );
+    if let Some(deletion) = deletion {
+        incident.summary += &format!("; {}", deletion.fact);
+        incident.advice = deletion.advice.to_owned();
+        incident.evidence.extend(deletion.evidence);
+    }
     incident.records = RecordHarm::of_jumps(skipped, rewound);
     // Without an error code, a commit that the capture missed could explain the consumer's jump.
     let jump = topic.jumps.first().filter(|_| n_failed == 0);

@@ -3,7 +3,10 @@
 //!
 //! A consumer without a group is free to seek, so it is not reported.
 
-use super::evidence::{Citations, by_consumer, distances, n_offsets, nothing_between};
+use super::{
+    evidence::{Citations, by_consumer, distances, n_offsets, nothing_between},
+    offset_rewind::VANISHED_OFFSET_ADVICE,
+};
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
@@ -12,7 +15,7 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::{
     Subject,
-    offsets::{Jump, JumpCause, Offsets},
+    offsets::{Jump, JumpCause, Offsets, latest},
 };
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
@@ -42,6 +45,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 "a client outside the group committed the later offset",
                 "find out who reset the group's offsets".to_owned(),
             ),
+            JumpCause::NoOffset if latest(offsets.commits(group, partition), to.time).is_some() => {
+                (
+                    "its committed offset had vanished when it resumed",
+                    VANISHED_OFFSET_ADVICE.to_owned(),
+                )
+            }
             JumpCause::NoOffset => (
                 "it had no committed offset when it resumed",
                 format!(

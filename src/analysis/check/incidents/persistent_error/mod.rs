@@ -1,6 +1,6 @@
 //! `persistent-error`: an error of any API that outlasts a client's retries, or a fatal error after
 //! which the client gives up. The incident is dropped later if a more specific incident explains
-//! it. Only one failed exchange of each incident is decoded.
+//! it.
 
 mod operations;
 mod remedies;
@@ -9,7 +9,10 @@ mod runs;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    incident::Incident, kind::IncidentKind, phrases::duration, requests::wording::clients,
+    incident::Incident,
+    kind::IncidentKind,
+    phrases::duration,
+    requests::{creations, wording::clients},
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
@@ -17,7 +20,17 @@ use crate::analysis::history::{Absence, Subject, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
+use remedies::{Remedy, remedy};
 use runs::{Run, Verdict};
+
+/// What the runs of failures in one incident have in common, beside their API, code and cluster.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Fault {
+    /// A retriable error is a state of the cluster, which all groups suffer alike.
+    Cluster { affects_groups: bool },
+    /// A final error refuses what one application asked for.
+    Request { group: Option<String>, remedy: Remedy },
+}
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let index = traffic.index;
@@ -31,46 +44,62 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let mut incidents = Vec::new();
     for api in apis.into_iter().map(ApiKey) {
-        let mut by_code: BTreeMap<(i16, usize), Vec<(Run, Verdict)>> = BTreeMap::new();
+        let needed = (api == ApiKey::CREATE_TOPICS).then(|| creations::needed(traffic));
+        let mut by_fault: BTreeMap<_, Vec<(Run, Verdict)>> = BTreeMap::new();
         for (run, verdict) in runs::lasting(traffic, api) {
-            by_code.entry((run.code.0, run.cluster)).or_default().push((run, verdict));
+            let is_needed =
+                |failed: &Exchange| needed.as_ref().is_none_or(|needed| needed.contains(&failed.n));
+            if verdict != Verdict::GaveUp || run.exchanges.iter().any(is_needed) {
+                let key = (run.code.0, run.cluster, fault(traffic, &run));
+                by_fault.entry(key).or_default().push((run, verdict));
+            }
         }
-        incidents.extend(by_code.values().filter_map(|runs| incident(traffic, api, runs)));
+        incidents.extend(by_fault.values().filter_map(|runs| incident(traffic, api, runs)));
     }
     incidents
 }
 
-/// Reports as one incident the runs of failures that share an API, an error code and a cluster.
+fn fault(traffic: &Traffic<'_>, run: &Run) -> Fault {
+    match run.exchanges.first() {
+        Some(first) if !operations::is_retriable(run.code.0) => {
+            Fault::Request { group: run.group.clone(), remedy: remedy(traffic, first, run.code) }
+        }
+        _ => Fault::Cluster { affects_groups: run.group.is_some() },
+    }
+}
+
+/// Reports as one incident the runs of failures that have the same fault.
 fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Option<Incident> {
     let mut failed: Vec<_> = runs.iter().flat_map(|(run, _)| &run.exchanges).collect();
     failed.sort_by_key(|exchange| (exchange.time(), exchange.n));
-    let (first, last) = failed.first().copied().zip(failed.last())?;
-    let span = last.time().saturating_sub(first.time());
-    let code = runs.first()?.0.code;
-    let request = traffic.request(first).unwrap_or_default();
-    let group = operations::group(api, &request);
+    let first = *failed.first()?;
+    let span = runs.iter().map(|(run, _)| run.duration()).max()?;
+    let Run { code, ref group, .. } = runs.first()?.0;
     let mut scope = traffic.scope(failed.iter().copied());
-    scope.groups.extend(group.map(str::to_owned));
+    scope.groups.extend(runs.iter().filter_map(|(run, _)| run.group.clone()));
 
     let all_are = |wanted| runs.iter().all(|(_, verdict)| *verdict == wanted);
-    let how_long =
-        if all_are(Verdict::GaveUp) { String::new() } else { format!(" for {}", duration(span)) };
+    let how_long = match runs {
+        _ if all_are(Verdict::GaveUp) => String::new(),
+        [_] => format!(" for {}", duration(span)),
+        _ => format!(" for up to {}", duration(span)),
+    };
     let ending = if all_are(Verdict::GaveUp) {
-        ", with no retry"
+        if failed.len() == runs.len() { ", with no retry" } else { ", with no further retry" }
     } else if all_are(Verdict::Resolved) {
         " before one succeeded"
     } else {
         ""
     };
-    let remedy = remedies::remedy(traffic, first, &request, code);
-    let subjects = subjects(traffic, first, group);
+    let remedy = remedy(traffic, first, code);
+    let subjects = subjects(traffic, first, group.as_deref());
     let gave_up = runs.iter().filter(|_| all_are(Verdict::GaveUp));
     let cite = |exchange| Evidence::field(exchange, FieldRef::error(code.0), code.to_string());
     let incident = Incident {
         summary: format!(
             "{} could not {}{how_long}: {} failed with {code}{ending}. {}",
             clients(failed.iter().map(|exchange| traffic.client(exchange))),
-            operations::describe(api, &request),
+            operations::describe(api, &scope.groups),
             counted(failed.len(), "request"),
             remedy.reason,
         ),
@@ -88,7 +117,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
             failed.iter().copied().map(cite).collect(),
         )
     };
-    Some(incident.after_last_change(traffic, &subjects, first.time()))
+    Some(incident.with_refused_field(traffic).after_last_change(traffic, &subjects, first.time()))
 }
 
 /// The broker, topics and group of a failed request.

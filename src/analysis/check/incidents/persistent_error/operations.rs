@@ -1,15 +1,22 @@
 //! What each API does for an application, and which error codes mean that the operation failed.
 
-use crate::analysis::check::incidents::requests::is_read_only_admin;
-use crate::analysis::history::fields::Fields;
+use std::collections::BTreeSet;
+
+use crate::analysis::check::incidents::{
+    requests::{is_read_only_admin, wording::named},
+    traffic::Traffic,
+};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
-
-/// The FindCoordinator `KeyType` of a group.
-const GROUP_KEY: i64 = 0;
+use crate::source::session::{Entity, Exchange};
 
 /// The requests without which an application cannot work, and what each does.
-const OPERATIONS: [(ApiKey, &str); 15] = [
+const OPERATIONS: &[(ApiKey, &str)] = &[
+    (ApiKey::API_VERSIONS, "negotiate API versions"),
+    (ApiKey::SASL_HANDSHAKE, "log in"),
+    (ApiKey::SASL_AUTHENTICATE, "log in"),
+    (ApiKey::METADATA, "look up topics"),
+    (ApiKey::CREATE_TOPICS, "create a topic"),
     (ApiKey::FIND_COORDINATOR, "find the coordinator of"),
     (ApiKey::JOIN_GROUP, "join"),
     (ApiKey::SYNC_GROUP, "get its assignment in"),
@@ -22,31 +29,39 @@ const OPERATIONS: [(ApiKey, &str); 15] = [
     (ApiKey::TXN_OFFSET_COMMIT, "commit offsets to"),
     (ApiKey::FETCH, "fetch records"),
     (ApiKey::SHARE_FETCH, "fetch records for"),
+    (ApiKey::SHARE_ACKNOWLEDGE, "acknowledge records for"),
+    (ApiKey::OFFSET_FOR_LEADER_EPOCH, "validate its position"),
     (ApiKey::LIST_OFFSETS, "look up offsets"),
     (ApiKey::INIT_PRODUCER_ID, "get a producer id"),
+    (ApiKey::ADD_PARTITIONS_TO_TXN, "add partitions to a transaction"),
+    (ApiKey::ADD_OFFSETS_TO_TXN, "commit offsets to"),
     (ApiKey::END_TXN, "end a transaction"),
 ];
 
 /// What a request tries to do, such as `join group billing`.
-pub(super) fn describe(api: ApiKey, request: &Fields) -> String {
+pub(super) fn describe(api: ApiKey, groups: &BTreeSet<String>) -> String {
     let Some((_, operation)) = OPERATIONS.iter().find(|(other, _)| *other == api) else {
         return format!("complete {api}");
     };
-    match (api, group(api, request)) {
-        (_, Some(group)) => format!("{operation} group {group}"),
-        (ApiKey::FIND_COORDINATOR, None) => format!("{operation} its transactions"),
-        _ => (*operation).to_owned(),
+    if !groups.is_empty() {
+        format!("{operation} {}", named("group", groups.iter().map(String::as_str)))
+    } else if api == ApiKey::FIND_COORDINATOR {
+        format!("{operation} its transactions")
+    } else {
+        (*operation).to_owned()
     }
 }
 
-/// The first group that a request is about.
-pub(super) fn group(api: ApiKey, request: &Fields) -> Option<&str> {
-    if api == ApiKey::FIND_COORDINATOR {
-        let key = request.text("Key").or(request.texts("CoordinatorKeys").next());
-        return key.filter(|_| request.int("KeyType").unwrap_or(GROUP_KEY) == GROUP_KEY);
+/// The first group that an application's request is about; `None` for an administrative request.
+pub(super) fn group(traffic: &Traffic<'_>, exchange: &Exchange) -> Option<String> {
+    if !is_essential(exchange.api_key()) {
+        return None;
     }
-    let row = request.rows("Groups").next().unwrap_or(request);
-    row.text("GroupId")
+    traffic.session.entity_ids(exchange, Entity::Group).into_iter().next()
+}
+
+fn is_essential(api: ApiKey) -> bool {
+    OPERATIONS.iter().any(|(other, _)| *other == api)
 }
 
 /// Whether a code is a failure that harms the client and that no other detector judges.
@@ -70,6 +85,8 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
             | CONCURRENT_TRANSACTIONS
             | UNSTABLE_OFFSET_COMMIT
             | TOPIC_ALREADY_EXISTS
+            | OPERATION_NOT_ATTEMPTED
+            | REBOOTSTRAP_REQUIRED
             | ELECTION_NOT_NEEDED
             | REPLICA_NOT_AVAILABLE
             | FETCH_SESSION_ID_NOT_FOUND,
@@ -83,7 +100,7 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
     }
 }
 
-fn is_retriable(code: i16) -> bool {
+pub(super) fn is_retriable(code: i16) -> bool {
     ErrorCode(code).is_retriable() == Some(true)
 }
 
@@ -101,12 +118,14 @@ pub(super) fn is_fatal(api: ApiKey, code: i16) -> bool {
             | STALE_MEMBER_EPOCH
             | INVALID_PRODUCER_EPOCH
             | PRODUCER_FENCED
+            | SASL_AUTHENTICATION_FAILED
+            | UNSUPPORTED_SASL_MECHANISM
             | TOPIC_AUTHORIZATION_FAILED
             | GROUP_AUTHORIZATION_FAILED
             | CLUSTER_AUTHORIZATION_FAILED
             | TRANSACTIONAL_ID_AUTHORIZATION_FAILED
     );
-    OPERATIONS.iter().any(|(other, _)| *other == api) && !is_retriable(code) && !is_judged_elsewhere
+    is_essential(api) && !is_retriable(code) && !is_judged_elsewhere
 }
 
 /// Whether a code sends the client to another broker.

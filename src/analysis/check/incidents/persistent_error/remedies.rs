@@ -19,22 +19,17 @@ use crate::source::session::Exchange;
 /// The default replication factor of `__consumer_offsets` and `__transaction_state`.
 const INTERNAL_REPLICAS: usize = 3;
 
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Remedy {
     /// Why the operation failed, as a sentence without its full stop.
     pub(super) reason: String,
     pub(super) advice: String,
 }
 
-pub(super) fn remedy(
-    traffic: &Traffic<'_>,
-    failed: &Exchange,
-    request: &Fields,
-    code: ErrorCode,
-) -> Remedy {
+pub(super) fn remedy(traffic: &Traffic<'_>, failed: &Exchange, code: ErrorCode) -> Remedy {
+    let request = &traffic.request(failed).unwrap_or_default();
     let specific = match (failed.api_key(), code.0) {
-        (ApiKey::FIND_COORDINATOR, COORDINATOR_NOT_AVAILABLE) => {
-            no_coordinator(traffic, failed, request)
-        }
+        (ApiKey::FIND_COORDINATOR, COORDINATOR_NOT_AVAILABLE) => no_coordinator(traffic, failed),
         (ApiKey::JOIN_GROUP, INVALID_SESSION_TIMEOUT) => session_timeout(traffic, failed, request),
         (_, FENCED_INSTANCE_ID | UNRELEASED_INSTANCE_ID) => {
             Some(shared_instance_id(traffic, failed, request))
@@ -44,7 +39,9 @@ pub(super) fn remedy(
     };
     specific.unwrap_or_else(|| {
         let response = traffic.response(failed).unwrap_or_default();
-        let mut rows = std::iter::once(&response).chain(response.rows("Topics"));
+        let topics =
+            response.rows("Topics").filter(|row| row.int("ErrorCode") == Some(code.0.into()));
+        let mut rows = std::iter::once(&response).chain(topics);
         let message = rows.find_map(|row| row.text("ErrorMessage").filter(|text| !text.is_empty()));
         let meaning = code.meaning().unwrap_or("No known Kafka release has it");
         Remedy {
@@ -57,10 +54,10 @@ pub(super) fn remedy(
 /// Explains COORDINATOR_NOT_AVAILABLE. A broker creates `__consumer_offsets` or
 /// `__transaction_state` at the first FindCoordinator request, but only if enough brokers are alive
 /// for its replicas.
-fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields) -> Option<Remedy> {
+fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange) -> Option<Remedy> {
     let topology = &traffic.history.topology;
     let cluster = topology.cluster_of(failed);
-    let (topic, settings, api) = match group(ApiKey::FIND_COORDINATOR, request) {
+    let (topic, settings, api) = match group(traffic, failed) {
         Some(_) => {
             ("__consumer_offsets", "offsets.topic.replication.factor", ApiKey::OFFSET_COMMIT)
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::operations::{fallback, is_failure, is_fatal, is_redirect};
+use super::operations::{fallback, group, is_failure, is_fatal, is_redirect};
 use crate::analysis::check::incidents::traffic::{ClientKey, Traffic};
 use crate::analysis::history::{
     defaults::{AUTO_COMMIT_INTERVAL, RETRY_BACKOFF_MAX},
@@ -25,15 +25,19 @@ const MAX_SILENCE: i64 = 2 * AUTO_COMMIT_INTERVAL;
 /// A client has given up after a fatal error if the capture goes on for this long without a retry.
 pub(super) const MIN_FINAL_SILENCE: i64 = Resolution::Unresolved.min_duration();
 
-/// The failures of one client with one API and code.
+/// The failures of one client with one API, group and code.
 pub(super) struct Run {
     pub(super) cluster: usize,
+    pub(super) group: Option<String>,
     pub(super) code: ErrorCode,
     /// The failed exchanges in time order; never empty.
     pub(super) exchanges: Vec<Exchange>,
     /// Whether the client got another result after the last failure.
     has_succeeded: bool,
 }
+
+/// The unfinished runs of one client, by group and error code.
+type OpenRuns = BTreeMap<Option<String>, BTreeMap<i16, Run>>;
 
 /// How a run of failures that is worth reporting ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -47,7 +51,7 @@ pub(super) enum Verdict {
 }
 
 /// The runs of failed requests of an API that outlasted ordinary retries or made the client give
-/// up.
+/// up, in order of their first failure.
 pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)> {
     let mut attempts: Vec<_> = traffic.of_api(api).collect();
     if let Some(other) = fallback(api) {
@@ -59,7 +63,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
     let mut finish = |run: Run, is_over: bool| {
         lasting.extend(run.verdict(is_over, end).map(|verdict| (run, verdict)));
     };
-    let mut open: HashMap<(usize, ClientKey<'_>), BTreeMap<i16, Run>> = HashMap::default();
+    let mut open: HashMap<(usize, ClientKey<'_>), OpenRuns> = HashMap::default();
     for exchange in attempts.into_iter().filter(|exchange| exchange.response.is_some()) {
         let codes = traffic.index.errors(&exchange);
         let is_relevant = match codes {
@@ -72,7 +76,12 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         let client = traffic.client(&exchange);
         let time = exchange.time();
         let cluster = traffic.history.topology.cluster_of(&exchange);
-        let runs = open.entry((cluster, client)).or_default();
+        if codes.is_empty() && !open.contains_key(&(cluster, client)) {
+            continue;
+        }
+        let group = group(traffic, &exchange);
+        let groups = open.entry((cluster, client)).or_default();
+        let runs = groups.entry(group.clone()).or_default();
         for (_, run) in runs.extract_if(.., |_, run| run.has_ended(time)) {
             finish(run, true);
         }
@@ -86,8 +95,9 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
             finish(run, true);
         }
         for &code in codes.iter().filter(|&&code| is_failure(api, code)) {
-            let run = runs.entry(code).or_insert(Run {
+            let run = runs.entry(code).or_insert_with(|| Run {
                 cluster,
+                group: group.clone(),
                 code: ErrorCode(code),
                 exchanges: Vec::new(),
                 has_succeeded: false,
@@ -96,16 +106,25 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
             run.has_succeeded = false;
         }
         if runs.is_empty() {
+            groups.remove(&group);
+        }
+        if groups.is_empty() {
             open.remove(&(cluster, client));
         }
     }
-    for run in open.into_values().flat_map(BTreeMap::into_values) {
+    for run in open.into_values().flat_map(BTreeMap::into_values).flat_map(BTreeMap::into_values) {
         finish(run, false);
     }
+    lasting.sort_by_key(|(run, _)| run.exchanges.first().map(|first| (first.time(), first.n)));
     lasting
 }
 
 impl Run {
+    /// The time from the first failed request to the last.
+    pub(super) fn duration(&self) -> i64 {
+        self.exchanges.first().map_or(0, |first| self.last().saturating_sub(first.time()))
+    }
+
     fn last(&self) -> i64 {
         self.exchanges.last().map_or(0, Exchange::time)
     }
@@ -137,8 +156,8 @@ impl Run {
         } else {
             Resolution::Unresolved
         };
-        let duration = self.last().saturating_sub(first.time());
-        if outlasts_retries(self.exchanges.iter().map(Exchange::time), duration, resolution) {
+        if outlasts_retries(self.exchanges.iter().map(Exchange::time), self.duration(), resolution)
+        {
             return Some(if has_recovered { Verdict::Resolved } else { Verdict::Unresolved });
         }
         let is_final = !self.has_succeeded && is_fatal(first.api_key(), self.code.0);

@@ -170,5 +170,5 @@ fn report(
         );
     }
     incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
-    incident
+    incident.with_refused_field(traffic)
 }

@@ -121,5 +121,5 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
          (kafka-acls.sh --add), or check that it logs in as the intended user"
     );
     incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
-    incident
+    incident.with_refused_field(traffic)
 }

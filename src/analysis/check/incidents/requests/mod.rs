@@ -2,11 +2,13 @@
 
 mod authentication;
 mod authorization;
+pub(super) mod creations;
 mod outcomes;
 mod produce_failures;
 mod producer_fenced;
 mod recent_requests;
 mod refusals;
+mod refused_field;
 mod streaks;
 mod throttled;
 mod unknown_topic;

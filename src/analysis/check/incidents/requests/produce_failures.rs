@@ -3,7 +3,7 @@
 //! An error is final if Kafka does not class it as retriable. Oversized batches that the producer
 //! splits and retries do not count.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 use super::{
     outcomes::Target,
@@ -59,19 +59,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             streaks.push(streak);
         }
     }
-    if by_code.is_empty() {
-        return Vec::new();
-    }
-    let mut requests_by_cluster: BTreeMap<usize, usize> = BTreeMap::new();
-    for exchange in traffic.of_api(ApiKey::PRODUCE) {
-        *requests_by_cluster.entry(traffic.cluster(&exchange)).or_default() += 1;
-    }
     by_code
         .into_iter()
-        .filter_map(|((code, cluster), (verdict, streaks))| {
-            let n_requests = *requests_by_cluster.get(&cluster?)?;
-            Some(report(traffic, code, verdict, streaks, n_requests))
-        })
+        .map(|((code, _), (verdict, streaks))| report(traffic, code, verdict, streaks))
         .collect()
 }
 
@@ -182,11 +172,14 @@ fn report(
     code: i16,
     verdict: Verdict,
     mut streaks: Vec<Streak<'_>>,
-    n_requests: usize,
 ) -> Incident {
     let mut other_errors = Vec::new();
     let lasted = longest(&streaks);
     for streak in &mut streaks {
+        // The message belongs to the first failure.
+        if streak.failures.first().is_some_and(|first| first.code != code) {
+            streak.message = None;
+        }
         let others = streak.failures.extract_if(.., |failure| failure.code != code);
         other_errors.extend(others.map(|failure| failure.n));
     }
@@ -196,16 +189,19 @@ fn report(
     incident.scope.topics = topics().map(str::to_owned).collect();
     incident.explained_exchanges = other_errors;
     let n_failed = incident.evidence.len();
+    let n_requests = count_requests(traffic, &streaks);
     let consequence = match verdict {
+        Verdict::Final if code == UNKNOWN_SERVER_ERROR => {
+            "those records may not have been written".to_owned()
+        }
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
     };
     let library = traffic.library_of(&incident);
     let diagnosis = streaks.first().and_then(|streak| diagnose(traffic, streak, library));
-    let (cause, remedy) = match diagnosis {
-        Some(Diagnosis { cause, remedy }) => (format!("; {cause}"), remedy),
-        None => (String::new(), None),
-    };
+    let cause =
+        diagnosis.as_ref().map_or(String::new(), |diagnosis| format!("; {}", diagnosis.cause));
+    let Diagnosis { remedy, refused, .. } = diagnosis.unwrap_or_default();
     incident.summary = format!(
         "{n_failed} of {n_requests} Produce requests failed with {} for {}; {consequence}{cause}{}",
         ErrorCode(code),
@@ -238,5 +234,25 @@ fn report(
         INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
         _ => general_advice(code),
     });
-    incident
+    match refused {
+        Some(refused) => incident.with_refused(refused),
+        None => incident.with_refused_field(traffic),
+    }
+}
+
+/// The number of Produce requests that the clients of some streaks sent to their topics.
+fn count_requests(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> usize {
+    let clients: HashSet<_> = streaks.iter().map(|streak| streak.client).collect();
+    let topics: HashSet<_> = streaks.iter().map(|streak| streak.target.name.as_str()).collect();
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let failed: HashSet<u32> = failures.map(|failure| failure.n).collect();
+    let cluster = failed.iter().min().and_then(|&n| traffic.cluster_at(n));
+    let requests = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
+        // The index lists only the first topics of a request that has many.
+        failed.contains(&exchange.n)
+            || clients.contains(&traffic.client(exchange))
+                && Some(traffic.cluster(exchange)) == cluster
+                && traffic.index.topics(exchange).any(|topic| topics.contains(topic))
+    });
+    requests.count()
 }

@@ -108,7 +108,7 @@ fn report(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
     let mut scope = traffic.scope(&exchanges);
     let subject = format!("transactional id {id}");
     scope.transactional_ids.insert(id.to_string());
-    Some(Incident {
+    let incident = Incident {
         summary,
         advice,
         scope,
@@ -119,5 +119,6 @@ fn report(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
         primary: Some(primary),
         explained_exchanges: epochs.failed_verifications.clone(),
         ..Incident::new(IncidentKind::ProducerFenced, subject, evidence)
-    })
+    };
+    Some(incident.with_refused_field(traffic))
 }

@@ -3,12 +3,16 @@
 use super::{
     outcomes::{Layout, Target},
     streaks::Streak,
+    wording::timestamp_unit,
 };
-use crate::analysis::check::incidents::{
-    libraries::Library,
-    phrases::{duration, list},
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::{Evidence, FieldRef},
+    incidents::{
+        libraries::Library,
+        phrases::{duration, list},
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
     TopicLimit, fields::Fields, offsets::visit_records, topology::TopicPartition,
@@ -19,12 +23,15 @@ use crate::protocol::schema::error_codes::*;
 use crate::source::session::Exchange;
 
 /// Why the broker refused a batch, as a clause for the summary, and how to fix it.
+#[derive(Default)]
 pub(super) struct Diagnosis {
     pub(super) cause: String,
     pub(super) remedy: Option<String>,
+    /// The field at fault, where the error code alone does not identify it.
+    pub(super) refused: Option<Evidence>,
 }
 
-/// The last of the consecutive batches that a broker refused for one partition.
+/// One of the consecutive batches that a broker refused for one partition.
 struct Refusal<'t, 'a> {
     traffic: &'t Traffic<'a>,
     exchange: Exchange,
@@ -37,7 +44,12 @@ pub(super) fn diagnose(
     streak: &Streak<'_>,
     library: Library,
 ) -> Option<Diagnosis> {
-    let failure = streak.failures.last()?;
+    let first = streak.failures.first()?;
+    let failure = match first.code {
+        // Metadata shows the shrunken in-sync replicas only after the producer has refreshed it.
+        NOT_ENOUGH_REPLICAS | NOT_ENOUGH_REPLICAS_AFTER_APPEND => streak.failures.last()?,
+        _ => first,
+    };
     let exchange = failure.exchange(traffic)?;
     let refusal =
         Refusal { traffic, request: traffic.request(&exchange)?, exchange, target: &streak.target };
@@ -54,6 +66,7 @@ pub(super) fn diagnose(
                  leader fails",
                 library.mention(" with ", Setting::AcksAll),
             )),
+            refused: None,
         }),
         _ => None,
     }
@@ -66,7 +79,7 @@ impl Refusal<'_, '_> {
         if let Some(limit) = self.limit(TopicLimit::MaxMessageBytes) {
             cause += &format!(", and max.message.bytes is {limit}");
         }
-        Some(Diagnosis { cause, remedy: None })
+        Some(Diagnosis { cause, remedy: None, refused: None })
     }
 
     fn replicas(&self) -> Option<Diagnosis> {
@@ -103,6 +116,7 @@ impl Refusal<'_, '_> {
                 counted(n_replicas, "replica"),
             ),
             remedy: Some(remedy),
+            refused: None,
         })
     }
 
@@ -120,23 +134,19 @@ impl Refusal<'_, '_> {
                 duration(timeout)
             ),
             remedy: Some(remedy.to_owned()),
+            refused: None,
         })
     }
 
     fn timestamp(&self) -> Option<Diagnosis> {
-        let timestamp = self.batch_field("max_timestamp")?;
-        let now = self.exchange.time();
-        let units = [("nanoseconds", 1), ("microseconds", 1_000), ("seconds", SECOND)];
-        let is_now = |nanos: i64| (now / 2..now.saturating_mul(2)).contains(&nanos);
-        let mut units = units.into_iter();
-        let (unit, _) =
-            units.find(|&(_, nanos)| timestamp.checked_mul(nanos).is_some_and(is_now))?;
+        let unit = timestamp_unit(self.batch_field("max_timestamp")?, self.exchange.time())?;
         Some(Diagnosis {
             cause: format!("its timestamps are in {unit}"),
             remedy: Some(
                 "give timestamps in milliseconds since 1970, or let the library set them"
                     .to_owned(),
             ),
+            refused: None,
         })
     }
 
@@ -148,17 +158,28 @@ impl Refusal<'_, '_> {
         }
         let traffic = self.traffic;
         let mut n_records = 0;
-        let mut n_keyless = 0;
+        let topic = self.target.name.as_str();
+        let partition = i32::try_from(self.target.partition?).ok()?;
+        let mut keyless = Vec::new();
         visit_records(traffic.session, traffic.index, self.exchange.n, |record| {
-            n_records += 1;
-            n_keyless += usize::from(record.key.is_none());
+            let from = record.provenance;
+            if from.partition == Some(partition) && from.topic.as_deref() == Some(topic) {
+                n_records += 1;
+                keyless.extend(record.key.is_none().then_some(record.ordinal));
+            }
         });
+        let key =
+            FieldRef::request(&["key"]).in_record(*keyless.first()?).in_partition(topic, partition);
+        let detail = format!("{topic}-{partition}: a record without a key");
+        let remedy = "give every record for a compacted topic a key, since one without fails its \
+                      whole batch";
         Some(Diagnosis {
-            cause: format!("the last such request had {n_keyless} of {n_records} records without a key"),
-            remedy: Some(
-                "give every record for a compacted topic a key, since one without fails its whole batch"
-                    .to_owned(),
+            cause: format!(
+                "a refused batch had {} of {n_records} records without a key",
+                keyless.len()
             ),
+            remedy: Some(remedy.to_owned()),
+            refused: Some(Evidence::field(&self.exchange, key, detail)),
         })
     }
 

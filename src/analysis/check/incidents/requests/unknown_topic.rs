@@ -7,12 +7,17 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
+    creations::{self, RefusedCreation, last_accepted},
     recent_requests::RecentRequests,
-    streaks::{Streak, incident, longest, streaks},
-    wording::{clients, general_advice, named},
+    streaks::{Streak, incident, streaks},
+    wording::{clients, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+    incident::Incident,
+    kind::IncidentKind,
+    phrases::{duration, list},
+    settings::Setting,
+    traffic::Traffic,
 };
 use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, counted};
@@ -63,30 +68,15 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             by_topic.entry((topic.to_owned(), cluster)).or_default().push(streak);
         }
     }
+    let refused = creations::refused(traffic);
     by_topic
         .into_iter()
-        .map(|((topic, cluster), streaks)| {
-            report(traffic, &topic, cluster, &streaks, &existing, &deleted)
+        .map(|(key, streaks)| {
+            let refusals = refused.get(&key).map_or(&[][..], Vec::as_slice);
+            let (topic, cluster) = key;
+            report(traffic, &topic, cluster, &streaks, refusals, &existing, &deleted)
         })
         .collect()
-}
-
-/// By topic and cluster, the time of the last error-free response to one of `apis` that names the
-/// topic.
-fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<(&'a str, usize), i64> {
-    let mut times: HashMap<(&str, usize), i64> = HashMap::new();
-    for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
-        if let Some(response) = exchange.response
-            && traffic.index.errors(&exchange).is_empty()
-        {
-            for topic in traffic.index.topics(&exchange) {
-                let time =
-                    times.entry((topic, traffic.cluster(&exchange))).or_insert(response.time);
-                *time = response.time.max(*time);
-            }
-        }
-    }
-    times
 }
 
 fn report(
@@ -94,6 +84,7 @@ fn report(
     topic: &str,
     cluster: usize,
     streaks: &[Streak<'_>],
+    refusals: &[RefusedCreation],
     existing: &HashMap<(&str, usize), i64>,
     deleted: &HashMap<(&str, usize), i64>,
 ) -> Incident {
@@ -105,7 +96,10 @@ fn report(
     let partitions: Option<BTreeSet<String>> =
         streaks.iter().map(|streak| streak.target.partition.map(|n| n.to_string())).collect();
     let n_failed = incident.evidence.len();
-    let lasted = longest(streaks);
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let codes: BTreeSet<i16> = failures.clone().map(|failure| failure.code).collect();
+    let periods = failures.map(|failure| Period::new(failure.sent, failure.answered));
+    let lasted = periods.reduce(Period::union).map_or(0, Period::length);
     incident.summary = format!(
         "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),
@@ -113,9 +107,25 @@ fn report(
             named("partition", partitions.iter().map(String::as_str))
         }),
         counted(n_failed, "request"),
-        ErrorCode(code),
+        list(codes.into_iter().map(ErrorCode)),
         duration(lasted),
     );
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+        ("duration_ms", lasted / MILLISECOND),
+    ];
+    if let Some(refusal) = refusals.last().filter(|_| partitions.is_none()) {
+        incident.summary += &format!(
+            "; its creation was refused with {}{}",
+            refusal.code,
+            quoted(refusal.message.as_deref()),
+        );
+        incident.advice =
+            format!("{}, so that the topic can be created", general_advice(refusal.code.0));
+        incident.explained_exchanges.extend(refusals.iter().map(|refusal| refusal.exchange.n));
+        return incident.naming(refusal.cite(topic)).with_refused_field(traffic);
+    }
     let end = incident.period().map(|Period { end, .. }| end);
     let create = format!(
         "correct the topic name, or create the topic; brokers create it on demand only with \
@@ -134,6 +144,11 @@ fn report(
         )
     } else if existing.get(&(topic, cluster)).copied() > end {
         ("; it exists afterwards", "create the topic before its clients start")
+    } else if existing.contains_key(&(topic, cluster)) {
+        (
+            "; an earlier response has the topic",
+            "find out whether the topic was deleted, and whether all brokers know it",
+        )
     } else {
         ("", create.as_str())
     };
@@ -142,10 +157,5 @@ fn report(
         INVALID_TOPIC_EXCEPTION => general_advice(code),
         _ => advice.to_owned(),
     };
-    incident.figures = vec![
-        ("error_code", code.into()),
-        ("failed_requests", n_failed as i64),
-        ("duration_ms", lasted / MILLISECOND),
-    ];
-    incident
+    incident.with_refused_field(traffic)
 }

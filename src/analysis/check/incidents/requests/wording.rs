@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use crate::analysis::check::incidents::{
     libraries::Library, phrases::list, settings::Setting, traffic::ClientKey,
 };
+use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
 /// Names with their noun, e.g. `topic a` or `topics a and b`.
-pub(super) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> String {
+pub(crate) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> String {
     let names: BTreeSet<&str> = names.into_iter().collect();
     let plural = if names.len() == 1 { "" } else { "s" };
     format!("{noun}{plural} {}", list(names))
@@ -54,6 +55,15 @@ pub(super) fn epoch_advice(library: Library) -> String {
         "end transactions within their timeout{}, and give each producer its own transactional id",
         library.mention(" or raise ", Setting::TransactionTimeout),
     )
+}
+
+/// The unit other than milliseconds in which a record's timestamp is about the time `now`.
+pub(crate) fn timestamp_unit(timestamp: i64, now: i64) -> Option<&'static str> {
+    let is_now = |nanos: i64| (now / 2..now.saturating_mul(2)).contains(&nanos);
+    [("nanoseconds", 1), ("microseconds", 1_000), ("seconds", SECOND)]
+        .into_iter()
+        .find(|&(_, nanos)| timestamp.checked_mul(nanos).is_some_and(is_now))
+        .map(|(unit, _)| unit)
 }
 
 /// Quotes a broker's error message for the end of a summary, shortened if it is long.

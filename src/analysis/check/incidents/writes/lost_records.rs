@@ -64,7 +64,11 @@ fn incident(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incide
     incident.summary = format!(
         "lost {} that had been {}: the log of partition {} was truncated from offset {} to {}",
         counted(total, "record"),
-        if worst.was_committed { "committed" } else { "acknowledged by the leader alone" },
+        match truncations.iter().filter(|truncation| truncation.was_committed).count() {
+            0 => "acknowledged by the leader alone",
+            n if n == truncations.len() => "committed",
+            _ => "committed or acknowledged",
+        },
         worst.partition.index,
         worst.reached.offset,
         worst.resumed.offset,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::{HashMap, HashSet};
 
 use crate::analysis::check::{
-    evidence::{Evidence, FieldRef},
+    evidence::FieldRef,
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -17,7 +17,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::{offsets::visit_records, topology::Topic};
+use crate::analysis::history::{offsets::visit_records, periods::Period, topology::Topic};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
@@ -147,23 +147,27 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     if split.len() < MIN_KEYS || traffic.history.changes().has_grown(topic) {
         return None;
     }
-    let cite = |key: &[u8], placement: &Placement| {
-        let detail = format!("key {} in partition {}", quoted_key(Some(key))?, placement.partition);
+    let placements = split.values().flatten();
+    let affected: Vec<Exchange> = placements
+        .filter_map(|(_, placement)| traffic.index.exchange(placement.n as usize))
+        .collect();
+    let exchanges = || affected.iter();
+    let (key, [(first, here), (second, there)]) = split.first_key_value()?;
+    let cite = |client: &ClientKey<'_>, placement: &Placement| {
+        let detail = format!(
+            "key {} in partition {}, from {client}",
+            quoted_key(Some(key))?,
+            placement.partition
+        );
         traffic.cite(placement.n, FieldRef::request(&["key"]).in_record(placement.ordinal), detail)
     };
-    let mut cited: BTreeMap<u32, (Exchange, Evidence)> = BTreeMap::new();
-    for (key, pair) in &split {
-        for (_, placement) in pair {
-            let exchange = traffic.index.exchange(placement.n as usize)?;
-            cited.entry(placement.n).or_insert((exchange, cite(key, placement)?));
-        }
-    }
-    let evidence = cited.values().map(|(_, piece)| piece.clone());
+    // Only one key is cited, so that its two records are listed side by side.
+    let evidence = vec![cite(first, here)?, cite(second, there)?];
     let subject = format!("topic {}", topic.name);
-    let mut incident =
-        Incident::new(IncidentKind::PartitionerMismatch, subject, evidence.collect());
-    let exchanges = || cited.values().map(|(exchange, _)| exchange);
-    let (key, [(first, here), (second, there)]) = split.first_key_value()?;
+    let mut incident = Incident::new(IncidentKind::PartitionerMismatch, subject, evidence);
+    let period = exchanges().map(|exchange| Period::at(exchange.time())).reduce(Period::union)?;
+    incident.periods = vec![period];
+    incident.end = Some(period.end);
     incident.summary = format!(
         "{} put the same keys in different partitions, so the records of a key are not in order: \
          {} of the {n_shared} keys that they share in a sample, such as {}, which {first} sent to \
@@ -199,5 +203,5 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     }
     incident.share = n_affected as f64 / n_records as f64;
     incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_shared as i64)];
-    Some(incident.naming(cite(key, there)?))
+    Some(incident.naming_exchange(there.n))
 }

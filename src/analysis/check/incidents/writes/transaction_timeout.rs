@@ -63,32 +63,24 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Refusals are grouped by the requested timeout, because applications such as Flink use a new
     // transactional id for each transaction.
     let mut by_timeout: BTreeMap<_, (Vec<Exchange>, Vec<String>)> = BTreeMap::new();
-    for (id, declarations) in &traffic.history.declarations().transaction_timeouts {
+    for ((cluster, id), declarations) in &traffic.history.declarations().transaction_timeouts {
         for declared in declarations {
             if let Some((ms, exchange)) =
                 declared.value.zip(traffic.index.exchange(declared.n as usize))
                 && traffic.index.errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
             {
-                let (exchanges, ids) =
-                    by_timeout.entry((ms, traffic.cluster(&exchange))).or_default();
+                let (exchanges, ids) = by_timeout.entry((ms, *cluster)).or_default();
                 exchanges.push(exchange);
                 ids.push(id.to_string());
             }
         }
     }
-    let incidents = by_timeout.into_iter().map(|((ms, _), (exchanges, ids))| {
+    let incidents = by_timeout.into_iter().map(|((ms, _), (mut exchanges, ids))| {
+        exchanges.sort_by_key(|exchange| exchange.n);
         let subject = clients(exchanges.iter().map(|exchange| traffic.client(exchange)));
-        let evidence: Vec<_> = exchanges
-            .iter()
-            .map(|exchange| {
-                let field = FieldRef::request(&["TransactionTimeoutMs"]);
-                Evidence::field(
-                    exchange,
-                    field,
-                    "refused with INVALID_TRANSACTION_TIMEOUT".to_owned(),
-                )
-            })
-            .collect();
+        let code = ErrorCode(INVALID_TRANSACTION_TIMEOUT);
+        let cite = |exchange| Evidence::field(exchange, FieldRef::error(code.0), code.to_string());
+        let evidence = exchanges.iter().map(cite).collect();
         let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence);
         incident.summary = format!(
             "cannot start transactions: the coordinator refused its transaction timeout of {} {} \
@@ -105,7 +97,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         incident.scope.transactional_ids.extend(ids);
         incident.figures =
             vec![("failed_requests", exchanges.len() as i64), ("transaction_timeout_ms", ms)];
-        incident
+        incident.with_refused_field(traffic)
     });
     incidents.collect()
 }
@@ -190,7 +182,9 @@ fn expiry<'t>(
     }
     let (begun, rejected) = transaction.begun.zip(traffic.index.exchange(n as usize))?;
     let age = rejected.response?.time.saturating_sub(begun);
-    let timeout_ms = traffic.history.declarations().transaction_timeout(&timeline.id, begun);
+    let cluster = traffic.cluster(&rejected);
+    let timeout_ms =
+        traffic.history.declarations().transaction_timeout(cluster, &timeline.id, begun);
     (age / MILLISECOND >= timeout_ms.unwrap_or(TRANSACTION_TIMEOUT / MILLISECOND))
         .then_some(Expiry { transaction, failure, rejected, age, timeout_ms })
 }
