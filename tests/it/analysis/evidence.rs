@@ -27,7 +27,7 @@ const PROOFS: &[(&str, Proof)] = &[
     ("java-4.4.0-advertised-listener-three-nodes", Text("Host", "127.0.0.1")),
     ("java-4.4.0-auth-failures-three-nodes", Int("ErrorCode", 58)),
     ("java-4.4.0-broker-unavailable-unclean-election", Segment("server", "FIN")),
-    ("java-4.4.0-inconsistent-assignors", Int("ErrorCode", 23)),
+    ("java-4.4.0-inconsistent-assignors", Named("Protocols")),
     ("java-4.4.0-linger-wait", Named("base_timestamp")),
     ("java-4.4.0-network-stall-mtu", Segment("server", "retransmission")),
     ("java-4.4.0-offset-out-of-range-three-nodes", Int("ErrorCode", 1)),

@@ -66,6 +66,8 @@ fn only_the_cited_connections_are_listed_and_going_back_retraces_the_way() {
     assert!(rows.clone().count() > 1, "{listed}");
     assert!(rows.all(|row| row.contains("fatal alert")), "{listed}");
     tui.press("<enter>").find("segments of connection");
+    tui.assert_selected("fatal alert unknown_ca");
+    tui.find("15 03 03 00 02 02 30");
     assert_eq!(tui.press("<esc>").text(), listed);
     tui.press("<esc>").find("findings: ");
 }

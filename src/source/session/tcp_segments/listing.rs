@@ -12,9 +12,14 @@ use crate::source::session::{Index, Session, Timeline};
 use crate::traffic::capture::{Capture, FileOffset, PacketReader, Piece, Step};
 use crate::traffic::flow::{AnalysisFlag, Both, End, SegmentAnalysis, TcpAnalyser};
 use crate::traffic::net::{Flags, Segment};
+use crate::traffic::tls::Alert;
 
 /// Packets of merged inputs that are read in sequence rather than skipped by seeking.
 const MAX_SKIPPED_PACKETS: u64 = 4096;
+
+/// A TLS record header, an alert level and a description (RFC 8446, sections 5.1 and 6).
+const ALERT_RECORD_LEN: usize = 7;
+const ALERT_CONTENT_TYPE: u8 = 21;
 
 /// A TCP segment, or a range of bytes that the capture lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,6 +33,8 @@ pub(crate) struct TcpSegment {
     pub analysis: SegmentAnalysis,
     /// The parts of messages in it, in stream order.
     pub carried: Vec<Carried>,
+    /// The unencrypted TLS alert that is its whole payload, with the bytes of that record.
+    pub alert: Option<(Alert, [u8; ALERT_RECORD_LEN])>,
 }
 
 /// The packet of a segment.
@@ -208,6 +215,7 @@ impl Lister {
                 flags,
                 is_duplicate,
             }),
+            alert: alert(capture, piece),
             ..self.range(from, has_data.then_some(first), analysis)
         }
     }
@@ -233,6 +241,7 @@ impl Lister {
         TcpSegment {
             connection: self.connection,
             packet: None,
+            alert: None,
             direction: match from == self.client {
                 true => Direction::Request,
                 false => Direction::Response,
@@ -240,6 +249,15 @@ impl Lister {
             analysis,
             carried: Vec::from_iter(carried.map(|(exchange, range)| Carried { exchange, range })),
         }
+    }
+}
+
+fn alert(capture: &Capture, payload: Piece) -> Option<(Alert, [u8; ALERT_RECORD_LEN])> {
+    let record: [u8; ALERT_RECORD_LEN] =
+        capture.bytes(payload.place, payload.len as usize).try_into().ok()?;
+    match record {
+        [ALERT_CONTENT_TYPE, 3, _, 0, 2, content @ ..] => Some((Alert::read(&content)?, record)),
+        _ => None,
     }
 }
 

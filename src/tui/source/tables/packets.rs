@@ -167,7 +167,12 @@ fn row(session: &Session, segment: &TcpSegment) -> TableRow {
     let facts = [("", time.as_str()), ("", route), ("seq ", seq), ("ack ", ack), ("", file)];
     let facts = facts.iter().filter(|(_, text)| !text.is_empty());
     let facts = Vec::from_iter(facts.map(|(label, text)| format!("{label}{text}")));
-    lines.extend(details([("segment", facts.join(", ")), ("carries", carries.clone())]));
+    let mut about = [("segment", facts.join(", ")), ("carries", carries.clone())];
+    // The grid shows only Kafka messages, so the bytes of an alert must not be cut off here.
+    if segment.alert.is_some() {
+        about.reverse();
+    }
+    lines.extend(details(about));
     let carried = segment.carried.iter().map(|it| CarriedBytes {
         exchange: it.exchange as usize - 1,
         side,

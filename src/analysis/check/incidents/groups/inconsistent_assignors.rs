@@ -87,7 +87,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             Evidence::field(exchange, FieldRef::error(None), format!("refused with {offers}"))
         };
         let evidence = exchanges.iter().map(cite).collect();
-        incidents.push(Incident {
+        let incident = Incident {
             summary: format!(
                 "{} could not join: it was refused {} with {offers}, {reason}",
                 clients(exchanges.iter().map(|exchange| traffic.client(exchange))),
@@ -102,7 +102,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 format!("group {}", group.id),
                 evidence,
             )
-        });
+        };
+        incidents.push(incident.with_refused_field(traffic));
     }
     incidents
 }

@@ -5,10 +5,13 @@
 //! A group is reported if none of its commits is right and three quarters are one too low.
 
 use super::evidence::{Citations, Shown, by_consumer, n_records};
-use crate::analysis::check::incidents::{
-    incident::{Incident, RecordHarm},
-    kind::IncidentKind,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::{Incident, RecordHarm},
+        kind::IncidentKind,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
     defaults::AUTO_COMMIT_INTERVAL,
@@ -110,7 +113,14 @@ impl Tally {
             self.n_short += 1;
             self.n_proofs += usize::from(named.start < commit.offset || is_settled);
             let detail = format!("commits offset {}, the last received", commit.offset);
-            self.evidence.add(commit.n, partition, Shown::Position, detail);
+            if self.n_short == 1 {
+                self.evidence.name(commit.n, partition, Shown::Position, detail);
+                let records = Shown::Own(FieldRef::response(&["Records"]));
+                let detail = format!("delivers records up to offset {}", commit.offset);
+                self.evidence.add(named.end.n, partition, records, detail);
+            } else {
+                self.evidence.add(commit.n, partition, Shown::Position, detail);
+            }
         }
         Some(())
     }

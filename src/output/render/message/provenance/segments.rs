@@ -50,6 +50,10 @@ pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] 
     if is_unscaled(segment) {
         window.text.push('*');
     }
+    let mut labels: Vec<String> = analysis.flags.iter().map(|&flag| label(flag)).collect();
+    labels.extend(
+        segment.alert.filter(|_| segment.carried.is_empty()).map(|(alert, _)| alert.to_string()),
+    );
     [
         plain(packet.map(|it| it.number as i64)),
         cells::text(file.unwrap_or_default()),
@@ -61,7 +65,7 @@ pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] 
         plain(analysis.ack),
         plain(Some(analysis.len as i64)),
         window,
-        cells::text(Vec::from_iter(analysis.flags.iter().map(|&flag| label(flag))).join(", ")),
+        cells::text(labels.join(", ")),
         cells::text(carried_text(segment)),
     ]
 }
@@ -80,7 +84,9 @@ fn flag_names(segment: &TcpSegment) -> Vec<&'static str> {
 fn carried_text(segment: &TcpSegment) -> String {
     let side = segment.direction.name();
     match segment.carried.as_slice() {
-        [] => String::new(),
+        [] => segment.alert.map_or_else(String::new, |(_, record)| {
+            format!("TLS {}", record.map(|byte| format!("{byte:02x}")).join(" "))
+        }),
         [only] => {
             let (first, last) = (only.range.start, only.range.end.saturating_sub(1));
             format!("{side} {} {first:04x}-{last:04x}", only.exchange)
