@@ -24,7 +24,7 @@ enum Proof {
 #[rustfmt::skip]
 const PROOFS: &[(&str, Proof)] = &[
     ("java-4.4.0-aborted-reads", Int("type", 0)),
-    ("java-4.4.0-advertised-listener-three-nodes", Text("Host", "127.0.0.1")),
+    ("java-4.4.0-advertised-listener-three-nodes", Int("Port", 19_099)),
     ("java-4.4.0-auth-failures-three-nodes", Int("ErrorCode", 58)),
     ("java-4.4.0-broker-unavailable-unclean-election", Segment("server", "FIN")),
     ("java-4.4.0-inconsistent-assignors", Named("Protocols")),
