@@ -38,11 +38,11 @@ pub(crate) use coverage::Coverage;
 pub(crate) use evidence::{Evidence, Place, Places, Pointer, SegmentRef, places};
 pub(crate) use findings::Cited;
 pub use findings::{Extent, Finding, Kind, Occurrence};
-pub(crate) use incidents::{Incident, Scope};
+pub(crate) use incidents::{Circumstance, Incident, Scope};
 pub(crate) use index_file::check_index_file;
 pub(crate) use meaning::{kind_names, meaning};
 pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
-pub(crate) use report::{Entry, Root, routine_summary};
+pub(crate) use report::{Entry, QUIET, Root, routine_summary};
 
 pub(crate) use segment::check_logs;
 
@@ -111,6 +111,10 @@ pub(crate) fn check_with_history<'a>(
     collect(&history, keep, options.slow, &mut findings);
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);
+    report::add_nearby_errors(&mut entries, &history);
+    if index.exchanges().all(|exchange| keep(&exchange)) {
+        report::number(&mut entries);
+    }
     (entries, history)
 }
 

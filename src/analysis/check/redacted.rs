@@ -6,7 +6,7 @@ use std::{
     fmt, io,
 };
 
-use super::{Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_incidents};
+use super::{Entry, Evidence, Extent, Incident, Options, Root, check_with_incidents};
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
 
 /// Identifies a finding in both a capture and its redacted copy. The subject is not escaped.
@@ -146,13 +146,8 @@ pub(super) fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
     check_with_incidents(session, index, &|_| true, options)
 }
 
-/// Whether a finding should survive redaction: an incident, a warning or an error.
-fn is_notable(entry: &&Entry) -> bool {
-    entry.severity() > Severity::Note || matches!(entry.root, Root::Incident(_))
-}
-
 fn cited_connections<'e>(entries: impl Iterator<Item = &'e Entry>) -> HashSet<u32> {
-    let parts = entries.filter(is_notable).flat_map(parts);
+    let parts = entries.filter(|entry| entry.is_notable()).flat_map(parts);
     let occurrences = parts.flat_map(|(_, occurrences)| occurrences);
     let of_connections = occurrences.filter(|piece| piece.n.is_none());
     of_connections.filter_map(|piece| piece.connection).collect()
@@ -166,7 +161,7 @@ pub(super) fn absent_from<'e>(
 ) -> Vec<Headline> {
     let mut known: BTreeSet<Headline> =
         others.iter().flat_map(parts).map(|(headline, _)| headline).collect();
-    let roots = entries.filter(is_notable).map(Headline::of);
+    let roots = entries.filter(|entry| entry.is_notable()).map(Headline::of);
     roots.filter(|headline| known.insert(headline.clone())).collect()
 }
 
@@ -221,6 +216,8 @@ impl Numbering {
     }
 
     fn apply(&self, entry: &mut Entry) {
+        // Redaction can add and remove findings, so their numbers do not carry over.
+        entry.number = None;
         entry
             .renumber(&|n| self.exchanges.get(&n).copied(), &|n| self.connections.get(&n).copied());
     }

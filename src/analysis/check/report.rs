@@ -6,12 +6,15 @@ use super::{
     Severity,
     collector::{About, Cause, by_impact},
     evidence::{Evidence, Renumbering},
-    findings::{Cited, Extent},
-    incidents::Incident,
+    findings::{Cited, Extent, Kind},
+    incidents::{Circumstance, Incident, Warning, nearby_errors},
     routine::Routine,
 };
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{History, periods::Period};
 use crate::protocol::event::counted;
+
+/// What a report says if it has no notable entry. That is not proof of health.
+pub(crate) const QUIET: &str = "no known incident";
 
 /// One entry of the `check` report: an incident or finding, with its symptoms.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +28,11 @@ pub(crate) struct Entry {
     /// The findings that were merged into this entry, such as the packet loss of each host. JSON
     /// and `--all` list them separately.
     pub(crate) parts: Vec<Cited>,
+    /// The error responses around the start of a warning that concern the same subjects.
+    pub(crate) nearby_errors: Vec<Circumstance>,
+    /// The number that `export --finding` expects. That command sees the whole capture, so the
+    /// entries of a filtered report have none.
+    pub(crate) number: Option<usize>,
 }
 
 /// An incident, or a finding that nothing else accounts for.
@@ -36,16 +44,22 @@ pub(crate) enum Root {
 
 impl From<Cited> for Entry {
     fn from(finding: Cited) -> Entry {
-        Entry {
-            root: Root::Finding(finding),
-            about: About::default(),
-            findings: Vec::new(),
-            parts: Vec::new(),
-        }
+        Entry::new(Root::Finding(finding))
     }
 }
 
 impl Entry {
+    fn new(root: Root) -> Entry {
+        Entry {
+            root,
+            about: About::default(),
+            findings: Vec::new(),
+            parts: Vec::new(),
+            nearby_errors: Vec::new(),
+            number: None,
+        }
+    }
+
     pub(crate) fn severity(&self) -> Severity {
         match &self.root {
             Root::Incident(incident) => incident.kind.severity(),
@@ -84,8 +98,36 @@ impl Entry {
     }
 
     /// The subject and what happened to it. Strings from the wire are not escaped.
-    pub(crate) fn headline(&self) -> String {
+    pub(crate) fn description(&self) -> String {
         format!("{}: {}", self.subject(), self.summary())
+    }
+
+    /// The first line of the entry: the harm that an incident did, or else the description.
+    pub(crate) fn headline(&self) -> String {
+        match &self.root {
+            Root::Incident(incident) => incident.headline().unwrap_or_else(|| self.description()),
+            Root::Finding(_) => self.description(),
+        }
+    }
+
+    /// What follows the headline, such as ` (#2)`; empty if the entry has no number.
+    pub(crate) fn number_suffix(&self) -> String {
+        self.number.map(|number| format!(" (#{number})")).unwrap_or_default()
+    }
+
+    /// All that is known of what happened to the subject, as one text.
+    pub(crate) fn message(&self) -> String {
+        let mut clauses = vec![match &self.root {
+            Root::Incident(incident) => incident.message(),
+            Root::Finding(finding) => finding.detail.clone(),
+        }];
+        clauses.extend(self.nearby_errors.iter().map(Circumstance::to_string));
+        clauses.join("; ")
+    }
+
+    /// Whether this entry is an incident, a warning or an error.
+    pub(crate) fn is_notable(&self) -> bool {
+        self.severity() > Severity::Note || matches!(self.root, Root::Incident(_))
     }
 
     /// The fields and TCP segments that prove the finding. A finding about a whole file has none.
@@ -107,8 +149,8 @@ impl Entry {
     /// The evidence that a report lists for this entry and its symptoms, limited by `extent`.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> Vec<&Evidence> {
         let mut listed: Vec<_> = match &self.root {
-            Root::Incident(root) => std::iter::once(&**root)
-                .chain(&root.symptoms)
+            Root::Incident(root) => root
+                .with_symptoms()
                 .flat_map(|incident| incident.listed_evidence(extent).0)
                 .collect(),
             Root::Finding(finding) => finding.evidence.iter().collect(),
@@ -136,6 +178,9 @@ impl Entry {
 
     /// Replaces the numbers of all exchanges and connections that the entry and its symptoms cite.
     pub(crate) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {
+        for error in &mut self.nearby_errors {
+            error.n = error.n.and_then(exchange);
+        }
         let root = match &mut self.root {
             Root::Incident(incident) => {
                 incident.renumber(exchange, connection);
@@ -181,12 +226,7 @@ pub(super) fn merge(
 ) -> Vec<Entry> {
     let mut entries: Vec<Entry> = incidents
         .into_iter()
-        .map(|incident| Entry {
-            root: Root::Incident(Box::new(incident)),
-            about: About::default(),
-            findings: Vec::new(),
-            parts: Vec::new(),
-        })
+        .map(|incident| Entry::new(Root::Incident(Box::new(incident))))
         .collect();
     let mut roots: BTreeMap<usize, (Cited, About, Vec<Cited>)> = BTreeMap::new();
     for (idx, (finding, about, cause)) in findings.into_iter().enumerate() {
@@ -213,4 +253,34 @@ pub(super) fn merge(
     }
     entries.sort_by_key(|entry| (Reverse(entry.severity()), entry.is_routine()));
     entries
+}
+
+/// Gives each warning the error responses around its start.
+pub(super) fn add_nearby_errors(entries: &mut [Entry], history: &History<'_>) {
+    let warning_of = |entry: &Entry| match &entry.root {
+        Root::Incident(incident) => Warning::of_incident(incident, history.index),
+        Root::Finding(finding) => {
+            let first = history.index.exchange(finding.evidence.first()?.n? as usize)?;
+            Some(Warning::of_exchange(&first, history))
+        }
+    };
+    // An entry with parts is about packets that the capture lost, not about the traffic.
+    let (warnings, entries): (Vec<_>, Vec<_>) = entries
+        .iter_mut()
+        .filter(|entry| entry.severity() == Severity::Warning && entry.parts.is_empty())
+        .filter_map(|entry| Some((warning_of(entry)?, entry)))
+        .unzip();
+    for (entry, errors) in entries.into_iter().zip(nearby_errors(&warnings, history)) {
+        entry.nearby_errors = errors;
+    }
+}
+
+/// Numbers the entries of an unfiltered report, except those of `--slow`, which `export` lacks.
+pub(super) fn number(entries: &mut [Entry]) {
+    let exportable = entries.iter_mut().filter(
+        |entry| !matches!(&entry.root, Root::Finding(finding) if finding.kind == Kind::Slow),
+    );
+    for (entry, number) in exportable.zip(1..) {
+        entry.number = Some(number);
+    }
 }

@@ -30,11 +30,6 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
         let connection = index.connection(exchange.connection)?;
         let from_client = connection.counts.a;
         let from_server = connection.counts.b;
-        let is_start_up = |&code: &i16| match code {
-            MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
-            UNSUPPORTED_VERSION => exchange.api_key() == ApiKey::API_VERSIONS,
-            _ => false,
-        };
         let is_edge = match (exchange.request, exchange.response) {
             (None, _) => !connection.from_start && from_client.lost == 0,
             (_, None) => from_server.close.or(from_client.close).is_none() && from_server.lost == 0,
@@ -46,7 +41,9 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
                 Some(Routine::CaptureEdge)
             }
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
-            [_, ..] if codes.iter().all(is_start_up) => Some(Routine::StartUp),
+            [_, ..] if codes.iter().all(|&code| is_start_up(exchange.api_key(), code)) => {
+                Some(Routine::StartUp)
+            }
             _ => None,
         }
     };
@@ -58,4 +55,13 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
     };
     let unusual = index.exchanges().filter(is_unusual);
     unusual.filter_map(|exchange| Some((exchange.n, reason(&exchange)?))).collect()
+}
+
+/// Whether clients get this error when they connect or first find their coordinator.
+pub(super) fn is_start_up(api: ApiKey, code: i16) -> bool {
+    match code {
+        MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
+        UNSUPPORTED_VERSION => api == ApiKey::API_VERSIONS,
+        _ => false,
+    }
 }

@@ -20,7 +20,8 @@ use crate::protocol::event::SECOND;
 pub(crate) struct Changes {
     pub(crate) all: Vec<Change>,
     /// For each broker, topic, partition or group, the ascending indexes of its changes in `all`.
-    by_subject: HashMap<Subject, Vec<usize>>,
+    /// The key of a group includes its cluster.
+    by_subject: HashMap<(Subject, Option<usize>), Vec<usize>>,
 }
 
 /// A change to a broker, topic, partition or group, dated by the first exchange that shows it. A
@@ -34,6 +35,8 @@ pub(crate) struct Change {
     pub(crate) field: Option<String>,
     pub(crate) subject: Subject,
     pub(crate) kind: ChangeKind,
+    /// The cluster of a group. The other subjects include their cluster.
+    group_cluster: Option<usize>,
 }
 
 /// The broker, topic, partition or group that changed.
@@ -87,7 +90,7 @@ impl Changes {
                 changes.add_state(partition, before, now);
             }
         }
-        groups.iter().for_each(|group| changes.add_group(group));
+        groups.iter().for_each(|group| changes.add_group(topology, group));
         for inferred in &offsets.inferred {
             let subject = Subject::Topic(offsets.topic(inferred.topic));
             let kind = ChangeKind::NameInferred(Arc::clone(&inferred.id));
@@ -96,17 +99,25 @@ impl Changes {
         changes.all.sort_by(|a, b| (a.time, a.n, &a.subject).cmp(&(b.time, b.n, &b.subject)));
         for (change_idx, change) in changes.all.iter().enumerate() {
             if !matches!(change.kind, ChangeKind::NameInferred(_)) {
-                changes.by_subject.entry(change.subject.clone()).or_default().push(change_idx);
+                let key = (change.subject.clone(), change.group_cluster);
+                changes.by_subject.entry(key).or_default().push(change_idx);
             }
         }
         changes
     }
 
     /// The last change to any of `subjects`, or to the topic of a partition, at or before `time`.
-    pub(crate) fn last_before(&self, subjects: &[Subject], time: i64) -> Option<&Change> {
+    /// Groups are those of `cluster`.
+    pub(crate) fn last_before(
+        &self,
+        subjects: &[Subject],
+        cluster: usize,
+        time: i64,
+    ) -> Option<&Change> {
         let end = self.all.partition_point(|change| change.time <= time);
         let last_of = |subject: &Subject| {
-            let indexes = self.by_subject.get(subject)?;
+            let group_cluster = matches!(subject, Subject::Group(_)).then_some(cluster);
+            let indexes = self.by_subject.get(&(subject.clone(), group_cluster))?;
             let n_earlier = indexes.partition_point(|&change_idx| change_idx < end);
             indexes.get(n_earlier.checked_sub(1)?).copied()
         };
@@ -119,7 +130,7 @@ impl Changes {
 
     /// Whether partitions were added to a topic.
     pub(crate) fn has_grown(&self, topic: &Topic) -> bool {
-        let indexes = self.by_subject.get(&Subject::Topic(topic.clone()));
+        let indexes = self.by_subject.get(&(Subject::Topic(topic.clone()), None));
         let mut changes = indexes.into_iter().flatten().filter_map(|&idx| self.all.get(idx));
         changes.any(|change| matches!(change.kind, ChangeKind::PartitionsAdded { .. }))
     }
@@ -132,7 +143,7 @@ impl Changes {
         subject: Subject,
         kind: ChangeKind,
     ) {
-        self.all.push(Change { time, n, field, subject, kind });
+        self.all.push(Change { time, n, field, subject, kind, group_cluster: None });
     }
 
     fn add_brokers(&mut self, topology: &Topology) {
@@ -232,7 +243,7 @@ impl Changes {
         self.add(now.time, now.n, Some(now.field(field)), subject, kind);
     }
 
-    fn add_group(&mut self, group: &Group) {
+    fn add_group(&mut self, topology: &Topology, group: &Group) {
         let mut members = BTreeSet::new();
         for event in &group.events {
             let member = event.member.and_then(|idx| group.members.get(idx));
@@ -253,8 +264,20 @@ impl Changes {
                 },
                 _ => continue,
             };
-            let subject = Subject::Group(group.id.clone());
-            self.add(event.time, event.n, None, subject, kind);
+            let cluster = match group.coordinators.first() {
+                Some(coordinator) if topology.cluster_ids.len() > 1 => {
+                    topology.instances.cluster_of(coordinator.endpoint, event.time)
+                }
+                _ => 0,
+            };
+            self.all.push(Change {
+                time: event.time,
+                n: event.n,
+                field: None,
+                subject: Subject::Group(group.id.clone()),
+                kind,
+                group_cluster: Some(cluster),
+            });
         }
     }
 }

@@ -3,6 +3,8 @@
 /// The label of a line under a finding's headline. The most useful lines come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DetailLabel {
+    What,
+    Context,
     Fix,
     When,
     Symptom,
@@ -12,6 +14,8 @@ pub(crate) enum DetailLabel {
 impl DetailLabel {
     pub(crate) fn name(self) -> &'static str {
         match self {
+            DetailLabel::What => "what",
+            DetailLabel::Context => "context",
             DetailLabel::Fix => "fix",
             DetailLabel::When => "when",
             DetailLabel::Symptom => "symptom",

@@ -31,7 +31,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, requires = "output")]
     pub force: bool,
 
-    /// Export the Nth finding of check, from 1
+    /// Export the finding that check marks (#N)
     ///
     /// A capture keeps as much traffic as check needs to report the finding again. The other
     /// formats have the exchanges that it cites.

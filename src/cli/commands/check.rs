@@ -77,7 +77,7 @@ fn run_on_capture(
         };
         let total = format!(
             "{} in {} on {}{others}",
-            summary(&entries),
+            entries_summary(&entries),
             counted(index.len(), "exchange"),
             counted(connections.len() - n_silent, "connection")
         );
@@ -117,7 +117,7 @@ fn print_file_findings(
     let places = logs.map(|logs| Places::in_logs(logs, &printed_evidence(args, &entries)));
     print_entries(args, &entries, &places.unwrap_or_default(), output)?;
     if !args.json {
-        output.line(format_args!("{} in {checked}", summary(&entries)))?;
+        output.line(format_args!("{} in {checked}", entries_summary(&entries)))?;
     }
     let worst = entries.iter().map(Entry::severity).max();
     Ok(args.fail_on.outcome(worst))
@@ -159,11 +159,4 @@ fn print_entries<'e>(
     output.stream(|out| {
         reflowed(out, cut, |out| entries_text(out, entries, places, palette, extent, width))
     })
-}
-
-fn summary(entries: &[Entry]) -> String {
-    match entries_summary(entries) {
-        text if text.is_empty() => "nothing found".to_owned(),
-        text => text,
-    }
 }

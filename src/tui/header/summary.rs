@@ -10,6 +10,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::sparkline;
+use crate::analysis::check::QUIET;
 use crate::analysis::stats::timeline::Timeline;
 use crate::output::render::{cut_to_width, latency_text};
 use crate::protocol::event::{Severity, counted};
@@ -217,17 +218,19 @@ impl Summary<'_> {
         let mut counts = counts.into_iter().filter(|&(_, n)| n > 0).peekable();
         let Some(&(worst, _)) = counts.peek() else {
             let style = ui.theme.ansi(Color::Green);
-            return Some(Item::text("no findings".to_owned(), style));
+            return Some(Item::text(QUIET.to_owned(), style));
         };
-        if worst == Severity::Note {
-            let mut item = Item::text("no incidents".to_owned(), ui.theme.ansi(Color::Green));
+        if findings.worst.is_none() {
+            let mut item = Item::text(QUIET.to_owned(), ui.theme.ansi(Color::Green));
             let notes = format!(", {}", counted(findings.n_notes, "note"));
             item.spans.push((notes, Style::new()));
             return Some(item.with_key(ui, action));
         }
         let label = if is_wide { "findings: " } else { "" };
         let mut item = Item::text(label.to_owned(), Style::new());
-        for (severity, n) in counts.filter(|&(severity, _)| is_wide || severity != Severity::Note) {
+        for (severity, n) in counts
+            .filter(|&(severity, _)| is_wide || severity == worst || severity != Severity::Note)
+        {
             let separator = if severity == worst { "" } else { ", " };
             item.spans.extend([
                 (separator.to_owned(), Style::new()),
@@ -237,19 +240,19 @@ impl Summary<'_> {
         Some(item.with_key(ui, action))
     }
 
-    /// The kind and subject of the worst finding in at most `width` cells, unless it is a mere note.
+    /// The kind and headline of the worst finding, in at most `width` cells.
     fn worst(&self, ui: DrawContext<'_>, width: usize) -> Option<Item> {
         let worst = self.findings?.worst.as_ref()?;
-        if !self.has_findings_tab || width < MIN_WORST_WIDTH || worst.severity == Severity::Note {
+        if !self.has_findings_tab || width < MIN_WORST_WIDTH {
             return None;
         }
         let kind = cut_to_width(worst.kind, width);
         let rest = width.saturating_sub(kind.width());
         let mut item = Item::text(kind, ui.theme.severity(worst.severity));
-        if rest >= MIN_WORST_WIDTH.min(worst.subject.width() + 1) {
-            let subject = format!(" {}", worst.subject);
-            let subject = cut_to_width(&subject, rest);
-            item.spans.push((subject, Style::new()));
+        if rest >= MIN_WORST_WIDTH.min(worst.headline.width() + 1) {
+            let headline = format!(" {}", worst.headline);
+            let headline = cut_to_width(&headline, rest);
+            item.spans.push((headline, Style::new()));
         }
         item.action = Some(Action::Tab(Tab::Findings));
         Some(item)

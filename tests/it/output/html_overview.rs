@@ -67,7 +67,7 @@ fn every_bar_links_to_an_exchange_even_without_messages() {
 #[test]
 fn findings_follow_the_filter() {
     let (text, _) = page(&["--filter", "api == \"Heartbeat\"", "--messages", "0"]);
-    assert!(text.contains("<h2>Findings: none</h2>"));
+    assert!(text.contains("<h2>Findings: no known incident</h2>"));
 }
 
 #[test]

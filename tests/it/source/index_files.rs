@@ -71,7 +71,7 @@ fn every_entry_agrees_with_dump_log_segments() {
         }
         let check = kafscope(&["check", &path], "");
         assert!(
-            check.status == 0 && check.stdout.starts_with("nothing found"),
+            check.status == 0 && check.stdout.starts_with("no known incident"),
             "{path}: {}",
             check.stdout
         );

@@ -516,7 +516,7 @@ fn a_negative_count_is_not_treated_as_a_compressed_message_set() {
 fn check_reports_segment_problems() {
     let (_dir, path) = file("0.log", &segment());
     let valid = kafscope(&["check", &path], "");
-    assert_eq!((valid.status, &*valid.stdout), (0, "nothing found in 3 batches\n"));
+    assert_eq!((valid.status, &*valid.stdout), (0, "no known incident in 3 batches\n"));
     let mut damaged = batch(54, 2).bytes();
     // A letter of the last value.
     *damaged.iter_mut().nth_back(1).unwrap() ^= 1;

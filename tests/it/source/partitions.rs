@@ -88,7 +88,7 @@ fn a_log_directory_is_read_partition_by_partition() {
         json!([["audit", 0, 2]])
     );
     let run = kafscope(&["check", root], "");
-    assert_eq!(run.stdout, "nothing found in 5 batches of 5 files\n");
+    assert_eq!(run.stdout, "no known incident in 5 batches of 5 files\n");
     let run = kafscope(&["list", root, "--topic", "audi"], "");
     assert!(run.stderr.contains("has no partition of audi"));
 }

@@ -61,7 +61,7 @@ pub(super) fn fold(mut incidents: Vec<Incident>) -> Vec<Incident> {
         root_of.extend(new_root_idx.or(root_idx));
         roots.extend(separate);
     }
-    roots
+    roots.into_iter().map(Incident::naming_worse_symptom).collect()
 }
 
 impl Incident {
@@ -88,27 +88,25 @@ impl Incident {
             effect.summary += &format!(". The cause was a network stall ({})", self.subject);
             return Some(effect);
         }
-        if let Some(harm) = self.further_harm(&effect) {
-            let Incident { subject, summary, .. } = &effect;
-            self.summary += &format!(". As a result, {harm} ({subject}: {summary})");
+        if effect.records > self.records {
             self.advice += &format!("; also {}", effect.advice);
-            self.records = self.records.max(effect.records);
+            self.records = effect.records;
+            self.worse_symptom_idx = Some(self.symptoms.len());
         }
         self.symptoms.push(effect);
         None
     }
 
-    /// Says that `effect` lost, skipped or duplicated records, unless this incident already reports
-    /// harm to records that is at least as bad.
-    fn further_harm(&self, effect: &Incident) -> Option<&'static str> {
-        match (effect.kind, effect.records) {
-            (_, records) if records <= self.records => None,
-            (_, RecordHarm::Duplicated) => Some("records were duplicated"),
-            (IncidentKind::LostRecords | IncidentKind::BrokenGuarantee, _) => {
-                Some("records were lost")
-            }
-            _ => Some("records were skipped"),
-        }
+    /// If the headline is about a symptom, makes the proof of that symptom the primary evidence.
+    fn naming_worse_symptom(self) -> Incident {
+        let proof =
+            self.worse_symptom().and_then(|symptom| symptom.evidence.get(symptom.primary_idx()));
+        let Some(proof) = proof.cloned() else {
+            return self;
+        };
+        let mut incident = Incident { periods: self.periods(), ..self }.naming(proof);
+        incident.sort_evidence();
+        incident
     }
 }
 
@@ -137,10 +135,9 @@ impl<'i> Candidates<'i> {
     /// incidents that the capture has.
     fn push(&mut self, cause: &'i Incident, kinds: &BTreeSet<IncidentKind>) {
         if kinds.iter().any(|&effect| cause.kind.can_cause(effect)) {
-            let cited = cause.evidence.iter().filter_map(|piece| piece.n);
-            let exchanges = cited.chain(cause.explained_exchanges.iter().copied());
             let connections = cause.explained_connections.iter().copied();
-            let subjects = exchanges
+            let subjects = cause
+                .exchanges()
                 .map(SharedSubject::Exchange)
                 .chain(connections.map(SharedSubject::Connection));
             for subject in subjects.chain(affected_names(cause)) {
@@ -256,9 +253,8 @@ impl Causes {
         let mut causes = Causes::default();
         for (idx, root) in incidents.iter().enumerate() {
             let cause = (idx, root.kind.severity());
-            for incident in std::iter::once(root).chain(&root.symptoms) {
-                let evidence = incident.evidence.iter().filter_map(|piece| piece.n);
-                for n in evidence.chain(incident.explained_exchanges.iter().copied()) {
+            for incident in root.with_symptoms() {
+                for n in incident.exchanges() {
                     causes.by_exchange.entry(n).or_insert(cause);
                 }
                 for &connection in &incident.explained_connections {

@@ -3,12 +3,16 @@
 
 use foldhash::HashMap;
 
-use super::{incident::Incident, phrases::duration, traffic::Traffic};
+use super::{
+    incident::{Circumstance, Incident},
+    phrases::duration,
+    traffic::Traffic,
+};
 use crate::analysis::check::evidence::Evidence;
 use crate::analysis::history::Subject;
 
 impl Incident {
-    /// Appends to the summary the last change to `subjects`, such as a leader move, before the harm
+    /// Records the last change to `subjects`, such as a leader move, before the harm
     /// began at `onset`. The change is stated as a fact, not as the cause.
     pub(super) fn after_last_change(
         mut self,
@@ -16,13 +20,13 @@ impl Incident {
         subjects: &[Subject],
         onset: i64,
     ) -> Incident {
-        if let Some(change) = traffic.history.changes().last_before(subjects, onset) {
-            self.summary += &format!(
-                ". The last change, {} before it began: {change} (exchange {})",
-                duration(onset.saturating_sub(change.time)),
-                change.n,
-            );
-        }
+        let cluster = self.evidence.iter().find_map(|piece| traffic.cluster_at(piece.n?));
+        let change = traffic.history.changes().last_before(subjects, cluster.unwrap_or(0), onset);
+        self.last_change = change.map(|change| {
+            let lead = duration(onset.saturating_sub(change.time));
+            let text = format!("the last change, {lead} before it began: {change}");
+            Circumstance { text, n: Some(change.n) }
+        });
         self
     }
 }

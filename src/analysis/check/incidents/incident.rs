@@ -1,6 +1,6 @@
 //! An incident: the failure or wasteful pattern that a detector reports.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, fmt};
 
 use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
@@ -50,6 +50,19 @@ pub(crate) struct Incident {
     pub(super) explained_connections: Vec<u32>,
     /// The incidents that this incident caused.
     pub(crate) symptoms: Vec<Incident>,
+    /// The index of the symptom that did the worst harm to records, if that exceeds the incident's
+    /// own.
+    pub(super) worse_symptom_idx: Option<usize>,
+    /// The last change to what the incident affects, before it began.
+    pub(crate) last_change: Option<Circumstance>,
+}
+
+/// Something that happened around the start of a warning. It is a fact, and may not be the cause.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Circumstance {
+    pub(super) text: String,
+    /// The number of the exchange that shows it.
+    pub(crate) n: Option<u32>,
 }
 
 /// What an incident did to records, in ascending order of harm.
@@ -100,6 +113,8 @@ impl Incident {
             explained_exchanges: Vec::new(),
             explained_connections: Vec::new(),
             symptoms: Vec::new(),
+            worse_symptom_idx: None,
+            last_change: None,
         }
     }
 
@@ -131,6 +146,54 @@ impl Incident {
         self.evidence.sort_by_key(|piece| (piece.time, piece.n));
         self.primary =
             named.and_then(|named| self.evidence.iter().position(|piece| *piece == named));
+    }
+
+    /// The summary, followed by the last change and by any symptom that did worse harm to records.
+    pub(crate) fn message(&self) -> String {
+        let mut message = self.summary.clone();
+        if let Some(change) = &self.last_change {
+            message += &format!("; {change}");
+        }
+        if let Some(symptom) = self.worse_symptom() {
+            message += &format!(
+                ". As a result, records were {} ({}: {})",
+                symptom.fate_of_records(),
+                symptom.subject,
+                symptom.message(),
+            );
+        }
+        message
+    }
+
+    pub(super) fn worse_symptom(&self) -> Option<&Incident> {
+        self.symptoms.get(self.worse_symptom_idx?)
+    }
+
+    /// What became of records, as the word that follows `records were`.
+    pub(super) fn fate_of_records(&self) -> &'static str {
+        use IncidentKind::*;
+        match (self.records, self.kind) {
+            (RecordHarm::Intact, _) => "intact",
+            (RecordHarm::Lost, LostRecords | BrokenGuarantee | SaslSessionExpiry) => "lost",
+            (RecordHarm::Lost, _) => "skipped",
+            (RecordHarm::Duplicated, DuplicateWrites | BrokenGuarantee) => "duplicated",
+            (RecordHarm::Duplicated, _) => "read again",
+        }
+    }
+
+    pub(super) fn figure(&self, name: &str) -> Option<i64> {
+        self.figures.iter().find(|(other, _)| *other == name).map(|&(_, value)| value)
+    }
+
+    /// This incident, followed by its symptoms.
+    pub(crate) fn with_symptoms(&self) -> impl Iterator<Item = &Incident> {
+        std::iter::once(self).chain(&self.symptoms)
+    }
+
+    /// The numbers of the exchanges that the incident cites or explains.
+    pub(super) fn exchanges(&self) -> impl Iterator<Item = u32> {
+        let cited = self.evidence.iter().filter_map(|piece| piece.n);
+        cited.chain(self.explained_exchanges.iter().copied())
     }
 
     pub(crate) fn evidence(&self) -> &[Evidence] {
@@ -166,6 +229,9 @@ impl Incident {
         for piece in &mut self.evidence {
             piece.renumber(exchange, connection);
         }
+        if let Some(change) = &mut self.last_change {
+            change.n = change.n.and_then(exchange);
+        }
         for symptom in &mut self.symptoms {
             symptom.renumber(exchange, connection);
         }
@@ -175,6 +241,15 @@ impl Incident {
     pub(crate) fn period(&self) -> Option<Period> {
         let times = || self.evidence.iter().filter_map(|piece| piece.time);
         Some(Period::new(times().min()?, times().max().max(self.end)?))
+    }
+}
+
+impl fmt::Display for Circumstance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.n {
+            Some(n) => write!(f, "{} (exchange {n})", self.text),
+            None => f.write_str(&self.text),
+        }
     }
 }
 

@@ -12,9 +12,11 @@ mod connections;
 mod context;
 mod endings;
 mod groups;
+mod headline;
 mod incident;
 mod kind;
 mod libraries;
+mod nearby_errors;
 mod network;
 mod partitions;
 mod persistent_error;
@@ -22,12 +24,14 @@ mod phrases;
 mod producer_leak;
 mod ranking;
 mod requests;
+mod selection;
 mod settings;
 mod traffic;
 mod writes;
 
 pub(super) use causes::Causes;
-pub(crate) use incident::{Incident, Scope};
+pub(crate) use incident::{Circumstance, Incident, Scope};
+pub(super) use nearby_errors::{Warning, nearby_errors};
 
 use std::{panic::resume_unwind, thread};
 
@@ -88,20 +92,15 @@ fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
     }
 }
 
-/// Returns the incidents with evidence that `keep` selects, worst first.
+/// Returns the root causes that `keep` selects, with their symptoms, worst first.
 pub(super) fn rank(
     mut incidents: Vec<Incident>,
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> Vec<Incident> {
-    incidents.retain(|incident| {
-        incident.evidence.iter().any(|evidence| match evidence.n {
-            Some(n) => index.exchange(n as usize).is_some_and(|exchange| keep(&exchange)),
-            None => true,
-        })
-    });
     incidents.iter_mut().for_each(Incident::sort_evidence);
     let mut roots = causes::fold(incidents);
+    selection::retain(&mut roots, index, keep);
     ranking::sort(&mut roots, index);
     roots
 }

@@ -21,8 +21,7 @@ pub(super) fn sort(incidents: &mut [Incident], index: &Index) {
             Impact::Waste => (None, incident.share.to_bits()),
             _ => (Some(incident.records), 0),
         };
-        let all = std::iter::once(incident).chain(&incident.symptoms);
-        let n_evidence: usize = all.map(|part| part.evidence.len()).sum();
+        let n_evidence: usize = incident.with_symptoms().map(|part| part.evidence.len()).sum();
         (
             Reverse(records),
             incident.impact,

@@ -48,10 +48,10 @@ impl SelectedFinding {
 
     /// Describes the finding at the top of a document. Its text may quote what redaction removes.
     pub(super) fn fact(&self, args: &ExportArgs) -> Fact {
-        let (headline, summary) = (Headline::of(&self.entry), self.entry.summary());
+        let headline = Headline::of(&self.entry);
         match args.redact {
             true => Fact::new("Finding", headline.kind),
-            false => Fact::new("Finding", format!("{headline}: {summary}")),
+            false => Fact::new("Finding", format!("{headline}: {}", self.entry.message())),
         }
     }
 

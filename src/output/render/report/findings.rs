@@ -19,26 +19,32 @@ pub fn findings_text(
     palette: Palette,
     extent: Extent,
 ) -> fmt::Result {
-    for finding in findings {
-        match extent {
-            Extent::First(_) => {
-                let text = format!(
-                    "{}: {}{}",
-                    escape_str(&finding.subject),
-                    escape_unquoted(&finding.detail),
-                    locations(&finding.occurrences, finding.count)
-                );
-                line(out, finding, palette, &text)?;
-            }
-            Extent::All => {
-                for occurrence in &finding.occurrences {
-                    let text = occurrence_text(&finding.subject, &finding.detail, occurrence);
-                    line(out, finding, palette, &text)?;
-                }
-            }
+    findings.iter().try_for_each(|finding| finding_text(out, finding, "", palette, extent))
+}
+
+/// Writes the lines of one finding, each followed by `suffix`.
+pub(super) fn finding_text(
+    out: &mut impl Write,
+    finding: &Finding,
+    suffix: &str,
+    palette: Palette,
+    extent: Extent,
+) -> fmt::Result {
+    match extent {
+        Extent::First(_) => {
+            let text = format!(
+                "{}: {}{}{suffix}",
+                escape_str(&finding.subject),
+                escape_unquoted(&finding.detail),
+                locations(&finding.occurrences, finding.count)
+            );
+            line(out, finding, palette, &text)
         }
+        Extent::All => finding.occurrences.iter().try_for_each(|occurrence| {
+            let text = occurrence_text(&finding.subject, &finding.detail, occurrence);
+            line(out, finding, palette, &(text + suffix))
+        }),
     }
-    Ok(())
 }
 
 fn line(out: &mut impl Write, finding: &Finding, palette: Palette, text: &str) -> fmt::Result {

@@ -5,12 +5,12 @@ use std::fmt::{self, Write};
 use serde_json::{Map, Value as Json, json};
 
 use super::findings::{
-    cited_json, evidence_json, findings_text, locations, occurrence_text, occurrences_json,
+    cited_json, evidence_json, finding_text, locations, occurrence_text, occurrences_json,
     severity_counts,
 };
 use crate::analysis::check::{
-    Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, Root, Scope,
-    Severity, routine_summary,
+    Circumstance, Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, QUIET,
+    Root, Scope, Severity, routine_summary,
 };
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
@@ -35,21 +35,23 @@ pub(crate) fn entries_text<'e>(
     let is_folded = |entry: &&Entry| entry.is_routine() && extent != Extent::All;
     for entry in entries.iter().filter(|entry| !is_folded(entry)) {
         let mut incidents = Vec::new();
+        let number = entry.number_suffix();
         match &entry.root {
             Root::Incident(incident) => {
                 let (name, style) = (entry.severity().name(), palette.severity(entry.severity()));
-                let headline = format!("[{}] {}", entry.kind(), headline(incident));
+                let headline =
+                    format!("[{}] {}{number}", entry.kind(), escape_unquoted(&entry.headline()));
                 let label = format!("{style}{name}{style:#} ");
                 paragraph(out, &label, name.len() + 1, &headline, width)?;
-                incidents.extend(std::iter::once(&**incident).chain(&incident.symptoms));
+                incidents.extend(incident.with_symptoms());
             }
             Root::Finding(_) if extent == Extent::All && !entry.parts.is_empty() => {
                 for part in &entry.parts {
-                    findings_text(out, std::slice::from_ref(&part.finding), palette, extent)?;
+                    finding_text(out, part, &number, palette, extent)?;
                 }
             }
             Root::Finding(finding) => {
-                findings_text(out, std::slice::from_ref(&finding.finding), palette, extent)?;
+                finding_text(out, finding, &number, palette, extent)?;
             }
         }
         let dim = palette.dim();
@@ -122,11 +124,6 @@ fn paragraph(
     writeln!(out, "{label}{}", lines.join(&separator))
 }
 
-fn headline(incident: &Incident) -> String {
-    let subject = escape_str(&incident.subject);
-    format!("{subject}: {}", escape_unquoted(&incident.summary))
-}
-
 /// The labelled, escaped lines under an entry's headline.
 pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     let findings = entry.findings.iter().map(|finding| {
@@ -140,14 +137,28 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
         };
         (DetailLabel::Symptom, text)
     });
+    let context = |fact: &Circumstance| (DetailLabel::Context, escape_unquoted(&fact.to_string()));
+    let errors = entry.nearby_errors.iter().map(context);
     let Root::Incident(incident) = &entry.root else {
-        return findings.collect();
+        return errors.chain(findings).collect();
     };
     let mut details = Vec::new();
+    if let Some(headline) = incident.headline() {
+        let is_subject_named = headline.contains(&incident.subject);
+        let text = if is_subject_named { incident.summary.clone() } else { entry.description() };
+        details.push((DetailLabel::What, escape_unquoted(&text)));
+    }
+    details.extend(errors);
+    details.extend(incident.last_change.iter().map(context));
     details.extend(periods_text(&incident.periods()).map(|text| (DetailLabel::When, text)));
     details.push((DetailLabel::Evidence, evidence_text(incident)));
     for symptom in &incident.symptoms {
-        let text = format!("[{}] {}", symptom.kind.name(), headline(symptom));
+        let text = format!(
+            "[{}] {}: {}",
+            symptom.kind.name(),
+            escape_str(&symptom.subject),
+            escape_unquoted(&symptom.message())
+        );
         details.push((DetailLabel::Symptom, text));
     }
     details.extend(findings);
@@ -191,9 +202,14 @@ fn evidence_text(incident: &Incident) -> String {
     texts.collect::<Vec<_>>().join("; ")
 }
 
-/// Counts entries by severity, e.g. `1 error, 2 warnings`.
+/// Counts entries by severity, e.g. `1 error, 2 warnings` or `no known incident, 1 note`.
 pub(crate) fn entries_summary(entries: &[Entry]) -> String {
-    severity_counts(entries.iter().map(Entry::severity))
+    let counts = severity_counts(entries.iter().map(Entry::severity));
+    match entries {
+        [] => QUIET.to_owned(),
+        _ if entries.iter().any(Entry::is_notable) => counts,
+        _ => format!("{QUIET}, {counts}"),
+    }
 }
 
 /// The JSON lines of an entry (see docs/JSON.md). The findings that it caused follow it
@@ -201,7 +217,7 @@ pub(crate) fn entries_summary(entries: &[Entry]) -> String {
 pub(crate) fn entry_json<'e>(entry: &'e Entry, places: &Places<'e>, extent: Extent) -> Vec<Json> {
     let finding_json = |finding: &'e Cited| cited_json(finding, places, extent);
     let mut lines = match &entry.root {
-        Root::Incident(incident) => vec![incident_json(incident, places, extent)],
+        Root::Incident(incident) => vec![incident_json(incident, &entry.message(), places, extent)],
         Root::Finding(finding) if entry.parts.is_empty() => finding_json(finding),
         Root::Finding(_) => entry.parts.iter().flat_map(finding_json).collect(),
     };
@@ -215,14 +231,19 @@ pub(crate) fn entry_json<'e>(entry: &'e Entry, places: &Places<'e>, extent: Exte
     lines
 }
 
-fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent) -> Json {
+fn incident_json<'e>(
+    incident: &'e Incident,
+    message: &str,
+    places: &Places<'e>,
+    extent: Extent,
+) -> Json {
     let evidence = incident.evidence.as_slice();
     let kept = Vec::from_iter(evidence.iter().take(extent.limit()).map(Occurrence::from));
     let (listed, primary_idx) = incident.listed_evidence(extent);
     let mut line = occurrences_json(
         (incident.kind.severity(), incident.kind.name()),
         &incident.subject,
-        &incident.summary,
+        message,
         evidence.len() as u64,
         &kept,
     );
@@ -231,7 +252,8 @@ fn incident_json<'e>(incident: &'e Incident, places: &Places<'e>, extent: Extent
     let figures: Map<String, Json> =
         figures.map(|&(name, value)| (name.to_owned(), value.into())).collect();
     let symptoms = incident.symptoms.iter();
-    let symptoms: Vec<Json> = symptoms.map(|seen| incident_json(seen, places, extent)).collect();
+    let symptoms: Vec<Json> =
+        symptoms.map(|seen| incident_json(seen, &seen.message(), places, extent)).collect();
     let periods = incident
         .periods()
         .into_iter()

@@ -7,10 +7,9 @@ use super::{
     evidence::EvidenceList,
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{Entry, Root, Severity, excerpt::identity, routine_summary};
-use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
+use crate::analysis::check::{Entry, QUIET, Root, Severity, excerpt::identity, routine_summary};
+use crate::analysis::model::{DetailLabel, escape_unquoted};
 use crate::output::render::{entries_summary, entry_details, time_of_day};
-use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
 use crate::tui::source::view::View;
@@ -21,13 +20,12 @@ pub(crate) const ROUTINE: &str = "routine";
 /// Maximum number of occurrences whose own description is shown.
 const MAX_DESCRIBED: usize = 5;
 
-const COLUMNS: [TableColumn; 6] = [
+const COLUMNS: [TableColumn; 5] = [
     column("severity", "level", Sizing::Text { min: 7 }, 2),
     column("count", "count", Sizing::Number, 1),
     column("kind", "kind", Sizing::Text { min: 20 }, 0),
-    column("subject", "subject", Sizing::Text { min: 26 }, 1),
-    column("first", "first", Sizing::Text { min: 15 }, 4),
-    column("summary", "summary", Sizing::Text { min: 16 }, 3),
+    column("first", "first", Sizing::Text { min: 8 }, 3),
+    column("summary", "summary", Sizing::Text { min: 44 }, 0),
 ];
 
 const fn column(
@@ -45,6 +43,7 @@ pub(crate) struct FindingsSummary {
     pub n_errors: usize,
     pub n_warnings: usize,
     pub n_notes: usize,
+    /// `None` if there is no incident, warning or error.
     pub worst: Option<WorstFinding>,
 }
 
@@ -53,7 +52,7 @@ pub(crate) struct FindingsSummary {
 pub(crate) struct WorstFinding {
     pub severity: Severity,
     pub kind: &'static str,
-    pub subject: String,
+    pub headline: String,
 }
 
 pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
@@ -65,10 +64,10 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
         n_notes: count(Severity::Note),
-        worst: entries.first().map(|entry| WorstFinding {
+        worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {
             severity: entry.severity(),
             kind: entry.kind(),
-            subject: escape_str(entry.subject()),
+            headline: escape_unquoted(&entry.headline()),
         }),
     }
 }
@@ -84,7 +83,7 @@ pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
-        placeholder: "nothing found".to_owned(),
+        placeholder: QUIET.to_owned(),
         ..TableData::default()
     }
 }
@@ -96,20 +95,23 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
         Severity::Warning => Tone::Warning,
         Severity::Note => Tone::Dim,
     };
-    let first = period(entry).map(|(start, _)| TableCell::number(time_of_day(start), start));
+    let first = period(entry).map(|(start, _)| {
+        let time = time_of_day(start);
+        TableCell::number(time.split('.').next().unwrap_or_default(), start)
+    });
     let id = identity(entry);
     let headline = escape_unquoted(&entry.headline());
+    let description = escape_unquoted(&entry.description());
     TableRow {
         cells: vec![
             TableCell::number(severity.name(), severity as i64).toned(tone),
             TableCell::number(entry.count().to_string(), entry.count()),
             TableCell::text(entry.kind()).toned(tone),
-            TableCell::text(escape_str(entry.subject())),
             first.unwrap_or_else(TableCell::missing).toned(Tone::Dim),
-            TableCell::text(escape_unquoted(entry.summary())),
+            TableCell::text(&headline),
         ],
-        target: Some(target(EvidenceList::of(&id, &headline, [entry], index))),
-        details: details(entry, Detail::new("", headline).toned(tone)),
+        target: Some(target(EvidenceList::of(&id, &description, [entry], index))),
+        details: details(entry, Detail::new("", headline + &entry.number_suffix()).toned(tone)),
         id,
         ..TableRow::default()
     }
@@ -124,7 +126,6 @@ fn routine_row(entries: &[Entry], index: Option<&Index>) -> Option<TableRow> {
         TableCell::number(Severity::Note.name(), Severity::Note as i64),
         TableCell::number(count.to_string(), count),
         TableCell::text(ROUTINE),
-        TableCell::text(counted(notes().count(), "note")),
         TableCell::missing(),
         TableCell::text(&summary),
     ];

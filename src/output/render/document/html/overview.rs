@@ -8,7 +8,7 @@ use super::{
     timeline::{Anchor, Figures, linked},
 };
 use crate::analysis::check::{
-    Entry, Options, Root, Severity,
+    Entry, Options, Root,
     timeline::{check_with_timeline, spans},
 };
 use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
@@ -82,15 +82,10 @@ impl Overview {
 }
 
 fn findings(out: &mut dyn Write, entries: &[Entry], links: &ResolvedLinks<'_>) -> fmt::Result {
-    let summary = match entries.is_empty() {
-        true => "none".to_owned(),
-        false => entries_summary(entries),
-    };
+    let summary = entries_summary(entries);
     writeln!(out, "<section class=\"findings\"><h2>Findings: {summary}</h2>")?;
     // Notes about single messages are routine and would push the chart off the screen.
-    let (minor, major): (Vec<&Entry>, _) = entries.iter().partition(|entry| {
-        entry.severity() == Severity::Note && matches!(entry.root, Root::Finding(_))
-    });
+    let (minor, major): (Vec<&Entry>, _) = entries.iter().partition(|entry| !entry.is_notable());
     finding_list(out, &major, links)?;
     if !minor.is_empty() {
         let n = minor.len();
@@ -107,23 +102,30 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &ResolvedLinks<'
     }
     writeln!(out, "<ul class=\"problems\">")?;
     for entry in entries {
+        let (emphasised, rest) = match &entry.root {
+            Root::Incident(_) => (escape_unquoted(&entry.headline()), String::new()),
+            Root::Finding(finding) => {
+                (escape_str(&finding.subject), format!(": {}", escape_unquoted(&finding.detail)))
+            }
+        };
         write!(
             out,
             "<li class=\"{}\"><b class=\"severity\">{}</b> <span class=\"code\">[{}]</span> \
-             <b>{}</b>: {}<dl>",
+             <b>{}</b>{}{}<dl>",
             severity_class(entry.severity()),
             entry.severity().name(),
             entry.kind(),
-            Markup(&escape_str(entry.subject())),
-            Markup(&escape_unquoted(entry.summary())),
+            Markup(&emphasised),
+            Markup(&rest),
+            entry.number_suffix(),
         )?;
-        links.write(out, entry)?;
         for (label, text) in entry_details(entry) {
             if label != DetailLabel::Evidence || entry.evidence().is_empty() {
                 let name = label.name();
                 write!(out, "<dt>{name}</dt><dd>{}</dd>", Markup(&text))?;
             }
         }
+        links.write(out, entry)?;
         writeln!(out, "</dl></li>")?;
     }
     writeln!(out, "</ul>")

@@ -1,0 +1,240 @@
+//! Finds the error responses that came shortly before a warning, and concern the same client, topic,
+//! group or broker in the same cluster. They are reported as facts, not as causes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use foldhash::HashMap;
+
+use super::{
+    incident::{Circumstance, Incident, Scope},
+    kind::{IncidentKind::*, Property},
+    phrases::duration,
+};
+use crate::analysis::check::routine::is_start_up;
+use crate::analysis::history::{
+    History,
+    defaults::REQUEST_TIMEOUT,
+    offsets::ClientKey,
+    periods::{Period, Periods},
+};
+use crate::protocol::event::SECOND;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::source::session::{Entity, Exchange, Index};
+
+/// How long before a warning an error is shown. A client may wait `request.timeout.ms` before the
+/// harm appears.
+const MAX_LEAD: i64 = REQUEST_TIMEOUT;
+
+/// How long after the start of a warning an error is shown. The parts of an application start
+/// together, so a consumer may ask for a topic just before its creation is refused.
+const MAX_LAG: i64 = 5 * SECOND;
+
+/// The number of errors shown with one warning. All errors are also findings of their own.
+const MAX_SHOWN: usize = 3;
+
+/// Bounds the work for each warning: the kinds of error considered for one client, topic, group or
+/// broker.
+const MAX_KINDS: usize = 64;
+
+/// What an error can have in common with a warning.
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum Link {
+    Client(String),
+    Topic(String),
+    Group(String),
+    Broker(String),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct ErrorKind {
+    cluster: usize,
+    api: ApiKey,
+    code: ErrorCode,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct ErrorResponse {
+    time: i64,
+    n: u32,
+    connection: u32,
+}
+
+/// The responses of each kind are in time order.
+type ErrorsByLink = HashMap<Link, BTreeMap<ErrorKind, Vec<ErrorResponse>>>;
+
+/// When a warning began, what it concerns, and which errors it already accounts for.
+pub(in crate::analysis::check) struct Warning {
+    onset: i64,
+    links: Vec<Link>,
+    /// Empty if any cluster may be meant.
+    clusters: BTreeSet<usize>,
+    own_errors: BTreeSet<(ApiKey, ErrorCode)>,
+    own_connections: BTreeSet<u32>,
+}
+
+/// The errors to show with each of `warnings`.
+pub(in crate::analysis::check) fn nearby_errors(
+    warnings: &[Warning],
+    history: &History<'_>,
+) -> Vec<Vec<Circumstance>> {
+    if warnings.is_empty() {
+        return Vec::new();
+    }
+    let errors = errors_by_link(history, &warnings.iter().map(Warning::window).collect());
+    let of_warning = |warning: &Warning| {
+        warning
+            .nearest(&errors)
+            .into_iter()
+            .filter_map(|(kind, response)| describe(history.index, kind, response, warning.onset))
+            .collect()
+    };
+    warnings.iter().map(of_warning).collect()
+}
+
+impl Warning {
+    /// A warning that is not an incident, and first occurred in this exchange.
+    pub(in crate::analysis::check) fn of_exchange(
+        first: &Exchange,
+        history: &History<'_>,
+    ) -> Warning {
+        Warning {
+            onset: first.time(),
+            links: links(history, first),
+            clusters: BTreeSet::from([history.topology.cluster_of(first)]),
+            own_errors: BTreeSet::new(),
+            own_connections: BTreeSet::new(),
+        }
+    }
+
+    pub(in crate::analysis::check) fn of_incident(
+        incident: &Incident,
+        index: &Index,
+    ) -> Option<Warning> {
+        // The evidence of a jump in offsets starts with the last good state.
+        let onset = if incident.kind.has(Property::Discontinuity) {
+            incident.evidence.get(incident.primary_idx())?.time?
+        } else {
+            incident.periods().first()?.start
+        };
+        let Scope { client_ids, topics, groups, brokers, .. } = &incident.scope;
+        let mut links: Vec<_> = client_ids.iter().cloned().map(Link::Client).collect();
+        links.extend(topics.iter().cloned().map(Link::Topic));
+        links.extend(groups.iter().cloned().map(Link::Group));
+        // All clients share a few brokers, so a broker is a link only if the warning is about it.
+        if matches!(
+            incident.kind,
+            BrokerUnavailable | SlowBroker | SlowReplication | LongWait | BrokenGuarantee
+        ) {
+            links.extend(brokers.iter().cloned().map(Link::Broker));
+        }
+        let mut own_errors = BTreeSet::new();
+        let mut own_connections = BTreeSet::new();
+        for part in incident.with_symptoms() {
+            for exchange in part.exchanges().filter_map(|n| index.exchange(n as usize)) {
+                let codes = index.errors(&exchange).iter();
+                own_errors.extend(codes.map(|&code| (exchange.api_key(), ErrorCode(code))));
+            }
+            own_connections.extend(part.explained_connections.iter().copied());
+        }
+        let clusters = incident.clusters.clone();
+        Some(Warning { onset, links, clusters, own_errors, own_connections })
+    }
+
+    fn window(&self) -> Period {
+        Period::new(self.onset.saturating_sub(MAX_LEAD), self.onset.saturating_add(MAX_LAG))
+    }
+
+    /// One response for each kind of error: the last before the onset, or else the first after it.
+    /// If there are too many, final errors are preferred to retriable ones.
+    fn nearest(&self, errors: &ErrorsByLink) -> Vec<(ErrorKind, ErrorResponse)> {
+        let mut candidates = Vec::new();
+        let linked = self.links.iter().filter_map(|link| errors.get(link));
+        for (&kind, responses) in linked.flat_map(|kinds| kinds.iter().take(MAX_KINDS)) {
+            let is_in_cluster = self.clusters.is_empty() || self.clusters.contains(&kind.cluster);
+            if is_in_cluster && !self.own_errors.contains(&(kind.api, kind.code)) {
+                let n_before = responses.partition_point(|response| response.time <= self.onset);
+                let adjacent = responses.iter().skip(n_before.saturating_sub(1)).take(2);
+                candidates.extend(adjacent.map(|&response| (kind, response)));
+            }
+        }
+        candidates.retain(|(_, response)| {
+            self.window().contains(response.time)
+                && !self.own_connections.contains(&response.connection)
+        });
+        candidates.sort_by_key(|(kind, response)| {
+            let is_later = response.time > self.onset;
+            (kind.code.is_retriable(), is_later, response.time.abs_diff(self.onset))
+        });
+        let mut seen = BTreeSet::new();
+        candidates.retain(|&(kind, _)| seen.insert(kind));
+        candidates.truncate(MAX_SHOWN);
+        candidates.sort_by_key(|&(_, response)| response);
+        candidates
+    }
+}
+
+fn errors_by_link(history: &History<'_>, windows: &Periods) -> ErrorsByLink {
+    let mut errors = ErrorsByLink::default();
+    for exchange in history.index.exchanges() {
+        let api = exchange.api_key();
+        let codes = history.index.errors(&exchange);
+        let failures = || codes.iter().copied().filter(|&code| !is_protocol_step(api, code));
+        let Some(time) = exchange.response.map(|response| response.time) else {
+            continue;
+        };
+        if failures().next().is_none() || !windows.contains(time) {
+            continue;
+        }
+        let cluster = history.topology.cluster_of(&exchange);
+        let response = ErrorResponse { time, n: exchange.n, connection: exchange.connection };
+        for link in links(history, &exchange) {
+            let kinds = errors.entry(link).or_default();
+            for code in failures().map(ErrorCode).take(MAX_KINDS) {
+                kinds.entry(ErrorKind { cluster, api, code }).or_default().push(response);
+            }
+        }
+    }
+    for responses in errors.values_mut().flat_map(BTreeMap::values_mut) {
+        responses.sort_unstable();
+    }
+    errors
+}
+
+/// Whether every healthy client gets this code when it starts, rebalances or runs transactions.
+fn is_protocol_step(api: ApiKey, code: i16) -> bool {
+    is_start_up(api, code) || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
+}
+
+fn links(history: &History<'_>, exchange: &Exchange) -> Vec<Link> {
+    let index = history.index;
+    let mut links = vec![Link::Broker(exchange.server().to_string())];
+    links.extend(exchange.client_id.map(|id| Link::Client(index.name(id).to_owned())));
+    links.extend(index.topics(exchange).map(|name| Link::Topic(name.to_owned())));
+    links.extend(history.session.entity_ids(exchange, Entity::Group).into_iter().map(Link::Group));
+    links
+}
+
+/// The topic is named only if the exchange has no other, to which the error might belong.
+fn describe(
+    index: &Index,
+    kind: ErrorKind,
+    response: ErrorResponse,
+    onset: i64,
+) -> Option<Circumstance> {
+    let exchange = index.exchange(response.n as usize)?;
+    let topics: Vec<_> = index.topics(&exchange).take(2).collect();
+    let topic = match topics.as_slice() {
+        [only] => format!(" for {only}"),
+        _ => String::new(),
+    };
+    let text = format!(
+        "{} {} it began, {} got {} from {}{topic}",
+        duration(onset.saturating_sub(response.time).saturating_abs()),
+        if response.time <= onset { "before" } else { "after" },
+        ClientKey::of(index, &exchange),
+        kind.code,
+        kind.api,
+    );
+    Some(Circumstance { text, n: Some(response.n) })
+}
