@@ -41,7 +41,7 @@ pub(super) enum Edge {
 pub(super) struct Cutter<'a> {
     index: &'a Index,
     entry: &'a Entry,
-    /// The exchanges in the finding's evidence.
+    /// The exchanges in the finding's evidence, and the errors shown with it.
     exchanges: Vec<Exchange>,
     /// The connections of all exchanges and TCP segments in the finding's evidence.
     connections: BTreeSet<u32>,
@@ -67,7 +67,9 @@ impl Cut {
 impl<'a> Cutter<'a> {
     pub(super) fn new(index: &'a Index, entry: &'a Entry) -> Cutter<'a> {
         let pieces = entry.evidence().iter();
-        let numbers: BTreeSet<u32> = pieces.clone().filter_map(|piece| piece.n).collect();
+        let errors = entry.nearby_errors.iter().filter_map(|error| error.n);
+        let numbers: BTreeSet<u32> =
+            pieces.clone().filter_map(|piece| piece.n).chain(errors).collect();
         let exchanges: Vec<Exchange> =
             numbers.iter().filter_map(|&n| index.exchange(n as usize)).collect();
         let connections = pieces
@@ -94,7 +96,8 @@ impl<'a> Cutter<'a> {
 
     /// Successively larger excerpts that span the whole capture. The first has the cited
     /// connections. The next ones add the connections of the same clients, those that use the same
-    /// topics, and all connections to a broker's port.
+    /// topics, the one with the last message, which dates the end of a lasting fault, and all
+    /// connections to a broker's port.
     pub(super) fn widenings(&self) -> Vec<Cut> {
         let index = self.index;
         let client_id = |exchange: &Exchange| Some(index.name(exchange.client_id?));
@@ -114,7 +117,9 @@ impl<'a> Cutter<'a> {
                 of_topics.insert(exchange.connection);
             }
         }
-        let steps = [self.connections.clone(), of_clients, of_topics, self.to_brokers()];
+        let last = index.exchanges().max_by_key(|exchange| period_of(exchange).end);
+        let of_last = last.iter().map(|exchange| exchange.connection).collect();
+        let steps = [self.connections.clone(), of_clients, of_topics, of_last, self.to_brokers()];
         let mut connections = BTreeSet::new();
         let mut cuts = Vec::new();
         for step in steps {

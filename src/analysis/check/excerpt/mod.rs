@@ -6,7 +6,7 @@
 
 mod cut;
 
-use std::{collections::BTreeSet, fmt, io};
+use std::{collections::BTreeMap, fmt, io};
 
 use super::{
     Entry, Kind, Root,
@@ -21,6 +21,10 @@ const MARGINS: [i64; 4] = [0, 2, 15, 120];
 
 /// How many clients the search tries to drop from an excerpt. Each try reads the capture once.
 const MAX_DROPPED_CLIENTS: usize = 6;
+
+/// A duration or rate counts as unchanged within a tenth. A fault that lasts to the end of a capture
+/// is measured to the last exchange of any client, which an excerpt need not have.
+const TOLERANCE_DIVISOR: u64 = 10;
 
 /// Whether an excerpt has the original packets or redacted ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -263,16 +267,26 @@ fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
             is_reported: wanted.about.error_code == entry.about.error_code,
             invents_nothing: false,
             has_same_conclusion,
-            n_same_figures: figures(wanted).intersection(&figures(entry)).count(),
+            n_same_figures: n_same_figures(wanted, entry),
             has_same_words: words(wanted) == words(entry),
         }
     };
     entries.iter().map(of_entry).max().unwrap_or_default()
 }
 
+fn n_same_figures(wanted: &Entry, found: &Entry) -> usize {
+    let found = figures(found);
+    let is_same = |name: &str, value: i64| {
+        let is_timed = name.ends_with("_ms") || name.ends_with("_per_second");
+        let tolerance = if is_timed { value.unsigned_abs() / TOLERANCE_DIVISOR } else { 0 };
+        found.get(name).is_some_and(|other| other.abs_diff(value) <= tolerance)
+    };
+    figures(wanted).into_iter().filter(|&(name, value)| is_same(name, value)).count()
+}
+
 /// The counts and durations that a finding states, by name. Too small an excerpt changes them.
-fn figures(entry: &Entry) -> BTreeSet<(&'static str, i64)> {
-    let mut figures = BTreeSet::from([("count", entry.count() as i64)]);
+fn figures(entry: &Entry) -> BTreeMap<&'static str, i64> {
+    let mut figures = BTreeMap::from([("count", entry.count() as i64)]);
     if let Root::Incident(incident) = &entry.root {
         figures.extend(incident.figures.iter().copied());
     }
@@ -280,5 +294,5 @@ fn figures(entry: &Entry) -> BTreeSet<(&'static str, i64)> {
 }
 
 fn words(entry: &Entry) -> String {
-    entry.summary().replace(char::is_numeric, "")
+    entry.message().replace(|c: char| c.is_numeric() || c == '.', "")
 }
