@@ -10,6 +10,8 @@ mod excerpts;
 mod exchange_fields;
 mod figures;
 mod filter;
+mod finding_context;
+mod finding_invariance;
 mod groups;
 mod host_names;
 mod incident_recordings;
