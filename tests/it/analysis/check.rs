@@ -53,7 +53,7 @@ fn heartbeat(traffic: &mut Traffic, error: i16) {
 fn healthy_traffic_has_no_findings() {
     let run = healthy_traffic().run(&["check"]);
     assert_eq!(run.status, 0, "{}{}", run.stdout, run.stderr);
-    let summary = "nothing found in 2 exchanges on 1 connection\nexamined: ";
+    let summary = "no known incident in 2 exchanges on 1 connection\nexamined: ";
     assert!(run.stdout.starts_with(summary), "{}", run.stdout);
     assert!(healthy_traffic().json(&["check"]).is_empty());
 }

@@ -26,7 +26,7 @@ const PROOFS: &[(&str, Proof)] = &[
     ("java-4.4.0-aborted-reads", Int("type", 0)),
     ("java-4.4.0-advertised-listener-three-nodes", Int("Port", 19_099)),
     ("java-4.4.0-auth-failures-three-nodes", Int("ErrorCode", 58)),
-    ("java-4.4.0-broker-unavailable-unclean-election", Segment("server", "FIN")),
+    ("java-4.4.0-broker-unavailable-unclean-election", Int("EndOffset", 90)),
     ("java-4.4.0-inconsistent-assignors", Named("Protocols")),
     ("java-4.4.0-linger-wait", Named("base_timestamp")),
     ("java-4.4.0-network-stall-mtu", Segment("server", "retransmission")),

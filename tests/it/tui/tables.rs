@@ -68,7 +68,7 @@ fn one_key_shows_the_main_problem_and_another_its_evidence() {
     let mut tui = incident("librdkafka-3.9.2-produce-failures");
     tui.press("3");
     let row = selected(&tui);
-    assert!(row.contains("produce-failures topic"), "{row}");
+    assert!(row.contains("writes to topic orders-22 failed"), "{row}");
     for text in ["Produce requests failed with", " fix ", "Enter evidence"] {
         assert_shows(&tui, text);
     }
@@ -164,7 +164,7 @@ fn tables_follow_the_filter_which_a_visit_restores() {
     let mut tui = workload();
     tui.press("3");
     tui.enter("f", "n < 3");
-    assert_shows(&tui, "nothing found");
+    assert_shows(&tui, "no known incident");
     tui.enter("f", "n > 34");
     assert!(title(&tui).contains("filter n > 34"), "{}", title(&tui));
     tui.enter("/", "unexpected-response");
