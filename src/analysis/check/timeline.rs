@@ -1,6 +1,8 @@
 //! Places the findings on the timeline of their capture.
 
-use super::{Entry, Options, Root, Scope, check_with_history};
+use super::{
+    Entry, Incident, Options, Root, Scope, Severity, check_with_history, incidents::IncidentKind,
+};
 use crate::analysis::history::{
     ExchangeFilter,
     endings::Endings,
@@ -8,6 +10,9 @@ use crate::analysis::history::{
 };
 use crate::analysis::stats::timeline::{Span, Timeline};
 use crate::source::session::{Index, Session};
+
+/// The most client lanes that one finding adds.
+const MAX_CLIENT_LANES: usize = 3;
 
 /// Checks a capture, and builds its timeline from the same history.
 pub(crate) fn check_with_timeline(
@@ -26,20 +31,47 @@ pub(crate) fn check_with_timeline(
 pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
     let span = |entry: &Entry| {
         let scope = match &entry.root {
-            Root::Incident(incident) => &incident.scope,
-            Root::Finding(_) => &Scope::default(),
+            Root::Incident(incident) => subjects(incident),
+            Root::Finding(_) => Scope::default(),
         };
-        let periods = Periods::from_iter(periods(entry));
+        let periods: Periods = periods(entry).into_iter().collect();
+        let cited = if entry.severity() > Severity::Note { entry.evidence() } else { &[] };
         Span {
             severity: entry.severity(),
             kind: entry.kind(),
             subject: entry.subject().to_owned(),
             periods: periods.within(Period::ALWAYS).collect(),
-            groups: scope.groups.clone(),
-            brokers: scope.brokers.clone(),
+            groups: scope.groups,
+            brokers: scope.brokers,
+            clients: scope.client_ids.into_iter().take(MAX_CLIENT_LANES).collect(),
+            evidence: cited
+                .iter()
+                .filter_map(|piece| Some((piece.n?, piece.time?, piece.detail.clone())))
+                .collect(),
         }
     };
     entries.iter().map(span).collect()
+}
+
+/// The part of an incident's scope that the incident is about. The scope also has the brokers that
+/// rightly refused a request, and the clients that a broker kept waiting.
+fn subjects(incident: &Incident) -> Scope {
+    use IncidentKind::*;
+    let mut scope = incident.scope.clone();
+    let has_one_client = scope.client_ids.len() == 1;
+    match incident.kind {
+        BrokerUnavailable | SlowBroker | SlowReplication | LongWait | AdvertisedListener => {
+            scope.client_ids.clear()
+        }
+        NetworkStall if !has_one_client => scope.client_ids.clear(),
+        _ if scope.groups.is_empty() && scope.client_ids.is_empty() => {}
+        _ => scope.brokers.clear(),
+    }
+    // A group's lane stands for its members.
+    if !scope.groups.is_empty() && !has_one_client {
+        scope.client_ids.clear();
+    }
+    scope
 }
 
 /// The periods of an incident, or the instants at which any other finding occurred.

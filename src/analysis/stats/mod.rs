@@ -9,6 +9,7 @@
 
 mod activity;
 mod attribution;
+pub(crate) mod clients;
 mod compat;
 mod dimension;
 mod encrypted;

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::segment;
 use crate::analysis::check::{Coverage, Extent, Options, check_with_history, timeline::spans};
 use crate::analysis::history::{
-    ExchangeFilter,
+    ExchangeFilter, History,
     endings::Endings,
     groups::{Group, groups},
     transactions::{Transactions, transactions},
@@ -16,7 +16,8 @@ use crate::analysis::history::{
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::{
-    By, Encrypted, Sort, encrypted, entity_table, report, timeline::Timeline,
+    By, Encrypted, Sort, Table, clients::Clients, encrypted, entity_table, report,
+    timeline::Timeline,
 };
 use crate::cli::{
     Outcome,
@@ -33,6 +34,7 @@ use crate::cli::{
 };
 use crate::output::render::{
     AccountBuilder, AccountTable, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
+    clients::{RowAccounts, clients_text},
     encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
     group_json, groups_text, offsets_table, table_json, table_text,
     timeline::{timeline_json, timeline_text},
@@ -194,9 +196,19 @@ fn print_timeline(
             timeline_json(timeline, n_buckets).try_for_each(|line| output.json(&line))?;
         }
         Some(timeline) => {
-            let style = (output.palette(), screen::marks());
-            let size = (width(args), args.buckets);
-            output.stream(|out| timeline_text(out, timeline, style, extent(args), size))?;
+            let palette = output.palette();
+            let glyphs = screen::marks();
+            output.stream(|out| {
+                timeline_text(
+                    out,
+                    timeline,
+                    palette,
+                    glyphs,
+                    extent(args),
+                    width(args),
+                    args.buckets,
+                )
+            })?;
         }
     }
     let has_lanes = timeline.is_some();
@@ -222,12 +234,12 @@ fn print_account(
     if follows_output {
         output.line("")?;
     }
-    let style = (output.palette(), screen::marks());
+    let palette = output.palette();
     let rows = match args.timeline && args.top.is_none() {
         true => RowLimit::All,
         false => extent(args),
     };
-    output.stream(|out| account_text(out, table, style, rows, width(args)))?;
+    output.stream(|out| account_text(out, table, palette, screen::marks(), rows, width(args)))?;
     Ok(true)
 }
 
@@ -329,13 +341,17 @@ fn print_tables(
                 else {
                     continue;
                 };
-                if args.json {
-                    table_json(table, attributions).try_for_each(|line| output.json(&line))?;
-                } else {
+                if !args.json {
                     output.line("")?;
                     output.stream(|out| {
                         table_text(out, table, attributions, palette, marks, rows, width)
                     })?;
+                }
+                // The default tables need only the index, and stay fast without the history.
+                if by == By::Client && args.by.is_some() {
+                    print_clients(args, table, scope, output)?;
+                } else if args.json {
+                    table_json(table, attributions).try_for_each(|line| output.json(&line))?;
                 }
             }
             Section::Entity(entity) => {
@@ -360,6 +376,26 @@ fn print_tables(
         output.line("")?;
     }
     print_encrypted(args, &encrypted, output)
+}
+
+/// Prints what each client did. In JSON, that is a member of each row of `table`.
+fn print_clients(
+    args: &StatsArgs,
+    table: &Table,
+    scope: Scope<'_>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let endings = Endings::of(scope.session, scope.index);
+    let clients = Clients::of(&History::new(scope.session, scope.index, &endings), scope.keep);
+    if args.json {
+        let accounts = RowAccounts::new(&clients);
+        table.rows.iter().try_for_each(|row| output.json(&accounts.row_json(table, row)))?;
+        return Ok(());
+    }
+    let palette = output.palette();
+    let cut = screen::truncation(args.wide);
+    output.line("")?;
+    output.stream(|out| clients_text(out, &clients, palette, extent(args), cut))
 }
 
 /// Prints the connections that could not be decrypted.

@@ -28,7 +28,7 @@ impl TimelineView {
     ) {
         let chart = self.chart(area.width);
         let height = usize::from(area.height.saturating_sub(FIXED_ROWS));
-        let lanes = &self.timeline.lanes;
+        let lanes = self.lanes();
         let visible = lanes.get(self.scroll..lanes.len().min(self.scroll + height));
         let visible = visible.unwrap_or_default();
         let position = match lanes.len() - visible.len() {

@@ -20,6 +20,8 @@ const FIXED_ROWS: u16 = 3;
 #[derive(Debug)]
 pub(crate) struct TimelineView {
     timeline: Timeline,
+    /// The lanes that are shown unless the timeline is maximised.
+    folded: Vec<Lane>,
     full_label: usize,
     pub has_focus: bool,
     is_maximised: bool,
@@ -40,16 +42,20 @@ impl TimelineView {
     pub(crate) fn new(timeline: Timeline, previous: Option<TimelineView>) -> TimelineView {
         let previous = previous.as_ref();
         let selected = previous.and_then(TimelineView::lane).map(|lane| &lane.id);
+        let folded = timeline.folded_lanes();
+        let is_maximised = previous.is_some_and(|view| view.is_maximised);
+        let lanes = if is_maximised { &timeline.lanes } else { &folded };
         TimelineView {
-            full_label: Columns::full_label(&timeline),
+            full_label: Columns::full_label(&timeline.lanes).max(Columns::full_label(&folded)),
             has_focus: previous.is_some_and(|view| view.has_focus),
-            is_maximised: previous.is_some_and(|view| view.is_maximised),
-            lane_idx: timeline.lanes.iter().position(|lane| Some(&lane.id) == selected),
+            is_maximised,
+            lane_idx: lanes.iter().position(|lane| Some(&lane.id) == selected),
             scroll: previous.map_or(0, |view| view.scroll),
             time: previous.and_then(|view| view.time),
             window: previous.and_then(|view| view.window),
             anchor: previous.and_then(|view| view.anchor),
             timeline,
+            folded,
         }
     }
 
@@ -60,7 +66,7 @@ impl TimelineView {
     /// The rows that it takes of `available`: up to two fifths, or none if no lane would fit
     /// and leave `reserved` rows.
     pub(crate) fn height(&self, available: u16, reserved: u16) -> u16 {
-        let n_lanes = u16::try_from(self.timeline.lanes.len()).unwrap_or(u16::MAX);
+        let n_lanes = u16::try_from(self.lanes().len()).unwrap_or(u16::MAX);
         let limit = available.saturating_mul(2).div_ceil(5).min(available.saturating_sub(reserved));
         match self.is_maximised {
             true => available,
@@ -72,18 +78,26 @@ impl TimelineView {
     /// Takes the focus, with the cursor where the `finding` began, in the first lane that it names.
     /// It takes the whole screen if `area`, its share, is empty.
     pub(crate) fn focus(&mut self, finding: Option<usize>, area: Rect) {
-        (self.has_focus, self.is_maximised) = (true, area.is_empty());
+        self.has_focus = true;
+        self.set_maximised(area.is_empty());
         let span = finding.and_then(|span_idx| self.timeline.spans.get(span_idx));
         if let Some(period) = span.and_then(|span| span.periods.first()) {
             self.time = Some(period.start);
         }
         let is_named = |lane: &Lane| finding.is_some_and(|span_idx| lane.spans.contains(&span_idx));
-        let named = self.timeline.lanes.iter().position(is_named);
+        let named = self.lanes().iter().position(is_named);
         self.lane_idx = named.or(self.lane_idx.filter(|_| span.is_none()));
     }
 
     pub(crate) fn blur(&mut self) {
-        (self.has_focus, self.is_maximised, self.anchor) = (false, false, None);
+        self.has_focus = false;
+        self.anchor = None;
+        self.set_maximised(false);
+    }
+
+    fn set_maximised(&mut self, is_maximised: bool) {
+        self.is_maximised = is_maximised;
+        self.lane_idx = self.lane_idx.min(self.lanes().len().checked_sub(1));
     }
 
     /// Returns `false` for an action that has no meaning here.
@@ -105,7 +119,7 @@ impl TimelineView {
             Action::Lower | Action::Narrower => {
                 self.zoom(self.shown().1.saturating_mul(2), area.width);
             }
-            Action::Zoom => self.is_maximised = !self.is_maximised,
+            Action::Zoom => self.set_maximised(!self.is_maximised),
             Action::MarkTime => self.anchor = self.anchor.xor(Some(self.time())),
             Action::Back if self.anchor.is_some() => self.anchor = None,
             Action::Back if self.window.is_some() => self.window = None,
@@ -123,7 +137,7 @@ impl TimelineView {
         self.has_focus = true;
         let row = at.y - area.y;
         if let Some(nth) = row.checked_sub(FIXED_ROWS).map(usize::from) {
-            let last = self.timeline.lanes.len().checked_sub(1);
+            let last = self.lanes().len().checked_sub(1);
             self.lane_idx = last.map(|last| last.min(self.scroll + nth));
         } else if row + 1 == FIXED_ROWS {
             self.lane_idx = None;
@@ -153,7 +167,7 @@ impl TimelineView {
     pub(crate) fn scroll_to_cursor(&mut self, area: Rect) {
         let height = usize::from(area.height.saturating_sub(FIXED_ROWS));
         let lane_idx = self.lane_idx.filter(|_| self.has_focus).unwrap_or(0);
-        let n_lanes = self.timeline.lanes.len();
+        let n_lanes = self.lanes().len();
         self.scroll = super::widgets::scroll_to_show(self.scroll, lane_idx, height, n_lanes);
         self.window = self.window.map(|_| self.shown());
     }
@@ -169,7 +183,7 @@ impl TimelineView {
         let marked = reading.and_then(|reading| reading.mark.or(reading.ongoing)?.n);
         Cursor {
             label: format!("{whose}, {start} to {end}"),
-            measured_in: reading.and_then(|reading| Some(reading.sample?.n)).or(marked),
+            measured_in: marked.or(reading.and_then(|reading| Some(reading.sample?.n))),
             selection: Selection { lane: lane.cloned(), period },
         }
     }
@@ -192,8 +206,12 @@ impl TimelineView {
         }
     }
 
+    fn lanes(&self) -> &[Lane] {
+        if self.is_maximised { &self.timeline.lanes } else { &self.folded }
+    }
+
     fn lane(&self) -> Option<&Lane> {
-        self.timeline.lanes.get(self.lane_idx?)
+        self.lanes().get(self.lane_idx?)
     }
 
     fn time(&self) -> i64 {
@@ -217,7 +235,7 @@ impl TimelineView {
 
     fn move_lane(&mut self, by: isize) {
         let row = self.lane_idx.map_or(0, |lane_idx| lane_idx + 1);
-        let row = row.saturating_add_signed(by).min(self.timeline.lanes.len());
+        let row = row.saturating_add_signed(by).min(self.lanes().len());
         self.lane_idx = row.checked_sub(1);
     }
 
@@ -258,6 +276,6 @@ pub(crate) struct Cursor {
     /// Names the list.
     pub label: String,
     pub selection: Selection,
-    /// The exchange that shows the value. For lag, it may precede the period.
+    /// The exchange that shows the mark or value. For lag, it may precede the period.
     pub measured_in: Option<u32>,
 }

@@ -110,7 +110,7 @@ fn by_selects_what_the_released_flags_do() {
 }
 
 #[test]
-fn a_wait_that_another_broker_may_have_caused_is_drawn_lower() {
+fn equal_waits_are_drawn_equally_high_on_a_stated_scale() {
     let (mut net, mut sockets) = cluster(2);
     let apis = [("OffsetCommit", 7), ("ApiVersions", 0)];
     let held = [0, 1].map(|nth| net.ask(&mut sockets[nth], apis[nth], &json!({})));
@@ -119,9 +119,10 @@ fn a_wait_that_another_broker_may_have_caused_is_drawn_lower() {
         net.packet(socket, SERVER, ".", &response);
     }
     let text = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
-    for (label, bars) in [("broker 1", ['▅', '5']), ("broker 2", ['█', '8'])] {
+    assert!(text.contains("= 8.00 s wait"), "{text}");
+    for label in ["broker 1", "broker 2"] {
         let lane = text.lines().find(|line| line.contains(label)).unwrap();
-        assert!(lane.matches(bars).count() > 20 && lane.ends_with("8.00 s"), "{text}");
+        assert!(lane.matches(['█', '8']).count() > 20 && lane.ends_with("8.00 s"), "{text}");
     }
 }
 
@@ -146,4 +147,33 @@ fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
         }
     }
     assert!(n_compared > 1_000);
+}
+
+#[test]
+fn refused_writes_are_marked_in_the_lane_of_their_client_and_blame_no_broker() {
+    let path = "tests/data/incidents/librdkafka-3.9.2-produce-failures.pcap.zst";
+    let mut lanes = lines(&kafscope(&["stats", "--timeline", "--json", path], ""));
+    lanes.retain(|line| line["type"] == "lane" && line["findings"] != json!([]));
+    assert!(!lanes.is_empty());
+    let exchanges = lines(&kafscope(&["list", "--json", path], ""));
+    for lane in lanes {
+        assert_eq!(lane["kind"], "client");
+        let failed = exchanges
+            .iter()
+            .filter(|row| row["client_id"] == lane["id"] && row["errors"] != json!([]));
+        let marks = lane["marks"].as_array().unwrap().iter().filter(|mark| mark["kind"] == "error");
+        assert_eq!(
+            marks.map(|mark| &mark["exchange"]).collect::<Vec<_>>(),
+            failed.map(|row| &row["n"]).collect::<Vec<_>>()
+        );
+    }
+}
+
+#[test]
+fn flat_lanes_are_folded_unless_all_are_asked_for() {
+    let net = stall(6, 2, 10, 8);
+    let folded = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
+    assert!(folded.contains("5 flat lanes") && !folded.contains("broker 6"), "{folded}");
+    let all = kafscope(&["stats", "--timeline", "--all", "-"], &net.file).stdout;
+    assert!(!all.contains("flat lanes") && all.contains("broker 6"), "{all}");
 }

@@ -76,7 +76,8 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
     let captions = all.iter().filter(|element| element.name == "figcaption");
     let captions = Vec::from_iter(captions.map(|element| element.text.as_str()));
     assert_eq!(captions[..2], ["Time (UTC)", "produce-failures"]);
-    assert!(captions[2].ends_with(":9092"), "{captions:?}");
+    assert_eq!(captions[2], "client shop");
+    assert!(captions[3].ends_with(":9092"), "{captions:?}");
     let ticks = all.iter().filter(|element| element.name == "text");
     assert!(ticks.filter(|tick| tick.text.ends_with('0')).count() >= 3);
 }

@@ -48,13 +48,16 @@ fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
     let mut tui = findings_tab(&capture);
     let shown = rows(&tui);
     assert!(shown[1].contains('!'), "the sparkline marks it: {shown:#?}");
-    assert!(shown[2].contains("of 200 lanes"), "{shown:#?}");
     assert!(shown[4].contains("long-wait"), "{shown:#?}");
     assert!(shown[5].starts_with("! broker 137") && shown[5].contains("████"));
-    assert!(shown[6].starts_with("  broker 1 ") && !shown[6].contains('█'));
+    assert!(shown[6].starts_with("  199 flat lanes ") && !shown[6].contains('█'));
     assert!(focused(&tui).starts_with("▌findings"));
     tui.press("<tab>");
     assert!(focused(&tui).contains("broker 137: ApiVersions waited 8.00 s"));
+    tui.press("z <down> <down>");
+    assert!(focused(&tui).contains("broker 2: "));
+    tui.press("z");
+    assert!(focused(&tui).contains("199 flat lanes: "));
     tui.press("1 3");
     assert!(focused(&tui).starts_with("▌findings"));
 }
@@ -76,7 +79,7 @@ fn enter_lists_the_exchanges_of_the_lane_that_overlap_the_cell() {
         tui.press("<esc>");
     }
     // A range of another lane has a request for each second.
-    tui.press("<down> g M G <enter>");
+    tui.press("z <down> g M G <enter>");
     assert!(focused(&tui).contains("of 32"), "{}", focused(&tui));
 }
 

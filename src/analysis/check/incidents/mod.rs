@@ -31,6 +31,7 @@ mod writes;
 
 pub(super) use causes::Causes;
 pub(crate) use incident::{Circumstance, Incident, Scope};
+pub(super) use kind::IncidentKind;
 pub(super) use nearby_errors::{Warning, nearby_errors};
 
 use std::{panic::resume_unwind, thread};

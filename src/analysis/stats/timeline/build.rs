@@ -21,7 +21,9 @@ use crate::analysis::history::{
     groups::Group,
     periods::{Period, Periods},
 };
-use crate::source::session::Endpoint;
+use crate::analysis::stats::tally::failures;
+use crate::protocol::explain::ErrorCode;
+use crate::source::session::{Endpoint, Exchange};
 
 /// The number of time slots in all lanes together, which bounds the memory. A slot is the shortest
 /// time that a lane resolves.
@@ -40,7 +42,9 @@ impl Timeline {
         let connections = broker_connections(history);
         let period = period(history, &connections, keep)?;
         let n_brokers = connections.iter().map(|(id, _)| id).collect::<BTreeSet<_>>().len();
-        let n_lanes = 1 + n_brokers + history.groups().len();
+        let alarms = spans.iter().filter(|span| span.is_alarm());
+        let clients: HashSet<_> = alarms.flat_map(|span| span.clients.iter().cloned()).collect();
+        let n_lanes = 1 + n_brokers + clients.len() + history.groups().len();
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
         let slots = Axis::covering(period, n_slots);
         for span in &mut spans {
@@ -52,11 +56,18 @@ impl Timeline {
                 is_adjacent
             });
         }
-        let mut builder = Builder { history, keep, period, slots, spans, drafts: BTreeMap::new() };
+        let mut builder =
+            Builder { history, keep, period, slots, spans, clients, drafts: BTreeMap::new() };
         for (id, connection) in connections {
-            builder.add_connection(id, connection);
+            let client = connection.exchanges().find(|exchange| exchange.client_id.is_some());
+            let client = client.and_then(|exchange| builder.client_lane(&exchange));
+            builder.add_errors(client.as_ref().unwrap_or(&id), connection);
+            for id in client.into_iter().chain([id]) {
+                builder.add_connection(id, connection);
+            }
         }
         builder.add_groups();
+        builder.add_evidence();
         for change in &history.changes().all {
             builder.add_change(change);
         }
@@ -123,6 +134,8 @@ struct Builder<'h, 'a> {
     period: Period,
     slots: Axis,
     spans: Vec<Span>,
+    /// The client ids that have a lane.
+    clients: HashSet<String>,
     drafts: BTreeMap<LaneId, Draft>,
 }
 
@@ -139,6 +152,43 @@ struct Draft {
 }
 
 impl Builder<'_, '_> {
+    fn client_lane(&self, exchange: &Exchange) -> Option<LaneId> {
+        let id = self.history.index.name(exchange.client_id?);
+        self.clients.get(id).cloned().map(LaneId::Client)
+    }
+
+    fn add_errors(&mut self, id: &LaneId, connection: &TcpConnection<'_>) {
+        for exchange in connection.exchanges() {
+            if let Some(code) = failures(connection.index, &exchange).next()
+                && let Some(response) = exchange.response
+            {
+                let text = || format!("{} got {}", exchange.api_key(), ErrorCode(code));
+                let period = Period::at(response.time);
+                self.mark(id.clone(), period, Some(exchange.n), MarkKind::Error, text);
+            }
+        }
+    }
+
+    /// Marks the evidence of each warning and error in the lane of its client, or else of its group.
+    fn add_evidence(&mut self) {
+        let mut spans = std::mem::take(&mut self.spans);
+        for span in spans.iter_mut().filter(|span| span.is_alarm()) {
+            let group = span.groups.first().filter(|_| span.groups.len() == 1);
+            for (n, time, detail) in std::mem::take(&mut span.evidence) {
+                let exchange = self.history.index.exchange(n as usize);
+                // An error has its own mark.
+                if exchange.is_some_and(|cited| failures(self.history.index, &cited).count() > 0) {
+                    continue;
+                }
+                let client = exchange.and_then(|exchange| self.client_lane(&exchange));
+                if let Some(id) = client.or_else(|| group.cloned().map(LaneId::Group)) {
+                    self.mark(id, Period::at(time), Some(n), MarkKind::Evidence, || detail);
+                }
+            }
+        }
+        self.spans = spans;
+    }
+
     fn add_connection(&mut self, id: LaneId, connection: &TcpConnection<'_>) {
         let history = self.history;
         let keep = self.keep;
@@ -266,16 +316,19 @@ impl Builder<'_, '_> {
         lanes.sort_by_key(|lane| {
             let peak = lane.peak.map_or(0, |peak| peak.height);
             let worst = lane.spans.first().copied().unwrap_or(usize::MAX);
-            (worst, Reverse(peak / least_scale(&lane.id)))
+            (worst, matches!(lane.id, LaneId::Client(_)), Reverse(peak / least_scale(&lane.id)))
         });
-        Timeline {
+        let mut timeline = Timeline {
             period: self.period,
             resolution: self.slots.step,
             spans: self.spans,
             wait_scale: common_scale(lanes.iter().filter(|lane| !lane.id.is_group())),
             lag_scale: common_scale(lanes.iter().filter(|lane| lane.id.is_group())),
-            lanes,
-        }
+            lanes: Vec::new(),
+        };
+        lanes.sort_by_key(|lane| timeline.is_flat(lane));
+        timeline.lanes = lanes;
+        timeline
     }
 
     /// Completes a lane; `None` if it has no samples, marks, findings or capture gaps.
@@ -300,10 +353,11 @@ impl Builder<'_, '_> {
     }
 }
 
-/// The indexes of the warnings and errors, by the group id or broker address that they name.
+/// The indexes of the warnings and errors, by the group, client or broker address that they name.
 #[derive(Default)]
 struct Alarms<'s> {
     by_group: HashMap<&'s str, Vec<usize>>,
+    by_client: HashMap<&'s str, Vec<usize>>,
     by_address: HashMap<&'s str, Vec<usize>>,
 }
 
@@ -314,20 +368,23 @@ impl<'s> Alarms<'s> {
             for group in &span.groups {
                 alarms.by_group.entry(group.as_str()).or_default().push(span_idx);
             }
-            // A finding about a group also names the coordinator, which is not at fault.
-            if span.groups.is_empty() {
-                for address in &span.brokers {
-                    alarms.by_address.entry(address.as_str()).or_default().push(span_idx);
-                }
+            for client in &span.clients {
+                alarms.by_client.entry(client.as_str()).or_default().push(span_idx);
+            }
+            for address in &span.brokers {
+                alarms.by_address.entry(address.as_str()).or_default().push(span_idx);
             }
         }
         alarms
     }
 
-    /// The ascending indexes of the findings that name a lane's group, or its broker's `servers`.
+    /// The ascending indexes of the findings that name a lane's group, client or `servers`.
     fn naming(&self, lane: &LaneId, servers: &BTreeSet<Endpoint>) -> Vec<usize> {
         if let LaneId::Group(id) = lane {
             return self.by_group.get(id.as_str()).cloned().unwrap_or_default();
+        }
+        if let LaneId::Client(id) = lane {
+            return self.by_client.get(id.as_str()).cloned().unwrap_or_default();
         }
         let indexes: BTreeSet<_> = servers
             .iter()

@@ -10,15 +10,19 @@ use crate::analysis::history::{
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 
-/// The broker or group that a lane of the timeline describes.
+/// What a lane of the timeline describes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum LaneId {
     Broker(Node),
     /// A broker whose id the capture does not show.
     Server(Endpoint),
     Group(String),
+    /// A client id that a finding names.
+    Client(String),
     /// The lane for changes to topics and partitions, which has marks but no bars.
     Topics,
+    /// This many lanes that show nothing, folded into one.
+    Flat(usize),
 }
 
 #[derive(Clone, Debug)]
@@ -34,8 +38,8 @@ pub(crate) struct Lane {
     pub(crate) capture_gaps: Periods,
     /// The ascending indexes of the warnings and errors that name the lane's broker or group.
     pub(crate) spans: Vec<usize>,
-    /// The connections to a broker, or those on which a group fetches. Each has the time until
-    /// which its unanswered requests waited.
+    /// The connections of a broker or client, or those on which a group fetches. Each has the time
+    /// until which its unanswered requests waited.
     pub(super) connections: BTreeMap<u32, i64>,
 }
 
@@ -46,8 +50,7 @@ pub(crate) struct Sample {
     pub(crate) end: i64,
     /// A wait in nanoseconds, or a lag in records.
     pub(crate) value: i64,
-    /// The part of `value` that is drawn. It omits lag that the next commit is due to clear, and
-    /// half of a wait that another broker may have caused.
+    /// The part of `value` that is drawn. It omits lag that the next commit is due to clear.
     pub(crate) height: i64,
     /// The number of the exchange that shows the wait or lag.
     pub(crate) n: u32,
@@ -66,13 +69,17 @@ pub(crate) struct Mark {
     pub(crate) n: Option<u32>,
 }
 
-/// The kinds of change that a lane marks, in ascending order of importance.
+/// The kinds of event that a lane marks, in ascending order of importance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MarkKind {
+    /// An exchange that a finding cites.
+    Evidence,
     Other,
     Leader,
     /// A connection was refused or timed out.
     Unreachable,
+    /// A response had an error code.
+    Error,
     Joined,
     Left,
     Rebalance,
@@ -147,6 +154,8 @@ impl fmt::Display for LaneId {
             }
             LaneId::Server(address) => address.fmt(f),
             LaneId::Group(id) => write!(f, "group {id}"),
+            LaneId::Client(id) => write!(f, "client {id}"),
+            LaneId::Flat(n_lanes) => write!(f, "{n_lanes} flat lanes"),
             LaneId::Topics => f.write_str("topics"),
         }
     }

@@ -1,11 +1,13 @@
-//! A capture over time: a lane for each broker and group, with changes as marks and findings as
-//! spans. An [`Axis`] divides any part of it into cells without reading the capture again.
+//! A capture over time: a lane for each broker, group and client of a finding, with changes and
+//! errors as marks and findings as spans. An [`Axis`] divides any part of it into cells without
+//! reading the capture again.
 //!
 //! Invariant: a lane keeps at most two samples, and one mark of each kind, per
 //! [`Timeline::resolution`], so its size does not depend on the number of exchanges.
 
 mod axis;
 mod build;
+mod fold;
 mod lag;
 mod lane;
 mod selection;
@@ -17,19 +19,18 @@ pub(crate) use selection::Selection;
 
 use std::collections::BTreeSet;
 
-use crate::analysis::history::{defaults::OFFSETS_COMMIT_TIMEOUT, periods::Period};
-use crate::protocol::event::Severity;
+use crate::analysis::history::periods::Period;
+use crate::protocol::event::{SECOND, Severity};
 
-/// The shortest wait that is drawn as a full bar: `offsets.commit.timeout.ms`, the shortest timeout
-/// of a request.
-const MIN_WAIT_SCALE: i64 = OFFSETS_COMMIT_TIMEOUT;
+/// The number of heights that a bar can have.
+pub(crate) const N_LEVELS: usize = 8;
 
-/// The smallest lag that is drawn as a full bar: two polls of the default `max.poll.records`.
-const MIN_LAG_SCALE: i64 = 1_000;
+/// The shortest wait that is drawn as a full bar. A bar then rises at 250 ms, from which `check`
+/// considers a slowdown.
+const MIN_WAIT_SCALE: i64 = 2 * SECOND;
 
-/// The minimum scales keep the bars of a healthy capture low. Once a finding names a lane, they are
-/// divided by this number so that a smaller wait or lag shows.
-const TROUBLED_SCALE_DIVISOR: i64 = 10;
+/// The smallest lag that is drawn as a full bar: the default `max.poll.records`.
+const MIN_LAG_SCALE: i64 = 500;
 
 /// The lanes and findings of a capture over time. Strings from the wire are not escaped.
 #[derive(Clone, Debug)]
@@ -40,7 +41,7 @@ pub(crate) struct Timeline {
     pub(crate) resolution: i64,
     /// One span for each finding, worst first.
     pub(crate) spans: Vec<Span>,
-    /// The lanes that findings name come first.
+    /// The lanes that findings name come first, and flat lanes last.
     pub(crate) lanes: Vec<Lane>,
     wait_scale: i64,
     lag_scale: i64,
@@ -55,13 +56,16 @@ pub(crate) struct Span {
     /// The finding's periods, sorted and disjoint; empty if the finding has no time.
     pub(crate) periods: Vec<Period>,
     pub(crate) groups: BTreeSet<String>,
-    /// The addresses of the finding's brokers, as `host:port`.
+    /// The addresses of the brokers that the finding is about, as `host:port`.
     pub(crate) brokers: BTreeSet<String>,
+    /// The client ids that get a lane if the finding is a warning or an error.
+    pub(crate) clients: BTreeSet<String>,
+    /// The exchange number, time and description of each piece of evidence.
+    pub(crate) evidence: Vec<(u32, i64, String)>,
 }
 
 impl Timeline {
-    /// The wait or lag that a full bar stands for. All brokers share one scale, and all groups
-    /// another.
+    /// The wait or lag that a full bar stands for. All waits share one scale, and all lags another.
     pub(crate) fn scale(&self, lane: &Lane) -> i64 {
         if lane.id.is_group() { self.lag_scale } else { self.wait_scale }
     }
@@ -78,12 +82,10 @@ impl Span {
     }
 }
 
-/// The scale for the lanes of all brokers or all groups: their highest peak, or the minimum scale.
-fn common_scale<'l>(lanes: impl Iterator<Item = &'l Lane> + Clone) -> i64 {
-    let has_finding = lanes.clone().any(|lane| !lane.spans.is_empty());
-    let divisor = if has_finding { TROUBLED_SCALE_DIVISOR } else { 1 };
+/// The scale for all waits or all lags: their highest peak, or the minimum scale.
+fn common_scale<'l>(lanes: impl Iterator<Item = &'l Lane>) -> i64 {
     lanes
-        .map(|lane| lane.peak.map_or(0, |peak| peak.height).max(least_scale(&lane.id) / divisor))
+        .map(|lane| lane.peak.map_or(0, |peak| peak.height).max(least_scale(&lane.id)))
         .fold(1, i64::max)
 }
 

@@ -1,17 +1,8 @@
 //! Turns the unintended wait of each exchange into samples for its broker's lane.
 
 use super::lane::Sample;
-use crate::analysis::history::{
-    History,
-    endings::TcpConnection,
-    waits::{RequestClass, UnintendedWait},
-};
-use crate::protocol::event::MILLISECOND;
+use crate::analysis::history::{History, endings::TcpConnection, waits::UnintendedWait};
 use crate::source::session::{Exchange, Status};
-
-/// Waits below this length hardly show in the chart, so their requests are not decoded to find out
-/// whether they depend on other brokers.
-const MIN_CLASSIFIED_WAIT: i64 = 50 * MILLISECOND;
 
 /// When an exchange ended. An unanswered request lasts until the client gave up, at `given_up`.
 pub(super) fn end_of(exchange: &Exchange, given_up: i64) -> i64 {
@@ -40,13 +31,11 @@ pub(super) fn measure(
         let unintended = UnintendedWait::of(history.session, connection, &exchange, end);
         let is_doubtful = unintended.as_ref().is_some_and(|wait| wait.is_doubtful);
         let wait = unintended.filter(|_| !is_doubtful).map_or(0, |wait| wait.total());
-        let needs_no_other_broker = wait >= MIN_CLASSIFIED_WAIT
-            && RequestClass::of(history.session, &exchange) == RequestClass::Local;
         let sample = |start, end, wait: i64| Sample {
             start,
             end,
             value: wait,
-            height: if needs_no_other_broker { wait } else { wait / 2 },
+            height: wait,
             n: exchange.n,
             request: Some((exchange.api_key(), is_answered)),
         };

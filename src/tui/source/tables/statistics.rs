@@ -7,10 +7,16 @@ use super::{
     cells::{self, error_details, text, text_column},
     model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
+use crate::analysis::history::{History, endings::Endings};
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
-use crate::analysis::stats::{By, Key, Row, Sort, Stats, encrypted, entity_table, report};
-use crate::output::render::wording::{self, Figures};
+use crate::analysis::stats::{
+    By, Key, Row, Sort, Stats, clients::Clients, encrypted, entity_table, report,
+};
+use crate::output::render::{
+    clients::RowAccounts,
+    wording::{self, Figures},
+};
 use crate::protocol::event::counted;
 use crate::source::session::Entity;
 use crate::tui::source::stats_filter::row_filter;
@@ -23,6 +29,9 @@ const BAR_WIDTH: u64 = 16;
 
 /// The table for one dimension.
 pub(super) fn by_dimension(input: TableInput<'_>, by: By) -> TableData {
+    if by == By::Client {
+        return clients(input);
+    }
     let mut columns = wording::key_columns(by);
     columns.extend((by == By::Time).then_some(text_column("traffic", 16, 6)));
     let mut data = extended(input, &[by], columns, |_, _| true);
@@ -30,6 +39,23 @@ pub(super) fn by_dimension(input: TableInput<'_>, by: By) -> TableData {
         data.sort = None;
     }
     data
+}
+
+/// The table by client, whose details say what the client did from each host.
+fn clients(input: TableInput<'_>) -> TableData {
+    let endings = Endings::of(input.session, input.index);
+    let clients = Clients::of(&History::new(input.session, input.index, &endings), input.keep);
+    let accounts = RowAccounts::new(&clients);
+    let label = if clients.is_filtered { "unfiltered" } else { "activity" };
+    extended(input, &[By::Client], wording::key_columns(By::Client), |row, shown| {
+        let summaries = accounts.summaries(&row.key);
+        let has_several = summaries.len() > 1;
+        for (host, text) in summaries {
+            let text = if has_several { format!("at {host}: {text}") } else { text };
+            shown.details.push(Detail::new(label, text));
+        }
+        true
+    })
 }
 
 /// The rows of the dimensions `by`, with `columns` before their figures. `extend` completes a row

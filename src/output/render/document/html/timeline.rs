@@ -71,12 +71,14 @@ impl Figures<'_> {
             }
             self.close("")?;
         }
-        for lane in timeline.lanes.iter().take(MAX_LANES) {
+        let lanes = timeline.folded_lanes();
+        for lane in lanes.iter().take(MAX_LANES) {
             self.lane(timeline, lane)?;
         }
-        match timeline.lanes.len().saturating_sub(MAX_LANES) {
+        writeln!(self.out, "<p>Full height: {}</p>", wording::scale_text(timeline, &lanes))?;
+        match lanes.len().saturating_sub(MAX_LANES) {
             0 => Ok(()),
-            n_more => writeln!(self.out, "<p>{n_more} more brokers and groups</p>"),
+            n_more => writeln!(self.out, "<p>{n_more} more lanes</p>"),
         }
     }
 

@@ -47,7 +47,8 @@ pub(crate) struct AccountRow {
 pub(crate) fn account_text(
     out: &mut impl Write,
     table: &AccountTable,
-    (palette, glyphs): (Palette, Glyphs),
+    palette: Palette,
+    glyphs: Glyphs,
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> fmt::Result {

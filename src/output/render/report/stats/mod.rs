@@ -4,6 +4,7 @@ mod account;
 pub(crate) mod cells;
 mod changes;
 mod chart;
+pub(crate) mod clients;
 mod columns;
 mod compat;
 mod encrypted;

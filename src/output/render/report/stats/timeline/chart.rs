@@ -6,15 +6,14 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text};
-use crate::analysis::stats::timeline::{Axis, Lane, Reading, Span, Timeline};
+use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_text};
+use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
     report::stats::{cells::Tone, chart::Glyphs},
     text::cut_to_width,
 };
 use crate::protocol::event::{SECOND, Severity};
 
-const N_LEVELS: usize = 8;
 const FIGURE_WIDTH: usize = 9;
 const FINDINGS: &str = "findings";
 
@@ -31,8 +30,8 @@ pub(crate) struct Columns {
 
 impl Columns {
     /// The width that shows every label in full.
-    pub(crate) fn full_label(timeline: &Timeline) -> usize {
-        let widths = timeline.lanes.iter().map(|lane| lane_name(lane).width());
+    pub(crate) fn full_label(lanes: &[Lane]) -> usize {
+        let widths = lanes.iter().map(|lane| lane_name(lane).width());
         widths.fold(FINDINGS.len(), usize::max) + "!  ".len()
     }
 
@@ -171,7 +170,11 @@ impl Chart<'_> {
             bars.chars().nth(level).unwrap_or(' ')
         };
         match (reading.mark, level, reading.ongoing) {
-            (None, Some(level @ 1..), _) => (bar(level), Tone::Normal),
+            (mark, Some(level @ 1..), _)
+                if mark.is_none_or(|mark| mark.kind == MarkKind::Evidence) =>
+            {
+                (bar(level), Tone::Normal)
+            }
             (Some(mark), ..) | (.., Some(mark)) => (mark_names(mark.kind).0, Tone::Normal),
             _ if reading.is_capture_gap => (self.gap_symbol(), Tone::Dim),
             (_, Some(_), _) => (bar(0), Tone::Dim),
@@ -181,12 +184,11 @@ impl Chart<'_> {
 
     /// Explains the symbols in `lanes`.
     pub(crate) fn legend(&self, lanes: &[Lane]) -> String {
-        let marks = lanes
-            .iter()
-            .flat_map(|lane| &lane.marks)
-            .filter(|mark| !self.axis.cells_of(mark.period).is_empty());
+        let readings = lanes.iter().flat_map(|lane| lane.readings(&self.axis));
+        let marks = readings.filter_map(|reading| reading.mark.or(reading.ongoing));
         let kinds: BTreeSet<_> = marks.map(|mark| mark.kind).collect();
-        let mut parts = vec!["bars: wait or lag".to_owned()];
+        let scale = scale_text(self.timeline, lanes);
+        let mut parts = vec![format!("{} = {scale}", self.symbol('█', '8'))];
         let period = self.axis.period_of(0..self.axis.n_cells);
         if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
             parts.push(format!("{} {CAPTURE_GAP}", self.gap_symbol()));

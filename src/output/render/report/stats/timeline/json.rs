@@ -42,6 +42,8 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         LaneId::Broker(node) => ("broker", json!(node.id), Some("wait_ms")),
         LaneId::Server(address) => ("server", json!(address.to_string()), Some("wait_ms")),
         LaneId::Group(id) => ("group", json!(id), Some("lag")),
+        LaneId::Client(id) => ("client", json!(id), Some("wait_ms")),
+        LaneId::Flat(_) => ("flat", Json::Null, None),
         LaneId::Topics => ("topics", Json::Null, None),
     };
     let values = lane.readings(axis).into_iter().map(|reading| {

@@ -16,23 +16,30 @@ use crate::output::render::{
 use crate::protocol::event::Severity;
 
 /// Writes the lanes in lines of `line_width` with at most `max_cells` cells, then a legend and
-/// the periods of the findings. `row_limit` applies to the lanes and to the periods.
+/// the periods of the findings. `row_limit` applies to the lanes and to the periods. Flat lanes
+/// are folded unless it asks for all.
 pub(crate) fn timeline_text(
     out: &mut impl Write,
     timeline: &Timeline,
-    (palette, glyphs): (Palette, Glyphs),
+    palette: Palette,
+    glyphs: Glyphs,
     row_limit: RowLimit,
-    (line_width, max_cells): (LineWidth, Option<usize>),
+    line_width: LineWidth,
+    max_cells: Option<usize>,
 ) -> fmt::Result {
+    let lanes = match row_limit {
+        RowLimit::All => &timeline.lanes,
+        RowLimit::Top(_) => &timeline.folded_lanes(),
+    };
     let width = line_width.columns();
-    let mut columns = Columns::fitting(width, Columns::full_label(timeline));
+    let mut columns = Columns::fitting(width, Columns::full_label(lanes));
     columns.cells = columns.cells.min(max_cells.unwrap_or(usize::MAX));
     let chart =
         Chart { timeline, axis: Axis::covering(timeline.period, columns.cells), columns, glyphs };
     write_row(out, &chart.axis_row(), palette)?;
     write_row(out, &chart.findings_row(None), palette)?;
-    let n_lanes = timeline.lanes.len();
-    let lanes = timeline.lanes.get(..row_limit.of(n_lanes)).unwrap_or_default();
+    let n_lanes = lanes.len();
+    let lanes = lanes.get(..row_limit.of(n_lanes)).unwrap_or_default();
     for lane in lanes {
         write_row(out, &chart.lane_row(lane), palette)?;
     }

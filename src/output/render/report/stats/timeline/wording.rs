@@ -2,7 +2,7 @@
 
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span};
+use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span, Timeline};
 use crate::output::render::{
     report::stats::duration,
     text::{latency_text, time_of_day},
@@ -15,6 +15,17 @@ pub(crate) fn lane_name(lane: &Lane) -> String {
     escape_unquoted(&lane.id.to_string())
 }
 
+/// What a full bar in `lanes` stands for, such as `5.62 s wait or 500 overdue records`.
+pub(crate) fn scale_text(timeline: &Timeline, lanes: &[Lane]) -> String {
+    let scale = |is_group| {
+        let lane = lanes.iter().find(|lane| lane.id.is_group() == is_group)?;
+        Some(timeline.scale(lane))
+    };
+    let wait = scale(false).map(|nanos| format!("{} wait", duration(nanos)));
+    let lag = scale(true).map(|records| format!("{records} overdue records"));
+    wait.into_iter().chain(lag).collect::<Vec<_>>().join(" or ")
+}
+
 /// The symbol of a mark, its name in JSON, and its meaning.
 pub(crate) fn mark_names(kind: MarkKind) -> (char, &'static str, &'static str) {
     match kind {
@@ -22,6 +33,8 @@ pub(crate) fn mark_names(kind: MarkKind) -> (char, &'static str, &'static str) {
         MarkKind::Left => ('-', "left", "left"),
         MarkKind::Joined => ('+', "joined", "joined"),
         MarkKind::Unreachable => ('x', "unreachable", "unreachable"),
+        MarkKind::Error => ('E', "error", "error"),
+        MarkKind::Evidence => ('^', "evidence", "evidence"),
         MarkKind::Leader => ('L', "leader", "leader moved"),
         MarkKind::Other => ('*', "other", "changed"),
     }
@@ -54,11 +67,11 @@ pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
     }
 }
 
-/// Describes one cell of a lane: the wait or lag, then any change, then any gap in the capture.
+/// Describes one cell of a lane: any mark, then the wait or lag, then any gap in the capture.
 pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
     let parts = [
-        reading.sample.map(sample_text),
         reading.mark.or(reading.ongoing).map(mark_text),
+        reading.sample.map(sample_text),
         reading.is_capture_gap.then(|| CAPTURE_GAP.to_owned()),
     ];
     let parts: Vec<_> = parts.into_iter().flatten().collect();

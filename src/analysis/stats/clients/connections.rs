@@ -1,0 +1,135 @@
+//! Groups a client's connections by how they ended, and by the request that was then pending.
+
+use std::collections::BTreeSet;
+
+use super::Activity;
+use crate::analysis::history::{
+    History,
+    defaults::OFFSETS_COMMIT_TIMEOUT,
+    endings::{Outcome, TcpConnection},
+    periods::Period,
+    waits::allowed_wait,
+};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Endpoint, Exchange, Protocol, Status};
+
+/// How long a response on an open connection must be overdue to count as missing: the shortest
+/// timeout of a request. Every capture ends with some requests under way.
+const MIN_OVERDUE: i64 = OFFSETS_COMMIT_TIMEOUT;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ConnectionEnd {
+    Refused,
+    /// The SYN got no answer.
+    Unanswered,
+    ClosedByBroker(Stage),
+    ClosedByClient(Stage),
+    /// The capture shows no close.
+    Open(Stage),
+}
+
+/// What a connection was doing when it ended.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    /// This request was the oldest that awaited its response.
+    Awaiting(ApiKey),
+    /// This request was the last that the capture shows.
+    After(ApiKey),
+    /// It carried the protocol of this name, such as HTTP or undecrypted TLS.
+    Speaking(&'static str),
+}
+
+/// The connections of a client that ended in the same way.
+#[derive(Default)]
+pub(crate) struct EndCount {
+    pub(crate) count: u64,
+    pub(crate) servers: BTreeSet<Endpoint>,
+    /// For how many nanoseconds the requests had been pending.
+    pub(crate) waits: BTreeSet<i64>,
+    /// The `MaxWaitMs` of the pending fetches, in nanoseconds.
+    pub(crate) allowed_waits: BTreeSet<i64>,
+}
+
+impl EndCount {
+    pub(super) fn add(&mut self, connection: &TcpConnection<'_>) {
+        self.count += 1;
+        self.servers.insert(connection.info.server);
+    }
+}
+
+/// Counts the end of a connection whose last request is `last`, unless it is open and in order.
+pub(super) fn add_end(
+    activity: &mut Activity,
+    history: &History<'_>,
+    connection: &TcpConnection<'_>,
+    last: &Exchange,
+) {
+    let until = history.capture_gaps().waited_until(connection);
+    let is_open = connection.tcp.close.is_none();
+    let Some(pending) = pending_at(connection, until) else {
+        if !is_open {
+            let end = end_at(connection, Stage::After(last.api_key()));
+            activity.ends.entry(end).or_default().add(connection);
+        }
+        return;
+    };
+    let wait = until.saturating_sub(pending.time());
+    let allowed = allowed_wait(history.session, history.index, &pending);
+    if is_open && wait.saturating_sub(allowed) < MIN_OVERDUE {
+        return;
+    }
+    let api = pending.api_key();
+    let ends = activity.ends.entry(end_at(connection, Stage::Awaiting(api))).or_default();
+    ends.add(connection);
+    ends.waits.insert(wait);
+    if matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) && allowed > 0 {
+        ends.allowed_waits.insert(allowed);
+    }
+}
+
+/// The oldest request that certainly had no response at `time`. A broker may still respond after
+/// the client has closed the connection.
+fn pending_at(connection: &TcpConnection<'_>, time: i64) -> Option<Exchange> {
+    let oldest = connection
+        .exchanges()
+        .rev()
+        .take_while(|exchange| exchange.response.is_none_or(|response| response.time > time))
+        .filter(|exchange| exchange.answered && exchange.api.is_some() && exchange.time() <= time)
+        .last()?;
+    let is_certain = matches!(oldest.status, Status::Answered | Status::Unanswered)
+        && !connection.tcp.is_one_sided
+        && !connection.has_dropped(Period::new(oldest.time(), time));
+    is_certain.then_some(oldest)
+}
+
+/// The end of a failed attempt, or of a connection that carried another protocol.
+pub(super) fn end_without_requests(connection: &TcpConnection<'_>) -> Option<ConnectionEnd> {
+    match connection.ending.outcome {
+        Outcome::Refused => Some(ConnectionEnd::Refused),
+        Outcome::TimedOut => Some(ConnectionEnd::Unanswered),
+        _ => {
+            let protocol = connection.info.protocol.filter(|&known| known != Protocol::Unknown)?;
+            Some(end_at(connection, Stage::Speaking(protocol.name())))
+        }
+    }
+}
+
+fn end_at(connection: &TcpConnection<'_>, stage: Stage) -> ConnectionEnd {
+    if connection.server_close().is_some() {
+        ConnectionEnd::ClosedByBroker(stage)
+    } else if connection.client_close().is_some() {
+        ConnectionEnd::ClosedByClient(stage)
+    } else {
+        ConnectionEnd::Open(stage)
+    }
+}
+
+pub(super) fn lifetime(connection: &TcpConnection<'_>) -> Period {
+    let start = if connection.info.from_start { connection.tcp.start } else { i64::MIN };
+    Period::new(start, connection.tcp.close.map_or(i64::MAX, |(time, ..)| time))
+}
+
+pub(super) fn lacks_bytes(connection: &TcpConnection<'_>) -> bool {
+    let counts = connection.info.counts;
+    connection.tcp.is_one_sided || counts.a.lost > 0 || counts.b.lost > 0
+}

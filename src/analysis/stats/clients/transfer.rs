@@ -1,0 +1,188 @@
+//! The records that a client produced or fetched: how many, where, how old, and when they paused.
+
+use std::collections::BTreeSet;
+
+use foldhash::{HashMap, HashSet};
+
+use super::{RequestCounts, count_requests, median};
+use crate::analysis::history::{
+    Absence, History,
+    offsets::{ClientKey, batches},
+    periods::{Period, Periods},
+    topology::Topic,
+};
+use crate::protocol::event::MILLISECOND;
+use crate::protocol::records::Overview;
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{Exchange, Index, Partition, PartitionReader, PartitionRules};
+
+/// The records that went one way between a client and the brokers.
+pub(crate) struct Transfer {
+    /// Includes retries and records that were fetched again.
+    pub(crate) n_records: u64,
+    /// Whether some records are not counted: those of an incomplete or malformed message, or of a
+    /// compressed message set, which counts as one.
+    pub(crate) is_lower_bound: bool,
+    /// Whether `n_records` is known to include transaction markers.
+    pub(crate) has_markers: bool,
+    /// The topics of the records or, if there were none, those that the client asked for.
+    pub(crate) topics: BTreeSet<String>,
+    /// The partitions that acknowledged or returned records.
+    pub(crate) n_partitions: usize,
+    /// How many partitions their topics have, if Metadata shows it.
+    pub(crate) n_topic_partitions: Option<usize>,
+    /// The age in milliseconds of the newest record in the last message, by the capture's clock.
+    pub(crate) last_age_ms: Option<i64>,
+    pub(crate) pause: Option<Pause>,
+}
+
+/// The longest time without records after the first record. The capture has no gap in it.
+pub(crate) struct Pause {
+    pub(crate) period: Period,
+    /// Whether it lasts until the capture ends.
+    pub(crate) is_final: bool,
+    /// The median time between messages with records; `None` if there was only one.
+    pub(crate) usual: Option<i64>,
+    /// What the client sent meanwhile.
+    pub(crate) requests: RequestCounts,
+}
+
+#[derive(Default)]
+pub(super) struct TransferDraft {
+    n_records: u64,
+    is_lower_bound: bool,
+    pub(super) has_markers: bool,
+    /// The topics of the exchanges whose partitions the history does not have.
+    topics: BTreeSet<String>,
+    pub(super) partitions: HashSet<Partition>,
+    pub(super) requested: HashSet<Partition>,
+    /// From the first to the last byte of each message that had records, or may have had.
+    messages: Vec<Period>,
+    /// The time and exchange number of the last message with records.
+    last: Option<(i64, u32)>,
+}
+
+impl TransferDraft {
+    pub(super) fn add(&mut self, exchange: &Exchange, direction: Direction) {
+        let Some(message) = exchange.message(direction) else {
+            return;
+        };
+        let is_partial = !message.is_fully_captured() || exchange.problems > 0;
+        self.is_lower_bound |= is_partial;
+        if exchange.records > 0 || is_partial {
+            self.messages.push(Period::new(message.time, message.last_time.max(message.time)));
+        }
+        if exchange.records > 0 && !is_partial {
+            self.n_records += u64::from(exchange.records);
+            self.last = self.last.max(Some((message.time, exchange.n)));
+        }
+    }
+
+    pub(super) fn add_topics(&mut self, index: &Index, exchange: &Exchange) {
+        for topic in index.topics(exchange) {
+            if !self.topics.contains(topic) {
+                self.topics.insert(topic.to_owned());
+            }
+        }
+    }
+}
+
+/// Completes transfers, for which it decodes one message of each.
+pub(super) struct TransferReader<'h, 'a> {
+    history: &'h History<'a>,
+    reader: PartitionReader<'a>,
+    partition_counts: HashMap<&'h Topic, usize>,
+    capture_end: i64,
+}
+
+impl<'h, 'a> TransferReader<'h, 'a> {
+    pub(super) fn new(history: &'h History<'a>) -> Self {
+        let mut partition_counts = HashMap::default();
+        for partition in history.topology.partitions.keys() {
+            *partition_counts.entry(&partition.topic).or_default() += 1;
+        }
+        let ends = history.endings.connections.iter().map(|connection| connection.tcp.end);
+        TransferReader {
+            history,
+            reader: PartitionReader::new(history.session, PartitionRules::default()),
+            partition_counts,
+            capture_end: ends.max().unwrap_or(0),
+        }
+    }
+
+    pub(super) fn finish(
+        &mut self,
+        mut draft: TransferDraft,
+        direction: Direction,
+        client: ClientKey<'_>,
+        requests: &[(i64, ApiKey)],
+    ) -> Transfer {
+        let offsets = self.history.offsets();
+        let partitions =
+            if draft.partitions.is_empty() { &draft.requested } else { &draft.partitions };
+        let numbers: BTreeSet<_> = partitions.iter().map(|partition| partition.topic).collect();
+        let topics: Vec<_> = numbers.into_iter().map(|topic| offsets.topic(topic)).collect();
+        draft.topics.extend(topics.iter().map(|topic| topic.name.to_string()));
+        let n_topic_partitions: Option<usize> =
+            topics.iter().map(|topic| self.partition_counts.get(topic)).sum();
+        let last_batches = draft.last.map(|(_, n)| self.batches(n, direction)).unwrap_or_default();
+        let newest = last_batches
+            .iter()
+            .filter(|batch| !batch.attributes.is_control())
+            .filter_map(|batch| batch.max_timestamp)
+            .filter(|&timestamp| timestamp >= 0)
+            .max();
+        Transfer {
+            n_records: draft.n_records,
+            is_lower_bound: draft.is_lower_bound
+                || last_batches.iter().any(|batch| batch.count().is_none()),
+            has_markers: draft.has_markers
+                || last_batches.iter().any(|batch| batch.attributes.is_control()),
+            topics: draft.topics,
+            n_partitions: draft.partitions.len(),
+            n_topic_partitions: n_topic_partitions.filter(|&n| n > 0),
+            last_age_ms: draft
+                .last
+                .zip(newest)
+                .map(|((time, _), newest)| (time / MILLISECOND).saturating_sub(newest)),
+            pause: self.pause(draft.messages, client, requests),
+        }
+    }
+
+    fn batches(&mut self, n: u32, direction: Direction) -> Vec<Overview> {
+        let Some(exchange) = self.history.index.exchange(n as usize) else {
+            return Vec::new();
+        };
+        self.reader.read(&exchange, direction);
+        let rows = self.reader.body.rows.iter();
+        rows.flat_map(|row| batches(self.reader.records(row))).map(|(batch, _)| batch).collect()
+    }
+
+    fn pause(
+        &self,
+        messages: Vec<Period>,
+        client: ClientKey<'_>,
+        requests: &[(i64, ApiKey)],
+    ) -> Option<Pause> {
+        let busy: Periods = messages.into_iter().collect();
+        let messages = || busy.within(Period::ALWAYS);
+        let gaps = || {
+            let pairs = messages().zip(messages().skip(1));
+            pairs.map(|(before, after)| Period::new(before.end, after.start))
+        };
+        let rest = Period::new(messages().last()?.end, self.capture_end);
+        let period = gaps().chain([rest]).max_by_key(|gap| gap.length())?;
+        let absence = Absence { period, client: client.address, server: None };
+        if period.is_empty() || self.history.capture_gaps().hides(&absence) {
+            return None;
+        }
+        let meanwhile =
+            requests.iter().filter(|&&(time, _)| period.start < time && time < period.end);
+        Some(Pause {
+            period,
+            is_final: period == rest,
+            usual: median(gaps().map(Period::length).collect()),
+            requests: count_requests(meanwhile.map(|&(_, api)| api)),
+        })
+    }
+}

@@ -1,0 +1,144 @@
+//! What each client did, for the end of `check`, for `stats --by client` and for the TUI.
+
+mod json;
+mod summary;
+
+use std::{
+    cmp::Reverse,
+    collections::BTreeMap,
+    fmt::{self, Write},
+};
+
+use serde_json::Value as Json;
+use unicode_width::UnicodeWidthStr;
+
+use super::{json::row_json, tables::RowLimit};
+use crate::analysis::model::{Truncation, escape_unquoted};
+use crate::analysis::stats::{
+    Key, Row, Table,
+    clients::{ClientAccount, Clients},
+};
+use crate::output::render::text::{Palette, fitted_width, reflowed, wrap};
+use crate::protocol::event::counted;
+use summary::Summary;
+
+/// A longer name shifts the rest of its own line only.
+const MAX_NAME_WIDTH: usize = 30;
+
+/// Writes a line for each client, the unusual first.
+pub(crate) fn clients_text(
+    out: &mut impl Write,
+    clients: &Clients<'_>,
+    palette: Palette,
+    row_limit: RowLimit,
+    truncation: Truncation,
+) -> fmt::Result {
+    let width = fitted_width(truncation);
+    reflowed(out, truncation, |out| write_clients(out, clients, palette, row_limit, width))
+}
+
+fn write_clients(
+    out: &mut impl Write,
+    clients: &Clients<'_>,
+    palette: Palette,
+    row_limit: RowLimit,
+    width: Option<usize>,
+) -> fmt::Result {
+    if clients.accounts.is_empty() {
+        return Ok(());
+    }
+    let mut lines = Vec::new();
+    for namesakes in clients.accounts.chunk_by(|a, b| a.client.id == b.client.id) {
+        for account in namesakes {
+            let name = match (escape_unquoted(account.client.id), namesakes) {
+                (id, _) if id.is_empty() => host(account),
+                (id, [_]) => id,
+                (id, _) => format!("{id} at {}", host(account)),
+            };
+            lines.push((name, Summary::of(&account.activity)));
+        }
+    }
+    lines.sort_by_key(|(_, summary)| Reverse(summary.rank));
+    lines.truncate(row_limit.of(lines.len()));
+
+    let title = palette.title();
+    let scope = if clients.is_filtered { " that match, over the whole capture" } else { "" };
+    let brokers = if clients.lacks_brokers { ", at the captured brokers" } else { "" };
+    writeln!(out, "{title}clients{title:#}{scope}{brokers}")?;
+    let widths = lines.iter().map(|(name, _)| name.width());
+    let name_width = widths.filter(|&width| width <= MAX_NAME_WIDTH).max().unwrap_or(0);
+    for (name, summary) in &lines {
+        write_line(out, name, name_width, &summary.text, width)?;
+    }
+    match clients.accounts.len() - lines.len() {
+        0 => Ok(()),
+        n => writeln!(out, "  and {} (stats --by client --all)", counted(n, "more client")),
+    }
+}
+
+fn write_line(
+    out: &mut impl Write,
+    name: &str,
+    name_width: usize,
+    text: &str,
+    width: Option<usize>,
+) -> fmt::Result {
+    let mut label = format!("{name}{}", " ".repeat(name_width.saturating_sub(name.width())));
+    let Some(width) = width else {
+        return writeln!(out, "  {label}  {text}");
+    };
+    let indent = " ".repeat(name_width.min(width / 3));
+    if label.width() > indent.len() {
+        writeln!(out, "  {name}")?;
+        label.clone_from(&indent);
+    }
+    for line in wrap(text, width.saturating_sub(indent.len() + 4)) {
+        writeln!(out, "  {label}  {line}")?;
+        label.clone_from(&indent);
+    }
+    Ok(())
+}
+
+fn host(account: &ClientAccount<'_>) -> String {
+    account.client.address.map(|address| address.to_string()).unwrap_or_default()
+}
+
+/// The accounts that belong to each row of the table by client: one for each host of its client id.
+pub(crate) struct RowAccounts<'c>(BTreeMap<&'c str, Vec<&'c ClientAccount<'c>>>);
+
+impl<'c> RowAccounts<'c> {
+    pub(crate) fn new(clients: &'c Clients<'c>) -> Self {
+        let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for account in &clients.accounts {
+            if !account.activity.requests.is_empty() {
+                by_id.entry(account.client.id).or_default().push(account);
+            }
+        }
+        RowAccounts(by_id)
+    }
+
+    /// The JSON line of a row, with its accounts as the member `activity`.
+    pub(crate) fn row_json(&self, table: &Table, row: &Row) -> Json {
+        let mut line = row_json(table, row);
+        if let Json::Object(members) = &mut line {
+            members.insert("activity".into(), self.of(&row.key).map(json::account_json).collect());
+        }
+        line
+    }
+
+    /// Each host with its escaped summary, the unusual first.
+    pub(crate) fn summaries(&self, key: &Key) -> Vec<(String, String)> {
+        let mut all: Vec<_> =
+            self.of(key).map(|account| (host(account), Summary::of(&account.activity))).collect();
+        all.sort_by_key(|(_, summary)| Reverse(summary.rank));
+        all.into_iter().map(|(host, summary)| (host, summary.text)).collect()
+    }
+
+    fn of(&self, key: &Key) -> impl Iterator<Item = &'c ClientAccount<'c>> {
+        let accounts = match key {
+            Key::Client { client_id, .. } => self.0.get(client_id.as_deref().unwrap_or_default()),
+            _ => None,
+        };
+        accounts.into_iter().flatten().copied()
+    }
+}
