@@ -8,6 +8,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::endings::Endings;
 use crate::analysis::query::{Filter, Matches};
+use crate::analysis::stats::clients::Clients;
 use crate::cli::{
     Outcome,
     args::CheckArgs,
@@ -21,8 +22,8 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    coverage_json, coverage_lines, entries_summary, entries_text, entry_json, fitted_width,
-    reflowed,
+    RowLimit, clients::clients_text, coverage_json, coverage_lines, entries_summary, entries_text,
+    entry_json, fitted_width, reflowed,
 };
 use crate::protocol::event::counted;
 use crate::source::log_segment::Logs;
@@ -30,6 +31,9 @@ use crate::source::session::Exchange;
 
 /// Maximum number of exchanges listed per finding, without `--all`.
 const MAX_LISTED_EXCHANGES: usize = 5;
+
+/// How many clients the report ends with.
+const LISTED_CLIENTS: RowLimit = RowLimit::Top(10);
 
 pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = &args.exchange_options;
@@ -84,6 +88,9 @@ fn run_on_capture(
         let cut = screen::truncation(args.wide);
         let coverage = coverage_lines(&Coverage::of(&history)).join("\n");
         output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}\n{coverage}")))?;
+        let clients = Clients::of(&history, &keep);
+        let palette = output.palette();
+        output.stream(|out| clients_text(out, &clients, palette, LISTED_CLIENTS, cut))?;
     }
     if args.coverage {
         output.json(&coverage_json(&Coverage::of(&history)))?;

@@ -114,13 +114,13 @@ fn routine_notes_are_one_line_unless_all_are_asked_for() {
 }
 
 #[test]
-fn the_report_ends_with_what_was_examined() {
+fn the_findings_end_with_what_was_examined() {
     let check =
         |args: &[&str]| kafscope(&[&["check", "samples/cluster.pcap.zst"], args].concat(), "");
     let whole = check(&[]).stdout;
     assert!(whole.contains("to 2 of 2 advertised brokers; none of the bytes encrypted"), "{whole}");
     let one = check(&["--port", "21092"]).stdout;
-    let last = one.lines().last().unwrap();
+    let last = one.lines().take_while(|line| !line.starts_with("clients")).last().unwrap();
     assert!(one.contains("traffic to 1 of 2 advertised brokers"), "{one}");
     assert!(last.starts_with("not judged: the partitions and groups of 1 broker (2)"), "{one}");
 

@@ -3,6 +3,7 @@
 mod applications;
 mod check;
 mod check_report;
+mod clients;
 mod connection_ends;
 mod entities;
 mod evidence;
