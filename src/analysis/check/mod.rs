@@ -131,6 +131,7 @@ fn collect(
     notes::check(index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);
-    exchanges::check(history, keep, slow, findings);
+    // A refused version explains the unanswered request, so it is added first.
     removed_versions::check(session, index, keep, findings);
+    exchanges::check(history, keep, slow, findings);
 }

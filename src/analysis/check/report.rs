@@ -89,6 +89,12 @@ impl Entry {
         }
     }
 
+    /// What fixes a finding that is not an incident, if that is known.
+    pub(crate) fn defect_advice(&self) -> Option<&'static str> {
+        let advice = "upgrade the client, or configure it for a newer Kafka release";
+        matches!(&self.root, Root::Finding(finding) if finding.removed.is_some()).then_some(advice)
+    }
+
     /// The number of occurrences, which can exceed those that were kept.
     pub(crate) fn count(&self) -> u64 {
         match &self.root {

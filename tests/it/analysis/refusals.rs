@@ -1,8 +1,12 @@
 //! Final errors: which count, whom their findings name, and the fields that they cite.
 
+use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
-use crate::support::{capture_builder::Traffic, random::Random};
+use crate::support::{
+    capture_builder::{SegmentKind, Traffic},
+    random::Random,
+};
 
 /// The warnings, once the capture has gone on for long enough to rule out a retry.
 fn warnings(mut traffic: Traffic) -> Vec<Json> {
@@ -100,4 +104,16 @@ fn a_refused_write_is_counted_among_those_of_its_client_and_topic() {
     assert_eq!(found["figures"]["requests"], 2);
     let [refused, error] = pair(&found);
     assert!(refused.ends_with("records[1].key") && error.ends_with("ErrorCode"), "{found}");
+}
+
+#[test]
+fn a_refused_version_is_one_warning_with_a_fix() {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "app", ("Metadata", 9), &json!({}), &json!({}));
+    traffic.ask(1, "app", ("ListOffsets", 0), &json!({}));
+    traffic.close(1, Direction::Response, SegmentKind::Fin);
+    let text = traffic.run(&["check"]).stdout;
+    assert!(text.contains("[unanswered]") && text.contains("upgrade the client"), "{text}");
+    let kinds: Vec<_> = warnings(traffic).iter().map(|line| line["kind"].clone()).collect();
+    assert_eq!(kinds, ["removed-version"]);
 }

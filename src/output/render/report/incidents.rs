@@ -140,7 +140,8 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     let context = |fact: &Circumstance| (DetailLabel::Context, escape_unquoted(&fact.to_string()));
     let errors = entry.nearby_errors.iter().map(context);
     let Root::Incident(incident) = &entry.root else {
-        return errors.chain(findings).collect();
+        let fix = entry.defect_advice().map(|advice| (DetailLabel::Fix, advice.to_owned()));
+        return errors.chain(findings).chain(fix).collect();
     };
     let mut details = Vec::new();
     if let Some(headline) = incident.headline() {
