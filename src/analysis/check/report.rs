@@ -62,7 +62,7 @@ impl Entry {
 
     pub(crate) fn severity(&self) -> Severity {
         match &self.root {
-            Root::Incident(incident) => incident.kind.severity(),
+            Root::Incident(incident) => incident.severity(),
             Root::Finding(finding) => finding.severity,
         }
     }

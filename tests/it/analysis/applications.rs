@@ -72,6 +72,7 @@ fn a_member_need_not_read_its_own_output() {
         }
     }
     assert!(advice(&recording, "unread-records").starts_with("unless the pause is intended"));
+    assert_eq!(finding(&recording, "unread-records").unwrap()["severity"], "note");
 }
 
 #[test]

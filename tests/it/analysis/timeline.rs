@@ -142,7 +142,13 @@ fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
         for row in lines(&kafscope(&["list", "--json", "--columns", "server,broker", &path], "")) {
             let has_id = !row["broker"].is_null();
             assert_eq!(has_lane("broker", &row["broker"]), has_id, "{path}: {row}");
-            assert_eq!(has_lane("server", &row["server"]), !has_id, "{path}: {row}");
+            // Unlike `list`, the history identifies a broker by the partitions that it serves.
+            let is_inferred = path.contains("host-names");
+            assert_eq!(
+                has_lane("server", &row["server"]),
+                !has_id && !is_inferred,
+                "{path}: {row}"
+            );
             n_compared += 1;
         }
     }

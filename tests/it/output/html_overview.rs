@@ -48,7 +48,7 @@ fn the_page_opens_with_findings_that_link_to_their_messages() {
     assert!(findings.iter().any(|it| it.text == "[produce-failures]"));
     let links = findings.iter().filter_map(|it| it.attributes.get("href"));
     let messages = links.filter_map(|href| Some(href.split_once("-n")?.0));
-    assert_eq!(messages.collect::<Vec<_>>(), ["#x301r", "#x302r", "#x303r", "#x304r", "#x305r"]);
+    assert_eq!(messages.collect::<Vec<_>>(), ["#x301q", "#x301r", "#x302r", "#x303r", "#x304r"]);
     assert_eq!(all.iter().filter(|it| has_class(it, "exchange")).count(), 200);
     assert_eq!(all.iter().filter(|it| has_class(it, "failed")).count(), 10);
     assert!(text.contains("<dt>With errors</dt><dd>10</dd>"));

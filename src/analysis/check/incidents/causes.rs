@@ -252,7 +252,7 @@ impl Causes {
     pub(in crate::analysis::check) fn of(incidents: &[Incident]) -> Causes {
         let mut causes = Causes::default();
         for (idx, root) in incidents.iter().enumerate() {
-            let cause = (idx, root.kind.severity());
+            let cause = (idx, root.severity());
             for incident in root.with_symptoms() {
                 for n in incident.exchanges() {
                     causes.by_exchange.entry(n).or_insert(cause);

@@ -4,6 +4,7 @@ use std::{collections::BTreeSet, fmt};
 
 use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
+    Severity,
     evidence::{Evidence, Renumbering},
     findings::Extent,
 };
@@ -241,6 +242,11 @@ impl Incident {
     pub(crate) fn period(&self) -> Option<Period> {
         let times = || self.evidence.iter().filter_map(|piece| piece.time);
         Some(Period::new(times().min()?, times().max().max(self.end)?))
+    }
+
+    /// The severity of the incident's kind, or a note if its detector found no certain harm.
+    pub(crate) fn severity(&self) -> Severity {
+        if self.impact == Impact::Waste { Severity::Note } else { self.kind.severity() }
     }
 }
 

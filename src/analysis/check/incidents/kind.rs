@@ -283,7 +283,7 @@ impl IncidentKind {
         }
     }
 
-    /// The default impact of this kind. A detector may give an incident a worse impact.
+    /// The default impact of this kind. A detector may give an incident another impact.
     pub(super) fn impact(self) -> Impact {
         self.row().impact
     }

@@ -242,7 +242,7 @@ fn incident_json<'e>(
     let kept = Vec::from_iter(evidence.iter().take(extent.limit()).map(Occurrence::from));
     let (listed, primary_idx) = incident.listed_evidence(extent);
     let mut line = occurrences_json(
-        (incident.kind.severity(), incident.kind.name()),
+        (incident.severity(), incident.kind.name()),
         &incident.subject,
         message,
         evidence.len() as u64,

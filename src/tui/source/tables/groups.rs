@@ -129,7 +129,7 @@ fn group_row(
         RowTarget::Filter(format!("group == {}", text_literal(&id)))
     };
     let finding = worst.map_or_else(TableCell::missing, |incident| {
-        text(incident.kind.name()).toned(match incident.kind.severity() {
+        text(incident.kind.name()).toned(match incident.severity() {
             Severity::Note => Tone::Dim,
             _ => Tone::Warning,
         })
