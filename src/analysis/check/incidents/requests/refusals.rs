@@ -186,7 +186,7 @@ impl Refusal<'_, '_> {
     fn limit(&self, limit: TopicLimit) -> Option<i64> {
         let history = &self.traffic.history;
         let cluster = history.topology.cluster_of(&self.exchange);
-        history.declarations().topic_limit(cluster, &*self.target.name, limit, self.exchange.time())
+        history.declarations().topic_limit(cluster, &self.target.name, limit, self.exchange.time())
     }
 
     fn batch_field(&self, name: &str) -> Option<i64> {
