@@ -110,10 +110,13 @@ impl ProtoWalker {
         let Some(Message { defaults, .. }) = message else {
             return Ok(Content::Object(fields));
         };
-        let is_kept = |(name, _): &&(String, _)| projection.member(name).is_some();
+        let is_needed = |(name, _): &&(String, _)| {
+            let replaces = |field: &Field| field.slot == Slot::Member && field.name == *name;
+            projection.member(name).is_some() && !fields.iter().any(replaces)
+        };
         let defaults = match projection.is_whole {
             true => defaults.into(),
-            false => defaults.iter().filter(is_kept).cloned().collect(),
+            false => defaults.iter().filter(is_needed).cloned().collect(),
         };
         Ok(Content::Message(defaults, fields))
     }
