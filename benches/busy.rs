@@ -102,21 +102,19 @@ fn add_value_filters(cases: &mut Cases, megabytes: u64) {
     let n_large = (0..N_VALUES).filter(is_large).map(n_records).sum();
     let duckdb = DuckDb::find();
     let sku = &Event::new(17).items[N_ITEMS - 1].0;
-    for (field, cel, sql, n_matches, target) in [
-        ("id", "value.id == 17".to_owned(), "id = 17".to_owned(), n_records(17), 1.5),
+    for (field, cel, sql, n_matches) in [
+        ("id", "value.id == 17".to_owned(), "id = 17".to_owned(), n_records(17)),
         (
             "any sku",
             format!("value.items.exists(i, i.sku == '{sku}')"),
             format!("list_contains([i.sku FOR i IN items], '{sku}')"),
             n_records(17),
-            1.0,
         ),
         (
             "all quantities",
             "value.items.all(i, i.qty > 2)".to_owned(),
             "list_min([i.qty FOR i IN items]) > 2".to_owned(),
             n_large,
-            2.0,
         ),
     ] {
         let theirs = format!("DuckDB on {field}");
@@ -129,7 +127,7 @@ fn add_value_filters(cases: &mut Cases, megabytes: u64) {
         let ours = format!("filter on {field}");
         let file = Format::Json.capture(megabytes);
         let json = filter(&[&file, "--filter", &cel], n_matches);
-        cases.add(&ours, Some((&theirs, target)), json);
+        cases.add(&ours, Some((&theirs, 1.0)), json);
         for format in [Format::Avro, Format::Protobuf] {
             let file = format.capture(megabytes);
             let schema = format.schema();

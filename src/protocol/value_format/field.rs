@@ -105,6 +105,25 @@ impl Content {
         (only.slot == Slot::Member).then_some(&only.content)
     }
 
+    /// The default of the Protobuf field `name`, if that is absent and is not a map.
+    pub(crate) fn default_of(&self, name: &str) -> Option<Content> {
+        let Content::Message(defaults, _) = self else {
+            return None;
+        };
+        if self.fields_named(name).next().is_some() {
+            return None;
+        }
+        let (_, default) = defaults.iter().find(|(own, _)| own == name)?;
+        match default {
+            Json::Bool(value) => Some(Content::Bool(*value)),
+            Json::Number(number) if number.is_f64() => number.as_f64().map(Content::Float),
+            Json::Number(number) => number.as_i64().map(Content::Int),
+            Json::String(text) => Some(Content::Text(text.clone())),
+            Json::Array(_) => Some(Content::Array(Vec::new())),
+            Json::Null | Json::Object(_) => None,
+        }
+    }
+
     /// The elements of an array.
     pub(crate) fn elements(&self) -> Option<Vec<&Content>> {
         match self {
@@ -120,7 +139,10 @@ impl Content {
         }
         let named = self.fields_named(name);
         let elements = named.map(|it| matches!(it.slot, Slot::Element(_)).then_some(&it.content));
-        (elements.collect::<Option<Vec<_>>>()).filter(|all| !all.is_empty())
+        let elements: Vec<_> = elements.collect::<Option<_>>()?;
+        let is_repeated =
+            !elements.is_empty() || matches!(self.default_of(name), Some(Content::Array(_)));
+        is_repeated.then_some(elements)
     }
 
     fn fields_named(&self, name: &str) -> impl Iterator<Item = &Field> {
@@ -131,7 +153,7 @@ impl Content {
         fields.iter().filter(move |field| field.name == name)
     }
 
-    pub(super) fn into_json(self) -> Json {
+    pub(crate) fn into_json(self) -> Json {
         match self {
             Content::Null => Json::Null,
             Content::Bool(value) => value.into(),

@@ -14,7 +14,7 @@ use super::{
     limits::{MAX_DEPTH, max_fields},
     projection::Projection,
 };
-use crate::protocol::wire::Cursor;
+use crate::protocol::wire::{BufferId, Cursor};
 
 /// Whether `bytes` start like an object or array.
 pub(super) fn starts_container(bytes: &[u8]) -> bool {
@@ -34,6 +34,18 @@ pub(super) fn walk(kept: &Projection, cursor: Cursor<'_>) -> Result<Field, WalkE
     match walker.cursor.left() {
         0 => Ok(field),
         _ => Err(walker.expected("the end of the text")),
+    }
+}
+
+/// The string, number, boolean or null at the start of `bytes`.
+pub(super) fn leading_scalar(bytes: &[u8]) -> Option<Content> {
+    let cursor = Cursor::new(bytes, BufferId::FRAME);
+    let budget = Budget::new(&cursor);
+    let mut walker = JsonWalker { cursor, budget, text: "", is_doubtful: false };
+    match bytes.first()? {
+        b'{' | b'[' => None,
+        b'"' => Some(Content::Text(walker.string().ok()?.into_owned())),
+        _ => walker.literal().ok().map(|(_, content)| content),
     }
 }
 

@@ -11,6 +11,7 @@ mod error;
 mod field;
 mod framing;
 mod json;
+mod lazy_json;
 mod limits;
 mod literal;
 mod projection;
@@ -23,6 +24,7 @@ mod select;
 
 pub(crate) use field::{Content, Field, Slot};
 pub(crate) use framing::{Framing, FramingKind, SchemaId};
+pub(crate) use lazy_json::LazyJson;
 pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
 pub(crate) use literal::Literal;
 pub(crate) use projection::{Projection, WHOLE};

@@ -5,6 +5,7 @@ mod framings;
 mod projection;
 mod registry;
 mod schemas;
+mod shortcuts;
 
 use serde_json::{Value as Json, json};
 

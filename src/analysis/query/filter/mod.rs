@@ -17,6 +17,7 @@ mod limits;
 mod lint;
 mod literal;
 mod objects;
+mod prefilter;
 mod quantifiers;
 mod re2;
 mod record;

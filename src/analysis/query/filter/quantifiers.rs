@@ -30,13 +30,13 @@ pub(super) enum Quantity {
 }
 
 pub(super) struct Quantifier {
-    quantity: Quantity,
-    array: Operand,
-    condition: Box<Condition>,
+    pub quantity: Quantity,
+    pub array: Operand,
+    pub condition: Box<Condition>,
 }
 
-/// A condition on one element of the array that the innermost `exists` or `all` ranges over.
-enum Condition {
+/// A condition on a record, or on one element of the innermost `exists` or `all`.
+pub(super) enum Condition {
     Not(Box<Condition>),
     /// Conditions joined by `||` or `&&`.
     Junction(Quantity, Vec<Condition>),
@@ -44,7 +44,7 @@ enum Condition {
     Nested(Quantifier),
 }
 
-enum Operand {
+pub(super) enum Operand {
     Constant(Content),
     Element,
     Root(Payload),
@@ -66,7 +66,7 @@ pub(super) fn quantified(parts: &ComprehensionExpr) -> Option<(Quantity, &IdedEx
     }
 }
 
-fn junction(call: &CallExpr) -> Option<Quantity> {
+pub(super) fn junction(call: &CallExpr) -> Option<Quantity> {
     match call.func_name.as_str() {
         op::LOGICAL_OR => Some(Quantity::Exists),
         op::LOGICAL_AND => Some(Quantity::All),
@@ -110,7 +110,7 @@ impl Quantifier {
         Some(Quantifier {
             quantity,
             array: Operand::of(&parts.iter_range, outer, paths)?,
-            condition: Box::new(Condition::of(condition, &parts.iter_var, paths)?),
+            condition: Box::new(Condition::of(condition, Some(&parts.iter_var), paths)?),
         })
     }
 
@@ -137,10 +137,15 @@ impl Quantity {
 }
 
 impl Condition {
-    fn of(expr: &IdedExpr, element: &str, paths: &RecordPaths) -> Option<Condition> {
+    /// Compiles `expr`, if it is simple enough. `element` is the variable of the enclosing macro.
+    pub(super) fn of(
+        expr: &IdedExpr,
+        element: Option<&str>,
+        paths: &RecordPaths,
+    ) -> Option<Condition> {
         let call = match &expr.expr {
             Expr::Comprehension(parts) => {
-                return Quantifier::of(parts, Some(element), paths).map(Self::Nested);
+                return Quantifier::of(parts, element, paths).map(Self::Nested);
             }
             Expr::Call(call) => call,
             _ => return None,
@@ -162,7 +167,7 @@ impl Condition {
             op::GREATER_EQUALS => Ordering::is_ge,
             _ => return None,
         };
-        let operand = |idx: usize| Operand::of(call.args.get(idx)?, Some(element), paths);
+        let operand = |idx: usize| Operand::of(call.args.get(idx)?, element, paths);
         Some(Condition::Comparison(operand(0)?, accepts, operand(1)?))
     }
 
@@ -172,7 +177,15 @@ impl Condition {
             Condition::Junction(quantity, conditions) => quantity
                 .combine(conditions.iter().map(|condition| condition.decide(element, roots))),
             Condition::Comparison(left, accepts, right) => {
-                compare(left.value(element, roots)?, right.value(element, roots)?).map(accepts)
+                let left = match left.value(element, roots) {
+                    Some(value) => value,
+                    None => &left.default(element, roots)?,
+                };
+                let right = match right.value(element, roots) {
+                    Some(value) => value,
+                    None => &right.default(element, roots)?,
+                };
+                compare(left, right).map(accepts)
             }
             Condition::Nested(quantifier) => quantifier.decide_within(element, roots),
         }
@@ -217,10 +230,18 @@ impl Operand {
             Operand::Member(owner, name) => owner.value(element, roots)?.member(name),
         }
     }
+
+    /// The value of a Protobuf field that is omitted because it has its default.
+    fn default(&self, element: &Content, roots: Roots<'_, '_>) -> Option<Content> {
+        match self {
+            Operand::Member(owner, name) => owner.value(element, roots)?.default_of(name),
+            _ => None,
+        }
+    }
 }
 
 /// Orders two strings, or two numbers that compare exactly.
-fn compare(left: &Content, right: &Content) -> Option<Ordering> {
+pub(super) fn compare(left: &Content, right: &Content) -> Option<Ordering> {
     let integer = |content: &Content| match *content {
         Content::Int(int) | Content::Time(int, _) => Some(int),
         Content::Uint(uint) => i64::try_from(uint).ok(),

@@ -23,6 +23,7 @@ use super::{
     correction::{Names, with_correction},
     evaluate,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    prefilter::{LazyRecord, Prefilter},
     quantifiers::Quantifiers,
     record_paths::RecordPaths,
     references::{Scopes, Step},
@@ -47,6 +48,7 @@ pub(crate) struct RecordFilter {
     depth: usize,
     context: Context<'static, 'static>,
     requirement: Option<Requirement>,
+    prefilter: Prefilter,
     paths: RecordPaths,
     quantifiers: Quantifiers,
     warnings: Vec<QueryError>,
@@ -81,9 +83,19 @@ impl RecordFilter {
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
         fold(&mut expr, &SourceMap { text, info }, &mut context)?;
         let paths = RecordPaths::extract(&mut expr);
+        let prefilter = Prefilter::of(&expr, &paths);
         let mut quantifiers = Quantifiers::default();
         quantifiers.extract(&mut expr, &paths);
-        Ok(RecordFilter { expr, depth, context, requirement, paths, quantifiers, warnings })
+        Ok(RecordFilter {
+            expr,
+            depth,
+            context,
+            requirement,
+            prefilter,
+            paths,
+            quantifiers,
+            warnings,
+        })
     }
 
     /// Warnings about conditions that no record can meet.
@@ -106,7 +118,11 @@ impl RecordFilter {
         let projected = RecordRow::projected(row.record, [key, value]);
         let row = if value.is_whole { row } else { &projected };
         let variables = Variables { row, filter: self, walked: Default::default() };
-        let decide = || evaluate(&self.expr, &self.context, &variables) == Some(true);
+        let decide = || {
+            let lazy = LazyRecord::of(row, &self.paths, &variables);
+            lazy.is_none_or(|record| self.prefilter.may_be(true, &record, &self.context))
+                && evaluate(&self.expr, &self.context, &variables) == Some(true)
+        };
         with_evaluator_stack(self.depth, decide)
     }
 }
@@ -172,11 +188,15 @@ impl Variables<'_> {
     fn scalar(&self, name: &str) -> Option<Box<dyn Val>> {
         let RecordFilter { paths, quantifiers, .. } = self.filter;
         let (payload, steps) = paths.named(name).filter(|_| !quantifiers.is_empty())?;
-        let found = steps.iter().try_fold(self.root(*payload)?, |owner, step| match step {
+        let (Step::Member(last), owners) = steps.split_last()? else {
+            return None;
+        };
+        let owner = owners.iter().try_fold(self.root(*payload)?, |owner, step| match step {
             Step::Member(name) => owner.member(name),
             Step::Element(_) | Step::Any => None,
-        });
-        match found? {
+        })?;
+        let default = owner.default_of(last);
+        match owner.member(last).or(default.as_ref())? {
             Content::Int(number) => Some(to_cel(number)),
             Content::Text(text) => Some(to_cel(text)),
             _ => None,

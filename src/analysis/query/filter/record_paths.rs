@@ -39,6 +39,11 @@ impl RecordPaths {
         paths
     }
 
+    /// Whether a variable stands for a path into `payload`.
+    pub(super) fn leads_into(&self, payload: Payload) -> bool {
+        self.variables.iter().any(|(own, _)| *own == payload)
+    }
+
     /// The path into a record's key or value that a generated variable such as `#0` stands for.
     pub(super) fn named(&self, name: &str) -> Option<&(Payload, Vec<Step>)> {
         self.variables.get(name.strip_prefix('#')?.parse::<usize>().ok()?)

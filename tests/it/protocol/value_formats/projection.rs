@@ -30,7 +30,7 @@ const PROTO: (&str, &str) = (
 );
 
 /// The output for `filter`, in which `$` is the key or value, after checking it against a full read.
-fn select_records(
+pub(super) fn select_records(
     schema: Option<(&str, &str)>,
     (root, values): (&str, &[Vec<u8>]),
     filter: &str,
@@ -161,7 +161,7 @@ fn avro(depth: u32) -> BoxedStrategy<Vec<u8>> {
         .boxed()
 }
 
-fn delimited(number: u8, content: &[u8]) -> Vec<u8> {
+pub(super) fn delimited(number: u8, content: &[u8]) -> Vec<u8> {
     let (low, high) = (content.len() as u8 | 0x80, (content.len() >> 7) as u8);
     [&[number << 3 | 2, low, high], content].concat()
 }
