@@ -60,9 +60,8 @@ fn subjects(incident: &Incident) -> Scope {
     let mut scope = incident.scope.clone();
     let has_one_client = scope.client_ids.len() == 1;
     match incident.kind {
-        BrokerUnavailable | SlowBroker | SlowReplication | LongWait | AdvertisedListener => {
-            scope.client_ids.clear()
-        }
+        BrokerUnavailable | SlowBroker | SlowReplication | LongWait | AdvertisedListener
+        | NotForwarded => scope.client_ids.clear(),
         NetworkStall if !has_one_client => scope.client_ids.clear(),
         _ if scope.groups.is_empty() && scope.client_ids.is_empty() => {}
         _ => scope.brokers.clear(),

@@ -158,8 +158,9 @@ fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
 #[test]
 fn refused_writes_are_marked_in_the_lane_of_their_client_and_blame_no_broker() {
     let path = "tests/data/incidents/librdkafka-3.9.2-produce-failures.pcap.zst";
-    let mut lanes = lines(&kafscope(&["stats", "--timeline", "--json", path], ""));
-    lanes.retain(|line| line["type"] == "lane" && line["findings"] != json!([]));
+    let all = lines(&kafscope(&["stats", "--timeline", "--json", path], ""));
+    assert!(all.iter().all(|line| line["type"] != "lane" || line["findings"] == json!([])));
+    let lanes = all[0]["client_lanes"].as_array().unwrap();
     assert!(!lanes.is_empty());
     let exchanges = lines(&kafscope(&["list", "--json", path], ""));
     for lane in lanes {
@@ -167,7 +168,11 @@ fn refused_writes_are_marked_in_the_lane_of_their_client_and_blame_no_broker() {
         let failed = exchanges
             .iter()
             .filter(|row| row["client_id"] == lane["id"] && row["errors"] != json!([]));
-        let marks = lane["marks"].as_array().unwrap().iter().filter(|mark| mark["kind"] == "error");
+        let marks = lane["exchange_marks"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|mark| mark["kind"] == "error");
         assert_eq!(
             marks.map(|mark| &mark["exchange"]).collect::<Vec<_>>(),
             failed.map(|row| &row["n"]).collect::<Vec<_>>()

@@ -75,6 +75,17 @@ impl Timeline {
     }
 }
 
+impl Lane {
+    /// A sort key that puts the lanes with the worst findings first. Other lanes move up only if
+    /// their peak fills a cell at the smallest scale, so healthy lanes stay in the order of their ids.
+    pub(crate) fn order(&self) -> impl Ord + use<> {
+        let peak = self.peak.map_or(0, |peak| peak.height);
+        let worst = self.spans.first().copied().unwrap_or(usize::MAX);
+        let is_client = matches!(self.id, LaneId::Client(_));
+        (worst, is_client, Reverse(peak / least_scale(&self.id)), self.id.clone())
+    }
+}
+
 /// The connections to brokers, each with its lane.
 fn broker_connections<'a>(history: &History<'a>) -> Vec<(LaneId, &'a TcpConnection<'a>)> {
     let topology = &history.topology;
@@ -311,13 +322,7 @@ impl Builder<'_, '_> {
         let alarms = Alarms::of(&self.spans);
         let mut lanes: Vec<_> =
             drafts.filter_map(|(id, draft)| self.lane(id, draft, &alarms)).collect();
-        // Lanes with the worst findings come first. Other lanes move up only if their peak fills a
-        // cell at the smallest scale, so that healthy lanes stay in the order of their ids.
-        lanes.sort_by_key(|lane| {
-            let peak = lane.peak.map_or(0, |peak| peak.height);
-            let worst = lane.spans.first().copied().unwrap_or(usize::MAX);
-            (worst, matches!(lane.id, LaneId::Client(_)), Reverse(peak / least_scale(&lane.id)))
-        });
+
         let mut timeline = Timeline {
             period: self.period,
             resolution: self.slots.step,
@@ -326,7 +331,7 @@ impl Builder<'_, '_> {
             lag_scale: common_scale(lanes.iter().filter(|lane| lane.id.is_group())),
             lanes: Vec::new(),
         };
-        lanes.sort_by_key(|lane| timeline.is_flat(lane));
+        lanes.sort_by_cached_key(|lane| (timeline.is_flat(lane), lane.order()));
         timeline.lanes = lanes;
         timeline
     }

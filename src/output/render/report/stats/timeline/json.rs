@@ -4,21 +4,31 @@ use serde_json::{Value as Json, json};
 
 use super::wording::mark_names;
 use crate::analysis::history::periods::Period;
-use crate::analysis::stats::timeline::{Axis, Lane, LaneId, Timeline};
+use crate::analysis::stats::timeline::{Axis, Lane, LaneId, Mark, MarkKind, Timeline};
 use crate::output::render::report::stats::{ms, rfc3339};
 
 /// The JSON lines: one of type `timeline`, a `span` for each period of each finding, and a `lane`
 /// with up to `n_cells` values for each lane.
+///
+/// The released lines have no lanes of clients and no marks of errors or evidence, so those are
+/// members of their own.
 pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterator<Item = Json> {
     let length = timeline.period.length();
     let n_distinct = usize::try_from(length / timeline.resolution + 1).unwrap_or(usize::MAX);
     let axis = Axis::covering(timeline.period, n_cells.min(n_distinct));
+    let mut lanes: Vec<&Lane> = timeline.lanes.iter().collect();
+    lanes.sort_by_cached_key(|lane| lane.order());
+    let client_lanes: Vec<_> = lanes
+        .extract_if(.., |lane| matches!(lane.id, LaneId::Client(_)))
+        .map(|lane| lane_json(lane, &axis, timeline.period))
+        .collect();
     let head = json!({
         "type": "timeline",
         "start": rfc3339(timeline.period.start),
         "end": rfc3339(timeline.period.end),
         "bucket_ms": ms(axis.step),
         "buckets": axis.n_cells,
+        "client_lanes": client_lanes,
     });
     let spans = timeline.spans.iter().zip(1..).flat_map(|(span, finding)| {
         span.periods.iter().map(move |period| {
@@ -33,7 +43,7 @@ pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterato
             })
         })
     });
-    let lanes = timeline.lanes.iter().map(move |lane| lane_json(lane, &axis, timeline.period));
+    let lanes = lanes.into_iter().map(move |lane| lane_json(lane, &axis, timeline.period));
     [head].into_iter().chain(spans).chain(lanes)
 }
 
@@ -51,7 +61,11 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
             if lane.id.is_group() { json!(sample.value) } else { json!(ms(sample.value)) }
         })
     });
-    let marks = lane.marks.iter().map(|mark| {
+    let (exchange_marks, changes): (Vec<_>, Vec<_>) = lane
+        .marks
+        .iter()
+        .partition(|mark| matches!(mark.kind, MarkKind::Error | MarkKind::Evidence));
+    let mark_json = |mark: &Mark| {
         json!({
             "kind": mark_names(mark.kind).1,
             "start": rfc3339(mark.period.start),
@@ -59,7 +73,7 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
             "exchange": mark.n,
             "message": mark.text,
         })
-    });
+    };
     let capture_gaps = lane
         .capture_gaps
         .within(period)
@@ -72,7 +86,8 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         "findings": lane.spans.iter().map(|span_idx| span_idx + 1).collect::<Vec<_>>(),
         "measure": measure,
         "values": values.collect::<Vec<_>>(),
-        "marks": marks.collect::<Vec<_>>(),
+        "marks": changes.into_iter().map(mark_json).collect::<Vec<_>>(),
+        "exchange_marks": exchange_marks.into_iter().map(mark_json).collect::<Vec<_>>(),
         "blind": capture_gaps.collect::<Vec<_>>(),
     })
 }
