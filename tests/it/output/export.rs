@@ -390,11 +390,11 @@ fn evidence_links_to_its_field_or_names_its_packet() {
     for flags in [&[][..], &["--redact"], &one_message] {
         let all = elements(&page("librdkafka-3.9.2-produce-failures", flags));
         let link = all.iter().find(|it| it.name == "a").unwrap();
-        assert!(link.text.ends_with(".ErrorCode"), "{flags:?}: {link:?}");
+        assert!(link.text.ends_with(".batch_length"), "{flags:?}: {link:?}");
         let id = link.attributes["href"].strip_prefix('#');
         let row = all.iter().skip_while(|it| it.attributes.get("id").map(String::as_str) != id);
         let texts: Vec<&str> = row.take(3).map(|it| it.text.as_str()).collect();
-        assert_eq!(texts, ["", "", "ErrorCode"], "{flags:?}");
+        assert_eq!(texts, ["", "", "batch_length"], "{flags:?}");
     }
     let all = elements(&page("librdkafka-3.9.2-advertised-listener", &[]));
     let mut texts = all.iter().map(|it| &it.text);
