@@ -75,12 +75,25 @@ pub(super) fn structure(name: &str, bytes: &[u8]) -> ContentFormat {
     }
 }
 
-/// Reads a future version as the newest known one, since new fields are only ever appended.
+/// Reads a future version as the newest known one, since new fields are only ever appended. Faust
+/// declares version 4 and writes only the fields of version 0.
 fn newer(plan: &'static Plan, version: i16, body: &[u8]) -> ContentFormat {
     let mut cursor = Cursor::new(body, BufferId::FRAME);
     let newest = plan.version;
     if plan.measure(&mut cursor).is_none() {
-        return ContentFormat::Opaque;
+        let earlier = (0..newest)
+            .rev()
+            .filter_map(|version| catalogue().plan(plan.name, version))
+            .find(|earlier| earlier.fits(body));
+        return earlier.map_or(ContentFormat::Opaque, |earlier| {
+            ContentFormat::Structure(Structure {
+                remark: Some(format!(
+                    "unknown version {version} with the layout of version {}",
+                    earlier.version
+                )),
+                ..Structure::complete(earlier, StructurePrefix::VERSION)
+            })
+        });
     }
     ContentFormat::Structure(Structure {
         remark: Some(format!(

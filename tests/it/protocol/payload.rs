@@ -95,6 +95,7 @@ fn decodes_short_payloads_and_newer_versions_partially() {
         // Version 0 without user data, and version 1 without owned partitions.
         (0, &short[..short.len() - 4], 1, "without UserData"),
         (1, &short[..], 2, "without OwnedPartitions"),
+        (4, &short[..], 2, "with the layout of version 0"),
         (
             9,
             &encoded("ConsumerProtocolSubscription", 3, &values)[..],
