@@ -172,7 +172,13 @@ fn leaf_value(
                 None => format!("null{note}"),
             };
         }
-        Value::String(text, prefix) => return string(text, prefix, truncation),
+        Value::String(text, prefix) => {
+            let text = string(text, prefix, truncation);
+            return match explain::stream_time(node, value) {
+                Some(time) => format!("{text}, stream time {time}"),
+                None => text,
+            };
+        }
         Value::Bytes(bytes, _) if node.role == Role::NotCaptured => {
             return format!("{} bytes", bytes.len());
         }
@@ -310,7 +316,7 @@ pub(crate) fn length_note_len(tree: &Tree, id: NodeId) -> usize {
         return 0;
     };
     match (node.role, value) {
-        _ if tree.is_hidden(id) => 0,
+        _ if tree.is_hidden(id) || explain::stream_time(node, value).is_some() => 0,
         (Role::NotCaptured, _) => 0,
         (Role::Size { .. }, Value::Uvarint(_)) => COMPACT_SIZE_NOTE.len(),
         (_, Value::Null(prefix)) if explain::null_meaning(node).is_none() => {

@@ -8,6 +8,7 @@
 mod api_error_table;
 mod api_facts;
 mod cluster;
+mod commit_metadata;
 mod compat;
 mod description;
 mod error_table;
@@ -24,6 +25,7 @@ mod version_notes;
 
 pub use api_facts::{ApiFacts, KipFact, VersionFact, api_facts};
 pub use cluster::{Address, Cluster, ClusterFact, ClusterLookup, FactCollector};
+pub(crate) use commit_metadata::stream_time;
 pub use compat::*;
 pub(crate) use description::{DescribedValue, applicable_description};
 pub use errors::{ErrorCode, UNKNOWN_ERROR, errors_of};

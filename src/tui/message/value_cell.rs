@@ -7,6 +7,7 @@ use crate::analysis::model::{Wording, escape, is_quoted, length_note};
 use crate::message::tree::NodeId;
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{Shape, Value};
+use crate::protocol::explain::stream_time;
 
 /// The start of a value, as in `= 42`.
 pub(super) const EQUALS: &str = "= ";
@@ -67,7 +68,10 @@ impl ValueCell {
             (Some(value @ (Value::String(bytes, _) | Value::Bytes(bytes, _))), _)
                 if is_quoted(value) =>
             {
-                (quoted(bytes), note)
+                match tree.node(id).and_then(|node| stream_time(node, value)) {
+                    Some(time) => (format!("stream time {time}"), note),
+                    None => (quoted(bytes), note),
+                }
             }
             (_, Some(bare)) => (bare.to_owned(), note),
             (_, None) => (printed.to_owned(), String::new()),
