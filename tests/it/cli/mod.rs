@@ -1,5 +1,6 @@
 //! The commands.
 
+mod frameworks;
 mod large_batches;
 mod list;
 mod program;

@@ -49,11 +49,6 @@ pub(super) fn consumer_protocol(fields: &Fields) -> Option<Vec<Assigned>> {
     Some(topics.collect())
 }
 
-/// Whether a `ConsumerProtocolAssignment` has standby tasks of Kafka Streams in its user data.
-pub(super) fn has_standby_tasks(fields: &Fields) -> bool {
-    fields.inner("UserData").is_some_and(|data| data.rows("StandbyTasks").next().is_some())
-}
-
 /// Why a `ConnectProtocolAssignment` makes its worker rejoin, if it does (KIP-415).
 pub(super) fn connect_follow_up(fields: &Fields) -> Option<Trigger> {
     if fields.rows("Revoked").next().is_some() {

@@ -2,8 +2,8 @@
 //! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
 
 use super::{
-    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment,
-    assignment::{connect_follow_up, consumer_protocol, has_standby_tasks},
+    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, Workload,
+    assignment::{connect_follow_up, consumer_protocol},
     builder::GroupsBuilder,
 };
 use crate::analysis::history::fields::{Fields, fields};
@@ -150,10 +150,13 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
             .find_map(|row| connect_follow_up(row.inner("Assignment")?));
         epoch.follow_up = epoch.follow_up.take().or(follow_up);
     }
-    if response.inner("Assignment").is_some_and(has_standby_tasks)
+    if let Some(workload) = response.inner("Assignment").and_then(Workload::of)
         && let Some(member) = builder.member_mut(group, member)
     {
-        member.last_standby_assignment = Some(exchange.n);
+        if !workload.standby_tasks.is_empty() {
+            member.last_standby_assignment = Some(exchange.n);
+        }
+        member.workloads.insert(exchange.n, workload);
     }
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
     let what = if response.is_empty("Assignment") {

@@ -19,6 +19,7 @@ mod poll_timeouts;
 mod rebalance;
 mod triggers;
 mod waits;
+mod workload;
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -44,6 +45,7 @@ pub(crate) use log_ends::LogEnds;
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 pub(crate) use waits::{Holdup, MemberWait};
+pub(crate) use workload::Workload;
 
 /// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,6 +155,8 @@ pub struct Member {
     withheld: Vec<MemberWait>,
     /// The last SyncGroup exchange that gave the member standby tasks of Kafka Streams.
     pub(crate) last_standby_assignment: Option<u32>,
+    /// The connectors and tasks that the member was assigned, by SyncGroup exchange.
+    workloads: BTreeMap<u32, Workload>,
 }
 
 impl Member {
@@ -341,6 +345,11 @@ pub enum GroupEventKind {
 }
 
 impl Group {
+    /// The connectors and tasks in an assignment of Kafka Connect or Kafka Streams.
+    pub(crate) fn workload(&self, event: &Event) -> Option<&Workload> {
+        self.members.get(event.member?)?.workloads.get(&event.n)
+    }
+
     /// The total rebalance time of a classic group in nanoseconds; see [`Epoch::took`].
     pub fn rebalancing(&self) -> i64 {
         self.epochs.iter().filter_map(Epoch::took).sum()

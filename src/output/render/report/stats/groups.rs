@@ -11,7 +11,7 @@ use super::{
 };
 use crate::analysis::history::groups::{
     Assigned, AssignmentTarget, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Member,
-    Task,
+    Task, Workload,
 };
 use crate::analysis::model::{Truncation, escape_str};
 use crate::output::render::text::Palette;
@@ -230,10 +230,14 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
             )
         }
         GroupEventKind::Began { epoch: at } => epoch_start_text(analysis, *at),
-        GroupEventKind::Assigned { epoch: number, assignment } => match assignment {
-            Some(assignment) => format!("is assigned {} in {epoch} {number}", assigned(assignment)),
-            None => format!("receives its assignment in {epoch} {number}"),
-        },
+        GroupEventKind::Assigned { epoch: number, assignment } => {
+            let text = match (assignment.as_deref(), group.workload(event)) {
+                (partitions, Some(workload)) => workload_text(partitions, workload),
+                (Some(partitions), None) => format!("is assigned {}", assigned(partitions)),
+                (None, None) => "receives its assignment".to_owned(),
+            };
+            format!("{text} in {epoch} {number}")
+        }
         GroupEventKind::AssignedNothing { epoch: number } => {
             format!("receives an empty assignment in {epoch} {number}")
         }
@@ -259,6 +263,34 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
             format!("receives {}", failure(failed))
         }
         GroupEventKind::Failed(failed) => failure(failed),
+    }
+}
+
+/// Describes an assignment of Connect or Streams, e.g. `is assigned logins 1; task 0_1`.
+fn workload_text(partitions: Option<&[Assigned]>, workload: &Workload) -> String {
+    let list = |noun: &str, names: &[String]| match names {
+        [] => None,
+        [name] => Some(format!("{noun} {}", escape_str(name))),
+        _ => Some(format!("{noun}s {}", escape_str(&names.join(", ")))),
+    };
+    let join = |lists: &[Option<String>]| {
+        lists.iter().filter_map(Option::as_deref).collect::<Vec<_>>().join("; ")
+    };
+    let given = join(&[
+        partitions.map(assigned),
+        list("connector", &workload.connectors),
+        list("task", &workload.tasks),
+        list("standby task", &workload.standby_tasks),
+    ]);
+    let revoked = join(&[
+        list("connector", &workload.revoked_connectors),
+        list("task", &workload.revoked_tasks),
+    ]);
+    match (given.as_str(), revoked.as_str()) {
+        ("", "") => "is assigned no new connectors or tasks".to_owned(),
+        (_, "") => format!("is assigned {given}"),
+        ("", _) => format!("must stop {revoked}"),
+        _ => format!("is assigned {given} and must stop {revoked}"),
     }
 }
 

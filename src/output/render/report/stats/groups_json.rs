@@ -110,11 +110,24 @@ fn event_json(group: &Group, event: &Event) -> Json {
             "event": "began",
             "epoch": group.epochs.get(*epoch).map(|epoch| epoch.number),
         }),
-        GroupEventKind::Assigned { epoch, assignment } => json!({
-            "event": "assigned",
-            "epoch": epoch,
-            "assignment": assignment.as_deref().map(assignment_json),
-        }),
+        GroupEventKind::Assigned { epoch, assignment } => {
+            let mut line = json!({
+                "event": "assigned",
+                "epoch": epoch,
+                "assignment": assignment.as_deref().map(assignment_json),
+            });
+            if let (Json::Object(line), Some(workload)) = (&mut line, group.workload(event)) {
+                let workload = json!({
+                    "connectors": workload.connectors,
+                    "tasks": workload.tasks,
+                    "standby_tasks": workload.standby_tasks,
+                    "revoked_connectors": workload.revoked_connectors,
+                    "revoked_tasks": workload.revoked_tasks,
+                });
+                line.insert("workload".to_owned(), workload);
+            }
+            line
+        }
         GroupEventKind::AssignedNothing { epoch } => json!({
             "event": "assigned",
             "epoch": epoch,
