@@ -304,8 +304,16 @@ impl Tree {
 
     /// Whether a node is a leaf that outputs must mask.
     pub fn is_hidden(&self, id: NodeId) -> bool {
-        let span = self.span(id);
-        span.len > 0 && self.hides(span.buffer, span.end() - 1) && self.value(id).is_some()
+        self.hides_any(self.span(id)) && self.value(id).is_some()
+    }
+
+    /// Whether any byte of `span` must be masked.
+    pub(crate) fn hides_any(&self, span: Span) -> bool {
+        let hidden = self.hidden();
+        let idx = hidden
+            .partition_point(|secret| (secret.buffer, secret.end()) <= (span.buffer, span.at));
+        let next = hidden.get(idx).filter(|secret| secret.buffer == span.buffer);
+        span.len > 0 && next.is_some_and(|secret| secret.at < span.end())
     }
 
     /// The bytes of `span`, with an asterisk for each hidden one.

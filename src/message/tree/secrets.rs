@@ -4,8 +4,12 @@ use uuid::Uuid;
 
 use super::{NodeId, Tree};
 use crate::protocol::event::{Role, Section, Severity, Shape, Value};
-use crate::protocol::schema::secrets::{
-    Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record, secret_fields,
+use crate::protocol::schema::{
+    connect_secrets,
+    secrets::{
+        Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
+        secret_fields,
+    },
 };
 use crate::protocol::wire::Span;
 
@@ -15,6 +19,7 @@ const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
 /// The secret bytes, sorted by buffer and offset. Length prefixes are not included.
 pub(super) fn find(tree: &Tree) -> Vec<Span> {
     let mut leaves = Vec::new();
+    let mut spans = Vec::new();
     let mut in_metadata_log = false;
     for (id, entry) in tree.nodes().zip(&tree.entries) {
         let node = &entry.node;
@@ -30,11 +35,17 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             (Role::Undecoded | Role::Payload, Shape::Leaf { .. }) if in_metadata_log => {
                 leaves.push(id)
             }
+            (Role::Payload, _) if node.name == "value" => in_record_value(tree, id, &mut spans),
+            (Role::Undecoded, _)
+                if tree.text_or_bytes(id).is_some_and(connect_secrets::may_contain_secrets) =>
+            {
+                leaves.push(id);
+            }
             (_, Shape::Message { .. } | Shape::Body { .. }) => in_message(tree, id, &mut leaves),
             _ => {}
         }
     }
-    let mut spans: Vec<Span> = leaves.into_iter().map(|id| tree.value_span(id)).collect();
+    spans.extend(leaves.into_iter().map(|id| tree.value_span(id)));
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
     for (number, buffer) in tree.buffers.iter().enumerate().rev() {
@@ -43,8 +54,20 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
         }
     }
     spans.sort_unstable_by_key(|span| (span.buffer, span.at));
-    spans.dedup();
+    spans.dedup_by(|next, kept| kept.contains(next.buffer, next.end().saturating_sub(1)));
     spans
+}
+
+/// Adds the secrets in the value of a record of Connect's config topic.
+fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
+    let key = tree.parent(id).and_then(|record| tree.text_or_bytes(tree.field(record, "key")?));
+    let Some((key, value)) = key.zip(tree.text_or_bytes(id)) else {
+        return;
+    };
+    for range in connect_secrets::secret_ranges(key, value) {
+        let Span { buffer, at, .. } = tree.value_span(id);
+        spans.push(Span::new(buffer, at + range.start, at + range.end));
+    }
 }
 
 fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {

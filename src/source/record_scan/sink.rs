@@ -275,7 +275,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         let mut marks = entry.marks;
         let masked = value
             .filter(|_| self.secrecy == Secrecy::Hide && !marks.has(Mark::Control))
-            .and_then(|value| secrets::masked(partition.topic, value));
+            .and_then(|value| secrets::masked(partition.topic, key, value));
         marks.add_if(Mark::Skipped, is_skipped);
         marks.add_if(Mark::Corrupt, pending.is_corrupt);
         marks.add_if(Mark::Masked, masked.is_some());

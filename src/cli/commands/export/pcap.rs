@@ -5,7 +5,9 @@ use crate::analysis::check::{Differences, kinds, redact_capture};
 use crate::analysis::model::escape_unquoted;
 use crate::cli::{args::ExportArgs, support::output::Output};
 use crate::protocol::event::counted;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Direction, connect_secrets::may_contain_secrets, secrets::carries_secrets,
+};
 use crate::source::session::{
     CarriedSecrets, Excerpt, Exchange, Index, Kind, RedactedCopy, Session, WriteOptions,
 };
@@ -176,7 +178,10 @@ fn exposes_secrets(session: &Session, index: &Index, exchange: &Exchange) -> boo
     [Direction::Request, Direction::Response].into_iter().any(|direction| {
         let is_candidate = exchange.kind == Kind::SaslToken
             || exchange.api.is_some_and(|(key, _)| carries_secrets(ApiKey(key), direction))
-            || index.topics(exchange).any(|topic| topic == "__cluster_metadata");
+            || index.topics(exchange).any(|topic| topic == "__cluster_metadata")
+            || exchange
+                .message(direction)
+                .is_some_and(|message| may_contain_secrets(&session.frame(message).bytes));
         is_candidate
             && session
                 .decode_message(Catalogue::current(), exchange, direction)

@@ -1,0 +1,133 @@
+//! Finds the credentials in Kafka Connect's config topic: connector and task configs, and the
+//! workers' session key (KIP-507). The topic can have any name, so its records are recognised by the
+//! keys and values that `KafkaConfigBackingStore` writes.
+
+use std::{fmt, ops::Range};
+
+use memchr::memmem;
+use serde::de::{Deserializer, MapAccess, Visitor};
+use serde_json::value::RawValue;
+
+use super::secrets::is_public_config;
+
+/// The start of a record's key, and the first member of its value.
+const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
+    (b"connector-", br#"{"properties":{"#),
+    (b"task-", br#"{"properties":{"#),
+    (SESSION_KEY, br#"{"key":""#),
+];
+
+const SESSION_KEY: &[u8] = b"session-key";
+
+/// The configs that Connect defines for every connector. None has the type `PASSWORD`.
+const PUBLIC_CONFIGS: &[&str] = &[
+    "config.action.reload",
+    "connector.class",
+    "errors.deadletterqueue.context.headers.enable",
+    "errors.deadletterqueue.topic.name",
+    "errors.deadletterqueue.topic.replication.factor",
+    "errors.log.enable",
+    "errors.log.include.messages",
+    "errors.retry.delay.max.ms",
+    "errors.retry.timeout",
+    "errors.tolerance",
+    "exactly.once.support",
+    "header.converter",
+    "key.converter",
+    "name",
+    "offsets.storage.topic",
+    "predicates",
+    "task.class",
+    "tasks.max",
+    "tasks.max.enforce",
+    "topic.creation.groups",
+    "topics",
+    "topics.regex",
+    "transaction.boundary",
+    "transaction.boundary.interval.ms",
+    "transforms",
+    "value.converter",
+];
+
+/// The secret ranges of a record's value. As in AlterConfigs, a config is secret unless Kafka defines
+/// it, since a plugin's `connection.url` may hold a password. Masked JSON stays valid.
+#[inline]
+pub(crate) fn secret_ranges(key: &[u8], value: &[u8]) -> Vec<Range<usize>> {
+    let Some((_, opening)) = RECORD_TYPES.iter().find(|(prefix, _)| key.starts_with(prefix)) else {
+        return Vec::new();
+    };
+    match secret_members(key, value) {
+        Some(secrets) => secrets.iter().filter_map(|(_, json)| string_range(value, json)).collect(),
+        // The secrets of a malformed value cannot be located.
+        None => memmem::find(value, opening).map(|_| 0..value.len()).into_iter().collect(),
+    }
+}
+
+/// Whether bytes that are not split into records, such as a cut-off batch, seem to hold a record
+/// with secrets.
+pub(crate) fn may_contain_secrets(bytes: &[u8]) -> bool {
+    let contains = |part: &[u8]| memmem::find(bytes, part).is_some();
+    RECORD_TYPES.iter().any(|(prefix, opening)| contains(opening) && contains(prefix))
+}
+
+/// The members of a JSON object in order, including those whose name repeats.
+type Members<'a> = Vec<(String, &'a RawValue)>;
+
+/// The secret members of a value; `None` if it is malformed.
+fn secret_members<'a>(key: &[u8], value: &'a [u8]) -> Option<Members<'a>> {
+    let mut outer = members(value)?;
+    // The internal converter of older workers may be set to write schemas.
+    if let [(first, _), (second, payload)] = outer.as_slice()
+        && first == "schema"
+        && second == "payload"
+    {
+        outer = members(payload.get().as_bytes())?;
+    }
+    if key == SESSION_KEY {
+        outer.retain(|(name, _)| name == "key");
+        return Some(outer);
+    }
+    match outer.as_slice() {
+        [(name, properties)] if name == "properties" => {
+            let mut configs = members(properties.get().as_bytes())?;
+            configs.retain(|(name, _)| !is_public(name));
+            Some(configs)
+        }
+        _ => Some(Vec::new()),
+    }
+}
+
+fn is_public(name: &str) -> bool {
+    let parts: Vec<&str> = name.split('.').collect();
+    matches!(parts.as_slice(), ["transforms" | "predicates", _, "type"])
+        || PUBLIC_CONFIGS.contains(&name)
+        || is_public_config(name.as_bytes())
+}
+
+/// The range between the quotes of `json`, a part of `value`; `None` unless it is a non-empty string.
+fn string_range(value: &[u8], json: &RawValue) -> Option<Range<usize>> {
+    let content = json.get().strip_prefix('"')?.strip_suffix('"')?;
+    let at = content.as_ptr().addr().checked_sub(value.as_ptr().addr())?;
+    (!content.is_empty()).then_some(at..at + content.len())
+}
+
+fn members(json: &[u8]) -> Option<Members<'_>> {
+    let mut parser = serde_json::Deserializer::from_slice(json);
+    let members = parser.deserialize_map(MembersVisitor).ok()?;
+    parser.end().ok()?;
+    Some(members)
+}
+
+struct MembersVisitor;
+
+impl<'de> Visitor<'de> for MembersVisitor {
+    type Value = Members<'de>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Members<'de>, A::Error> {
+        std::iter::from_fn(|| map.next_entry().transpose()).collect()
+    }
+}
