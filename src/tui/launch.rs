@@ -14,6 +14,7 @@ use std::{
 };
 
 use super::source::{DecodedMessage, Exchanges, SegmentSource, SessionSource};
+use crate::analysis::history::infer_topic_names;
 use crate::platform;
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
@@ -123,10 +124,17 @@ fn index_capture<T>(
     thread::scope(|scope| {
         scope.spawn(|| {
             platform::lower_priority();
-            if panic::catch_unwind(AssertUnwindSafe(|| session.run(&mut digest))).is_err() {
+            let index = || {
+                session.run(&mut digest);
+                drop(sender);
+                // A user who quits must not wait for this.
+                if !session.was_stopped() {
+                    infer_topic_names(session);
+                }
+            };
+            if panic::catch_unwind(AssertUnwindSafe(index)).is_err() {
                 source.fail();
             }
-            drop(sender);
         });
         let stays_open = || finished.recv_timeout(LIVE_THRESHOLD) == Err(RecvTimeoutError::Timeout);
         launch.follows = launch.exchange.is_none()

@@ -11,6 +11,7 @@ pub(crate) mod failure;
 mod fetch_attribution;
 pub(crate) mod fields;
 pub(crate) mod groups;
+mod inferred_names;
 pub(crate) mod offsets;
 mod partition_owners;
 pub(crate) mod periods;
@@ -26,6 +27,7 @@ pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
 pub(crate) use fetch_attribution::FetchAttribution;
+pub(crate) use inferred_names::infer_topic_names;
 pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
 
 use self::{

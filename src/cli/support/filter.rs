@@ -42,7 +42,7 @@ pub(in crate::cli) fn warn_unresolved(
     let index = session.index();
     if !filter.is_some_and(Filter::uses_topics)
         || session.was_abandoned()
-        || index.unresolved_topic_ids().len() == 0
+        || index.unresolved_topic_ids().len() == index.n_inferred_names()
     {
         return;
     }

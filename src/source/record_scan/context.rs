@@ -6,7 +6,7 @@ use super::record::{Outcome, Provenance};
 use crate::protocol::event::Topic;
 use crate::protocol::payload;
 use crate::source::log_segment::Batch;
-use crate::source::session::{PartitionReader, PartitionRow};
+use crate::source::session::{Index, PartitionReader, PartitionRow};
 
 /// What is being decoded.
 #[allow(clippy::large_enum_variant, reason = "one value on the stack")]
@@ -19,6 +19,7 @@ pub(super) enum Input<'a> {
 pub(super) struct Message<'a> {
     /// The exchange number.
     pub(super) n: u32,
+    pub(super) index: &'a Index,
     pub(super) provenance: &'a dyn Fn() -> Provenance,
     /// Reads what the exchange says about the records: the results in a Produce response, the
     /// offsets in a Fetch request, or the ranges that a ShareFetch acquired.
@@ -77,6 +78,7 @@ impl Message<'_> {
             replica_id: reader.body.replica_id,
             transactional_id: self.reader.body.transactional_id.clone(),
             topic: topic.cloned(),
+            inferred_topic: topic.and_then(|id| self.index.inferred_name(id)).map(Arc::from),
             partition: Some(latest.partition.index),
             ..(self.provenance)()
         };

@@ -1,6 +1,6 @@
 //! A record with its provenance, outcome and marks.
 
-use std::{ops::Range, sync::Arc};
+use std::{borrow::Cow, ops::Range, sync::Arc};
 
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Role;
@@ -55,6 +55,8 @@ pub(crate) struct Provenance {
     pub(crate) file: Option<Arc<str>>,
     /// The name, or the id in Kafka's base64 form if the name is unknown.
     pub(crate) topic: Option<Arc<str>>,
+    /// The name that was inferred for a `topic` which is an id.
+    pub(crate) inferred_topic: Option<Arc<str>>,
     pub(crate) partition: Option<i32>,
 }
 
@@ -68,6 +70,19 @@ impl Provenance {
             partition,
             ..Provenance::default()
         }
+    }
+
+    /// The topic as tables show it, with an inferred name marked as such.
+    pub(crate) fn topic_label(&self) -> Option<Cow<'_, str>> {
+        match &self.inferred_topic {
+            Some(name) => Some(format!("{name} (inferred)").into()),
+            None => self.topic.as_deref().map(Cow::from),
+        }
+    }
+
+    /// The topic's known or inferred name, or else its id.
+    pub(crate) fn topic_name(&self) -> Option<&str> {
+        self.inferred_topic.as_deref().or(self.topic.as_deref())
     }
 }
 
@@ -307,7 +322,7 @@ impl OwnedRecord {
 /// timestamp. The content must be equal in any case, since a truncated log reuses offsets.
 pub(crate) fn is_same_record(a: &Record<'_>, b: &Record<'_>) -> bool {
     if a.provenance.partition != b.provenance.partition
-        || a.provenance.topic != b.provenance.topic
+        || a.provenance.topic_name() != b.provenance.topic_name()
         || (a.key, a.value) != (b.key, b.value)
         || !a.headers.iter().eq(b.headers.iter())
     {

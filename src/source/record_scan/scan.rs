@@ -90,6 +90,7 @@ impl Scan<'_> {
         };
         let input = Input::Message(Message {
             n: exchange.n,
+            index,
             provenance: &provenance,
             read_peer: &read_peer,
             peer: None,

@@ -177,7 +177,8 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn n_unresolved_topic_ids(&self) -> usize {
-        self.session.index().unresolved_topic_ids().len()
+        let index = self.session.index();
+        index.unresolved_topic_ids().len().saturating_sub(index.n_inferred_names())
     }
 
     fn topics_revision(&self) -> usize {

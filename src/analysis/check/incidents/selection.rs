@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::incident::Incident;
 use crate::analysis::history::{ExchangeFilter, periods::Period};
-use crate::source::session::Index;
+use crate::source::session::{Exchange, Index};
 
 /// Keeps the incidents that `keep` selects, or of which it selects a symptom.
 pub(super) fn retain(incidents: &mut Vec<Incident>, index: &Index, keep: ExchangeFilter<'_>) {
@@ -36,18 +36,18 @@ fn selected_topics(index: &Index, keep: ExchangeFilter<'_>) -> HashMap<String, P
         return HashMap::default();
     };
     let mut topics: HashMap<_, _> =
-        index.topics(&first).map(|name| (name.to_owned(), Period::ALWAYS)).collect();
+        topic_names(index, &first).map(|name| (name.to_owned(), Period::ALWAYS)).collect();
     let mut span = Period::at(first.time());
     let mut topic_lists = HashSet::default();
     for exchange in kept {
         span = span.union(Period::at(exchange.time()));
         if topic_lists.insert(exchange.topics) {
-            let named: HashSet<_> = index.topics(&exchange).collect();
+            let named: HashSet<_> = topic_names(index, &exchange).collect();
             topics.retain(|name, _| named.contains(name.as_str()));
         }
     }
     for rejected in index.exchanges().filter(|exchange| !keep(exchange)) {
-        for name in index.topics(&rejected) {
+        for name in topic_names(index, &rejected) {
             match topics.get_mut(name) {
                 Some(period) if rejected.time() < span.start => period.start = span.start,
                 Some(period) if rejected.time() > span.end => period.end = span.end,
@@ -58,4 +58,9 @@ fn selected_topics(index: &Index, keep: ExchangeFilter<'_>) -> HashMap<String, P
         }
     }
     topics
+}
+
+/// The topics of an exchange, with inferred names in place of their ids, as incidents name them.
+fn topic_names<'a>(index: &'a Index, exchange: &'a Exchange) -> impl Iterator<Item = &'a str> {
+    index.topics(exchange).map(|topic| index.inferred_name(topic).unwrap_or(topic))
 }

@@ -13,6 +13,7 @@ use super::{
     target::Target,
 };
 use crate::analysis::check::{Differences, Entry, check_redacted, kinds};
+use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::{DecodedAs, JsonLine};
 use crate::analysis::query::{Column, columns};
 use crate::cli::{
@@ -62,6 +63,9 @@ pub(super) fn run(
     // Index everything: later messages may resolve the topic ids of earlier ones, and a pcap
     // excerpt searches the entire capture.
     let mut session = indexing::index(inputs, &args.input, output)?;
+    if selection.filter.as_ref().is_some_and(|filter| filter.uses_topics()) {
+        infer_topic_names(&session);
+    }
     warn_unresolved(selection.filter.as_ref(), &session, output);
     let finding = args.finding.map(|n| SelectedFinding::new(&session, n));
     let finding = finding.transpose()?;

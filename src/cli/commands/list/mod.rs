@@ -6,6 +6,7 @@ mod rows;
 use std::time::Duration;
 
 use super::{index_file, segment};
+use crate::analysis::history::infer_topic_names;
 use crate::analysis::query::{Column, Filter, columns};
 use crate::cli::{
     Outcome,
@@ -65,6 +66,10 @@ fn list(
         indexing::run_up_to_limit(&session, selection.filter.as_ref(), limit);
     } else {
         indexing::run_to_end(&session);
+    }
+    let needs_names = !args.json || selection.filter.as_ref().is_some_and(Filter::uses_topics);
+    if needs_names && !rows.has_started() {
+        infer_topic_names(&session);
     }
     capture_notes::print(&session, output);
     if !rows.has_started() && session.index().n_discarded() == 0 {

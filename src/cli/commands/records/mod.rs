@@ -9,6 +9,7 @@ use std::{path::Path, time::Duration};
 
 use anyhow::{Context, anyhow};
 
+use crate::analysis::history::infer_topic_names;
 use crate::analysis::query::{RecordDefaults, RecordFilter, RecordSort};
 use crate::cli::{
     Outcome,
@@ -92,7 +93,7 @@ fn write(
         false => Secrecy::Hide,
     };
     let defaults = RecordDefaults {
-        is_table: !(args.json || args.csv || args.raw || args.parquet.is_some()),
+        is_table: is_table(args),
         has_fixed_columns: args.csv || args.parquet.is_some(),
         is_stored: logs.is_some(),
         has_schemas,
@@ -118,6 +119,10 @@ fn write(
         total => format!("no records match the filter ({total} total)"),
     });
     Ok(Outcome::Failure)
+}
+
+fn is_table(args: &RecordsArgs) -> bool {
+    !(args.json || args.csv || args.raw || args.parquet.is_some())
 }
 
 /// Where the records are.
@@ -200,6 +205,9 @@ fn write_capture(
         })?;
     } else {
         indexing::run_to_end(&session);
+    }
+    if printed.is_none() && (is_table(args) || selection.filter.is_some()) {
+        infer_topic_names(&session);
     }
     capture_notes::print(&session, output);
     let totals = match printed {

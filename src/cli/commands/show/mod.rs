@@ -9,6 +9,7 @@ use anyhow::anyhow;
 
 use self::printer::Printer;
 use super::{index_file, segment};
+use crate::analysis::history::infer_topic_names;
 use crate::cli::{
     Outcome,
     args::{
@@ -44,6 +45,9 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
     }
     let mut outcome = Outcome::Success;
     let mut n_shown = 0;
+    if filter.as_ref().is_some_and(|filter| filter.uses_topics()) {
+        infer_topic_names(&session);
+    }
     let mut printer = Printer {
         args,
         session: &session,

@@ -182,7 +182,11 @@ fn push_topics(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
         if out.len() > from {
             out.push(b',');
         }
-        push_escaped(out, name);
+        let inferred = index.inferred_name(name);
+        push_escaped(out, inferred.unwrap_or(name));
+        if inferred.is_some() {
+            out.extend_from_slice(b" (inferred)");
+        }
     }
     let more = names.count();
     if more > 0 {

@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::{
     net::{IpAddr, SocketAddr},
     ops::RangeInclusive,
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
 
 use crate::protocol::schema::Direction;
@@ -73,6 +73,8 @@ pub struct Index {
     tls_outlines: HashMap<u32, Outline>,
     names: Vec<Arc<str>>,
     topics: TopicSets,
+    /// The names inferred for unresolved topic ids, by id. They are set after indexing.
+    inferred_names: OnceLock<HashMap<Arc<str>, Arc<str>>>,
     /// Maps the summary worker's topic set numbers to those of `topics`.
     topic_set_numbers: Vec<u32>,
     errors: Vec<Arc<[i16]>>,
@@ -231,6 +233,9 @@ impl Index {
     pub(super) fn mask_names(&mut self, is_private: impl Fn(&str) -> bool) {
         let private = self.names.iter_mut().filter(|name| is_private(name));
         private.for_each(|name| *name = "***".into());
+        if let Some(inferred) = self.inferred_names.get_mut() {
+            inferred.retain(|_, name| !is_private(name));
+        }
     }
 
     /// All client ids and topic names, for example for filter completion.
@@ -244,10 +249,11 @@ impl Index {
         ids.iter().map(|&id| self.name(id))
     }
 
-    /// Whether any topic of an exchange is listed by its id.
+    /// Whether any topic of an exchange has neither a known nor an inferred name.
     pub(crate) fn has_unresolved_topic(&self, exchange: &Exchange) -> bool {
         let (ids, unresolved) = (self.topics.get(exchange.topics.0), self.topics.unresolved());
-        !unresolved.is_empty() && ids.iter().any(|id| unresolved.contains(id))
+        let is_inferred = |&id: &NameId| self.inferred_name(self.name(id)).is_some();
+        !unresolved.is_empty() && ids.iter().any(|id| unresolved.contains(id) && !is_inferred(id))
     }
 
     /// The topic ids without a name, in base64.
@@ -255,9 +261,23 @@ impl Index {
         self.topics.unresolved().iter().map(|&id| self.name(id))
     }
 
+    /// The name that was inferred for a topic which [`Index::topics`] lists by its id.
+    pub(crate) fn inferred_name(&self, id: &str) -> Option<&str> {
+        self.inferred_names.get()?.get(id).map(AsRef::as_ref)
+    }
+
+    /// Stores the inferred names by topic id, unless that has been done.
+    pub(crate) fn set_inferred_names(&self, names: HashMap<Arc<str>, Arc<str>>) {
+        self.inferred_names.get_or_init(|| names);
+    }
+
+    pub(crate) fn n_inferred_names(&self) -> usize {
+        self.inferred_names.get().map_or(0, HashMap::len)
+    }
+
     /// Changes whenever exchanges that were listed under a topic id get the name.
     pub(crate) fn topics_revision(&self) -> usize {
-        self.topics.n_resolved()
+        self.topics.n_resolved() + self.n_inferred_names()
     }
 
     /// The non-zero error codes of an exchange.
@@ -283,7 +303,7 @@ impl Index {
 
     /// Changes whenever the index does.
     pub fn revision(&self) -> u64 {
-        self.revision
+        self.revision + self.n_inferred_names() as u64
     }
 
     /// Empties the index. Exchange and connection numbers will be reused.

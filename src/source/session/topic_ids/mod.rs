@@ -57,9 +57,17 @@ pub(crate) fn read_topic_ids(paths: &[PathBuf]) -> Result<Cluster, TopicIdsError
 pub(crate) fn unresolved_note(index: &Index) -> Option<String> {
     let ids = index.unresolved_topic_ids();
     let n = ids.len();
-    let mut examples: Vec<&str> = ids.take(EXAMPLE_IDS).collect();
+    let describe = |id: &str| match index.inferred_name(id) {
+        Some(name) => format!("{id} is inferred to be {}", name.escape_debug()),
+        None => id.to_owned(),
+    };
+    let purpose = match index.n_inferred_names() == n {
+        true => "to be certain",
+        false => "to show and filter by name",
+    };
+    let mut examples: Vec<String> = ids.take(EXAMPLE_IDS).map(describe).collect();
     if n > EXAMPLE_IDS {
-        examples.push("...");
+        examples.push("...".to_owned());
     }
     let subject = match n {
         0 => return None,
@@ -67,7 +75,7 @@ pub(crate) fn unresolved_note(index: &Index) -> Option<String> {
         n => format!("{n} topic ids are"),
     };
     Some(format!(
-        "{subject} unresolved ({}); to show and filter by name, pass --topic-ids with the output of \
+        "{subject} unresolved ({}); {purpose}, pass --topic-ids with the output of \
          kafka-topics.sh --describe or a broker's log directory",
         examples.join(", ")
     ))

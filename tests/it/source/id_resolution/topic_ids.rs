@@ -19,12 +19,12 @@ fn n_produce(topic: &str, options: &[&str]) -> usize {
 }
 
 #[test]
-fn every_output_has_the_id_until_the_name_is_supplied() {
+fn data_formats_and_statistics_have_the_id_until_the_name_is_supplied() {
     assert_eq!(n_produce(ID, &[]), 39);
     for command in [
-        "list",
         "list --json",
-        "list --columns topics",
+        "records --json",
+        "records --csv",
         "stats --by topic",
         "stats --by partition --json",
         "export --format csv",
@@ -43,7 +43,13 @@ fn every_output_has_the_id_until_the_name_is_supplied() {
 
 #[test]
 fn a_topic_filter_warns_of_unresolved_ids() {
-    for command in ["list", "show", "stats", "check"] {
+    let not_inferable = "tests/data/applications/streams-midstream.pcap.zst";
+    assert!(
+        kafscope(&["list", not_inferable, "--topic", "logins"], "")
+            .stderr
+            .contains("filter by the id")
+    );
+    for command in ["stats", "check"] {
         let run = kafscope(&[command, CAPTURE, "--filter", "'orders1' in topics"], "");
         for expected in ["1 topic id is unresolved", ID, "of 129 exchanges; filter by the id"] {
             assert!(run.stderr.contains(expected), "{command}: {}", run.stderr);
