@@ -9,6 +9,16 @@ use etherparse::PacketBuilder;
 
 use super::LinkType;
 
+/// The distance between the initial sequence numbers of successive connections. Saved captures are
+/// recognised by it, so it cannot change.
+const SEQ_STEP: u32 = 0x9e37_79b9;
+
+/// The multiplicative inverse of `SEQ_STEP` modulo 2^32.
+const SEQ_STEP_INVERSE: u32 = 0x144c_bc89;
+
+/// The connections of one run that are recognised: a week of 100 a second.
+const MAX_RECOGNISED: u32 = 1 << 26;
+
 /// A segment between two endpoints.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MadeUpSegment {
@@ -48,8 +58,13 @@ impl MadeUpSegment {
     /// The initial sequence numbers of the client and the server of connection `idx`. Connections
     /// with equal ones would be taken for copies of each other.
     pub(crate) fn initial_seqs(idx: usize) -> (u32, u32) {
-        let client = (idx as u32).wrapping_add(1).wrapping_mul(0x9e37_79b9);
+        let client = (idx as u32).wrapping_add(1).wrapping_mul(SEQ_STEP);
         (client, !client)
+    }
+
+    /// Whether [`Self::initial_seqs`] gives `seq` to a client.
+    pub(crate) fn is_initial_seq(seq: u32) -> bool {
+        (1..=MAX_RECOGNISED).contains(&seq.wrapping_mul(SEQ_STEP_INVERSE))
     }
 
     /// The IP packet; `None` if the payload is too long.

@@ -21,6 +21,7 @@ mod half_stream;
 mod history;
 mod limits;
 mod nat;
+mod origin;
 mod pairs;
 mod pending;
 mod reassembler;

@@ -8,6 +8,7 @@ use std::ops::RangeInclusive;
 
 use super::acks::{Acks, MIN_ACK_DELAY};
 use super::half_stream::seq_precedes;
+use super::origin::Origin;
 use super::sizes::Sizes;
 use super::{Both, Close, End, FileOffset, Receiver, StreamStats};
 use crate::traffic::capture::{FailureKind, ResetCause};
@@ -113,6 +114,7 @@ pub(crate) enum StallCause {
 pub(super) struct TimelineRecorder {
     timeline: Timeline,
     senders: Both<SenderState>,
+    origin: Origin,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -199,7 +201,8 @@ impl TimelineRecorder {
                 timeline.handshake = Handshake::Refused;
             }
             timeline.close.get_or_insert((time, from, Close::Reset));
-            if segment.payload.len > 0 {
+            let has_peer_data = timeline.last_data.of(from.other()).is_some();
+            if segment.payload.len > 0 && self.origin.is_made_up(segment, has_peer_data) {
                 self.record_reset_cause(capture.bytes(segment.payload.place, segment.payload.len));
             }
         } else if flags.has(Flags::SYN) {
@@ -233,6 +236,7 @@ impl TimelineRecorder {
     }
 
     fn record_syn(&mut self, segment: &Segment, from: End) {
+        self.origin.record_syn(segment);
         let (time, start) = (segment.payload.time, self.timeline.start);
         let sender = self.senders.of_mut(from);
         if sender.next.is_none() {
@@ -307,6 +311,7 @@ impl TimelineRecorder {
 
     #[inline(always)]
     fn record_data(&mut self, segment: &Segment, len: u32, from: End, capture: &impl Receiver) {
+        self.origin.record_data(segment);
         let (time, end) = (segment.payload.time, segment.seq.wrapping_add(len));
         let last_data = *self.timeline.last_data.of(from);
         let sender = self.senders.of_mut(from);

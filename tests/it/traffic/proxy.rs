@@ -5,6 +5,7 @@ mod failures;
 mod harness;
 mod ports;
 mod recording;
+mod resets;
 mod tls;
 
 use std::io::{ErrorKind, Read, Write};
