@@ -25,7 +25,8 @@ pub(crate) struct ResetCause {
     pub(crate) broker: String,
     /// How long the client waited for this broker.
     pub(crate) wait: Duration,
-    /// Whether another bootstrap server took the connection.
+    /// Whether the client may have done without this broker: another bootstrap server took the
+    /// connection or, with [`FailureKind::NeverConnected`], the client may only be idle.
     pub(crate) is_skipped: bool,
 }
 

@@ -10,11 +10,12 @@ use std::{
 };
 
 use super::failure::{Failure, FailureKind};
-use super::lookups::{Lookup, Lookups};
+use super::lookups::{Lookup, Lookups, Waiter, Waiters};
 use super::ports::{Ports, Route};
-use super::{BrokerAddress, certificates::TlsSettings, local_user, recorder::Recorder};
+use super::recorder::{ClientEnds, Recorder};
+use super::{BrokerAddress, certificates::TlsSettings, local_user};
 use super::{ports_file::PortsFile, relay::Relay, rewrite::Advertised};
-use crate::traffic::capture::PacketFeed;
+use crate::traffic::capture::{PacketFeed, ResetCause};
 
 /// Each takes two threads and three file descriptors.
 pub(super) const MAX_CONNECTIONS: usize = 1024;
@@ -41,6 +42,9 @@ pub(super) struct Proxy {
     /// Whether any client has connected to a broker's port.
     is_reached: AtomicBool,
     lookups: Mutex<Lookups>,
+    /// Whether a client has been reported for repeating its lookups.
+    has_reported_lookups: AtomicBool,
+    waiters: Mutex<Waiters>,
     /// Cloned by each connection.
     slots: Arc<()>,
 }
@@ -67,8 +71,12 @@ impl Proxy {
             file,
             is_reached: AtomicBool::new(false),
             lookups: Mutex::default(),
+            has_reported_lookups: AtomicBool::new(false),
+            waiters: Mutex::default(),
             slots: Arc::default(),
         });
+        let ending = Arc::clone(&proxy);
+        proxy.recorder.before_end(move || ending.report_waiter());
         proxy.reopen_ports();
         proxy.serve(listener)
     }
@@ -162,12 +170,15 @@ impl Proxy {
             }
         };
         let host = self.front.advertise.clone().unwrap_or(local);
+        let ends = ClientEnds::of(client);
         let oldest_lookup = Mutex::new(None::<Lookup>);
         let judge_lookup = || {
             if !self.is_reached()
                 && lock(&self.lookups).judge(&mut lock(&oldest_lookup), Instant::now())
             {
-                self.recorder.fail(client, &brokers, &self.never_connected(&host));
+                self.has_reported_lookups.store(true, Ordering::Relaxed);
+                let failure = self.never_connected("the client keeps getting Metadata", &host);
+                self.recorder.fail(client, &brokers, &failure);
             }
         };
         let local_addresses = |response: Advertised<'_>| {
@@ -176,6 +187,11 @@ impl Proxy {
                 && let Some(lookup) = (response.lookup)()
             {
                 judge_lookup();
+                lock(&self.waiters).add(Waiter {
+                    ends,
+                    host: host.clone(),
+                    lookup: lookup.clone(),
+                });
                 lock(&oldest_lookup).get_or_insert(lookup);
             }
             Ok((host.clone(), ports))
@@ -184,6 +200,24 @@ impl Proxy {
             relay.run(&local_addresses);
         }
         judge_lookup();
+        lock(&self.waiters).close(ends, Instant::now());
+    }
+
+    /// Records a note about a client that never came to a broker's port. Only the end of the capture
+    /// settles that, since a producer connects when it has its first record.
+    fn report_waiter(&self) {
+        if self.is_reached() || self.has_reported_lookups.load(Ordering::Relaxed) {
+            return;
+        }
+        let Some(waiter) = lock(&self.waiters).find(Instant::now()) else {
+            return;
+        };
+        let mut failure = self.never_connected("a client got Metadata and stayed", &waiter.host);
+        failure.cause += ", so it is idle or cannot reach that port";
+        self.recorder.inform(failure.to_string());
+        let cause =
+            ResetCause { failure, broker: String::new(), wait: Duration::ZERO, is_skipped: true };
+        self.recorder.record_attempt(waiter.ends, None, &cause);
     }
 
     fn is_reached(&self) -> bool {
@@ -226,17 +260,14 @@ impl Proxy {
         BrokerAddress::new(self.front.advertise.as_ref().unwrap_or(&listening), port)
     }
 
-    fn never_connected(&self, host: &str) -> Failure {
+    fn never_connected(&self, behaviour: &str, host: &str) -> Failure {
         let mut ports = Vec::from_iter(self.ports().routes().iter().map(|route| route.local_port));
         ports.sort_unstable();
         let noun = if ports.len() == 1 { "port" } else { "ports" };
         let ports = Vec::from_iter(ports.iter().map(u16::to_string)).join(", ");
         Failure::new(
             FailureKind::NeverConnected,
-            format!(
-                "the client keeps getting Metadata, but has never connected to a broker's port at \
-                 {host}"
-            ),
+            format!("{behaviour}, but has never connected to a broker's port at {host}"),
             format!(
                 "if it is in a container or behind a tunnel, set --advertise to the host at which \
                  it reaches the proxy, and forward {noun} {ports} as well as {}",

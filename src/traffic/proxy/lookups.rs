@@ -1,14 +1,16 @@
-//! Recognises a client that is told where to connect, and keeps asking instead.
+//! Recognises a client that is told where to connect, and keeps asking or waits instead.
 //!
 //! A *lookup* is a Metadata request for named topics, or a FindCoordinator, whose response names a
 //! leader or coordinator without any error. A client that can reach that broker has no reason to
 //! repeat it soon. One that cannot asks again, on the same connection or, if it bootstraps again, on
-//! a new one.
+//! a new one. A Java 3.9 producer asks too seldom for that, and looks like an idle client.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use super::recorder::ClientEnds;
 use crate::protocol::decode::{self, Framing};
 use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
 use crate::protocol::schema::{ApiKey, Catalogue};
@@ -95,13 +97,18 @@ impl Purpose {
         let catalogue = Catalogue::current();
         let sink = &mut DynSink(&mut sink);
         decode::response(catalogue, Framing::Sized, frame, api, version, sink);
-        (has_target && !has_error)
-            .then(|| Lookup { counts_from: now + min_stay, does_work: Arc::clone(&self.does_work) })
+        (has_target && !has_error).then(|| Lookup {
+            time: now,
+            counts_from: now + min_stay,
+            does_work: Arc::clone(&self.does_work),
+        })
     }
 }
 
 /// A lookup, which is judged when its connection has another or ends.
+#[derive(Clone)]
 pub(super) struct Lookup {
+    time: Instant,
     counts_from: Instant,
     does_work: Arc<AtomicBool>,
 }
@@ -128,6 +135,47 @@ impl Lookups {
         let (first, n_lookups) = series.map_or((now, 1), |(first, _, n)| (first, n + 1));
         self.0 = Some((first, now, n_lookups));
         n_lookups >= MIN_LOOKUPS && now - first >= MIN_PERIOD
+    }
+}
+
+/// A connection with its first lookup.
+#[derive(Clone)]
+pub(super) struct Waiter {
+    pub(super) ends: ClientEnds,
+    /// The host that the client was told to connect to.
+    pub(super) host: String,
+    pub(super) lookup: Lookup,
+}
+
+impl Waiter {
+    fn has_waited(&self, now: Instant) -> bool {
+        self.lookup.is_unused(now) && now - self.lookup.time >= MIN_PERIOD
+    }
+}
+
+/// Finds a client that stayed after a lookup, and did no work.
+#[derive(Default)]
+pub(super) struct Waiters {
+    open: BTreeMap<ClientEnds, Waiter>,
+    /// The latest that had waited when its connection ended.
+    closed: Option<Waiter>,
+}
+
+impl Waiters {
+    pub(super) fn add(&mut self, waiter: Waiter) {
+        self.open.entry(waiter.ends).or_insert(waiter);
+    }
+
+    pub(super) fn close(&mut self, ends: ClientEnds, now: Instant) {
+        if let Some(waiter) = self.open.remove(&ends)
+            && waiter.has_waited(now)
+        {
+            self.closed = Some(waiter);
+        }
+    }
+
+    pub(super) fn find(&self, now: Instant) -> Option<Waiter> {
+        self.closed.iter().chain(self.open.values()).find(|waiter| waiter.has_waited(now)).cloned()
     }
 }
 

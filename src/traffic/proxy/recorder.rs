@@ -36,6 +36,22 @@ pub(super) enum Sender {
     Broker,
 }
 
+/// The addresses of a client's connection to the proxy.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ClientEnds {
+    peer: SocketAddr,
+    local: SocketAddr,
+}
+
+impl ClientEnds {
+    pub(super) fn of(client: &TcpStream) -> ClientEnds {
+        ClientEnds {
+            peer: client.peer_addr().map_or(UNKNOWN_ADDRESS, canonical),
+            local: client.local_addr().map_or(UNKNOWN_ADDRESS, canonical),
+        }
+    }
+}
+
 /// The recording of one connection.
 pub(super) struct Recording {
     feed: Arc<PacketFeed>,
@@ -98,10 +114,18 @@ impl Recorder {
         broker: Option<(SocketAddr, &str)>,
         cause: &ResetCause,
     ) {
-        let own = client.local_addr().map_or(UNKNOWN_ADDRESS, canonical);
-        let (address, host) = broker.unwrap_or((own, ""));
-        let peer = client.peer_addr().map_or(UNKNOWN_ADDRESS, canonical);
-        let mut state = self.begin(peer, address, host);
+        self.record_attempt(ClientEnds::of(client), broker, cause);
+    }
+
+    /// Like [`Self::fail_attempt`], for a socket that may be closed by now.
+    pub(super) fn record_attempt(
+        &self,
+        client: ClientEnds,
+        broker: Option<(SocketAddr, &str)>,
+        cause: &ResetCause,
+    ) {
+        let (address, host) = broker.unwrap_or((client.local, ""));
+        let mut state = self.begin(client.peer, address, host);
         let syn = state.advance(Sender::Client, SegmentKind::Syn, &[]);
         let (is_accepted, resetter) = match (broker, cause.failure.kind) {
             (None, _) => (true, Sender::Broker),
@@ -114,6 +138,10 @@ impl Recorder {
             .extend(is_accepted.then(|| state.advance(Sender::Broker, SegmentKind::SynAck, &[])));
         packets.push(state.advance(resetter, SegmentKind::Reset, &cause.payload()));
         self.feed.add(&packets);
+    }
+
+    pub(super) fn before_end(&self, hook: impl Fn() + Send + Sync + 'static) {
+        self.feed.before_end(hook);
     }
 
     pub(super) fn inform(&self, text: String) {

@@ -5,7 +5,7 @@
 
 use std::io::{self, Read};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
@@ -23,6 +23,8 @@ const MAX_WARNINGS: usize = 32;
 /// A line for each broker of a large cluster.
 const MAX_INFORMATION: usize = 1024;
 
+type EndHook = Box<dyn Fn() + Send + Sync>;
+
 /// Takes packets and warnings from any thread.
 pub(crate) struct PacketFeed {
     link: LinkType,
@@ -31,6 +33,7 @@ pub(crate) struct PacketFeed {
     writer: Arc<Mutex<CaptureWriter<QueueWriter>>>,
     queue: QueueWriter,
     monitor: LiveMonitor,
+    end_hook: Arc<OnceLock<EndHook>>,
 }
 
 impl PacketFeed {
@@ -53,6 +56,8 @@ impl PacketFeed {
         };
         let deadline = duration.and_then(|it| Instant::now().checked_add(it));
         let (own_monitor, own_writer) = (monitor.clone(), Arc::clone(&writer));
+        let end_hook: Arc<OnceLock<EndHook>> = Arc::default();
+        let own_end_hook = Arc::clone(&end_hook);
         let supervisor = thread::spawn(move || {
             while !own_monitor.lock().is_stopping
                 && deadline.is_none_or(|deadline| Instant::now() < deadline)
@@ -63,6 +68,9 @@ impl PacketFeed {
                 warnings.retain(|(time, _)| time.elapsed() < WARNING_LIFETIME);
             }
             spool.drain();
+            if let Some(hook) = own_end_hook.get() {
+                hook();
+            }
             let n_dropped = own_monitor.lock().n_dropped.unwrap_or(0);
             let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
             // The lock is free only between two blocks.
@@ -81,8 +89,14 @@ impl PacketFeed {
             writer,
             queue,
             monitor,
+            end_hook,
         };
         Ok((feed, capture, reader))
+    }
+
+    /// Sets the one function that runs when the capture ends. It can still add packets.
+    pub(crate) fn before_end(&self, hook: impl Fn() + Send + Sync + 'static) {
+        self.end_hook.get_or_init(|| Box::new(hook));
     }
 
     /// Whether the next packet has to be left out, in which case it is counted.

@@ -189,6 +189,35 @@ fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
     assert_eq!(hints, [true, false]);
 }
 
+#[test]
+fn a_client_that_waits_after_one_lookup_gets_a_note_at_the_end() {
+    let bootstrap = Broker::new();
+    let mut values = cluster("localhost", &[bootstrap.port()]);
+    values["Topics"] = json!([{"Name": "t", "Partitions": [{"LeaderId": 0}]}]);
+    let look_up = || {
+        let (proxy, mut client, mut server) = Proxy::connected("check", &bootstrap);
+        pass(&mut client, &mut server, &request(METADATA, 0, &json!({"Topics": [{"Name": "t"}]})));
+        server.write_all(&response(METADATA, 0, &values)).unwrap();
+        read_frame(&mut client);
+        (proxy, (client, server))
+    };
+    let (leaves_at_once, _) = look_up();
+    let (stays, _sockets) = look_up();
+    let (gives_up, sockets) = look_up();
+    let (connects_late, (mut client, mut server)) = look_up();
+    thread::sleep(Duration::from_secs(2));
+    drop(sockets);
+    let _late = connect(discover(&mut client, &mut server, bootstrap.port()));
+    let _accepted = bootstrap.accept();
+    for (mut proxy, has_note) in
+        [(leaves_at_once, false), (stays, true), (gives_up, true), (connects_late, false)]
+    {
+        let run = proxy.stop();
+        assert_eq!(run.status, 0, "{}", run.stdout);
+        assert_eq!(run.stdout.contains("never connected"), has_note, "{}", run.stdout);
+    }
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn a_closed_connection_whose_owner_is_forgotten_is_refused_as_such() {
