@@ -33,7 +33,7 @@ pub(super) fn start_proxy(
         bootstrap: &settings.bootstrap,
         listen,
         tls: settings.tls.as_ref().map(|tls| TlsOptions {
-            ca: tls.ca.as_ref(),
+            ca: &tls.ca,
             certificate: tls.certificate.as_ref(),
             key: tls.key.as_ref(),
             name_check: &tls.name_check,
@@ -58,7 +58,7 @@ struct Settings {
 }
 
 struct Tls {
-    ca: Option<Store>,
+    ca: Vec<Store>,
     certificate: Option<Store>,
     key: Option<Store>,
     name_check: NameCheck,
@@ -109,12 +109,13 @@ impl Tls {
         config: Option<&ClientConfig>,
         warnings: &mut Vec<String>,
     ) -> Result<Tls, String> {
-        let ca = store(args.tls_ca.as_deref(), config, &client_config::CA, CA_PASSWORD)?;
+        let ca = stores(args.tls_ca.as_deref(), config, &client_config::CA, CA_PASSWORD)?;
         // Another certificate does not go with the configured key.
         let config_of_key = config.filter(|_| args.tls_cert.is_none());
-        let key = store(args.tls_key.as_deref(), config_of_key, &client_config::KEY, PASSWORD)?;
+        let key =
+            stores(args.tls_key.as_deref(), config_of_key, &client_config::KEY, PASSWORD)?.pop();
         let certificate =
-            store(args.tls_cert.as_deref(), config, &client_config::CERTIFICATE, PASSWORD)?;
+            stores(args.tls_cert.as_deref(), config, &client_config::CERTIFICATE, PASSWORD)?.pop();
         if let (Some(key), None) = (&key, &certificate) {
             return Err(format!(
                 "the key in {} has no certificate; give one with --tls-cert",
@@ -141,25 +142,25 @@ impl Tls {
     }
 }
 
-/// The store that a flag names, or else the configuration. `variable` has its password.
-fn store(
+/// The store that a flag names, or else those of the configuration. `variable` has the password.
+fn stores(
     flag: Option<&Path>,
     config: Option<&ClientConfig>,
     role: &Role,
     variable: &str,
-) -> Result<Option<Store>, String> {
+) -> Result<Vec<Store>, String> {
     let [password, key_password] = [variable, KEY_PASSWORD].map(|variable| Password {
         text: env::var(variable).or_else(|_| env::var(PASSWORD)).unwrap_or_default(),
         setting: variable.to_owned(),
     });
     match (flag, config) {
-        (Some(path), _) => Ok(Some(Store {
+        (Some(path), _) => Ok(vec![Store {
             name: path.display().to_string(),
             location: Location::Path(path.to_owned()),
             password,
             key_password,
-        })),
-        (None, Some(config)) => config.store(role, [password, key_password]),
-        (None, None) => Ok(None),
+        }]),
+        (None, Some(config)) => config.stores(role, [password, key_password]),
+        (None, None) => Ok(Vec::new()),
     }
 }

@@ -4,7 +4,7 @@ use std::io;
 
 use rustls::{AlertDescription as Alert, CertificateError, Error, OtherError};
 
-use super::certificates::{Rejection, SUPPORTED_KEYS};
+use super::certificates::{MissingCertificate, Rejection, SUPPORTED_KEYS};
 use super::failure::{Failure, FailureKind};
 
 const TRUST_IT: &str = "if you trust the broker's certificate, give that itself with --tls-ca";
@@ -12,13 +12,19 @@ const TRUST_IT: &str = "if you trust the broker's certificate, give that itself 
 const USE_KEY_LOG: &str = "or capture with a key log instead (--keylog)";
 
 /// The cause in TLS, if there is one, of a connection that ended before any data.
-/// `lacks_certificate` is whether the broker asked for a certificate and there was none.
-pub(super) fn refusal(error: Option<&io::Error>, lacks_certificate: bool) -> Option<Failure> {
+pub(super) fn refusal(
+    error: Option<&io::Error>,
+    missing: Option<MissingCertificate>,
+) -> Option<Failure> {
     let cause = error.and_then(io::Error::get_ref).and_then(|inner| inner.downcast_ref());
     Some(match cause {
         Some(Error::InvalidCertificate(cause)) => invalid_certificate(cause),
         // A broker that only requests one may close for any other reason.
-        _ if error.is_some() && lacks_certificate => failure(
+        _ if error.is_some() && missing == Some(MissingCertificate::OtherIssuer) => failure(
+            "certificate required: the client certificate was not sent, because the broker does not name its issuer",
+            "give one from a CA in the broker's trust store, with its chain, with --tls-cert",
+        ),
+        _ if error.is_some() && missing.is_some() => failure(
             "certificate required: the broker asks for a client certificate",
             "give one with --tls-cert",
         ),

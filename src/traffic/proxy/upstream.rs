@@ -2,14 +2,17 @@
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use rustls::ClientConnection;
 
 use super::failure::{Failure, FailureKind};
-use super::{BrokerAddress, certificates::TlsSettings, tls_refusal::refusal};
+use super::{
+    BrokerAddress,
+    certificates::{MissingCertificate, TlsSettings},
+    tls_refusal::refusal,
+};
 
 /// Allows for the SYNs at 0, 1 and 3 s (RFC 6298). The client's own retry comes sooner than the
 /// next one would, and a short recording still shows the failure.
@@ -23,15 +26,15 @@ pub(super) struct Upstream {
     pub(super) address: SocketAddr,
     /// Never locked while waiting for the socket, except in the handshake.
     tls: Option<Mutex<ClientConnection>>,
-    /// Set if the broker asks for a certificate and there is none.
-    lacks_certificate: Arc<AtomicBool>,
+    /// Set if the broker asks for a certificate and gets none.
+    missing_certificate: Arc<OnceLock<MissingCertificate>>,
 }
 
 /// All that is needed to connect to a broker, on any thread.
 pub(super) struct Dialer {
     broker: BrokerAddress,
     tls: Option<ClientConnection>,
-    lacks_certificate: Arc<AtomicBool>,
+    missing_certificate: Arc<OnceLock<MissingCertificate>>,
 }
 
 /// A broker to which there is no connection.
@@ -52,10 +55,10 @@ impl Dialer {
         broker: &BrokerAddress,
         tls: Option<&TlsSettings>,
     ) -> Result<Dialer, Failure> {
-        let lacks_certificate = Arc::default();
-        let tls = tls.map(|settings| settings.connection(&broker.host, &lacks_certificate));
+        let missing_certificate = Arc::default();
+        let tls = tls.map(|settings| settings.connection(&broker.host, &missing_certificate));
         let tls = tls.transpose().map_err(|cause| Failure::new(FailureKind::Tls, cause, ""))?;
-        Ok(Dialer { broker: broker.clone(), tls, lacks_certificate })
+        Ok(Dialer { broker: broker.clone(), tls, missing_certificate })
     }
 
     /// Connects and completes the TLS handshake.
@@ -63,7 +66,7 @@ impl Dialer {
         let (socket, address) = connect_tcp(&self.broker)?;
         let _ = socket.set_nodelay(true);
         let mut upstream =
-            Upstream { socket, address, tls: None, lacks_certificate: self.lacks_certificate };
+            Upstream { socket, address, tls: None, missing_certificate: self.missing_certificate };
         if let Some(mut tls) = self.tls {
             // The writer's thread sends everything at once.
             tls.set_buffer_limit(None);
@@ -116,7 +119,7 @@ impl Upstream {
 
     /// The cause in TLS, if there is one, of a connection that ended before any data.
     pub(super) fn rejection(&self, error: Option<&io::Error>) -> Option<Failure> {
-        refusal(error, self.lacks_certificate.load(Ordering::Relaxed))
+        refusal(error, self.missing_certificate.get().copied())
     }
 
     fn handshake_failure(&self, error: &io::Error) -> Failure {

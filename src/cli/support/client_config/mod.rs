@@ -3,6 +3,7 @@
 //! Invariant: messages name a setting by its line and by a key from this module, never by text from
 //! the file. A stray backslash can make a password part of any other value.
 
+mod keys;
 mod properties;
 
 use std::{fs::File, path::Path};
@@ -171,25 +172,36 @@ impl ClientConfig {
     fn skips_verification(&self) -> bool {
         let value =
             self.properties.get(VERIFICATION).map(|property| property.value.to_ascii_lowercase());
-        matches!(value.as_deref(), Some("false" | "f" | "0"))
+        self.syntax == Syntax::Librdkafka && matches!(value.as_deref(), Some("false" | "f" | "0"))
     }
 
-    /// The passwords of `defaults` serve where the file has none.
-    pub(super) fn store(
+    /// The stores for `role`. librdkafka loads `ssl.X.location` and then `ssl.X.pem`: it trusts the
+    /// CAs of both, and uses the last certificate and key.
+    pub(super) fn stores(
         &self,
         role: &Role,
         defaults: [Password; 2],
-    ) -> Result<Option<Store>, String> {
-        let mut keys = role.keys.iter().filter(|key| self.has(key));
-        let Some(key) = keys.next() else {
-            return Ok(None);
-        };
-        let name = self.place(key);
-        if let Some(other) = keys.next() {
+    ) -> Result<Vec<Store>, String> {
+        let keys: Vec<&str> = role.keys.iter().copied().filter(|key| self.has(key)).collect();
+        if let [key, other, ..] = keys.as_slice()
+            && key.replace(".location", ".pem") != *other
+        {
+            let name = self.place(key);
             return Err(format!("{name} conflicts with {other}; remove one, or use {}", role.flag));
         }
+        keys.iter().filter_map(|key| self.store(key, role, defaults.clone()).transpose()).collect()
+    }
+
+    /// The passwords of `defaults` serve where the file has none.
+    fn store(
+        &self,
+        key: &str,
+        role: &Role,
+        defaults: [Password; 2],
+    ) -> Result<Option<Store>, String> {
+        let name = self.place(key);
         let location = match self.value(key)?.unwrap_or_default() {
-            "probe" if *key == "ssl.ca.location" => return Ok(None),
+            "probe" if key == "ssl.ca.location" => return Ok(None),
             path if key.ends_with(".location") => Location::Path(path.into()),
             pem => Location::Inline(pem.to_owned()),
         };
@@ -235,6 +247,9 @@ impl ClientConfig {
                 warnings
                     .push(warning(key, "the proxy reads only files in JKS, PKCS#12, PEM or DER"));
             }
+        }
+        if self.syntax == Syntax::Java && self.has(VERIFICATION) {
+            warnings.push(warning(VERIFICATION, "the file is for Java, which has no such setting"));
         }
         if self.skips_verification() {
             warnings.push(format!(

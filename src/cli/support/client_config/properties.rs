@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::keys::{JAVA, LIBRDKAFKA, sets_any};
+
 /// The last value of each key, without surrounding white space.
 pub(super) type Properties = BTreeMap<String, Property>;
 
@@ -9,27 +11,6 @@ pub(super) struct Property {
     pub(super) value: String,
     pub(super) line: usize,
 }
-
-/// Keys, or their prefixes, that only one of the clients has.
-const JAVA_KEYS: [&str; 6] = [
-    "ssl.truststore.",
-    "ssl.keystore.type",
-    "ssl.keystore.key",
-    "ssl.keystore.certificate.chain",
-    "sasl.jaas.config",
-    "config.providers",
-];
-const LIBRDKAFKA_KEYS: [&str; 9] = [
-    "metadata.broker.list",
-    "ssl.ca.",
-    "ssl.certificate.",
-    "ssl.key.location",
-    "ssl.key.pem",
-    "enable.ssl.certificate.verification",
-    "sasl.mechanisms",
-    "sasl.username",
-    "sasl.password",
-];
 
 const BLANKS: [char; 3] = [' ', '\t', '\x0c'];
 
@@ -39,7 +20,7 @@ pub(super) enum Syntax {
     Librdkafka,
 }
 
-/// A file is Java's unless it has keys of librdkafka and none of Java.
+/// A file is Java's unless it has keys of librdkafka and none of Java. Connection keys decide first.
 pub(super) fn parse(bytes: &[u8]) -> Result<(Syntax, Properties), String> {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     if bytes.contains(&0) {
@@ -47,13 +28,14 @@ pub(super) fn parse(bytes: &[u8]) -> Result<(Syntax, Properties), String> {
     }
     let latin1 = String::from_iter(bytes.iter().copied().map(char::from));
     let latin1 = latin1.replace("\r\n", "\n").replace('\r', "\n");
-    let has_any = |keys: &[&str]| {
-        latin1.lines().any(|line| keys.iter().any(|key| line.trim_start().starts_with(key)))
-    };
-    match has_any(&LIBRDKAFKA_KEYS) && !has_any(&JAVA_KEYS) {
-        true => Ok((Syntax::Librdkafka, librdkafka(str::from_utf8(bytes).unwrap_or(&latin1))?)),
-        false => Ok((Syntax::Java, java(&latin1)?)),
+    if !sets_any(&latin1, JAVA.connection) {
+        let parsed = librdkafka(str::from_utf8(bytes).unwrap_or(&latin1));
+        let is_likely = sets_any(&latin1, LIBRDKAFKA.other) && !sets_any(&latin1, JAVA.other);
+        if sets_any(&latin1, LIBRDKAFKA.connection) || (is_likely && parsed.is_ok()) {
+            return Ok((Syntax::Librdkafka, parsed?));
+        }
     }
+    Ok((Syntax::Java, java(&latin1)?))
 }
 
 /// `key=value` lines as kcat reads them. A PEM value may also span lines.

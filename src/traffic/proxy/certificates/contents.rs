@@ -4,6 +4,8 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 pub(super) struct Contents {
     pub(super) certificates: Vec<CertificateDer<'static>>,
+    /// Those of `certificates` whose trust settings do not let them vouch for a server.
+    pub(super) distrusted: Vec<CertificateDer<'static>>,
     /// Unreadable keys do not matter in a trust store.
     pub(super) keys: Result<Vec<PrivateKeyDer<'static>>, Fault>,
 }

@@ -38,6 +38,7 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
         certificates: Vec::from_iter(
             certificates.into_iter().map(|certificate| certificate.content.into()),
         ),
+        distrusted: Vec::new(),
         keys: keys.collect(),
     })
 }

@@ -1,5 +1,6 @@
 //! TLS to the brokers: whom the proxy trusts, and which certificate it presents.
 
+mod ber;
 mod contents;
 mod jks;
 mod pem;
@@ -11,22 +12,22 @@ pub(crate) use store::{Location, Password, Store};
 pub(crate) use verifier::NameCheck;
 pub(super) use verifier::{Rejection, SUPPORTED_KEYS};
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use rustls::client::ResolvesClientCert;
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::sign::{CertifiedKey, SigningKey};
 use rustls::{ClientConfig, ClientConnection, SignatureScheme};
+use x509_parser::prelude::{FromDer, X509Name};
 
 use verifier::{Verifier, parse};
 
 /// The stores that the user named.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TlsOptions<'a> {
-    /// `None` for the system's roots.
-    pub(crate) ca: Option<&'a Store>,
+    /// Empty for the system's roots.
+    pub(crate) ca: &'a [Store],
     pub(crate) certificate: Option<&'a Store>,
     /// `None` if the key is in the store of the certificate.
     pub(crate) key: Option<&'a Store>,
@@ -63,11 +64,11 @@ impl TlsSettings {
         !self.identities.is_empty()
     }
 
-    /// A client for `host`. It sets `is_lacking` if it is asked for a certificate and has none.
+    /// A client for `host`. It sets `missing` if it is asked for a certificate and sends none.
     pub(super) fn connection(
         &self,
         host: &str,
-        is_lacking: &Arc<AtomicBool>,
+        missing: &Arc<OnceLock<MissingCertificate>>,
     ) -> Result<ClientConnection, String> {
         let name = self.name_check.server_name(ServerName::try_from(host).ok());
         let name = name.ok_or("its host is not a valid name for TLS; give one with --tls-name")?;
@@ -76,34 +77,54 @@ impl TlsSettings {
         config.resumption = rustls::client::Resumption::disabled();
         config.client_auth_cert_resolver = Arc::new(Resolver {
             identities: self.identities.clone(),
-            is_lacking: Arc::clone(is_lacking),
+            missing: Arc::clone(missing),
         });
         ClientConnection::new(Arc::new(config), name).map_err(|error| error.to_string())
     }
+}
+
+/// Why a broker that asked for a client certificate got none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MissingCertificate {
+    NotConfigured,
+    OtherIssuer,
 }
 
 /// Answers a broker's request for a client certificate.
 #[derive(Debug)]
 struct Resolver {
     identities: Vec<Arc<CertifiedKey>>,
-    /// Set if a broker asks and there is no identity.
-    is_lacking: Arc<AtomicBool>,
+    missing: Arc<OnceLock<MissingCertificate>>,
 }
 
 impl ResolvesClientCert for Resolver {
-    /// Prefers a certificate from one of the `issuers` that the broker names.
+    /// Like Java and librdkafka, sends no certificate if the broker names only other `issuers`. A
+    /// broker with `ssl.client.auth=requested` accepts that, but not an untrusted certificate.
     fn resolve(&self, issuers: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.is_lacking.store(self.identities.is_empty(), Ordering::Relaxed);
-        let named = self.identities.iter().find(|identity| {
+        let names = issuers.iter().filter_map(|der| X509Name::from_der(der).ok());
+        let names: Vec<_> = names.map(|(_, name)| canonical_name(&name)).collect();
+        let chosen = self.identities.iter().find(|identity| {
             let mut chain = identity.cert.iter().filter_map(|der| parse(der).ok());
-            chain.any(|certificate| issuers.contains(&certificate.issuer().as_raw()))
+            issuers.is_empty()
+                || chain.any(|certificate| names.contains(&canonical_name(certificate.issuer())))
         });
-        named.or(self.identities.first()).cloned()
+        if chosen.is_none() {
+            self.missing.get_or_init(|| match self.identities.is_empty() {
+                true => MissingCertificate::NotConfigured,
+                false => MissingCertificate::OtherIssuer,
+            });
+        }
+        chosen.cloned()
     }
 
     fn has_certs(&self) -> bool {
         true
     }
+}
+
+/// Names match regardless of case, string type and repeated spaces (RFC 5280 section 7.1).
+fn canonical_name(name: &X509Name<'_>) -> Vec<String> {
+    name.to_string().split_whitespace().map(str::to_lowercase).collect()
 }
 
 /// Each usable private key with its chain. There is at least one.

@@ -8,11 +8,18 @@ use pkcs12::pbe_params::EncryptedPrivateKeyInfo;
 use pkcs12::pfx::{Pfx, Version};
 use pkcs12::{PKCS_12_PKCS8_KEY_BAG_OID, safe_bag::SafeBag};
 use rustls::pki_types::PrivateKeyDer;
+use x509_parser::asn1_rs::{FromBer, Header};
 
+use super::ber;
 use super::contents::{Contents, Fault};
 
 /// `id-data` of RFC 5652.
 const DATA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.7.1");
+
+/// The first field of a store: the INTEGER 3.
+const VERSION: [u8; 3] = [2, 1, 3];
+
+const DAMAGED: Fault = Fault::Damaged("PKCS#12");
 
 /// `None` if `bytes` is not PKCS#12.
 pub(super) fn read(
@@ -20,19 +27,25 @@ pub(super) fn read(
     password: &str,
     key_password: &str,
 ) -> Option<Result<Contents, Fault>> {
-    let pfx = Pfx::from_der(bytes).ok()?;
-    Some(match Pkcs12Archive::from_pkcs12(bytes, password) {
+    let (fields, _) = Header::from_ber(bytes).ok()?;
+    fields.starts_with(&VERSION).then(|| read_store(bytes, password, key_password))
+}
+
+fn read_store(bytes: &[u8], password: &str, key_password: &str) -> Result<Contents, Fault> {
+    // The safes keep their encoding for now, because the MAC covers it.
+    let der = ber::to_der(bytes).ok_or(DAMAGED)?;
+    let pfx = Pfx::from_der(&der).or(Err(DAMAGED))?;
+    match Pkcs12Archive::from_pkcs12(&der, password) {
         Ok(archive) => Ok(contents(&[archive])),
         Err(Error::MacError(_)) if !password.is_empty() => Err(Fault::Password),
         Err(_) => read_each_safe(&pfx, password, key_password),
-    })
+    }
 }
 
 /// Java lets the keys have their own password, and reads unencrypted certificates without any.
 fn read_each_safe(pfx: &Pfx, password: &str, key_password: &str) -> Result<Contents, Fault> {
-    let safes = Vec::<ContentInfo>::from_der(pfx.auth_safe.content.value());
     let (mut archives, mut failure) = (Vec::new(), None);
-    for safe in safes.or(Err(Fault::Damaged("PKCS#12")))? {
+    for safe in safes_in_der(pfx).ok_or(DAMAGED)? {
         match open(&safe, password).or_else(|_| open(&safe, key_password)) {
             Ok(archive) => archives.push(archive),
             // A safe that is not encrypted as a whole holds encrypted keys.
@@ -49,11 +62,21 @@ fn read_each_safe(pfx: &Pfx, password: &str, key_password: &str) -> Result<Conte
     Ok(contents)
 }
 
+fn safes_in_der(pfx: &Pfx) -> Option<Vec<ContentInfo>> {
+    let der = ber::to_der(pfx.auth_safe.content.value())?;
+    let mut safes = Vec::<ContentInfo>::from_der(&der).ok()?;
+    for safe in safes.iter_mut().filter(|safe| safe.content_type == DATA) {
+        safe.content = Any::new(Tag::OctetString, ber::to_der(safe.content.value())?).ok()?;
+    }
+    Some(safes)
+}
+
 fn contents(archives: &[Pkcs12Archive]) -> Contents {
     let certificates = archives.iter().flat_map(|archive| &archive.certs);
     let keys = archives.iter().flat_map(|archive| &archive.keys);
     Contents {
         certificates: certificates.map(|bag| bag.cert.as_der().to_vec().into()).collect(),
+        distrusted: Vec::new(),
         keys: Ok(keys.map(|bag| PrivateKeyDer::Pkcs8(bag.key.as_der().to_vec().into())).collect()),
     }
 }

@@ -76,7 +76,7 @@ impl Store {
             let text = decode_text(bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into());
             return pem::read(&text, key_password);
         }
-        Ok(Contents { certificates, keys })
+        Ok(Contents { certificates, distrusted: Vec::new(), keys })
     }
 
     pub(super) fn explain(&self, fault: Fault) -> String {

@@ -3,7 +3,7 @@
 //!
 //! Invariant: no option skips the chain, the validity period or the handshake signature.
 
-use std::{net::IpAddr, sync::Arc};
+use std::{collections::HashSet, net::IpAddr, sync::Arc};
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
@@ -18,7 +18,7 @@ use rustls::{
 use x509_parser::oid_registry::{OID_NIST_EC_P521, OID_X509_EXT_NAME_CONSTRAINTS};
 use x509_parser::prelude::{GeneralName, X509Certificate, X509Version};
 
-use super::store::Store;
+use super::{contents::Contents, store::Store};
 
 pub(in crate::traffic::proxy) const SUPPORTED_KEYS: &str =
     "RSA of at least 2048 bits, P-256, P-384 or Ed25519, not P-521, Ed448 or DSA";
@@ -81,22 +81,32 @@ enum Trust {
     Store(Vec<CertificateDer<'static>>),
 }
 
+fn trusted_certificates(stores: &[Store]) -> Result<Vec<CertificateDer<'static>>, String> {
+    let mut trusted = Vec::new();
+    for store in stores {
+        let Contents { mut certificates, distrusted, .. } = store.read()?;
+        let distrusted: HashSet<&[u8]> = distrusted.iter().map(|der| der.as_ref()).collect();
+        certificates.retain(|der| parse(der).is_ok() && !distrusted.contains(der.as_ref()));
+        if certificates.is_empty() {
+            return Err(match distrusted.is_empty() {
+                true => format!("{} has no CA certificate", store.name),
+                false => format!("the trust settings in {} exclude serverAuth", store.name),
+            });
+        }
+        trusted.extend(certificates);
+    }
+    Ok(trusted)
+}
+
 impl Verifier {
     pub(super) fn new(
-        ca: Option<&Store>,
+        ca: &[Store],
         name_check: NameCheck,
         provider: &Arc<CryptoProvider>,
     ) -> Result<Verifier, String> {
         let trust = match ca {
-            Some(store) => {
-                let mut trusted = store.read()?.certificates;
-                trusted.retain(|der| parse(der).is_ok());
-                if trusted.is_empty() {
-                    return Err(format!("{} has no CA certificate", store.name));
-                }
-                Trust::Store(trusted)
-            }
-            None => {
+            [_, ..] => Trust::Store(trusted_certificates(ca)?),
+            [] => {
                 let system = rustls_platform_verifier::Verifier::new(Arc::clone(provider));
                 Trust::System(Box::new(system.map_err(|error| {
                     format!("cannot read the system's root certificates: {error}; use --tls-ca")

@@ -45,6 +45,11 @@ fn config(text: &str) -> NamedTempFile {
     file(&Vec::from_iter(text.chars().map(|character| u8::try_from(character).unwrap())))
 }
 
+fn bouncy_castle() -> String {
+    let text = PKCS12.replace("truststore.p12", "ber.p12").replace("keystore.p12", "ber.p12");
+    text.replace("trust-secret", r"back\\slash").replace("store-secret", r"back\\slash")
+}
+
 fn inline_pem() -> String {
     let [ca, chain, key] = ["ca.pem", "client.pem", "client-aes.key"]
         .map(|name| fixture(name).replace('\n', " \\\n  "));
@@ -79,7 +84,15 @@ fn the_configuration_alone_gives_mutual_tls() {
         JKS.to_owned(),
         JKS.replace("\\u00f6", "\u{f6}").replace('\n', " \r\n").replace("\\ \r", "\\\r"),
         PKCS12.to_owned(),
+        bouncy_castle(),
         inline_pem(),
+        librdkafka("client-aes.key") + "ssl.ca.location=CERTS/ca2.pem\n",
+        format!(
+            "security.protocol=SSL\nssl.ca.location=CERTS/ca-trusted.pem\nssl.ca.pem={}\n\
+             ssl.certificate.location=CERTS/expired.pem\nssl.certificate.pem={}\n",
+            fixture("ca2.pem"),
+            fixture("client.pem")
+        ),
         librdkafka("client-des3.key"),
         librdkafka("client-pbe.der"),
     ] {
@@ -124,7 +137,9 @@ fn each_setting_is_used_or_explained() {
         ("ssl.crl.location=x", 1, "revocation is not checked"),
         ("ssl.keystore.type=PKCS11", 1, "reads only files"),
         ("ssl.new=1", 1, "its ssl setting is unknown"),
-        ("enable.ssl.certificate.verification=false", 1, "always verified"),
+        ("enable.ssl.certificate.verification=false", 1, "the file is for Java"),
+        ("ssl.truststore.location=CERTS/ber.p12", 2, "wrong or missing password"),
+        ("ssl.truststore.location=CERTS/ca-rejected.pem", 2, "exclude serverAuth"),
         ("security.protocol=TLS", 2, "is not PLAINTEXT"),
         ("bootstrap.servers=", 2, "add --proxy"),
         ("bootstrap.servers=b", 2, "not a list of HOST:PORT"),
@@ -140,6 +155,37 @@ fn each_setting_is_used_or_explained() {
     }
     let (status, text) = run(&config("metadata.broker.list=localhost"), "--listen=9092");
     assert!(status == 2 && text.contains("already points at the proxy"), "{text}");
+}
+
+#[test]
+fn any_setting_of_only_one_client_selects_its_syntax() {
+    for (more, is_librdkafka) in [
+        ("", false),
+        ("queue.buffering.max.ms=5", true),
+        ("debug = all", true),
+        ("max.in.flight=1", true),
+        ("max.in.flight.requests.per.connection=1", false),
+        ("compression.codec=lz4\nbuffer.memory=1", false),
+        ("compression.codec lz4", false),
+        ("sasl.username=app\nbuffer.memory=1", true),
+    ] {
+        let config = config(&format!(
+            "bootstrap.servers=localhost:1\nssl.keystore.location=CERTS/ber.p12\n\
+             ssl.keystore.password=back\\slash\n{more}"
+        ));
+        let (status, text) = run(&config, "--listen=0 --tls-ca CERTS/ca.pem");
+        assert_eq!(status, if is_librdkafka { 1 } else { 2 }, "{more}: {text}");
+    }
+}
+
+#[test]
+fn only_librdkafka_can_disable_verification() {
+    for (text, is_disabled) in [(librdkafka("client-aes.key"), true), (inline_pem(), false)] {
+        let config = config(&format!("enable.ssl.certificate.verification=false\n{text}"));
+        let (_, output) = run(&config, "--listen=0 --proxy localhost:1");
+        assert_eq!(output.contains("names are not verified"), is_disabled, "{output}");
+        assert_eq!(output.contains("always verified"), is_disabled, "{output}");
+    }
 }
 
 #[test]
@@ -180,7 +226,7 @@ fn no_damage_to_the_file_reveals_a_secret() {
 #[test]
 fn damaged_stores_do_not_crash() {
     let (config, mut random) = (config("bootstrap.servers=localhost:1"), Random(2));
-    for name in ["keystore.jks", "truststore.jks", "ca.cer"] {
+    for name in ["keystore.jks", "truststore.jks", "ca.cer", "ber.p12"] {
         let original = fs::read(format!("{CERTS}/{name}")).unwrap();
         for _ in 0..15 {
             let mut bytes = original.clone();

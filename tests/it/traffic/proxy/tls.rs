@@ -19,14 +19,23 @@ pub(super) fn accept(
     name: &str,
     is_mutual: bool,
 ) -> Option<StreamOwned<ServerConnection, TcpStream>> {
-    accept_with(broker, (name, name), &TLS13, is_mutual)
+    let auth = if is_mutual { ClientAuth::Required } else { ClientAuth::None };
+    accept_with(broker, (name, name), &TLS13, auth)
+}
+
+#[derive(Clone, Copy)]
+enum ClientAuth {
+    None,
+    Requested,
+    RequestedWithoutIssuers,
+    Required,
 }
 
 fn accept_with(
     broker: &Broker,
     (name, key): (&str, &str),
     version: &'static SupportedProtocolVersion,
-    is_mutual: bool,
+    auth: ClientAuth,
 ) -> Option<StreamOwned<ServerConnection, TcpStream>> {
     let path = |name| format!("{}/tests/data/proxy/{name}", env!("CARGO_MANIFEST_DIR"));
     let certificate = |name| CertificateDer::from_pem_file(path(name)).unwrap();
@@ -35,9 +44,13 @@ fn accept_with(
     let mut roots = RootCertStore::empty();
     roots.add(certificate("ca.pem")).unwrap();
     let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), Arc::clone(&provider));
-    let verifier = match is_mutual {
-        true => verifier.build().unwrap(),
-        false => WebPkiClientVerifier::no_client_auth(),
+    let verifier = match auth {
+        ClientAuth::Required => verifier.build().unwrap(),
+        ClientAuth::Requested => verifier.allow_unauthenticated().build().unwrap(),
+        ClientAuth::RequestedWithoutIssuers => {
+            verifier.allow_unauthenticated().clear_root_hint_subjects().build().unwrap()
+        }
+        ClientAuth::None => WebPkiClientVerifier::no_client_auth(),
     };
     let key = PrivateKeyDer::from_pem_file(path(key)).unwrap();
     let key = provider.key_provider.load_private_key(key).unwrap();
@@ -95,6 +108,12 @@ fn a_failed_handshake_names_the_broker_and_the_cause() {
         ("localhost", "--tls-ca CERTS/ca.pem", "expired.pem", "has expired"),
         ("127.0.0.1", "--tls-ca CERTS/ca.pem", "broker.pem", "wrong name"),
         ("localhost", "--tls-ca CERTS/ca.pem", "broker.pem", "certificate required"),
+        (
+            "localhost",
+            "--tls-ca CERTS/ca.pem --tls-cert CERTS/other-name.pem",
+            "broker.pem",
+            "does not name its issuer",
+        ),
         (
             "localhost",
             "--tls-ca CERTS/ca.pem --tls-cert CERTS/expired.pem",
@@ -155,7 +174,8 @@ fn certificates_that_clients_accept_are_accepted() {
             let proxy =
                 Proxy::start(&format!("check --proxy localhost:{port} --tls-ca CERTS/{options}"));
             let mut client = connect(proxy.port);
-            let server = accept_with(&broker, (certificate, certificate), version, false);
+            let server =
+                accept_with(&broker, (certificate, certificate), version, ClientAuth::None);
             pass(&mut client, &mut server.expect(options), b"bytes");
         }
     }
@@ -188,7 +208,10 @@ fn no_option_skips_the_chain_the_period_or_the_handshake_signature() {
             }
             let _client = connect(proxy.port);
             let identity = (certificate, key.unwrap_or(certificate));
-            assert!(accept_with(&broker, identity, version, false).is_none(), "{options}");
+            assert!(
+                accept_with(&broker, identity, version, ClientAuth::None).is_none(),
+                "{options}"
+            );
             proxy.wait_for(expected);
         }
     }
@@ -200,4 +223,26 @@ fn an_answer_in_plaintext_is_refused_in_words() {
     let (mut proxy, _client, mut server) = Proxy::connected("check --tls-ca CERTS/ca.pem", &broker);
     server.write_all(&[0; 16]).unwrap();
     proxy.wait_for("the broker's answer is not TLS");
+}
+
+#[test]
+fn a_certificate_is_withheld_if_the_broker_names_only_other_issuers() {
+    for (certificate, auth, is_sent) in [
+        ("client.pem", ClientAuth::Requested, true),
+        ("client.pem", ClientAuth::RequestedWithoutIssuers, true),
+        ("other-name.pem", ClientAuth::Requested, false),
+    ] {
+        for version in [&TLS12, &TLS13] {
+            let broker = Broker::new();
+            let proxy = Proxy::start(&format!(
+                "check --proxy localhost:{} --tls-ca CERTS/ca.pem --tls-cert CERTS/{certificate}",
+                broker.port()
+            ));
+            let mut client = connect(proxy.port);
+            let mut server =
+                accept_with(&broker, ("broker.pem", "broker.pem"), version, auth).unwrap();
+            pass(&mut client, &mut server, b"bytes");
+            assert_eq!(server.conn.peer_certificates().is_some(), is_sent);
+        }
+    }
 }
