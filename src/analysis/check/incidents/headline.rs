@@ -42,7 +42,8 @@ fn client_harm(incident: &Incident) -> Option<String> {
         Tls => format!("connections of {subject} failed"),
         SecurityMismatch => "connections were rejected".to_owned(),
         AdvertisedListener => "requests did not reach their broker".to_owned(),
-        NotForwarded | SkippedBroker => format!("connections to {subject} failed"),
+        NotForwarded => format!("connections to {subject} failed"),
+        SkippedBroker => format!("a broker behind {subject} was not used"),
         AuthFailures => format!("access was denied to {subject}"),
         SaslSessionExpiry | RequestTooLarge | IdleTimeout => {
             format!("requests of {subject} failed")
