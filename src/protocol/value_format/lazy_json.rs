@@ -7,7 +7,10 @@ use std::iter;
 
 use memchr::{memchr, memchr2, memmem};
 
-use super::{Header, field::Content, framing::Framing, json, select::Sources};
+use super::{
+    Header, field::Content, framing::Framing, json, projection::WHOLE, reading::Subject,
+    select::Sources,
+};
 use crate::protocol::records::Payload;
 
 /// Fewer bytes than this are quicker to skip than to search.
@@ -20,6 +23,7 @@ pub(crate) struct LazyJson<'a>(&'a [u8]);
 impl<'a> LazyJson<'a> {
     /// The object or array in a key or value, provided that no other format can decode it.
     pub(crate) fn of_payload<'h>(
+        topic: Option<&str>,
         payload: Payload,
         bytes: &'a [u8],
         headers: impl IntoIterator<Item = Header<'h>>,
@@ -36,7 +40,10 @@ impl<'a> LazyJson<'a> {
             true => data.starts_with(b"{\""),
             false => json::starts_container(data),
         };
-        (is_json && !Sources::current().has_schemas()).then(|| LazyJson(data.trim_ascii_start()))
+        let subject =
+            Subject { topic, payload, bytes, in_header, framing: None, projection: WHOLE };
+        (is_json && !Sources::current().has_binary_schema(subject))
+            .then(|| LazyJson(data.trim_ascii_start()))
     }
 
     /// The last member called `name`; `None` if there is none, or if this is not an object.

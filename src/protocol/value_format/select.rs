@@ -221,6 +221,20 @@ impl Sources {
         files.chain(named).any(|schema| schema.may_supply(literal))
     }
 
+    /// Whether [`Sources::decode`] may try an Avro or Protobuf schema.
+    pub(super) fn has_binary_schema(&self, subject: Subject<'_>) -> bool {
+        let is_binary = |schema: Schema| schema.format() != Format::Json;
+        let rules = self.rules(subject.payload);
+        let applies =
+            |file: &&SchemaFile| file.topic.is_none() || file.topic.as_deref() == subject.topic;
+        let registered = || {
+            let (framed, _) = readings(subject, rules.framing(subject.topic)).ok()?;
+            self.registered(&framed?)?.0.ok()
+        };
+        rules.files.iter().filter(applies).filter_map(|file| file.schema).any(is_binary)
+            || self.has_registry() && registered().is_some_and(is_binary)
+    }
+
     /// Chooses between the outcomes with and without a prefix, because data can start like one.
     fn likelier(&self, framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
         let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {

@@ -97,12 +97,13 @@ impl<'r> LazyRecord<'r> {
         paths: &'r RecordPaths,
         others: &'r dyn VariableResolver,
     ) -> Option<LazyRecord<'r>> {
-        let Record { headers, marks, .. } = row.record;
+        let Record { provenance, headers, marks, .. } = row.record;
         let json = |payload| {
             if !paths.leads_into(payload) || marks.has(Mark::Control) || row.is_internal() {
                 return None;
             }
-            LazyJson::of_payload(payload, row.bytes(payload)?, headers.iter())
+            let topic = provenance.topic.as_deref();
+            LazyJson::of_payload(topic, payload, row.bytes(payload)?, headers.iter())
         };
         let key = json(Payload::Key);
         let value = json(Payload::Value);
