@@ -1,6 +1,8 @@
 //! The commands.
 
+mod connect_secrets;
 mod frameworks;
+mod inferred_names;
 mod large_batches;
 mod list;
 mod program;

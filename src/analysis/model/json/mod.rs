@@ -279,6 +279,12 @@ impl Serialize for Embedded<'_> {
                     entry.serialize_entry("guess", &true)?;
                 }
                 match &payload.json {
+                    Ok(_) if tree.hides_any(tree.span(id)) => {
+                        let masked =
+                            serde_json::from_slice::<Json>(&tree.masked(tree.value_span(id)));
+                        entry
+                            .serialize_entry("value", &masked.unwrap_or_else(|_| HIDDEN.into()))?;
+                    }
                     Ok(json) => entry.serialize_entry("value", json)?,
                     Err(why) => {
                         entry.serialize_entry("error", why)?;

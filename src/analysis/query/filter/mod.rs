@@ -26,6 +26,7 @@ mod references;
 mod required;
 mod source_map;
 mod syntax;
+mod topic_names;
 mod typecheck;
 mod variables;
 

@@ -30,6 +30,7 @@ use super::{
     required::Requirement,
     source_map::SourceMap,
     syntax::syntax_error,
+    topic_names::QuotedNames,
     typecheck::check_with,
     variables::list,
 };
@@ -51,6 +52,7 @@ pub(crate) struct RecordFilter {
     prefilter: Prefilter,
     paths: RecordPaths,
     quantifiers: Quantifiers,
+    quoted: QuotedNames,
     warnings: Vec<QueryError>,
 }
 
@@ -78,6 +80,7 @@ impl RecordFilter {
         expand_aliases(&mut expr, record_alias);
         visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
         let (dependencies, warnings) = check_with(record_variables(), text, &expr, info)?;
+        let quoted = QuotedNames::of(&mut expr);
         let requirement = Requirement::of(&expr, &Scopes::default());
         let mut context = Context::with_env(Arc::new(env));
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
@@ -94,6 +97,7 @@ impl RecordFilter {
             prefilter,
             paths,
             quantifiers,
+            quoted,
             warnings,
         })
     }
@@ -218,6 +222,14 @@ impl VariableResolver for Variables<'_> {
             let decision = quantifier.decide(&|payload| self.root(payload));
             let holds = decision.or_else(|| evaluate(expr, context, self))?;
             return Some(CowVal::owned(CelBool::from(holds)));
+        }
+        if let Some(inferred) = row.record.provenance.inferred_topic.as_deref()
+            && name == RecordField::Topic.name()
+        {
+            let id = row.record.provenance.topic.as_deref()?;
+            return Some(CowVal::owned(CelString::from(
+                self.filter.quoted.topic(id, Some(inferred)),
+            )));
         }
         if name == HEADER_MAP {
             return Some(CowVal::owned(map(row.record.headers.iter())));

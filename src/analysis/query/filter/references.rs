@@ -6,6 +6,7 @@ use cel::{
     common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, operators as op},
 };
 
+use super::topic_names::QuotedNames;
 use crate::protocol::records::Payload::{self, Key, Value};
 use crate::protocol::value_format;
 use crate::source::session::Projection;
@@ -19,13 +20,14 @@ pub(super) struct Reads {
     pub(super) embedded: value_format::Projection,
     /// Whether the filter reads any value other than message content.
     pub(super) has_index_values: bool,
+    pub(super) quoted: QuotedNames,
 }
 
 impl Reads {
     /// Finds what the filter `expr` reads, without changing it. A value must be decoded in full
     /// unless the filter only selects from it or iterates over it.
     pub(super) fn of(expr: &mut IdedExpr) -> Reads {
-        let mut reads = Reads::default();
+        let mut reads = Reads { quoted: QuotedNames::of(expr), ..Reads::default() };
         visit(expr, &mut |expr, usage, scopes| {
             if let Some(reference) = scopes.resolve(expr) {
                 reads.add(reference, usage);

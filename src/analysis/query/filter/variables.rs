@@ -138,6 +138,11 @@ impl<'r> EvalState<'r> {
                     _ => None,
                 },
             }),
+            FieldValue::Texts(_) if field == ExchangeField::Topics => {
+                let ExchangeFields { index, exchange, .. } = self.fields;
+                let seen = |topic| self.reads.quoted.topic(topic, index.inferred_name(topic));
+                list(index.topics(exchange).map(seen).map(CelString::from))
+            }
             FieldValue::Problems(0) => list(std::iter::empty::<CelString<'_>>()),
             FieldValue::Problems(_) if !self.decodes => return None,
             FieldValue::Problems(_) => {

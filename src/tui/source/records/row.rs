@@ -61,7 +61,7 @@ impl RecordRow {
             time: shown_time(record),
             direction: provenance.direction.name(),
             client_id: provenance.client_id.as_deref().map(escape_unquoted),
-            topic: provenance.topic.as_deref().map(escape_unquoted),
+            topic: provenance.topic_label().as_deref().map(escape_unquoted),
             partition: provenance.partition,
             offset: record.offset,
             key: Content::key(record).map(Content::cell),

@@ -59,7 +59,7 @@ impl RecordColumn {
             Self::Time => shown_time(record).map(SortValue::Number),
             Self::Direction => text(provenance.direction.name()),
             Self::Client => text(provenance.client_id.as_deref()?),
-            Self::Topic => text(provenance.topic.as_deref()?),
+            Self::Topic => text(provenance.topic_name()?),
             Self::Partition => Some(SortValue::Number(provenance.partition?.into())),
             Self::Offset => record.offset.map(SortValue::Number),
             Self::Key => Content::key(record).map(|it| bytes(it.as_bytes())),

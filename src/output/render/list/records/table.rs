@@ -126,6 +126,9 @@ fn push_cell(out: &mut Vec<u8>, column: &RecordColumn, row: &RecordRow<'_>, is_f
     }
     match column.value(row) {
         RecordValue::Time(nanos) if column.field() == Some(F::Time) => push_time_of_day(out, nanos),
+        RecordValue::Text(_) if column.field() == Some(F::Topic) => {
+            push_text(out, &row.record.provenance.topic_label().unwrap_or_default());
+        }
         value => push_value(out, value),
     }
 }
