@@ -167,8 +167,27 @@ impl RecordColumn {
         self.decodes_only_internal && self.field().is_some()
     }
 
+    /// Whether this is the value column of the default table.
+    pub(crate) fn is_readable_value(&self) -> bool {
+        matches!(self.source, Source::Readable(F::Value, _))
+    }
+
+    /// The key of the header that the column shows.
+    pub(crate) fn header_key(&self) -> Option<&str> {
+        match &self.source {
+            Source::Header(key) => Some(key),
+            _ => None,
+        }
+    }
+
     #[inline]
     pub(crate) fn value<'a>(&self, row: &'a RecordRow<'a>) -> RecordValue<'a> {
+        if let Source::Readable(field, _) = self.source {
+            let payload = if field == F::Key { Payload::Key } else { Payload::Value };
+            if let Some(json) = row.interpreted(payload) {
+                return RecordValue::Json(json);
+            }
+        }
         let is_opaque = self.decodes_only_internal && !row.is_internal();
         let is_control = || row.record.marks.has(Mark::Control);
         match &self.source {

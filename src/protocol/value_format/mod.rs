@@ -10,6 +10,7 @@ mod cost;
 mod error;
 mod field;
 mod framing;
+pub(crate) mod interpret;
 mod json;
 mod lazy_json;
 mod limits;

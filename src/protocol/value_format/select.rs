@@ -138,17 +138,11 @@ impl Sources {
     pub(super) fn decode(&'static self, mut subject: Subject<'_>) -> Option<Decoded> {
         let topic = subject.topic;
         let rules = self.rules(subject.payload);
-        let has_own = |topic: &&str| {
-            let mut files = rules.files.iter();
-            files.any(|file| file.topic.as_deref() == Some(*topic))
-        };
-        let scope = topic.filter(has_own);
-        let files = rules.files.iter();
-        let files = files.filter(|file| file.topic.as_deref() == scope);
-        let is_internal = Topic::named(topic.unwrap_or_default().as_bytes()) != Topic::Ordinary;
-        if is_internal && scope.is_none() || files.clone().any(|file| file.schema.is_none()) {
+        if self.is_opaque(topic, subject.payload) {
             return None;
         }
+        let scope = rules.scope(topic);
+        let files = rules.files.iter().filter(|file| file.topic.as_deref() == scope);
         let (framed, bare) = match readings(subject, rules.framing(topic).or(subject.framing)) {
             Ok(readings) => readings,
             Err(why) => return Some(Decoded::refused(why)),
@@ -201,6 +195,15 @@ impl Sources {
             }
             (_, failure) => failure,
         }
+    }
+
+    /// Whether the topic's keys or values stay bytes, by the user's choice or as Kafka's own.
+    pub(super) fn is_opaque(&self, topic: Option<&str>, payload: Payload) -> bool {
+        let rules = self.rules(payload);
+        let scope = rules.scope(topic);
+        let is_bytes = |file: &SchemaFile| file.topic.as_deref() == scope && file.schema.is_none();
+        let is_internal = Topic::named(topic.unwrap_or_default().as_bytes()) != Topic::Ordinary;
+        is_internal && scope.is_none() || rules.files.iter().any(is_bytes)
     }
 
     /// Whether any reading that [`Sources::decode`] may choose can produce `literal` from bytes that
@@ -309,6 +312,11 @@ impl Rules {
             files: files.collect::<Result<_, _>>()?,
             framings: framings.collect::<Result<_, _>>()?,
         })
+    }
+
+    /// `topic` if it has schemas of its own; `None` selects those for all topics.
+    fn scope<'t>(&self, topic: Option<&'t str>) -> Option<&'t str> {
+        topic.filter(|_| self.files.iter().any(|file| file.topic.as_deref() == topic))
     }
 
     /// The last framing stated for `topic`, or else for all topics.

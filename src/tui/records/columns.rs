@@ -68,6 +68,8 @@ pub(super) struct Presentation {
     pub hides_microseconds: bool,
     /// Whether a row with headers has been on the screen. Until then they get no column.
     pub shows_headers: bool,
+    /// The widths of the widest interpreted key and value that have been loaded.
+    pub interpreted_widths: [usize; 2],
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
 }
@@ -75,6 +77,17 @@ pub(super) struct Presentation {
 impl Presentation {
     pub(super) fn columns(&self, unit: Unit) -> [TableColumn; 11] {
         let mut columns = columns(unit, self.width);
+        // A window's time or an exception is of no use when cut short, so it displaces other
+        // columns. The key and the value share three quarters of the width beyond 80 cells.
+        let mut spare = self.width.saturating_sub(80) * 3 / 4;
+        let key_and_value = columns.iter_mut().skip(RecordColumn::Key as usize);
+        for (column, wanted) in key_and_value.zip(self.interpreted_widths) {
+            if let Text { min } = &mut column.sizing {
+                let growth = wanted.saturating_sub(*min).min(spare);
+                *min += growth;
+                spare -= growth;
+            }
+        }
         if let Some(direction) = columns.get_mut(RecordColumn::Direction as usize)
             && self.origin.is_some()
         {

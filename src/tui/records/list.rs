@@ -292,6 +292,7 @@ impl RecordList {
             width: self.available,
             hides_microseconds: false,
             shows_headers: self.has_shown_headers,
+            interpreted_widths: self.presentation.interpreted_widths,
             origin: self.overview.earliest.filter(|_| is_trace),
         };
         // A single record has only constants, and in a trace the direction carries the delay.
@@ -302,6 +303,9 @@ impl RecordList {
             let cells = wanted.cells(id, row).into_iter().map(|cell| cell.text.width());
             let width = cells.filter(|&width| width > 0).map(|width| width + GAP);
             self.widest_row = self.widest_row.max(width.sum());
+            for (widest, own) in wanted.interpreted_widths.iter_mut().zip(row.interpreted_widths) {
+                *widest = own.max(*widest);
+            }
         }
         wanted.hides_microseconds = self.widest_row > self.available;
         if wanted != self.presentation {

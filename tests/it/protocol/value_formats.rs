@@ -2,6 +2,7 @@
 //! (`tests/interop/value_fixtures.py`).
 
 mod framings;
+mod interpreted;
 mod projection;
 mod registry;
 mod schemas;

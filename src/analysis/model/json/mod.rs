@@ -235,6 +235,7 @@ fn embedded(tree: &Tree) -> impl Iterator<Item = NodeId> {
                 matches!(node.shape, Shape::Content { .. })
                     && !matches!(node.role, Role::Records | Role::Compressed)
             })
+            && !tree.is_interpreted(id)
     })
 }
 

@@ -211,7 +211,7 @@ impl Headers {
         for child in tree.children(id) {
             if tree.node(child).is_some_and(|node| node.index.is_some()) {
                 let is_value = |&part: &NodeId| {
-                    tree.value(part).is_some()
+                    (tree.value(part).is_some() || tree.is_interpreted(part))
                         && tree.node(part).is_some_and(|node| node.name == "value")
                 };
                 headers.is_truncated |= !tree.children(child).any(|part| is_value(&part));
@@ -233,7 +233,9 @@ pub(super) fn headers<S: Serializer>(
     serializer.collect_seq(ids.iter().map(|&id| {
         let mut members = JsonObject::new(tree);
         for child in tree.children(id) {
-            if let (Some(node), Some(_)) = (tree.node(child), tree.value(child)) {
+            if let Some(node) = tree.node(child)
+                && (tree.value(child).is_some() || tree.is_interpreted(child))
+            {
                 members.set(node.name, Member::Node(child));
             }
         }

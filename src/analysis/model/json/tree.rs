@@ -24,7 +24,7 @@ impl Serialize for Subtree<'_> {
         node.serialize_entry("type", &columns.ty)?;
         match tree.value(id) {
             _ if tree.is_hidden(id) => node.serialize_entry("value", HIDDEN)?,
-            None if tree.payload_value(id).is_some() => {
+            None if tree.payload_value(id).is_some() || tree.is_interpreted(id) => {
                 node.serialize_entry("value", &NodeValue(tree, id))?;
             }
             value => node.serialize_entry(

@@ -10,8 +10,11 @@ use crate::protocol::decode::{control_value_format, structure};
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
-use crate::protocol::value_format::{self, Field, Literal, Projection, WHOLE};
+use crate::protocol::value_format::{self, Field, Literal, Projection, WHOLE, interpret};
 use crate::source::record_scan::{Mark, Record};
+
+/// Characters of an exception's message that precede the value in a table.
+const MAX_EXCEPTION_CHARS: usize = 300;
 
 /// A record and its decoded key and value.
 #[derive(Debug)]
@@ -24,6 +27,8 @@ pub(crate) struct RecordRow<'a> {
     /// A cache of the partly decoded key and value. Each has the address of the projection that
     /// selected its fields, so that it is reused only for the same projection.
     parts: [OnceLock<(usize, Option<Box<Decoded>>)>; 2],
+    /// The key and value as tables show them.
+    interpreted: [OnceLock<Option<Box<Json>>>; 2],
 }
 
 /// A decoded key or value.
@@ -49,6 +54,7 @@ impl<'a> RecordRow<'a> {
             record,
             projections,
             parts: Default::default(),
+            interpreted: Default::default(),
             key: OnceLock::new(),
             value: OnceLock::new(),
         }
@@ -120,6 +126,37 @@ impl<'a> RecordRow<'a> {
                 || self.is_internal()
                 || value_format::may_show(topic, payload, bytes, headers.iter(), literal)
         })
+    }
+
+    /// What a table shows in place of the key or value: a Connect payload, or a marked guess.
+    pub(crate) fn interpreted(&self, payload: Payload) -> Option<&Json> {
+        let Record { provenance, headers, marks, .. } = self.record;
+        let bytes = self.bytes(payload)?;
+        if marks.has(Mark::Control) || !interpret::may_apply(payload, bytes) {
+            return None;
+        }
+        let [key, value] = &self.interpreted;
+        let cache = match payload {
+            Payload::Key => key,
+            Payload::Value => value,
+        };
+        let topic = provenance.topic.as_deref();
+        let cell = || interpret::cell(topic, payload, bytes, headers.iter()).map(Box::new);
+        cache.get_or_init(cell).as_deref()
+    }
+
+    /// The unescaped note that precedes the value of a retry or dead letter in a table.
+    pub(crate) fn failure_note(&self) -> Option<String> {
+        let Record { provenance, headers, .. } = self.record;
+        let message = interpret::exception(provenance.topic.as_deref(), headers.iter())?;
+        let start: String = message.chars().take(MAX_EXCEPTION_CHARS).collect();
+        let ellipsis = if start.len() < message.len() { "..." } else { "" };
+        Some(format!("(failed: {start}{ellipsis})"))
+    }
+
+    /// The number or time in a known binary header.
+    pub(crate) fn header_text(&self, key: &[u8], value: &[u8]) -> Option<String> {
+        interpret::header_text(self.record.provenance.topic.as_deref(), key, value)
     }
 
     /// Whether the fields of the key or value rest on a guess of its format or framing.

@@ -11,8 +11,9 @@ use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{
-    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, Projection,
-    SchemaId, WHOLE,
+    self, Decoded, Field, Format, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE,
+    Projection, SchemaId, WHOLE,
+    interpret::{self, LogicalValues},
 };
 use crate::protocol::wire::{BufferId, Cursor};
 use splicer::{Splicer, node};
@@ -33,11 +34,26 @@ pub(super) struct Payloads {
     values: Vec<(NodeId, PayloadValue)>,
 }
 
+/// What replaces the leaf of a key, value or header.
+enum Expansion {
+    Decoded(Decoded, LogicalValues),
+    /// Fields that are only displayed, with a remark.
+    Interpreted(Field, String),
+}
+
+/// What the fields are for. Filters see no interpretations.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Display,
+    Filter,
+}
+
 /// The parts of a node that are computed from the data, and so cannot be in a [`Node`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Detail {
     name: Option<Box<str>>,
     remark: Option<Box<str>>,
+    is_interpreted: bool,
     /// The value of a [`Stored::Text`] leaf.
     pub text: Option<Box<str>>,
 }
@@ -59,17 +75,21 @@ impl Tree {
 
     /// Decodes the keys and values that have a known format. This renumbers the nodes.
     pub(crate) fn decode_payloads(&mut self) {
-        self.decode_payload_parts(WHOLE);
+        self.expand_payloads(WHOLE, Purpose::Display);
     }
 
-    /// The same, but the fields that `kept` does not keep may be omitted.
+    /// The same for a filter: the fields that `kept` does not keep may be omitted.
     pub(crate) fn decode_payload_parts(&mut self, kept: &Projection) {
+        self.expand_payloads(kept, Purpose::Filter);
+    }
+
+    fn expand_payloads(&mut self, kept: &Projection, purpose: Purpose) {
         if std::mem::replace(&mut self.payloads.is_final, true) {
             return;
         }
-        let found = find(self, kept);
+        let found = find(self, kept, purpose);
         if !found.is_empty() {
-            self.splice(found, Splicer::record_payload);
+            self.splice(found, Splicer::expand);
         }
     }
 
@@ -123,16 +143,17 @@ impl Tree {
         lookup(&self.payloads.values, id)
     }
 
+    /// Whether the children of a key, value or header are only displayed, and have no JSON value.
+    pub(crate) fn is_interpreted(&self, id: NodeId) -> bool {
+        self.detail(id).is_some_and(|detail| detail.is_interpreted)
+    }
+
     pub(super) fn detail(&self, id: NodeId) -> Option<&Detail> {
         lookup(&self.payloads.details, id)
     }
 
     /// Rebuilds the arena with each leaf in `found` replaced by the nodes that `expand` adds.
-    fn splice(
-        &mut self,
-        found: Vec<(NodeId, Decoded)>,
-        expand: fn(&mut Splicer, Entry, Decoded, &[u8]),
-    ) {
+    fn splice<T>(&mut self, found: Vec<(NodeId, T)>, expand: fn(&mut Splicer, Entry, T, &[u8])) {
         let mut splicer = Splicer::new(self.buffers.len());
         let mut found = found.into_iter().peekable();
         // The new index of each old node, and of the end.
@@ -181,8 +202,8 @@ fn lookup<T>(sorted: &[(NodeId, T)], id: NodeId) -> Option<&T> {
     sorted.get(idx).map(|(_, found)| found)
 }
 
-/// Decodes the keys and values of data records, in wire order.
-fn find(tree: &Tree, kept: &Projection) -> Vec<(NodeId, Decoded)> {
+/// Decodes the keys, values and known headers of data records, in wire order.
+fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expansion)> {
     let mut found = Vec::new();
     let (mut n_fields, mut n_inflated, mut n_buffers) = (0, 0, tree.buffers.len());
     let mut topic = tree.payloads.topic.as_deref();
@@ -194,19 +215,38 @@ fn find(tree: &Tree, kept: &Projection) -> Vec<(NodeId, Decoded)> {
                 topic = tree.cluster().topic(uuid);
             }
             (Role::Payload, Some(Value::Bytes(bytes, _))) => {
+                let may_interpret = purpose == Purpose::Display
+                    && n_fields <= MAX_FIELDS_PER_MESSAGE
+                    && is_fully_visible(tree, id);
                 let Some((record, payload)) = data_record(tree, id) else {
+                    if may_interpret
+                        && let Some(key) = header_key(tree, id)
+                        && let Some(field) = interpret::header_field(topic, key, bytes)
+                    {
+                        n_fields += field.n_fields();
+                        found.push((id, Expansion::Interpreted(field, String::new())));
+                    }
                     continue;
                 };
                 if n_inflated > MAX_INFLATED_PER_MESSAGE || n_buffers > u16::MAX.into() {
                     let why = "the message exceeds the limit on decompressed data";
                     let mut refused = Decoded::refused(why.to_owned());
                     refused.is_guess = true;
-                    found.push((id, refused));
+                    found.push((id, Expansion::Decoded(refused, LogicalValues::new())));
                     continue;
                 }
                 let headers = headers(tree, record);
-                let Some(mut decoded) = value_format::decode(topic, payload, bytes, headers, kept)
-                else {
+                let decoded = value_format::decode(topic, payload, bytes, headers, kept);
+                let may_interpret = may_interpret && interpret::is_enabled(topic, payload);
+                if may_interpret
+                    && let Some((field, remark)) =
+                        interpret::guess(payload, bytes, decoded.as_ref())
+                {
+                    n_fields += field.n_fields();
+                    found.push((id, Expansion::Interpreted(field, remark)));
+                    continue;
+                }
+                let Some(mut decoded) = decoded else {
                     continue;
                 };
                 if n_fields > MAX_FIELDS_PER_MESSAGE {
@@ -218,12 +258,38 @@ fn find(tree: &Tree, kept: &Projection) -> Vec<(NodeId, Decoded)> {
                 if let Some(inflated) = &decoded.inflated {
                     (n_inflated, n_buffers) = (n_inflated + inflated.len(), n_buffers + 1);
                 }
-                found.push((id, decoded));
+                let logical_values = match (&decoded.data, decoded.format) {
+                    (Ok(root), Some(Format::Json)) if may_interpret => {
+                        interpret::logical_values(root)
+                    }
+                    _ => None,
+                };
+                found.push((id, Expansion::Decoded(decoded, logical_values.unwrap_or_default())));
             }
             _ => {}
         }
     }
     found
+}
+
+/// Whether all bytes of a node were captured and none is secret. Secrets that are shown count too,
+/// because the TUI can hide them again.
+fn is_fully_visible(tree: &Tree, id: NodeId) -> bool {
+    let span = tree.span(id);
+    let secrets = &tree.secrets;
+    let idx =
+        secrets.partition_point(|secret| (secret.buffer, secret.end()) <= (span.buffer, span.at));
+    let has_secret =
+        secrets.get(idx).is_some_and(|next| next.buffer == span.buffer && next.at < span.end());
+    !has_secret && !tree.overlaps_gap(span)
+}
+
+/// The key of the header whose value `id` is.
+fn header_key(tree: &Tree, id: NodeId) -> Option<&[u8]> {
+    match tree.value(tree.field(tree.parent(id)?, "key")?)? {
+        Value::String(key, _) => Some(key),
+        _ => None,
+    }
 }
 
 /// The record whose key or value `id` is, unless it is secret or one of Kafka's own.

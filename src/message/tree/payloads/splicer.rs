@@ -2,10 +2,13 @@
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
-use super::{Detail, PayloadValue, SYNTAX};
+use super::{Detail, Expansion, PayloadValue, SYNTAX};
 use crate::message::tree::{Buffer, Entry, NodeId, Stored};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Value};
-use crate::protocol::value_format::{Content, Decoded, Field, Format, SchemaId, Slot};
+use crate::protocol::value_format::{
+    Content, Decoded, Field, Format, SchemaId, Slot,
+    interpret::{LogicalValues, scalar_text},
+};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Builds the new arena.
@@ -20,6 +23,7 @@ pub(super) struct Splicer {
     /// The buffer and offset of the current key or value, to which field ranges are relative.
     origin: (BufferId, usize),
     format: Option<Format>,
+    logical_values: LogicalValues,
 }
 
 impl Splicer {
@@ -27,13 +31,46 @@ impl Splicer {
         Splicer { n_old_buffers, ..Splicer::default() }
     }
 
-    pub(super) fn record_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
+    pub(super) fn expand(&mut self, leaf: Entry, expansion: Expansion, bytes: &[u8]) {
+        match expansion {
+            Expansion::Decoded(decoded, logical_values) => {
+                self.logical_values = logical_values;
+                self.record_payload(leaf, decoded, bytes);
+                self.logical_values.clear();
+            }
+            Expansion::Interpreted(field, note) => {
+                self.interpreted(leaf, &field, &note, bytes.len())
+            }
+        }
+    }
+
+    fn interpreted(&mut self, leaf: Entry, field: &Field, note: &str, len: usize) {
+        self.origin = (leaf.span.buffer, leaf.span.end() - len);
+        let node = Node { shape: Shape::Content { ty: "bytes", len }, ..leaf.node };
+        let detail = Detail { is_interpreted: true, ..remark(note) };
+        let id = self.push(Entry { node, stored: Stored::Compound, ..leaf }, detail);
+        self.length(id, leaf, len);
+        match &field.content {
+            Content::Object(fields) => self.children(id, field, fields),
+            _ => self.field(id, None, field),
+        }
+        self.close(id, self.next_id());
+    }
+
+    fn record_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
         if let (true, Err(why)) = (decoded.is_guess, &decoded.data) {
             self.push(leaf, remark(&format!("not decoded: {why}")));
             return;
         }
         let id = self.open_content(leaf, &decoded, bytes.len(), bytes);
-        let len = i32::try_from(bytes.len()).unwrap_or(i32::MAX);
+        self.length(id, leaf, bytes.len());
+        self.framing(id, &decoded, bytes);
+        self.data(id, decoded, bytes);
+    }
+
+    /// Adds the length prefix of `leaf` to the compound `id` that replaces it.
+    fn length(&mut self, id: NodeId, leaf: Entry, len: usize) {
+        let len = i32::try_from(len).unwrap_or(i32::MAX);
         let (ty, value) = match leaf.stored {
             Stored::Bytes(Prefix::Varint, _) => ("varint", Value::Varint(len)),
             _ => ("int32", Value::Int32(len)),
@@ -49,8 +86,6 @@ impl Splicer {
             )
         };
         self.push(length, Detail::default());
-        self.framing(id, &decoded, bytes);
-        self.data(id, decoded, bytes);
     }
 
     pub(super) fn standalone_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
@@ -209,7 +244,8 @@ impl Splicer {
 
     fn field(&mut self, parent: NodeId, name: Option<&'static str>, field: &Field) {
         let ty = field.ty;
-        let mut detail = Detail::default();
+        let logical_value = self.logical_values.get(&field.range.start);
+        let mut detail = logical_value.map(|value| remark(&scalar_text(value))).unwrap_or_default();
         let name = name.unwrap_or_else(|| match &field.name {
             Cow::Borrowed(name) => *name,
             Cow::Owned(name) => {

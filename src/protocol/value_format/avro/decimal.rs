@@ -1,7 +1,7 @@
 //! Converts Avro decimals to digits.
 
 /// Formats a big-endian two's complement integer, divided by ten to the power of `scale`.
-pub(super) fn digits(unscaled: &[u8], scale: i64) -> String {
+pub(crate) fn digits(unscaled: &[u8], scale: i64) -> String {
     /// Larger scales are written as an exponent.
     const MAX_PADDED_SCALE: i64 = 100;
     let is_negative = unscaled.first().is_some_and(|&byte| byte >= 0x80);

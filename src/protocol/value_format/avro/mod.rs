@@ -6,5 +6,6 @@ mod parser;
 mod plan;
 mod walker;
 
+pub(super) use decimal::digits as decimal_digits;
 pub(super) use plan::AvroSchema;
 pub(super) use walker::walk;

@@ -5,6 +5,8 @@ use std::sync::LazyLock;
 use crate::analysis::model::{RecordField, RecordRow, RecordValue, escape, escape_user_input, hex};
 use crate::analysis::query::{ListColumn, RecordColumn, RecordDefaults};
 use crate::output::render::RecordText;
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::interpret::as_text;
 use crate::source::record_scan::Record;
 
 /// Bytes of a key, value or header that a cell shows. No screen is wider.
@@ -27,6 +29,19 @@ impl<'a> Content<'a> {
 
     pub(super) fn value(record: &Record<'a>) -> Option<Content<'a>> {
         Content::of(record, RecordField::Value, record.value)
+    }
+
+    /// The key or value to sort by. Guessed numbers and times are big-endian, so their bytes sort
+    /// better than their digits.
+    pub(super) fn sortable(record: &Record<'a>, payload: Payload) -> Option<Content<'a>> {
+        let (field, bytes) = match payload {
+            Payload::Key => (RecordField::Key, record.key?),
+            Payload::Value => (RecordField::Value, record.value?),
+        };
+        match RecordRow::new(record).interpreted(payload) {
+            Some(_) if as_text(bytes).is_none() => Some(Content::Bytes(bytes)),
+            _ => Content::of(record, field, Some(bytes)),
+        }
     }
 
     fn of(record: &Record<'_>, field: RecordField, bytes: Option<&'a [u8]>) -> Option<Content<'a>> {
@@ -98,11 +113,4 @@ fn default_columns(is_table: bool, has_fixed_columns: bool) -> Vec<RecordColumn>
         has_schemas: RecordRow::has_schemas(),
     };
     defaults.columns(None).unwrap_or_default()
-}
-
-/// `None` for binary data: invalid UTF-8, or control characters that text does not use.
-fn as_text(bytes: &[u8]) -> Option<&str> {
-    let is_binary = |byte: &u8| *byte < b' ' && !b"\t\n\r\x1b".contains(byte);
-    let text = std::str::from_utf8(bytes).ok();
-    text.filter(|_| !bytes.iter().any(is_binary))
 }

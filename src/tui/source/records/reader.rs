@@ -16,6 +16,7 @@ use super::{
 use crate::analysis::model;
 use crate::message::tree::Secrecy;
 use crate::protocol::records::Payload;
+use crate::protocol::value_format::interpret;
 use crate::source::record_scan::{History, Loss, Record, Scanner, Visitor};
 use crate::tui::source::{Exchanges, Pattern, record_input::RecordInput};
 
@@ -97,15 +98,19 @@ impl RecordReader<'_> {
         let literal = pattern.literal();
         let (mut hits, mut n_searched, mut last_report) = (Hits::default(), 0usize, Instant::now());
         self.visit_listed(index, &mut |row, record| {
+            let fields = model::RecordRow::new(record);
+            let note = fields.failure_note();
             let may_show = |payload| {
-                literal
-                    .as_ref()
-                    .is_none_or(|it| model::RecordRow::new(record).may_show(payload, it))
+                literal.as_ref().is_none_or(|literal| fields.may_show(payload, literal))
+                    || fields
+                        .bytes(payload)
+                        .is_some_and(|bytes| interpret::may_apply(payload, bytes))
             };
-            if may_show(Payload::Key) || may_show(Payload::Value) {
+            if note.is_some() || may_show(Payload::Key) || may_show(Payload::Value) {
                 let (key, value) = (Content::key(record), Content::value(record));
                 let keys = [record.key, decoded(key.as_ref())].into_iter().flatten();
-                let values = [record.value, decoded(value.as_ref())];
+                let values =
+                    [record.value, decoded(value.as_ref()), note.as_deref().map(str::as_bytes)];
                 let is_exact = |key: &[u8]| key.len() == len && pattern.is_in(key);
                 if keys.clone().any(is_exact) {
                     hits.exact.push(row);

@@ -1,5 +1,7 @@
 //! A record as escaped text, short enough to keep for every row around the screen.
 
+use unicode_width::UnicodeWidthStr;
+
 use super::{
     content::{Content, record_format},
     index::RecordId,
@@ -10,6 +12,8 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::text_literal;
 use crate::protocol::explain::ErrorCode;
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::interpret;
 use crate::source::record_scan::{Flow, Mark, Outcome, Record};
 use crate::tui::source::Side;
 
@@ -40,6 +44,8 @@ pub(crate) struct RecordRow {
     pub offset: Option<i64>,
     pub key: Option<String>,
     pub value: Option<String>,
+    /// The widths of the key and the value if they are interpreted, or else 0.
+    pub interpreted_widths: [usize; 2],
     pub headers: String,
     /// The marks, then the broker's answer.
     pub outcome: String,
@@ -56,6 +62,19 @@ impl RecordRow {
             Flow::Fetched => Side::Response,
             Flow::Produced | Flow::Stored => Side::Request,
         };
+        let fields = model::RecordRow::new(record);
+        let key = Content::key(record).map(Content::cell);
+        let mut value = Content::value(record).map(Content::cell);
+        let width = |payload, cell: Option<&str>| {
+            fields.interpreted(payload).and(cell).map_or(0, UnicodeWidthStr::width)
+        };
+        let key_width = width(Payload::Key, key.as_deref());
+        let mut value_width = width(Payload::Value, value.as_deref());
+        if let Some(note) = fields.failure_note() {
+            let text = format!("{} {}", escape_unquoted(&note), value.as_deref().unwrap_or("null"));
+            value_width = text.width();
+            value = Some(text);
+        }
         RecordRow {
             location: Some(RecordLocation { id, side }),
             time: shown_time(record),
@@ -64,8 +83,9 @@ impl RecordRow {
             topic: provenance.topic_label().as_deref().map(escape_unquoted),
             partition: provenance.partition,
             offset: record.offset,
-            key: Content::key(record).map(Content::cell),
-            value: Content::value(record).map(Content::cell),
+            key,
+            value,
+            interpreted_widths: [key_width, value_width],
             headers: headers(record, Content::cell)
                 .take(MAX_SHOWN_HEADERS)
                 .collect::<Vec<_>>()
@@ -156,8 +176,11 @@ fn headers<'a>(
     record: &Record<'a>,
     text: fn(Content<'a>) -> String,
 ) -> impl Iterator<Item = String> {
+    let topic = record.provenance.topic.as_deref();
     record.headers.iter().map(move |(key, value)| {
-        let value = value.map_or("null".to_owned(), |value| text(Content::Bytes(value)));
+        let value = value.map_or("null".to_owned(), |value| {
+            interpret::header_text(topic, key, value).unwrap_or_else(|| text(Content::Bytes(value)))
+        });
         format!("{}={value}", text(Content::Bytes(key)))
     })
 }

@@ -9,6 +9,7 @@ use super::{
     index::RecordId,
     row::{outcome_text, shown_time},
 };
+use crate::protocol::records::Payload;
 use crate::source::record_scan::Record;
 
 /// Records in a sorted list. With their keys they take at most about 25 MB.
@@ -62,8 +63,10 @@ impl RecordColumn {
             Self::Topic => text(provenance.topic_name()?),
             Self::Partition => Some(SortValue::Number(provenance.partition?.into())),
             Self::Offset => record.offset.map(SortValue::Number),
-            Self::Key => Content::key(record).map(|it| bytes(it.as_bytes())),
-            Self::Value => Content::value(record).map(|it| bytes(it.as_bytes())),
+            Self::Key => Content::sortable(record, Payload::Key).map(|key| bytes(key.as_bytes())),
+            Self::Value => {
+                Content::sortable(record, Payload::Value).map(|value| bytes(value.as_bytes()))
+            }
             Self::Headers => {
                 let headers = record.headers.iter();
                 let parts = headers.flat_map(|(key, value)| [key, b"=", value.unwrap_or_default()]);

@@ -13,7 +13,7 @@ use crate::output::render::{
     },
     text::{push_integer, push_json, push_spaces, push_time_of_day, width_of},
 };
-use crate::source::record_scan::{Outcome, OwnedRecord};
+use crate::source::record_scan::{Headers, Outcome, OwnedRecord};
 
 /// Default columns to drop, in this order, when the table does not fit.
 const DROPPABLE_COLUMNS: [F; 5] = [F::Time, F::Batch, F::RecordTime, F::ClientId, F::Direction];
@@ -124,7 +124,23 @@ fn push_cell(out: &mut Vec<u8>, column: &RecordColumn, row: &RecordRow<'_>, is_f
     {
         return push_text(out, outcome);
     }
+    if column.is_readable_value()
+        && let Some(note) = row.failure_note()
+    {
+        push_text(out, &note);
+        out.push(b' ');
+    }
+    let push_header_value =
+        |out: &mut Vec<u8>, key: &[u8], value: &[u8]| match row.header_text(key, value) {
+            Some(text) => push_text(out, &text),
+            None => push_bytes(out, value),
+        };
     match column.value(row) {
+        RecordValue::Headers(headers) => push_headers(out, headers, push_header_value),
+        RecordValue::Bytes(bytes) => match column.header_key() {
+            Some(key) => push_header_value(out, key.as_bytes(), bytes),
+            None => push_bytes(out, bytes),
+        },
         RecordValue::Time(nanos) if column.field() == Some(F::Time) => push_time_of_day(out, nanos),
         RecordValue::Text(_) if column.field() == Some(F::Topic) => {
             push_text(out, &row.record.provenance.topic_label().unwrap_or_default());
@@ -146,19 +162,28 @@ pub(super) fn push_value(out: &mut Vec<u8>, value: RecordValue<'_>) {
         RecordValue::Bytes(bytes) => push_bytes(out, bytes),
         RecordValue::Marks(marks) => push_joined(out, marks.names(), b',', push_text),
         RecordValue::Headers(headers) => {
-            push_joined(out, headers.iter(), b',', |out, (key, value)| {
-                push_bytes(out, key);
-                if let Some(value) = value {
-                    out.push(b'=');
-                    push_bytes(out, value);
-                }
-            });
+            push_headers(out, headers, |out, _, value| push_bytes(out, value));
         }
         RecordValue::Json(json) => match json.as_str() {
             Some(text) => push_text(out, text),
             None => push_json(out, json),
         },
     }
+}
+
+/// Appends `key=value` pairs. `push` receives a header's key and value, and appends the value.
+fn push_headers(
+    out: &mut Vec<u8>,
+    headers: Headers<'_>,
+    push: impl Fn(&mut Vec<u8>, &[u8], &[u8]),
+) {
+    push_joined(out, headers.iter(), b',', |out, (key, value)| {
+        push_bytes(out, key);
+        if let Some(value) = value {
+            out.push(b'=');
+            push(out, key, value);
+        }
+    });
 }
 
 /// Appends a time such as `2026-11-01T10:00:00.250Z`.
