@@ -22,9 +22,9 @@ const COMMAND_SYNONYMS: [(&str, &str); 12] = [
     ("statistics", "stats"),
     ("groups", "stats --groups"),
     ("transactions", "stats --transactions"),
-    ("connections", "stats --endings"),
+    ("connections", "stats --by endings"),
     ("timeline", "stats --timeline"),
-    ("lag", "stats --lag"),
+    ("lag", "stats --by offsets"),
     ("findings", "check"),
 ];
 

@@ -91,7 +91,7 @@ fn typos_get_a_suggestion_and_the_right_help_page() {
         ("list FILE --colour=never", "--color", "list"),
         ("list FILE --top 3", "--limit", "list"),
         ("export FILE --json", "--format json", "export"),
-        ("connections FILE", "stats --endings", "stats"),
+        ("connections FILE", "stats --by endings", "stats"),
         ("stats FILE --by api,topci", "topic", "stats"),
         ("stats FILE --sort -latncy", "latency", "stats"),
         ("check FILE --fail-on warn", "warning", "check"),

@@ -162,7 +162,7 @@ fn only_unintended_waits_are_coloured() {
     tui.press("4 G");
     assert!(is_coloured(&tui, "Produce"));
     tui.press("<tab> <tab> <tab>");
-    assert_line(&tui, &["server own max↓"]);
+    assert_line(&tui, &["server local max↓"]);
     assert_line(&tui, &["127.0.0.1:29096 4.55 s"]);
     assert_line(&tui, &["127.0.0.1:19096 8.311 ms"]);
     assert_line(&tui, &["replicated", "exchanges waited", "% broker"]);

@@ -11,9 +11,9 @@ use crate::output::render::wording;
 
 /// The index of the column that singles out a stalled broker. Its peers are slow to answer
 /// writes too, but not other requests.
-const OWN_MAX: usize = 2;
+const LOCAL_MAX: usize = 2;
 
-const LEGEND: &str = "own max: the longest broker time of a request that needs no other node, \
+const LEGEND: &str = "local max: the longest broker time of a request that needs no other node, \
     without intended waits. Replicated: Produce with acks=all, commits and transactions.";
 
 /// The brokers, the one that stalled longest first.
@@ -22,7 +22,7 @@ pub(super) fn brokers(input: TableInput<'_>) -> TableData {
     let columns = vec![
         number_column("broker", "broker", 0),
         text_column("server", 21, 0),
-        number_column("own max", "own max", 1),
+        number_column("local max", "local max", 1),
     ];
     let mut data = extended(input, &[By::Server], columns, |row, shown| {
         let Key::Server(server) = row.key else {
@@ -40,6 +40,6 @@ pub(super) fn brokers(input: TableInput<'_>) -> TableData {
     for row in &mut data.rows {
         row.details.push(Detail::new("", LEGEND).toned(Tone::Dim));
     }
-    data.sort = Some(SortOrder { column: OWN_MAX, is_descending: true });
+    data.sort = Some(SortOrder { column: LOCAL_MAX, is_descending: true });
     data
 }

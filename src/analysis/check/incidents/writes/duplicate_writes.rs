@@ -74,7 +74,7 @@ fn incident(
     let outcome = match (example.error, example.first.response) {
         (Some(code), _) => format!("got {}", ErrorCode(code)),
         (None, None) => "got no response".to_owned(),
-        (None, Some(_)) => "was acknowledged too late or in vain".to_owned(),
+        (None, Some(_)) => "was acknowledged".to_owned(),
     };
     incident.summary = format!(
         "stored {} twice: {} sent a stored batch again {}, without a producer id; the first \
