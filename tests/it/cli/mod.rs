@@ -5,6 +5,7 @@ mod frameworks;
 mod inferred_names;
 mod large_batches;
 mod list;
+mod manual_links;
 mod program;
 mod records_command;
 mod transcripts;
