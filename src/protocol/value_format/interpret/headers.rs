@@ -57,7 +57,7 @@ pub(crate) fn header_field(topic: Option<&str>, key: &[u8], value: &[u8]) -> Opt
         return None;
     }
     let (ty, content) = match (encoding, value.len()) {
-        (Encoding::Attempts, 1) => ("int8", Content::Int(number)),
+        (Encoding::Attempts, 1) => ("uint8", Content::Int(number & 0xff)),
         (Encoding::Int32 | Encoding::Attempts, 4) => ("int32", Content::Int(number)),
         (Encoding::Int64, 8) => ("int64", Content::Int(number)),
         // -1 stands for no timestamp.

@@ -138,6 +138,13 @@ fn a_retry_shows_its_last_exception_and_its_numbers() {
 }
 
 #[test]
+fn a_one_byte_count_of_attempts_is_unsigned() {
+    let headers: [Header<'_>; 1] = [("retry_topic-attempts", Some(b"\x80"))];
+    let batch = Batch::new(0, 0).record(0, None, Some(b"order"), &headers).bytes();
+    assert_has(&records(&batch, &["--columns", "headers"]), "attempts=128");
+}
+
+#[test]
 fn machine_readable_values_do_not_depend_on_interpretations() {
     let mut random = Random(1);
     let batch = (0..200).fold(Batch::new(0, 0), |batch, idx| {
