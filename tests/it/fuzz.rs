@@ -384,7 +384,7 @@ fn values() -> Vec<Vec<u8>> {
 fn pastes() -> Vec<Vec<u8>> {
     let mut seeds: Vec<Vec<u8>> =
         ["samples", "tests/data", "tests/golden/reference"].into_iter().flat_map(files).collect();
-    let document = include_str!("../../docs/HEXTEXT.md");
+    let document = include_str!("../../src/text/hextext/RULES.md");
     seeds.extend(document.split("\n\n").map(|text| text.as_bytes().to_vec()));
     let bytes: Vec<u8> = b"\0\0\0\x15\0\x12\0\x03\0\0\0\x07\0\x02me\0\x04abc\x02x\0".to_vec();
     let list = |each: &dyn Fn(&u8) -> String, separator: &str| {

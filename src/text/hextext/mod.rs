@@ -1,7 +1,7 @@
 //! Extracts bytes from pasted text in any notation, with the line and column of each byte.
 //!
 //! [`read`] returns the possible interpretations, most likely first. Bytes that the paste omits are
-//! reported as gaps and never guessed. `docs/HEXTEXT.md` specifies the behaviour for users.
+//! reported as gaps and never guessed. `RULES.md` in this directory has every notation and rule.
 //!
 //! The text passes through `normalise` and `preprocess`. The parsers in `conversation`, `dump`,
 //! `plain`, `literal` and `tools`, built on `lex`, then each search all of it independently and
