@@ -39,7 +39,7 @@ const MAX_KINDS: usize = 64;
 
 /// What an error can have in common with a warning.
 #[derive(Clone, PartialEq, Eq, Hash)]
-enum Link {
+enum SharedSubject {
     Client(String),
     Topic(String),
     Group(String),
@@ -61,12 +61,12 @@ struct ErrorResponse {
 }
 
 /// The responses of each kind are in time order.
-type ErrorsByLink = HashMap<Link, BTreeMap<ErrorKind, Vec<ErrorResponse>>>;
+type ErrorsBySubject = HashMap<SharedSubject, BTreeMap<ErrorKind, Vec<ErrorResponse>>>;
 
 /// When a warning began, what it concerns, and which errors it already accounts for.
 pub(in crate::analysis::check) struct Warning {
     onset: i64,
-    links: Vec<Link>,
+    subjects: Vec<SharedSubject>,
     /// Empty if any cluster may be meant.
     clusters: BTreeSet<usize>,
     own_errors: BTreeSet<(ApiKey, ErrorCode)>,
@@ -81,7 +81,7 @@ pub(in crate::analysis::check) fn nearby_errors(
     if warnings.is_empty() {
         return Vec::new();
     }
-    let errors = errors_by_link(history, &warnings.iter().map(Warning::window).collect());
+    let errors = errors_by_subject(history, &warnings.iter().map(Warning::window).collect());
     let of_warning = |warning: &Warning| {
         warning
             .nearest(&errors)
@@ -100,7 +100,7 @@ impl Warning {
     ) -> Warning {
         Warning {
             onset: first.time(),
-            links: links(history, first),
+            subjects: subjects(history, first),
             clusters: BTreeSet::from([history.topology.cluster_of(first)]),
             own_errors: BTreeSet::new(),
             own_connections: BTreeSet::new(),
@@ -118,15 +118,15 @@ impl Warning {
             incident.periods().first()?.start
         };
         let Scope { client_ids, topics, groups, brokers, .. } = &incident.scope;
-        let mut links: Vec<_> = client_ids.iter().cloned().map(Link::Client).collect();
-        links.extend(topics.iter().cloned().map(Link::Topic));
-        links.extend(groups.iter().cloned().map(Link::Group));
-        // All clients share a few brokers, so a broker is a link only if the warning is about it.
+        let mut subjects: Vec<_> = client_ids.iter().cloned().map(SharedSubject::Client).collect();
+        subjects.extend(topics.iter().cloned().map(SharedSubject::Topic));
+        subjects.extend(groups.iter().cloned().map(SharedSubject::Group));
+        // All clients share a few brokers, so a broker counts only if the warning is about it.
         if matches!(
             incident.kind,
             BrokerUnavailable | SlowBroker | SlowReplication | LongWait | BrokenGuarantee
         ) {
-            links.extend(brokers.iter().cloned().map(Link::Broker));
+            subjects.extend(brokers.iter().cloned().map(SharedSubject::Broker));
         }
         let mut own_errors = BTreeSet::new();
         let mut own_connections = BTreeSet::new();
@@ -138,7 +138,7 @@ impl Warning {
             own_connections.extend(part.explained_connections.iter().copied());
         }
         let clusters = incident.clusters.clone();
-        Some(Warning { onset, links, clusters, own_errors, own_connections })
+        Some(Warning { onset, subjects, clusters, own_errors, own_connections })
     }
 
     fn window(&self) -> Period {
@@ -147,10 +147,10 @@ impl Warning {
 
     /// One response for each kind of error: the last before the onset, or else the first after it.
     /// If there are too many, final errors are preferred to retriable ones.
-    fn nearest(&self, errors: &ErrorsByLink) -> Vec<(ErrorKind, ErrorResponse)> {
+    fn nearest(&self, errors: &ErrorsBySubject) -> Vec<(ErrorKind, ErrorResponse)> {
         let mut candidates = Vec::new();
-        let linked = self.links.iter().filter_map(|link| errors.get(link));
-        for (&kind, responses) in linked.flat_map(|kinds| kinds.iter().take(MAX_KINDS)) {
+        let related = self.subjects.iter().filter_map(|subject| errors.get(subject));
+        for (&kind, responses) in related.flat_map(|kinds| kinds.iter().take(MAX_KINDS)) {
             let is_in_cluster = self.clusters.is_empty() || self.clusters.contains(&kind.cluster);
             if is_in_cluster && !self.own_errors.contains(&(kind.api, kind.code)) {
                 let n_before = responses.partition_point(|response| response.time <= self.onset);
@@ -174,8 +174,8 @@ impl Warning {
     }
 }
 
-fn errors_by_link(history: &History<'_>, windows: &Periods) -> ErrorsByLink {
-    let mut errors = ErrorsByLink::default();
+fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubject {
+    let mut errors = ErrorsBySubject::default();
     for exchange in history.index.exchanges() {
         let api = exchange.api_key();
         let codes = history.index.errors(&exchange);
@@ -188,8 +188,8 @@ fn errors_by_link(history: &History<'_>, windows: &Periods) -> ErrorsByLink {
         }
         let cluster = history.topology.cluster_of(&exchange);
         let response = ErrorResponse { time, n: exchange.n, connection: exchange.connection };
-        for link in links(history, &exchange) {
-            let kinds = errors.entry(link).or_default();
+        for subject in subjects(history, &exchange) {
+            let kinds = errors.entry(subject).or_default();
             for code in failures().map(ErrorCode).take(MAX_KINDS) {
                 kinds.entry(ErrorKind { cluster, api, code }).or_default().push(response);
             }
@@ -206,13 +206,15 @@ fn is_protocol_step(api: ApiKey, code: i16) -> bool {
     is_start_up(api, code) || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
 }
 
-fn links(history: &History<'_>, exchange: &Exchange) -> Vec<Link> {
+fn subjects(history: &History<'_>, exchange: &Exchange) -> Vec<SharedSubject> {
     let index = history.index;
-    let mut links = vec![Link::Broker(exchange.server().to_string())];
-    links.extend(exchange.client_id.map(|id| Link::Client(index.name(id).to_owned())));
-    links.extend(index.topics(exchange).map(|name| Link::Topic(name.to_owned())));
-    links.extend(history.session.entity_ids(exchange, Entity::Group).into_iter().map(Link::Group));
-    links
+    let mut subjects = vec![SharedSubject::Broker(exchange.server().to_string())];
+    subjects.extend(exchange.client_id.map(|id| SharedSubject::Client(index.name(id).to_owned())));
+    subjects.extend(index.topics(exchange).map(|name| SharedSubject::Topic(name.to_owned())));
+    subjects.extend(
+        history.session.entity_ids(exchange, Entity::Group).into_iter().map(SharedSubject::Group),
+    );
+    subjects
 }
 
 /// The topic is named only if the exchange has no other, to which the error might belong.
