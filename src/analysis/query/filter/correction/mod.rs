@@ -19,7 +19,7 @@ use self::{
 use super::literal::text_literal;
 use crate::analysis::query::error::QueryError;
 
-/// The longest filter for which a correction is sought. Longer filters are not typed by hand.
+/// The longest filter for which corrections are offered. Longer filters are not typed by hand.
 const MAX_BYTES: usize = 400;
 
 /// The most candidate corrections compiled for one filter, which bounds the delay of its error.
