@@ -36,6 +36,8 @@ pub struct Walker<'s, S> {
     context: Context,
     /// The version of the last body that was entered, if it is that of a request with a header.
     request_version: Option<i16>,
+    /// The name and version of the innermost message that is being decoded.
+    message: Option<(&'static str, i16)>,
 }
 
 /// The resources used by decompression so far. Uncompressed data needs no accounting, because the
@@ -64,6 +66,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             decompression_usage: DecompressionUsage::default(),
             context: Context::default(),
             request_version: None,
+            message: None,
         }
     }
 
@@ -83,6 +86,10 @@ impl<'s, S: Sink> Walker<'s, S> {
 
     pub(crate) fn set_request_version(&mut self, version: Option<i16>) {
         self.request_version = version;
+    }
+
+    pub(crate) fn message_mut(&mut self) -> &mut Option<(&'static str, i16)> {
+        &mut self.message
     }
 
     /// Runs `content` one bytes field deeper, and restores the context afterwards.

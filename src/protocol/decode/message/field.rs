@@ -2,7 +2,6 @@
 
 use uuid::Uuid;
 
-use super::tagged;
 use crate::protocol::decode::limits;
 use crate::protocol::event::{
     Code, FieldRef, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker, n_bytes,
@@ -11,10 +10,18 @@ use crate::protocol::event::{
 use crate::protocol::payload::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
 };
-use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
+use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
 use crate::protocol::wire::{Cursor, Fault, Span};
 
 impl<S: Sink> Walker<'_, S> {
+    /// Decodes the top-level struct of `plan`.
+    pub(super) fn fields_of(&mut self, plan: &Plan, cursor: &mut Cursor<'_>) -> Result<(), Stop> {
+        let outer = self.message_mut().replace((plan.name, plan.version));
+        let read = self.structure(&plan.body, cursor);
+        *self.message_mut() = outer;
+        read
+    }
+
     /// Decodes the fields of a struct, then its tagged fields.
     pub(super) fn structure(
         &mut self,
@@ -37,7 +44,7 @@ impl<S: Sink> Walker<'_, S> {
             self.field(field, &field.node, cursor)?;
         }
         if plan.flexible {
-            self.tagged_fields(&plan.tagged, &tagged::IN_STRUCT, cursor)?;
+            self.tagged_fields(Some(plan), cursor)?;
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 //! Most gaps fall inside records, whose length prefix locates the next field. Any other field that
 //! reaches a gap ends the decode. No value is ever read from a gap.
 
-use super::{Framing, tagged};
+use super::Framing;
 use crate::protocol::event::{Section, Sink, Stop, Walker};
 use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
 use crate::protocol::wire::Cursor;
@@ -42,9 +42,7 @@ impl<S: Sink> Walker<'_, S> {
             read?;
         }
         match plan.flexible {
-            true => self.until_gap(cursor, |walker, front| {
-                walker.tagged_fields(&plan.tagged, &tagged::IN_STRUCT, front)
-            }),
+            true => self.until_gap(cursor, |walker, front| walker.tagged_fields(Some(plan), front)),
             false => Ok(()),
         }
     }

@@ -1,6 +1,6 @@
 //! Decodes the size prefix and the request or response header.
 
-use super::{Decoded, tagged};
+use super::Decoded;
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Shape, Sink, Stop, Value, Walker,
     n_bytes, only_n_remain,
@@ -99,7 +99,7 @@ impl<S: Sink> Walker<'_, S> {
                 }
             }
             if decoded.header_version >= 2 {
-                walker.tagged_fields(&[], &tagged::IN_HEADER, cursor)?;
+                walker.tagged_fields(None, cursor)?;
             }
             Ok(())
         })
@@ -128,7 +128,7 @@ impl<S: Sink> Walker<'_, S> {
                 cursor,
             )?);
             if decoded.header_version >= 1 {
-                walker.tagged_fields(&[], &tagged::IN_HEADER, cursor)?;
+                walker.tagged_fields(None, cursor)?;
             }
             Ok(())
         })

@@ -352,6 +352,6 @@ impl<S: Sink> Walker<'_, S> {
         self.context_mut().records_format = rules.and_then(|rules| rules.format);
         self.set_request_version(rules.map(|rules| rules.version));
         let node = structure::body(plan, section);
-        self.compound(&node, cursor, |walker, cursor| walker.structure(&plan.body, cursor))
+        self.compound(&node, cursor, |walker, cursor| walker.fields_of(plan, cursor))
     }
 }

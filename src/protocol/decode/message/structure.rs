@@ -39,7 +39,7 @@ fn decode_to_end<S: Sink>(
     walker: &mut Walker<'_, S>,
     cursor: &mut Cursor<'_>,
 ) -> Result<(), Stop> {
-    let read = walker.structure(&plan.body, cursor);
+    let read = walker.fields_of(plan, cursor);
     if read.is_ok() {
         walker.trailing(cursor);
     }

@@ -4,14 +4,14 @@ use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
     Walker, n_bytes, only_n_remain,
 };
-use crate::protocol::schema::FieldPlan;
+use crate::protocol::schema::{Catalogue, FieldPlan, StructPlan};
 use crate::protocol::wire::{Cursor, Span};
 
 /// The number of tagged fields of a struct.
-pub(super) static IN_STRUCT: Node = count_node("number of tagged fields in this struct");
+static IN_STRUCT: Node = count_node("number of tagged fields in this struct");
 
 /// The number of tagged fields of a header.
-pub(super) static IN_HEADER: Node = count_node("number of tagged fields in the header");
+static IN_HEADER: Node = count_node("number of tagged fields in the header");
 
 const fn count_node(about: &'static str) -> Node {
     Node {
@@ -26,14 +26,13 @@ const fn count_node(about: &'static str) -> Node {
 }
 
 impl<S: Sink> Walker<'_, S> {
-    /// Decodes the tagged fields at the end of a struct or header. `count_node` is the node for
-    /// their count.
+    /// Decodes the tagged fields at the end of the struct `owner`, or else of a header.
     pub(super) fn tagged_fields(
         &mut self,
-        known: &[(u32, FieldPlan)],
-        count_node: &'static Node,
+        owner: Option<&StructPlan>,
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
+        let count_node = if owner.is_some() { &IN_STRUCT } else { &IN_HEADER };
         let from = cursor.at();
         let count =
             cursor.uvarint().map_err(|fault| self.fault(fault, count_node, "uvarint", cursor))?;
@@ -48,7 +47,7 @@ impl<S: Sink> Walker<'_, S> {
             walker.encoding("count", "uvarint", Role::TaggedCount, node.section, value, span);
             let mut lowest = 0;
             for _ in 0..count {
-                walker.tagged_field(known, &mut lowest, cursor)?;
+                walker.tagged_field(owner, &mut lowest, cursor)?;
             }
             Ok(())
         })
@@ -56,7 +55,7 @@ impl<S: Sink> Walker<'_, S> {
 
     fn tagged_field(
         &mut self,
-        known: &[(u32, FieldPlan)],
+        owner: Option<&StructPlan>,
         lowest: &mut u32,
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
@@ -78,7 +77,9 @@ impl<S: Sink> Walker<'_, S> {
             );
         }
         *lowest = (*lowest).max(tag.saturating_add(1));
-        let field = known.iter().find(|&&(known, _)| known == tag).map(|(_, field)| field);
+        let field = owner.and_then(|owner| owner.tagged_field(tag));
+        let rejection =
+            owner.filter(|_| field.is_none()).and_then(|owner| self.why_tag_is_invalid(owner, tag));
         let node = Node {
             name: field.map_or("unknown_tag", |field| field.node.name),
             index: None,
@@ -93,6 +94,10 @@ impl<S: Sink> Walker<'_, S> {
             let section = Section::TaggedFields;
             let value = Value::Uvarint(tag);
             walker.encoding("tag", "uvarint", Role::Encoding, section, value, tag_span);
+            if let Some(message) = rejection {
+                let place = FieldRef::Field("tag");
+                walker.problem(Severity::Error, Code::Inconsistent, place, tag_span, message);
+            }
             let from = cursor.at();
             let size = cursor
                 .uvarint()
@@ -112,6 +117,18 @@ impl<S: Sink> Walker<'_, S> {
             walker.tagged_content(field, &mut content);
             Ok(())
         })
+    }
+
+    /// Kafka skips a tag that it does not know, but rejects one that it knows from other versions.
+    #[cold]
+    fn why_tag_is_invalid(&mut self, owner: &StructPlan, tag: u32) -> Option<String> {
+        let (name, version) = (*self.message_mut())?;
+        let other = Catalogue::current().plan(name, version)?.tag_of_other_version(owner, tag)?;
+        let field = other.plan.field;
+        Some(format!(
+            "tag {tag} is {} (versions {}), which Kafka rejects in version {version}",
+            field.name, field.versions
+        ))
     }
 
     /// Decodes a tagged field's content. Its size bounds it, so errors do not affect later fields.

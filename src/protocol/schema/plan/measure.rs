@@ -91,7 +91,7 @@ impl StructPlan {
             let size = cursor.uvarint()? as usize;
             let overrun = overrun_error(cursor, size, n_missing);
             let mut content = cursor.window(size).map_err(|_| overrun)?;
-            if let Some((_, field)) = self.tagged.iter().find(|&&(known, _)| known == tag) {
+            if let Some(field) = self.tagged_field(tag) {
                 field.walk(&mut content, 0).map_err(|_| MeasureError::Invalid)?;
                 if content.left() > 0 {
                     return Err(MeasureError::Invalid);

@@ -3,7 +3,10 @@
 mod contents;
 mod meanings;
 mod measure;
+mod other_fields;
 mod survey;
+
+use std::sync::OnceLock;
 
 use super::{ApiKey, Definition, Field, Kind, Type};
 use crate::protocol::event::{Node, Role, Section, Shape};
@@ -11,6 +14,7 @@ use contents::{context_field, field_content};
 use meanings::meaning;
 
 pub use contents::{ContextField, FieldContent};
+pub(crate) use other_fields::{OtherField, OtherFieldKind};
 pub use survey::Surveyor;
 
 /// One version of one message.
@@ -27,6 +31,9 @@ pub struct Plan {
     pub body: StructPlan,
     /// The precompiled steps for [`Plan::survey`].
     steps: survey::Steps,
+    definition: &'static Definition,
+    /// Compiled on first use, which is for a malformed message.
+    other_fields: OnceLock<Box<[OtherField]>>,
 }
 
 /// The fields of a struct in one version.
@@ -42,6 +49,10 @@ pub struct StructPlan {
 }
 
 impl StructPlan {
+    pub(crate) fn tagged_field(&self, tag: u32) -> Option<&FieldPlan> {
+        self.tagged.iter().find(|&&(known, _)| known == tag).map(|(_, field)| field)
+    }
+
     /// All fields in definition order, each with its tag if it is tagged.
     pub fn in_order(&self) -> Vec<(&FieldPlan, Option<u32>)> {
         let untagged = self.fields.iter().map(|field| (field, None));
@@ -140,6 +151,8 @@ impl Plan {
             version,
             steps: survey::Steps::compile(&body),
             body,
+            definition,
+            other_fields: OnceLock::new(),
         }
     }
 
