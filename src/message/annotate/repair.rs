@@ -4,7 +4,7 @@
 //! their records are ones that the receiver accepts.
 
 use crate::message::tree::{NoRepair, NodeId, RepairStep, Repaired, Tree};
-use crate::protocol::decode::{Choice, Fix, Repair, choose_repair};
+use crate::protocol::decode::{Choice, Doubt, Fix, Repair, choose_repair};
 use crate::protocol::event::{Role, Value};
 use crate::protocol::wire::{BufferId, Edit};
 
@@ -56,6 +56,13 @@ fn step(tree: &Tree, repairs: &[Repair], repaired: &mut Repaired) -> Result<Fix,
     let (fix, result) = match choose_repair(repairs, bytes) {
         Choice::Apply(fix, result) => (fix.clone(), result),
         Choice::Ambiguous(tied) => return Err(NoRepair::Ambiguous(tied)),
+        Choice::Doubtful(doubt) => {
+            let candidates = repairs.iter().map(message).collect();
+            return Err(match doubt {
+                Doubt::Implausible => NoRepair::Implausible(candidates),
+                Doubt::RemovesData => NoRepair::RemovesData(candidates),
+            });
+        }
         Choice::Unknown if repairs.is_empty() => {
             let edits = Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)));
             let result = Edit::apply(&edits, bytes).ok_or_else(unknown)?;

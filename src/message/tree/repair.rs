@@ -8,7 +8,7 @@ use crate::protocol::records::{
     ProduceRules, looks_like_records, may_start_a_batch, why_not_appended, why_not_records,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Kind, Plan, record_format};
-use crate::protocol::wire::Edit;
+use crate::protocol::wire::{Edit, EditEffect};
 
 /// Bytes shown of each side of a change.
 const MAX_SHOWN_BYTES: usize = 16;
@@ -39,6 +39,10 @@ pub(crate) enum NoRepair {
     Valid,
     /// These explanations are equally good, or the only one allows different results.
     Ambiguous(Vec<String>),
+    /// The repair for the first of these explanations leaves an implausible value.
+    Implausible(Vec<String>),
+    /// The repair for the first of these explanations removes bytes that may be a value.
+    RemovesData(Vec<String>),
     /// With the diagnosis or else the error that remains.
     Unknown(String),
 }
@@ -120,7 +124,8 @@ impl Repaired {
     /// One line for each mistake, change and rejected explanation. With `hides_secrets`, the
     /// changes of a message that has secrets give only their lengths.
     pub(crate) fn report(&self, hides_secrets: bool) -> Vec<String> {
-        let text = |bytes: &[u8]| match hides_secrets && self.has_secrets {
+        let is_hidden = hides_secrets && self.has_secrets;
+        let text = |bytes: &[u8]| match is_hidden {
             true => n_bytes(bytes.len() as u64).to_string(),
             false => leading_hex(bytes),
         };
@@ -133,9 +138,10 @@ impl Repaired {
                     (old, []) => format!("removed {}", text(old)),
                     (old, new) => format!("replaced {} with {}", text(old), text(new)),
                 };
-                let remark = match edit.is_placeholder {
-                    true => " (a default; the intended value is unknown)",
-                    false => "",
+                let remark = match &edit.effect {
+                    EditEffect::Placeholder => " (a default; the intended value is unknown)".into(),
+                    EditEffect::RemovesField(field) if !is_hidden => format!(" ({field})"),
+                    _ => String::new(),
                 };
                 lines.push(format!("at 0x{:04x}: {change}{remark}", edit.range.start));
             }
@@ -162,6 +168,20 @@ impl fmt::Display for NoRepair {
             NoRepair::Ambiguous(reasons) => {
                 let reasons = reasons.join("; or ");
                 write!(f, "several repairs are equally good, so none is made: {reasons}")
+            }
+            NoRepair::Implausible(reasons) => {
+                let reasons = reasons.join("; or ");
+                write!(
+                    f,
+                    "the repair would leave an implausible value, so it is not made: {reasons}"
+                )
+            }
+            NoRepair::RemovesData(reasons) => {
+                let reasons = reasons.join("; or ");
+                write!(
+                    f,
+                    "the repair would remove what may be a value, so it is not made: {reasons}"
+                )
             }
             NoRepair::Unknown(reason) => write!(f, "no repair is known: {reason}"),
         }

@@ -1,4 +1,4 @@
-//! Bounds on the work done by decoding and diagnosis, and the thresholds that rank repairs.
+//! Bounds on the work done by decoding and diagnosis.
 
 /// Elements shown of an array whose elements occupy no bytes. A hostile count would otherwise cost
 /// time at no cost to the sender.
@@ -17,23 +17,29 @@ pub(super) const MAX_COMPARED_ATTEMPTS: usize = 32;
 /// Repairs listed in addition to the most likely one.
 pub(super) const MAX_ALTERNATIVES: usize = 3;
 
-/// How much more than the best repair another may cost and still be reported.
-pub(super) const MAX_COST_SPREAD: u32 = 14;
+/// How often all trial decodes of one message together may read it.
+pub(super) const MAX_TRIAL_PASSES: usize = 600;
 
-/// A repair of at most this cost makes trying other APIs unnecessary.
-pub(super) const MAX_CONFIDENT_COST: u32 = 16;
+/// Bytes that they may read however short it is, since each trial also has a fixed cost.
+pub(super) const MIN_TRIAL_BYTES: usize = 6 << 20;
 
-/// Extra cost of an explanation that does not cover every byte.
-pub(super) const PARTIAL_MATCH_COST: u32 = 100;
-
-/// Bytes read by all trial decodes of one message, which bounds the time spent on a large one.
+/// Bytes that they may read however long it is.
 pub(super) const MAX_TRIAL_BYTES: usize = 24 << 20;
 
 /// Mistakes tried in combination. With more, almost anything fits.
 pub(super) const MAX_MISTAKES: usize = 3;
 
-/// Attempts that the search extends with a further mistake.
-pub(super) const BEAM_WIDTH: usize = 8;
+/// Bytes of body for each mistake after the first. A shorter one fits several mistakes by chance.
+pub(super) const MIN_BYTES_PER_MISTAKE: usize = 2;
+
+/// Fields of other versions tried in combination, unless they make up one version.
+pub(super) const MAX_VERSION_FIELDS: usize = 5;
+
+/// Attempts of each specificity that the search extends with a further mistake.
+pub(super) const BEAM_WIDTH: usize = 12;
+
+/// Attempts that the search extends with a further field of another version.
+pub(super) const VERSION_BEAM_WIDTH: usize = 64;
 
 /// Distinct sites that a trace records. The largest definition has fewer.
 pub(super) const MAX_TRACED_SITES: usize = 256;
@@ -49,6 +55,12 @@ pub(super) const MAX_UNSPECIFIC_STEPS: usize = 48;
 
 /// Recent decisions at which a further mistake is tried.
 pub(super) const MAX_FOLLOW_UP_STEPS: usize = 24;
+
+/// Recent lengths in which a damaged byte is tried.
+pub(super) const MAX_DAMAGED_LENGTHS: usize = 48;
+
+/// Bytes that may follow a bytes field or an array whose length is missing.
+pub(super) const MAX_BYTES_AFTER_FIELD: usize = 12;
 
 /// Replacement values tried for an out-of-range length.
 pub(super) const MAX_LENGTHS_TRIED: usize = 128;

@@ -18,7 +18,7 @@ pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans,
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
 pub(crate) use diagnosis::{
-    Choice, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
+    Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub use framing::{DecodeAs, Framing};

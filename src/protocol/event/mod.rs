@@ -22,7 +22,8 @@ pub use problem::{Code, FieldRef, Problem, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub use units::n_bytes;
 pub(crate) use units::{
-    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, n_trailing_bytes, only_n_remain,
+    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, listed, n_trailing_bytes,
+    only_n_remain,
 };
 pub use value::{Prefix, Value};
 pub use walker::{Stop, Walker};

@@ -1,6 +1,6 @@
 //! Time units, and counts formatted with their nouns.
 
-use std::fmt::Display;
+use std::{borrow::Borrow, fmt::Display};
 
 // Times and durations are `i64` nanoseconds.
 pub(crate) const MICROSECOND: i64 = 1_000;
@@ -19,6 +19,16 @@ pub(crate) fn counted(n: impl Display, noun: &str) -> String {
         Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{n} {stem}ies"),
         _ if noun.ends_with("tch") => format!("{n} {noun}es"),
         _ => format!("{n} {noun}s"),
+    }
+}
+
+/// Joins items as in a sentence: "a, b and c".
+pub(crate) fn listed(items: &[impl Borrow<str>]) -> String {
+    match items {
+        [others @ .., last] if !others.is_empty() => {
+            format!("{} and {}", others.join(", "), last.borrow())
+        }
+        _ => items.concat(),
     }
 }
 

@@ -7,17 +7,38 @@ use std::ops::Range;
 pub(crate) struct Edit {
     pub range: Range<usize>,
     pub replacement: Vec<u8>,
-    /// Whether the replacement stands in for a value that the bytes do not contain.
-    pub is_placeholder: bool,
+    pub effect: EditEffect,
+}
+
+/// What an edit does to the values of a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum EditEffect {
+    /// It changes only how they are encoded.
+    Encoding,
+    /// The replacement stands in for a value that the bytes do not contain.
+    Placeholder,
+    /// It removes a field that the version lacks. Holds its name and value.
+    RemovesField(String),
+    /// It removes bytes that belong to no field, but may be a value.
+    RemovesData,
 }
 
 impl Edit {
     pub(crate) fn new(range: Range<usize>, replacement: impl Into<Vec<u8>>) -> Edit {
-        Edit { range, replacement: replacement.into(), is_placeholder: false }
+        Edit { range, replacement: replacement.into(), effect: EditEffect::Encoding }
     }
 
     pub(crate) fn placeholder(at: usize, replacement: impl Into<Vec<u8>>) -> Edit {
-        Edit { is_placeholder: true, ..Edit::new(at..at, replacement) }
+        Edit { effect: EditEffect::Placeholder, ..Edit::new(at..at, replacement) }
+    }
+
+    /// Removes `bytes`, which start at `at` and belong to no field. Zeros count as padding.
+    pub(crate) fn surplus(at: usize, bytes: &[u8]) -> Edit {
+        let effect = match bytes.iter().all(|&byte| byte == 0) {
+            true => EditEffect::Encoding,
+            false => EditEffect::RemovesData,
+        };
+        Edit { effect, ..Edit::new(at..at + bytes.len(), []) }
     }
 
     /// The length of `len` bytes after `edits`.

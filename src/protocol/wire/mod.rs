@@ -14,7 +14,7 @@ mod span;
 
 pub use compat::*;
 pub use cursor::{Cursor, Fault};
-pub(crate) use edit::Edit;
+pub(crate) use edit::{Edit, EditEffect};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
 pub use prefetch::{prefetch, prefetch_front};

@@ -137,15 +137,14 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
         "0x0011+1 the count of Topics is null (a varint of 2 bytes), but the message is valid \
          with the single byte 02 (1 element)"
     );
-    // AlterConfigs 2 with a length that runs past the end.
+    // AlterConfigs 2 with a null of ff, which reads as a length that runs past the end.
     assert_eq!(
         diagnose_response(
             "AlterConfigs",
             2,
             "00000014 00000007 00 00000000 02 0000 ff 02 036f72 00 00"
         ),
-        "0x0010+1 the length of ErrorMessage is 382 bytes (a varint of 2 bytes), but the \
-         message is valid with the single byte 00 (null)"
+        "0x0010+1 ErrorMessage is null with the length -1, but a compact null is written as 00"
     );
     // More elements than there are bytes, in Metadata 1 with topics "a" and "b".
     assert_eq!(
@@ -293,7 +292,8 @@ fn wrong_version_or_api_is_diagnosed() {
     // FindCoordinator encoded as version 1 but labelled version 0.
     assert_eq!(
         diagnose_request("00000016 000a 0000 00000007 0002 6d65 0007 67726f75702d61 01"),
-        "0x0006+2 the bytes are a valid FindCoordinatorRequest version 1 or 2, not version 0"
+        "0x0019+1 the request has KeyType (versions 1+), which version 0 does not have; the \
+         bytes are a valid FindCoordinatorRequest version 1 or 2"
     );
     // A ListGroups response where a Heartbeat response is expected.
     let repairs = diagnose_response(

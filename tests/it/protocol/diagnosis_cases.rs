@@ -46,7 +46,7 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
     assert_eq!(split_messages(catalogue, claim, bytes)[0].framing, Framing::Sized);
     assert_eq!(
         first_diagnosis(claim, bytes),
-        "0x0009 ThrottleTimeMs of HeartbeatResponse is missing"
+        "0x0009 the response is missing ThrottleTimeMs (versions 1+), which version 4 has"
     );
     // The same holds for every response that starts with ThrottleTimeMs.
     let mut n_cases = 0;
@@ -63,8 +63,7 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
             assert_eq!(split_messages(catalogue, claim, &bytes)[0].framing, Framing::Sized);
             let repairs = diagnose(catalogue, Subject::Message(claim, Framing::Sized), &bytes);
             n_cases += 1;
-            let is_named =
-                repairs.iter().any(|repair| repair.message.starts_with("ThrottleTimeMs"));
+            let is_named = repairs.iter().any(|repair| repair.message.contains("ThrottleTimeMs"));
             if !is_named {
                 missed.push(format!("{api} {version}: {repairs:?}"));
             }
@@ -147,8 +146,8 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     let bytes = request_frame(catalogue, ApiKey(58), 0, 7, Some("client"), &body);
     let repair = first_diagnosis(DecodeAs::Requests, &bytes);
     assert!(
-        repair.ends_with(
-            "in RequestData: the tagged-fields byte (00) at the end of HeartbeatRequest is \
+        repair.contains(
+            "in RequestData: either the tagged-fields byte (00) at the end of HeartbeatRequest is \
          missing"
         ),
         "{repair}"
@@ -311,8 +310,8 @@ fn diagnoses_a_missing_records_length() {
         assert_eq!(
             first_diagnosis(DecodeAs::Requests, &bytes),
             format!(
-                "{at:#06x} the length of Records is missing: expected {right} before the record \
-         batch"
+                "{at:#06x} the length of Records is missing: expected {right} before the \
+                 records"
             )
         );
     }
@@ -329,7 +328,7 @@ fn misread_error_codes_are_not_explained() {
     assert!(right.stdout.contains("note [error 29]"), "{}", right.stdout);
     assert_eq!(right.status, 0);
     let wrong = kafscope(&args("5"), &bytes);
-    assert!(wrong.stdout.contains("version 6, not version 5"), "{}", wrong.stdout);
+    assert!(wrong.stdout.contains("a valid DeleteTopicsResponse version 6"), "{}", wrong.stdout);
     assert!(!wrong.stdout.contains("note [error"), "{}", wrong.stdout);
     // Decoding succeeds unless `--fail-on` is given.
     assert_eq!(wrong.status, 0);
@@ -424,8 +423,8 @@ fn diagnoses_two_requests_without_size_prefixes() {
 /// The likeliest diagnosis gets its own line; the others share one.
 #[test]
 fn alternative_diagnoses_share_one_line() {
-    let bytes = response_without_leading_bytes(ApiKey(9), 5, 4);
-    let args = ["decode", "--response", "--api", "OffsetFetch", "--version", "5"];
+    let bytes = response_without_leading_bytes(ApiKey(10), 2, 2);
+    let args = ["decode", "--response", "--api", "FindCoordinator", "--version", "2"];
     let output = kafscope(&args, &bytes).stdout;
     assert_eq!(output.matches("note [diagnosis]").count(), 2, "{output}");
     assert_eq!(output.matches("also possible: ").count(), 1, "{output}");

@@ -216,6 +216,10 @@ fn frame_of(plan: &Plan, body: &[u8]) -> Option<(Vec<u8>, DecodeAs)> {
     Some((frame, claim))
 }
 
+fn all_api_plans() -> Vec<&'static Plan> {
+    api_plans(Direction::Request).chain(api_plans(Direction::Response)).collect()
+}
+
 fn leaves(claim: DecodeAs, bytes: &[u8]) -> Leaves {
     let (catalogue, mut leaves) = (Catalogue::current(), Leaves::default());
     match claim {
@@ -320,13 +324,15 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
 #[test]
 fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     let mut random = Random(48);
+    let plans = all_api_plans();
     let (mut n_planted, mut n_repaired, mut n_restored, mut n_misled) = (0, 0, 0, 0);
     while n_planted < 120 {
-        let vector = &vectors()[random.below(vectors().len())];
-        let Some((frame, claim)) = small_frame(vector) else {
-            continue;
-        };
-        let mutants = inject_mistakes(&frame, &leaves(claim, &frame).found);
+        // The random values of the vectors are implausible, which prevents a repair.
+        let plan = plans[random.below(plans.len())];
+        let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
+        let mut found = leaves(claim, &frame).found;
+        found.retain(|leaf| !matches!(leaf.section, Section::Record | Section::RecordBatch));
+        let mutants = inject_mistakes(&frame, &found);
         let Mutant { mistake, at, bytes, .. } = &mutants[random.below(mutants.len())];
         // `decode` accepts these as they are.
         let is_accepted = ["size missing", "concatenated"].contains(mistake);
@@ -360,8 +366,7 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
 #[test]
 fn a_damaged_length_byte_is_restored_or_declined() {
     let mut random = Random(55);
-    let plans: Vec<&Plan> =
-        api_plans(Direction::Request).chain(api_plans(Direction::Response)).collect();
+    let plans = all_api_plans();
     let mut n_restored = 0;
     let mut n_declined = 0;
     while n_restored + n_declined < 400 {

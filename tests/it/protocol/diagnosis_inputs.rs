@@ -106,7 +106,7 @@ fn a_client_id_is_not_evidence_for_another_api() {
     let frame = request("ApiVersions", 0, 42, &json!({}));
     let output = decode("--request", &insert(&frame, frame.len(), &[0; 4]));
     let first = problems(&output, "diagnosis")[0];
-    assert!(first.ends_with("the rest is a valid ApiVersionsRequest version 0"), "{output}");
+    assert!(first.contains("the rest is a valid ApiVersionsRequest version 0"), "{output}");
     assert!(!output.contains("API key may be wrong"), "{output}");
 }
 
@@ -258,10 +258,10 @@ fn a_surplus_throttle_time_is_named_with_or_without_a_size_prefix() {
         let flags = response_flags(api, version);
         let output = decode(&flags, &frame[4..]);
         assert_problem(&output, "diagnosis", "no size prefix and correlation id 541");
-        assert_problem(&output, "diagnosis", "probably ThrottleTimeMs");
+        assert_problem(&output, "diagnosis", "the response has ThrottleTimeMs");
     }
     let frame = insert(&response("Metadata", 1, 541, &Json::Null), 8, &[0; 4]);
     let output = decode(&response_flags("Metadata", 1), &frame);
-    let expected = "before Brokers, probably ThrottleTimeMs, which only versions 3+ have";
+    let expected = "the response has ThrottleTimeMs (versions 3+), which version 1 does not have";
     assert_problem(&output, "diagnosis", expected);
 }

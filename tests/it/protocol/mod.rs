@@ -16,5 +16,6 @@ mod payload;
 mod records;
 mod records_corrupt;
 mod repair;
+mod repair_property;
 mod value_formats;
 mod vectors;

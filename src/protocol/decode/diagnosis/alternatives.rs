@@ -1,33 +1,20 @@
-//! Tries alternative interpretations of a message: different framing, another version, another API,
-//! or several concatenated messages.
+//! Tries alternative interpretations of a message: different framing, another API, or several
+//! concatenated messages.
 
 use std::collections::BTreeMap;
 
-use super::{Case, Fix, Repair, Subject, fix::size_edit};
+use super::{Case, Fix, Repair, Subject, cost, fix::size_edit};
 use crate::protocol::decode::{
     DecodeAs, FrameRange, Framing,
     candidates::version_list,
     framing::request_body,
     limits, split_messages,
-    trial::{Ending, Fitness, Interpretation, Outcome},
+    trial::{Ending, Fitness, Interpretation},
 };
 use crate::protocol::encode::smallest;
 use crate::protocol::event::{counted, n_bytes};
-use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan};
+use crate::protocol::schema::{ApiKey, Direction, Kind, Plan};
 use crate::protocol::wire::{BufferId, Edit, Span};
-
-// Base costs, to which the penalty for implausible values is added.
-const START_COST: u32 = 6;
-/// A different start despite a correct size prefix: less likely than a mistake in the body.
-const START_AGAINST_SIZE_COST: u32 = 34;
-/// A missing header after a correct size prefix: slightly more likely than a missing field.
-const HEADER_MISSING_COST: u32 = 20;
-const TRAILING_DATA_COST: u32 = 5;
-const FRAMED_TWICE_COST: u32 = 2;
-const VERSION_COST: u32 = 10;
-const API_COST: u32 = 26;
-/// Added if the expected API accounts for all the text, and the other only for the trailing bytes.
-const NO_MORE_TEXT_COST: u32 = 4;
 
 impl Case<'_> {
     /// Checks whether all or part of the size prefix, or the response header, is missing.
@@ -36,7 +23,6 @@ impl Case<'_> {
             return Vec::new();
         };
         let len = self.bytes.len();
-        let cost = self.start_cost();
         let mut repairs = Vec::new();
         let mut push =
             |interpretation: Option<Interpretation>, span: (usize, usize), text: String| {
@@ -44,12 +30,15 @@ impl Case<'_> {
                     .filter(|interpretation| interpretation.start < len)
                     .map(|interpretation| interpretation.walk(self.bytes, &[]));
                 if let Some(outcome) = outcome.filter(|outcome| outcome.ending == Ending::Exact) {
-                    repairs.push(Repair {
-                        span: Span::new(BufferId::FRAME, span.0, span.1),
-                        message: text,
-                        cost: cost + outcome.penalty(),
-                        fixes: vec![Fix::size_prefix(span.1, len)],
-                    });
+                    repairs.push(
+                        Repair::new(
+                            Span::new(BufferId::FRAME, span.0, span.1),
+                            text,
+                            cost::OTHER_START + outcome.penalty(),
+                        )
+                        .with_fixes([Fix::size_prefix(span.1, len)])
+                        .against_size(true),
+                    );
                 }
             };
         for start in (0..=4).filter(|&start| start != self.start) {
@@ -98,22 +87,17 @@ impl Case<'_> {
             DecodeAs::Responses { api, version } => self.interpretation(api, version, HEADER_AT),
         };
         let outcome = interpretation.filter(|_| inner == correct)?.walk(self.bytes, &[]);
-        (outcome.ending == Ending::Exact).then(|| Repair {
-            span: Span::new(BufferId::FRAME, 0, 4),
-            message: format!(
-                "the message has two size prefixes: these 4 bytes are followed by the real \
+        (outcome.ending == Ending::Exact).then(|| {
+            Repair::new(
+                Span::new(BufferId::FRAME, 0, 4),
+                format!(
+                    "the message has two size prefixes: these 4 bytes are followed by the real \
                  size, {inner} (0x{inner:x})"
-            ),
-            cost: FRAMED_TWICE_COST + outcome.penalty(),
-            fixes: vec![Fix::of([Edit::new(0..4, [])])],
+                ),
+                cost::FRAMED_TWICE + outcome.penalty(),
+            )
+            .with_fixes([Fix::of([Edit::new(0..4, [])])])
         })
-    }
-
-    fn start_cost(&self) -> u32 {
-        match self.has_correct_size() {
-            true => START_AGAINST_SIZE_COST,
-            false => START_COST,
-        }
     }
 
     pub(super) fn has_correct_size(&self) -> bool {
@@ -149,17 +133,19 @@ impl Case<'_> {
                 }
             };
             let fix = (version_mismatch(version) == 0).then(|| self.header_fix(expected, start));
-            Some(Repair {
-                fixes: Vec::from_iter(fix),
-                span: Span::new(BufferId::FRAME, start, start),
-                message: format!("{what} missing: the bytes are {body}"),
-                cost: match start {
-                    0 => self.start_cost(),
-                    _ if self.has_correct_size() => HEADER_MISSING_COST,
-                    _ => START_COST,
-                } + 2 * version_mismatch(version)
-                    + implausibility,
-            })
+            Some(
+                Repair::new(
+                    Span::new(BufferId::FRAME, start, start),
+                    format!("{what} missing: the bytes are {body}"),
+                    match start > 0 && self.has_correct_size() {
+                        true => cost::HEADER_MISSING,
+                        false => cost::OTHER_START,
+                    } + cost::BODY_OF_OTHER_VERSION * version_mismatch(version)
+                        + implausibility,
+                )
+                .with_fixes(fix)
+                .against_size(start == 0),
+            )
         })
     }
 
@@ -191,76 +177,6 @@ impl Case<'_> {
             .collect()
     }
 
-    /// Checks whether the body belongs to another version.
-    pub(super) fn other_versions(&self) -> Vec<Repair> {
-        let (name, start) = match (self.subject, self.expected) {
-            (_, Some(expected)) => (expected.body.name, expected.start),
-            (Subject::Message(..), None) => match self.catalogue.api(self.api, self.direction) {
-                Some(definition) => (definition.name.as_str(), self.start),
-                None => return Vec::new(),
-            },
-            _ => return Vec::new(),
-        };
-        let Some(Ok(definition)) = self.catalogue.definition(name) else {
-            return Vec::new();
-        };
-        let mut fitting: Vec<(u32, i16, Outcome)> = definition
-            .ever
-            .iter()
-            .filter(|&version| version != self.version)
-            .filter_map(|version| {
-                let outcome = self.version(definition, version, start)?.walk(self.bytes, &[]);
-                let is_exact = outcome.ending == Ending::Exact;
-                is_exact.then_some((outcome.penalty(), version, outcome))
-            })
-            .collect();
-        let distance = |version: i16| u32::from(version.abs_diff(self.version));
-        fitting.sort_by_key(|&(implausibility, version, _)| (implausibility, distance(version)));
-        let Some(&(implausibility, closest, ref outcome)) = fitting.first() else {
-            return Vec::new();
-        };
-        let mut versions: Vec<i16> = fitting
-            .iter()
-            .filter(|&&(other, ..)| other == implausibility)
-            .map(|&(_, version, _)| version)
-            .collect();
-        versions.sort_unstable();
-        // Only a request states its version.
-        let (span, fixes) = match (self.direction, self.subject) {
-            (Direction::Request, Subject::Message(..)) => {
-                ((self.start + 2, self.start + 4), self.int16_fixes(self.start + 2, &versions))
-            }
-            _ => ((outcome.body.unwrap_or(self.start), self.bytes.len()), Vec::new()),
-        };
-        vec![Repair {
-            fixes,
-            span: Span::new(BufferId::FRAME, span.0, span.1),
-            message: format!(
-                "the bytes are a valid {name} version {}, not version {}",
-                version_list(&versions),
-                self.version
-            ),
-            cost: VERSION_COST + distance(closest).min(10) + implausibility,
-        }]
-    }
-
-    /// The interpretation as another version of the same message or structure.
-    fn version(
-        &self,
-        definition: &Definition,
-        version: i16,
-        start: usize,
-    ) -> Option<Interpretation> {
-        match self.subject {
-            Subject::Message(..) => self.interpretation(self.api, version, start),
-            Subject::Structure(_) => Some(Interpretation {
-                start,
-                header: None,
-                body: self.catalogue.plan(&definition.name, version)?,
-            }),
-        }
-    }
-
     /// Checks whether the bytes belong to another API or structure, as happens with a wrong API key
     /// or a response matched to the wrong request.
     pub(super) fn other_apis(&self) -> Vec<Repair> {
@@ -277,8 +193,10 @@ impl Case<'_> {
                 && outcome.text - outcome.header_text >= limits::MIN_TEXT_EVIDENCE
             {
                 let cost = match complete {
-                    Some(baseline) if baseline.text >= outcome.text => API_COST + NO_MORE_TEXT_COST,
-                    _ => API_COST,
+                    Some(baseline) if baseline.text >= outcome.text => {
+                        cost::OTHER_API + cost::NO_MORE_TEXT
+                    }
+                    _ => cost::OTHER_API,
                 };
                 let text_rank = usize::MAX - outcome.text;
                 let key = (cost, text_rank, interpretation.body.name.to_owned());
@@ -301,14 +219,16 @@ impl Case<'_> {
         found
             .into_iter()
             .take(limits::MAX_REPAIRS)
-            .map(|((cost, _, name), versions)| Repair {
-                fixes: self.api_key_fixes(&name),
-                span: Span::new(BufferId::FRAME, span.0, span.1),
-                message: format!(
-                    "the bytes are a valid {name} version {}{why}",
-                    version_list(&versions)
-                ),
-                cost,
+            .map(|((cost, _, name), versions)| {
+                Repair::new(
+                    Span::new(BufferId::FRAME, span.0, span.1),
+                    format!(
+                        "the bytes are a valid {name} version {}{why}",
+                        version_list(&versions)
+                    ),
+                    cost,
+                )
+                .with_fixes(self.api_key_fixes(&name))
             })
             .collect()
     }
@@ -350,7 +270,7 @@ impl Case<'_> {
                 continue;
             }
             for version in definition.ever.iter() {
-                consider(self.version(definition, version, self.start));
+                consider(self.version(definition, version));
             }
         }
     }
@@ -367,11 +287,10 @@ impl Case<'_> {
         };
         let tail = self.bytes.get(end..).filter(|tail| !tail.is_empty())?;
         let removal = || self.fix([Edit::new(end..self.bytes.len(), [])]);
-        let repair = |fix, message| Repair {
-            fixes: vec![fix],
-            span: Span::new(BufferId::FRAME, end, self.bytes.len()),
-            message,
-            cost: TRAILING_DATA_COST + baseline.penalty(),
+        let span = Span::new(BufferId::FRAME, end, self.bytes.len());
+        let cost = cost::TRAILING_MESSAGE + baseline.penalty();
+        let repair = |fix: Fix, message| {
+            Repair::new(span, message, cost).against_size(fix.is_several).with_fixes([fix])
         };
         if let b"\n" | b"\r\n" = tail {
             return Some(repair(

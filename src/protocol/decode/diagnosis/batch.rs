@@ -1,14 +1,11 @@
 //! Diagnoses common mistakes in hand-written encoders of record batches (magic 2, KIP-98).
 
-use super::{Fix, Repair, fix::size_edit};
+use super::{Fix, Repair, cost, fix::size_edit};
 use crate::protocol::encode::Writer;
 use crate::protocol::records::{
     BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
 };
 use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
-
-/// Cost of a batch repair. It is low because the CRC or all of the records confirm it.
-const COST: u32 = 8;
 
 /// Number of leading batches that are also tried as extending to the end of the input, whatever
 /// their declared length.
@@ -36,12 +33,8 @@ struct Batch<'a> {
 }
 
 fn repair(at: usize, len: usize, message: String, fix: Option<Fix>) -> Repair {
-    Repair {
-        span: Span::new(BufferId::FRAME, at, at + len),
-        message,
-        cost: COST,
-        fixes: Vec::from_iter(fix),
-    }
+    Repair::new(Span::new(BufferId::FRAME, at, at + len), message, cost::RECORD_BATCH)
+        .with_fixes(fix)
 }
 
 impl<'a> Batch<'a> {

@@ -1,12 +1,15 @@
 //! Reports the closest match when no repair explains every byte, and recognises truncated messages.
 
-use super::{Case, Repair, search::Attempt};
+use serde_json::json;
+
+use super::{Case, Repair, attempt::Attempt, cost};
 use crate::protocol::decode::{
     limits,
     trial::{Ending, Interpretation},
 };
+use crate::protocol::encode;
 use crate::protocol::event::n_bytes;
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{Direction, Plan};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Maximum number of missing bytes that is treated as truncation. If the size prefix is absent, the
@@ -47,15 +50,25 @@ impl Case<'_> {
         let expected = self.expected?;
         let len = self.bytes.len();
         if baseline.body == Some(len) {
-            return Some(Repair {
-                span: Span::new(BufferId::FRAME, len, len),
-                message: format!(
-                    "the message ends after its header, but {} has a body",
-                    expected.body.name
-                ),
-                cost: 0,
-                fixes: Vec::new(),
-            });
+            return Some(Repair::new(
+                Span::new(BufferId::FRAME, len, len),
+                format!("the message ends after its header, but {} has a body", expected.body.name),
+                cost::CERTAIN,
+            ));
+        }
+        let body = baseline.body.unwrap_or(0);
+        let min_len = encode::body(expected.body, &json!({})).map_or(0, |defaults| defaults.len());
+        if self.has_correct_size() && baseline.body.is_some() && len - body < min_len {
+            let Plan { name, version, .. } = expected.body;
+            let message = format!(
+                "the body has only {}, but the smallest {name} version {version} has {min_len}",
+                n_bytes((len - body) as u64)
+            );
+            return Some(Repair::new(
+                Span::new(BufferId::FRAME, body, len),
+                message,
+                cost::CERTAIN,
+            ));
         }
         // Truncation is the only problem, and the decoder has already reported it.
         if baseline.is_truncated(len) && baseline.implausibility == 0 {
@@ -88,12 +101,13 @@ impl Case<'_> {
         (is_truncated
             && outcome.text > 0
             && outcome.valid_end() >= valid_end + limits::MIN_PROGRESS)
-            .then(|| Repair {
-                span: Span::new(BufferId::FRAME, 0, 0),
-                message: "the response header is missing: the bytes are the start of the body"
-                    .to_owned(),
-                cost: 0,
-                fixes: Vec::new(),
+            .then(|| {
+                Repair::new(
+                    Span::new(BufferId::FRAME, 0, 0),
+                    "the response header is missing: the bytes are the start of the body"
+                        .to_owned(),
+                    cost::CERTAIN,
+                )
             })
     }
 
@@ -111,15 +125,14 @@ impl Case<'_> {
                     && outcome.implausibility == 0
                     && outcome.at >= valid_end + limits::MIN_PROGRESS
             })
-            .min_by_key(|attempt| attempt.cost())
-            .map(|attempt| Repair {
-                span: attempt.span(),
+            .min_by_key(|attempt| (attempt.cost(), attempt.span().at))
+            .and_then(|attempt| self.explanation(attempt))
+            .map(|repair| Repair {
                 message: format!(
                     "{}; otherwise the bytes are valid up to where they are truncated",
-                    attempt.text()
+                    repair.message
                 ),
-                cost: attempt.cost(),
-                fixes: Vec::new(),
+                ..repair
             })
     }
 
@@ -138,7 +151,7 @@ impl Case<'_> {
                     && outcome.text > baseline.text
             })
             .max_by_key(|attempt| (attempt.outcome.valid_end(), std::cmp::Reverse(attempt.cost())))
-            .map(|attempt| {
+            .and_then(|attempt| {
                 let at = attempt.outcome.valid_end();
                 let then = match attempt.outcome.ending {
                     Ending::Trailing => format!("leaves {} unread", n_bytes((len - at) as u64)),
@@ -147,17 +160,13 @@ impl Case<'_> {
                     }
                     _ => format!("fails at 0x{at:04x}"),
                 };
-                let repair = Repair {
-                    span: attempt.span(),
-                    message: format!(
-                        "no known mistake explains every byte; closest match: {}, after which \
-                         decoding {then}",
-                        attempt.text()
-                    ),
-                    cost: attempt.cost(),
-                    fixes: Vec::new(),
-                };
-                (at, repair)
+                let repair = self.explanation(attempt)?;
+                let message = format!(
+                    "no known mistake explains every byte; closest match: {}, after which \
+                     decoding {then}",
+                    repair.message
+                );
+                Some((at, Repair { message, ..repair }))
             })
     }
 
@@ -183,22 +192,23 @@ impl Case<'_> {
                 ))
             })
             .min()?;
-        let repair = || Repair {
-            span: Span::new(BufferId::FRAME, end, self.bytes.len()),
-            message: match version == expected.body.version {
-                true => format!(
-                    "no known mistake explains every byte; closest match: the message ends at \
+        let repair = || {
+            Repair::new(
+                Span::new(BufferId::FRAME, end, self.bytes.len()),
+                match version == expected.body.version {
+                    true => format!(
+                        "no known mistake explains every byte; closest match: the message ends at \
                      0x{end:04x}, leaving {} unread",
-                    n_bytes(left as u64)
-                ),
-                false => format!(
-                    "no known mistake explains every byte; closest match: version {version}, \
+                        n_bytes(left as u64)
+                    ),
+                    false => format!(
+                        "no known mistake explains every byte; closest match: version {version}, \
                      leaving {} unread",
-                    n_bytes(left as u64)
-                ),
-            },
-            cost: 0,
-            fixes: Vec::new(),
+                        n_bytes(left as u64)
+                    ),
+                },
+                cost::CERTAIN,
+            )
         };
         (left > 0 && left <= len / 2).then(|| (end, repair()))
     }

@@ -1,6 +1,6 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Budget, Case, Fix, Repair, Subject, diagnose_records, diagnose_within};
+use super::{Budget, Case, Fix, Repair, Subject, cost, diagnose_records, diagnose_within};
 use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
     trial::{correction, trace::EmbeddedContent, wording},
@@ -9,9 +9,6 @@ use crate::protocol::event::{Code, DynSink, Problem, ProblemSink, Scope, Severit
 use crate::protocol::records::{looks_like_records, why_not_records};
 use crate::protocol::schema::{ApiKey, FieldContent, TypePlan};
 use crate::protocol::wire::{Edit, Span};
-
-/// Maximum cost of a repair in group metadata, which may use an unknown protocol.
-const MAX_GROUP_REPAIR_COST: u32 = 32;
 
 /// Length of the version prefix of an embedded structure.
 const VERSION_LEN: usize = 2;
@@ -46,11 +43,12 @@ impl Case<'_> {
         let is_inside =
             |span: &Span| span.at <= content.span.at && span.end() == content.span.end();
         let name = wording::name(content.plan);
-        (!self.problem_spans().iter().any(is_inside)).then(|| Repair {
-            span: content.span,
-            message: format!("in {name}: {}", why_not_records(bytes)),
-            cost: 0,
-            fixes: Vec::new(),
+        (!self.problem_spans().iter().any(is_inside)).then(|| {
+            Repair::new(
+                content.span,
+                format!("in {name}: {}", why_not_records(bytes)),
+                cost::CERTAIN,
+            )
         })
     }
 
@@ -112,7 +110,7 @@ impl Case<'_> {
             let old = correction::length(content.plan, len as i64)?;
             let new = correction::length(content.plan, Edit::len_after(&fix.edits, len) as i64)?;
             let length = Edit::new(at.checked_sub(old.len())?..at, new);
-            Some(self.fix([vec![length], fix.edits].concat()))
+            Some(Fix { doubt: fix.doubt, ..self.fix([vec![length], fix.edits].concat()) })
         };
         let mut repair = repair.shifted(at);
         repair.fixes = repair.fixes.into_iter().filter_map(with_lengths).collect();
@@ -132,7 +130,7 @@ impl Case<'_> {
         let cost = |repairs: &Vec<Repair>| repairs.first().map_or(u32::MAX, |first| first.cost);
         let best = found.into_iter().min_by_key(cost).unwrap_or_default();
         match cost(&best) {
-            ..=MAX_GROUP_REPAIR_COST => best,
+            ..=cost::MAX_IN_UNKNOWN_PROTOCOL => best,
             _ => Vec::new(),
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Case, Repair};
-use crate::protocol::wire::Edit;
+use crate::protocol::wire::{Edit, EditEffect};
 
 /// One way to make a repair.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,20 +13,28 @@ pub(crate) struct Fix {
     /// Whether the result is several size-prefixed messages.
     pub is_several: bool,
     /// Whether the first edit only makes the size prefix agree with the others.
-    updates_size: bool,
+    pub(super) updates_size: bool,
+    pub(super) doubt: Option<Doubt>,
+}
+
+/// Why the fix of the best explanation is not applied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Doubt {
+    /// The result has a value that real messages do not have.
+    Implausible,
+    /// It removes bytes that may be a value.
+    RemovesData,
 }
 
 impl Fix {
     pub(crate) fn of(edits: impl Into<Vec<Edit>>) -> Fix {
-        Fix { edits: edits.into(), ..Fix::default() }
+        let edits = edits.into();
+        let removes_data = edits.iter().any(|edit| edit.effect == EditEffect::RemovesData);
+        Fix { edits, doubt: removes_data.then_some(Doubt::RemovesData), ..Fix::default() }
     }
 
     pub(super) fn apply(&self, bytes: &[u8]) -> Option<Vec<u8>> {
         Edit::apply(&self.edits, bytes)
-    }
-
-    pub(super) fn has_placeholder(&self) -> bool {
-        self.edits.iter().any(|edit| edit.is_placeholder)
     }
 
     /// The edits without the update of the size prefix that follows from them.
@@ -54,6 +62,8 @@ pub(crate) enum Choice<'a> {
     Apply(&'a Fix, Vec<u8>),
     /// Describes the repairs that are equally good, and have different results.
     Ambiguous(Vec<String>),
+    /// The only good repair may change the data.
+    Doubtful(Doubt),
     /// No edit of the bytes is known to help.
     Unknown,
 }
@@ -71,9 +81,10 @@ pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'
     let is_same = |fix: &Fix| fix.apply(bytes).as_ref() == Some(&result);
     let agrees = |repair: &Repair| !repair.fixes.is_empty() && repair.fixes.iter().all(is_same);
     let descriptions = tied.clone().map(Repair::with_offsets);
-    match tied.all(agrees) {
-        true => Choice::Apply(fix, result),
-        false => Choice::Ambiguous(descriptions.collect()),
+    match (tied.all(agrees), fix.doubt) {
+        (true, None) => Choice::Apply(fix, result),
+        (true, Some(doubt)) => Choice::Doubtful(doubt),
+        (false, _) => Choice::Ambiguous(descriptions.collect()),
     }
 }
 
@@ -112,11 +123,7 @@ impl Case<'_> {
     /// The fix that gives a size prefix to the message that ends at `end`, before other messages.
     pub(super) fn separation(&self, end: usize, later: Option<Edit>) -> Fix {
         let size = size_edit(0..self.start, end.saturating_sub(self.start));
-        Fix {
-            edits: [size].into_iter().chain(later).collect(),
-            is_several: true,
-            updates_size: false,
-        }
+        Fix { edits: [size].into_iter().chain(later).collect(), is_several: true, ..Fix::default() }
     }
 
     /// One fix for each of `values` as the int16 at `at`.

@@ -1,27 +1,19 @@
 //! Diagnoses valid messages that were misidentified: API key and version swapped, little-endian
 //! integers, or a request decoded as a response and vice versa.
 
-use super::{Case, Fix, Repair, Subject, fix::size_edit};
+use super::{Case, Fix, Repair, Subject, cost, fix::size_edit};
 use crate::protocol::decode::{
     DecodeAs, Framing,
     framing::{has_client_id, request_body},
     limits, response_candidates,
     trial::{
         Ending, Fitness, Interpretation,
-        mistake::{Mistake, Scope, Tolerance},
+        mistake::Mistake,
+        scope::{Scope, Tolerance},
     },
 };
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Edit, Span};
-
-// Base costs, to which the penalty for implausible values is added.
-const SWAPPED_COST: u32 = 5;
-const LITTLE_ENDIAN_COST: u32 = 5;
-const REQUEST_COST: u32 = 4;
-/// High, because most malformed requests also parse as some response.
-const RESPONSE_COST: u32 = 20;
-/// Added when no readable text supports the response.
-const NO_TEXT_COST: u32 = 8;
 
 /// Maximum number of candidate responses to name.
 const MAX_NAMED: usize = 3;
@@ -45,15 +37,17 @@ impl Case<'_> {
         let edits = [Edit::new(self.start..self.start + 4, header)];
         let bytes = Edit::apply(&edits, self.bytes)?;
         let outcome = interpretation.walk(&bytes, &[]);
-        (outcome.ending == Ending::Exact).then(|| Repair {
-            span: Span::new(BufferId::FRAME, self.start, self.start + 4),
-            message: format!(
-                "the API key and version are swapped: with key {key} before version {version}, \
+        (outcome.ending == Ending::Exact).then(|| {
+            Repair::new(
+                Span::new(BufferId::FRAME, self.start, self.start + 4),
+                format!(
+                    "the API key and version are swapped: with key {key} before version {version}, \
                  the bytes are a valid {}",
-                interpretation.body.name
-            ),
-            cost: SWAPPED_COST + outcome.penalty(),
-            fixes: vec![self.fix(edits)],
+                    interpretation.body.name
+                ),
+                cost::KEY_AND_VERSION_SWAPPED + outcome.penalty(),
+            )
+            .with_fixes([self.fix(edits)])
         })
     }
 
@@ -75,18 +69,20 @@ impl Case<'_> {
         };
         let fix = || {
             let size = is_sized.then(|| size_edit(0..4, actual));
-            let edits = interpretation.corrections(self.bytes, &[everywhere])?;
+            let edits = interpretation.explain(self.bytes, &[everywhere]).edits?;
             Some(Fix::of(Vec::from_iter(size.into_iter().chain(edits))))
         };
-        outcome.explains().then(|| Repair {
-            span: Span::new(BufferId::FRAME, from, start + 4),
-            message: format!(
-                "all integers are little-endian, expected big-endian (network byte order); \
+        outcome.explains().then(|| {
+            Repair::new(
+                Span::new(BufferId::FRAME, from, start + 4),
+                format!(
+                    "all integers are little-endian, expected big-endian (network byte order); \
                  otherwise the bytes are a valid {} version {version}",
-                interpretation.body.name
-            ),
-            cost: LITTLE_ENDIAN_COST + outcome.penalty(),
-            fixes: Vec::from_iter(fix()),
+                    interpretation.body.name
+                ),
+                cost::LITTLE_ENDIAN + outcome.penalty(),
+            )
+            .with_fixes(fix())
         })
     }
 
@@ -98,14 +94,15 @@ impl Case<'_> {
             let interpretation =
                 Interpretation::for_api(self.catalogue, Direction::Request, api, version, start)?;
             let Fitness { implausibility, text, .. } = interpretation.fitness(self.bytes)?;
-            (text >= limits::MIN_TEXT_EVIDENCE).then(|| Repair {
-                span: Span::new(BufferId::FRAME, start, start + 4),
-                message: format!(
-                    "expected a response, but the bytes are a valid {} version {version}",
-                    interpretation.body.name
-                ),
-                cost: REQUEST_COST + implausibility,
-                fixes: Vec::new(),
+            (text >= limits::MIN_TEXT_EVIDENCE).then(|| {
+                Repair::new(
+                    Span::new(BufferId::FRAME, start, start + 4),
+                    format!(
+                        "expected a response, but the bytes are a valid {} version {version}",
+                        interpretation.body.name
+                    ),
+                    cost::IS_REQUEST + implausibility,
+                )
             })
         })
     }
@@ -135,19 +132,18 @@ impl Case<'_> {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        Some(Repair {
-            span: Span::new(BufferId::FRAME, self.start, self.bytes.len()),
-            message: format!(
+        Some(Repair::new(
+            Span::new(BufferId::FRAME, self.start, self.bytes.len()),
+            format!(
                 "the bytes are a valid response of {}{more}; try --response --api {} --version {}",
                 names.get(..MAX_NAMED).unwrap_or(&names).join(" or "),
                 first.api,
                 first.version
             ),
-            cost: match first.is_likely() {
-                true => RESPONSE_COST,
-                false => RESPONSE_COST + NO_TEXT_COST,
+            match first.is_likely() {
+                true => cost::IS_RESPONSE,
+                false => cost::IS_RESPONSE + cost::NO_TEXT,
             },
-            fixes: Vec::new(),
-        })
+        ))
     }
 }

@@ -4,31 +4,34 @@
 //! The result is a list of repairs, most likely first. The input is never modified. If no small set
 //! of mistakes explains it, the closest match is reported as such, or nothing is.
 //!
-//! `search` tries mistakes within the message; `alternatives` and `misidentified` try another
-//! start, version, API or direction, and question a size prefix that matches the length last.
-//! Candidates are ranked by how common the mistake is and how plausible the resulting values are.
-//! `ranking` then lets the fewest edits win among the likely ones.
+//! `search` tries mistakes within the message; `versions`, `alternatives` and `misidentified` try
+//! another version, start, API or direction. All explanations compete on the scale in `cost`, and
+//! `ranking` decides whether the best one is safe to apply.
 
 mod alternatives;
+mod attempt;
 mod batch;
 mod closest;
+mod cost;
 mod embedded;
-mod field_order;
 mod fix;
+mod hypotheses;
 mod misidentified;
 mod ranking;
 mod search;
 mod surplus;
 mod text_mode;
+mod versions;
 
-pub(crate) use fix::{Choice, Fix, choose_repair};
-use search::{Attempt, Budget, SearchResult, search};
+use attempt::Attempt;
+pub(crate) use fix::{Choice, Doubt, Fix, choose_repair};
+use search::{Budget, SearchResult, search};
 
 use super::{
     DecodeAs, Framing, StructurePrefix, limits,
     trial::{Ending, Interpretation, Outcome},
 };
-use crate::protocol::event::{Code, FieldRef, Problem, Section, Severity};
+use crate::protocol::event::{Code, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
@@ -43,12 +46,26 @@ pub struct Repair {
     cost: u32,
     /// The equally likely ways to make the repair; empty if no edit of the bytes is known.
     fixes: Vec<Fix>,
+    /// Whether the message would not start after the size prefix, or not end with the bytes.
+    contradicts_size: bool,
 }
 
 impl Repair {
+    fn new(span: Span, message: String, cost: u32) -> Repair {
+        Repair { span, message, cost, fixes: Vec::new(), contradicts_size: false }
+    }
+
+    fn with_fixes(self, fixes: impl IntoIterator<Item = Fix>) -> Repair {
+        Repair { fixes: Vec::from_iter(fixes), ..self }
+    }
+
+    fn against_size(self, contradicts_size: bool) -> Repair {
+        Repair { contradicts_size, ..self }
+    }
+
     /// Whether the repair explains every byte and is unlikely to do so by chance.
     pub fn is_confident(&self) -> bool {
-        self.cost <= limits::MAX_CONFIDENT_COST
+        self.cost <= cost::MAX_CONFIDENT
     }
 
     /// The repair as a note that outputs can display.
@@ -99,7 +116,7 @@ pub enum Subject {
 /// Returns the repairs for `bytes`, most likely first. The result is empty if the bytes are valid
 /// or no known mistake explains them.
 pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -> Vec<Repair> {
-    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
+    let mut budget = Budget::for_message(bytes);
     diagnose_within(catalogue, subject, bytes, &mut budget)
 }
 
@@ -151,7 +168,7 @@ pub(crate) fn diagnose_fully(
     premises: Premises,
     bytes: &[u8],
 ) -> Diagnosis {
-    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
+    let mut budget = Budget::for_message(bytes);
     let case = Case::with_premises(catalogue, subject, premises, bytes);
     let repairs = find_repairs(&case, &mut budget);
     let mut content_repairs = Vec::new();
@@ -200,81 +217,27 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     let surplus = case.trailing_surplus().filter(|_| trailing_data.is_none());
     repairs.extend(trailing_data);
     let mut found = case.search(budget);
-    let moved_field = case.moved_field();
-    if moved_field.is_some() {
-        // In a two-field struct, the moved field and a swap are the same mistake.
-        found.exact.retain(|attempt| !attempt.is_swap());
+    let mut mistakes = case.other_versions(&mut found.exact);
+    mistakes.extend(case.explanations(&found.exact).into_iter().chain(surplus));
+    let is_size_wrong = case.start == 4 && case.size().is_some() && !case.has_correct_size();
+    for mistake in mistakes.iter_mut().filter(|_| is_size_wrong) {
+        mistake.cost += cost::WRONG_SIZE_TOO;
     }
-    repairs.extend(explanations(case, &found.exact));
-    repairs.extend(surplus);
-    repairs.extend(moved_field);
-    repairs.extend(case.other_versions());
+    repairs.append(&mut mistakes);
+    for repair in repairs.iter_mut().filter(|repair| repair.contradicts_size) {
+        repair.cost += if case.has_correct_size() { cost::AGAINST_SIZE } else { 0 };
+    }
     if !case.is_api_confirmed && !repairs.iter().any(Repair::is_confident) {
         repairs.extend(case.other_apis());
         repairs.extend(case.is_response());
     }
     if repairs.is_empty() {
+        let closest = case.closest(&found.partial);
         repairs.extend(
-            case.closest(&found.partial).map(|closest| Repair {
-                cost: closest.cost + limits::PARTIAL_MATCH_COST,
-                ..closest
-            }),
+            closest.map(|closest| Repair { cost: closest.cost + cost::PARTIAL, ..closest }),
         );
     }
-    repairs.sort_by_key(|repair| repair.cost);
-    repairs.dedup_by(|later, kept| {
-        let is_same = later.message == kept.message;
-        if is_same {
-            kept.fixes.append(&mut later.fixes);
-        }
-        is_same
-    });
-    // Repairs that are much more expensive than the best one probably fit by chance.
-    let likeliest = repairs.first().map_or(0, |repair| repair.cost);
-    repairs.retain(|repair| repair.cost <= likeliest + limits::MAX_COST_SPREAD);
-    case.rank(&mut repairs);
-    repairs.truncate(limits::MAX_REPAIRS);
-    repairs
-}
-
-/// Converts attempts to repairs, merging those that differ only in position.
-fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
-    let mut sorted: Vec<&Attempt> = exact.iter().collect();
-    let text_rank = |attempt: &Attempt| usize::MAX - attempt.outcome.text;
-    sorted.sort_by_cached_key(|attempt| {
-        let repair = case.explanation(attempt);
-        (repair.cost, text_rank(attempt), repair.span.at)
-    });
-    let mut kinds: Vec<Vec<_>> = Vec::new();
-    let mut repairs: Vec<Repair> = Vec::new();
-    for (rank, attempt) in sorted.into_iter().enumerate() {
-        let kind = attempt.kind();
-        let mut repair = case.explanation(attempt);
-        // Only the most likely attempts can be applied.
-        if rank < limits::MAX_COMPARED_ATTEMPTS
-            && repairs.first().is_none_or(|best| repair.cost <= best.cost + limits::MAX_COST_SPREAD)
-        {
-            let edits = case.expected.and_then(|expected| attempt.edits(expected, case.bytes));
-            repair.fixes.extend(edits.map(|edits| case.fix(edits)));
-        }
-        // Skip an arbitrary adjustment where a more likely mistake with its result is reported.
-        let result = |repair: &Repair| repair.fixes.first()?.apply(case.bytes);
-        let is_redundant = |reported: &Repair| {
-            attempt.is_forced_fit()
-                && reported.span.at == repair.span.at
-                && (repair.fixes.is_empty() || result(reported) == result(&repair))
-        };
-        let mut reported = repairs.iter_mut().zip(&kinds);
-        let merged = reported.find(|(reported, known)| **known == kind || is_redundant(reported));
-        match merged {
-            Some((reported, _)) => reported.fixes.append(&mut repair.fixes),
-            None => {
-                kinds.push(kind);
-                repairs.push(repair);
-            }
-        }
-    }
-    repairs
+    case.rank(repairs)
 }
 
 /// The bytes under diagnosis, with the API and version that they are supposed to have.
@@ -383,7 +346,10 @@ impl<'a> Case<'a> {
     fn search(&self, budget: &mut Budget) -> SearchResult {
         match self.expected.zip(self.baseline.as_ref()) {
             Some((interpretation, baseline)) => {
-                search(interpretation, self.bytes, baseline, budget)
+                // A structure is as long as the field or record that held it.
+                let is_whole =
+                    self.has_correct_size() || matches!(self.subject, Subject::Structure(_));
+                search(interpretation, self.bytes, baseline, is_whole, budget)
             }
             None => SearchResult::default(),
         }
@@ -407,12 +373,9 @@ impl<'a> Case<'a> {
             return Vec::new();
         }
         let mut exact = bare.search(budget).exact;
-        exact.retain(|attempt| {
-            let insertion = attempt.insertion();
-            insertion.is_some_and(|(field, _)| field.node.section != Section::Header)
-        });
-        let mistakes = explanations(&bare, &exact);
-        let repairs = bare.other_versions().into_iter();
+        exact.retain(Attempt::only_adds_to_body);
+        let repairs = bare.other_versions(&mut exact).into_iter();
+        let mistakes = bare.explanations(&exact);
         repairs
             .chain(mistakes.into_iter().take(1))
             .map(|repair| Repair {
@@ -448,11 +411,9 @@ impl<'a> Case<'a> {
                  message is valid"
             )
         };
-        Some(Repair {
-            span: Span::new(BufferId::FRAME, 0, 4),
-            message,
-            cost: 0,
-            fixes: vec![Fix::size_prefix(4, self.bytes.len())],
-        })
+        Some(
+            Repair::new(Span::new(BufferId::FRAME, 0, 4), message, cost::CERTAIN)
+                .with_fixes([Fix::size_prefix(4, self.bytes.len())]),
+        )
     }
 }

@@ -1,19 +1,10 @@
 //! Diagnoses binary data that was corrupted by being handled as text: newline conversion, or
 //! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
 
-use super::{Case, Fix, Repair};
+use super::{Case, Fix, Repair, cost};
 use crate::protocol::event::counted;
 use crate::protocol::records::{Extent, has_valid_checksum};
 use crate::protocol::wire::{BufferId, Edit, Span};
-
-/// Base cost when the restored bytes are a valid message or batch.
-const COST: u32 = 4;
-
-/// Cost when the only evidence is that the restored size prefix is correct.
-const SIZE_ONLY_COST: u32 = 12;
-
-/// Cost when the only evidence is repeated U+FFFD, which real messages do not contain.
-const REPLACEMENT_ONLY_COST: u32 = 20;
 
 /// Larger messages are not copied and restored.
 const MAX_LEN: usize = 1 << 22;
@@ -41,12 +32,14 @@ impl Damage {
     fn repair(&self, cost: u32) -> Option<Repair> {
         let first = self.offsets.first().copied()?;
         let n_occurrences = counted(self.offsets.len(), "place");
-        Some(Repair {
-            span: Span::new(BufferId::FRAME, first, first + self.len),
-            message: format!("{} (in {n_occurrences})", self.text),
-            cost,
-            fixes: Vec::from_iter(self.fix()),
-        })
+        Some(
+            Repair::new(
+                Span::new(BufferId::FRAME, first, first + self.len),
+                format!("{} (in {n_occurrences})", self.text),
+                cost,
+            )
+            .with_fixes(self.fix()),
+        )
     }
 
     fn fix(&self) -> Option<Fix> {
@@ -64,13 +57,13 @@ impl Damage {
 pub(super) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
     possible_damage(bytes).find_map(|damage| {
         if verified_len(&damage.restored) > *damage.offsets.first()? {
-            return damage.repair(COST);
+            return damage.repair(cost::TEXT_CONVERSION);
         }
         // Values may contain U+FFFD, but then the entries around them are not text.
         let is_replaced = damage.len == REPLACEMENT.len()
             && damage.offsets.len() > 1
             && std::str::from_utf8(bytes).is_ok();
-        damage.repair(REPLACEMENT_ONLY_COST).filter(|_| is_replaced)
+        damage.repair(cost::REPLACEMENT_CHARACTERS).filter(|_| is_replaced)
     })
 }
 
@@ -102,10 +95,10 @@ impl Case<'_> {
 
     fn repair(&self, damage: &Damage) -> Option<Repair> {
         let cost = match self.restored(&damage.restored).and_then(|case| case.baseline) {
-            Some(outcome) => COST + outcome.penalty(),
+            Some(outcome) => cost::TEXT_CONVERSION + outcome.penalty(),
             None if damage.is_reversible || damage.len == 1 => return None,
-            None if is_sized(&damage.restored) => SIZE_ONLY_COST,
-            None if damage.offsets.len() > 1 => REPLACEMENT_ONLY_COST,
+            None if is_sized(&damage.restored) => cost::TEXT_CONVERSION_BY_SIZE,
+            None if damage.offsets.len() > 1 => cost::REPLACEMENT_CHARACTERS,
             None => return None,
         };
         damage.repair(cost)

@@ -4,13 +4,14 @@
 use uuid::Uuid;
 
 use crate::protocol::event::{Meaning, Names, Node, Role, Section};
+use crate::protocol::records::{Extent, looks_like_records, may_start_a_batch};
 use crate::protocol::schema::{ApiKey, FieldContent, error_codes::PLAUSIBLE_CODES};
 
 /// Score of a value that does not occur in real messages.
 pub(in crate::protocol::decode) const IMPLAUSIBLE: u32 = 8;
 
 /// Score of a value that occurs mainly in hand-made messages.
-const UNUSUAL: u32 = 4;
+pub(in crate::protocol::decode) const UNUSUAL: u32 = 4;
 
 /// Score of a value that is legitimate but rare.
 const RARE: u32 = 2;
@@ -57,7 +58,8 @@ pub(super) fn number(node: &Node, size: usize, value: i64) -> u32 {
 pub(super) fn unusual(node: &Node, size: usize, value: i64) -> u32 {
     match node.role {
         Role::Port => return unless((-1..1 << 16).contains(&value), IMPLAUSIBLE),
-        Role::Partition => return unless((-1..1 << 20).contains(&value), IMPLAUSIBLE),
+        Role::Partition if !(-1..1 << 20).contains(&value) => return IMPLAUSIBLE,
+        Role::Partition | Role::BrokerId => return unless(value < 1 << 16, UNUSUAL),
         Role::Throttle => {
             return match value {
                 0 => 0,
@@ -66,7 +68,7 @@ pub(super) fn unusual(node: &Node, size: usize, value: i64) -> u32 {
             };
         }
         Role::ErrorCode => return unless(value <= NEWEST_ERROR, UNUSUAL),
-        Role::ApiKey | Role::BrokerId => return 0,
+        Role::ApiKey => return 0,
         _ if node.section == Section::Header => return 0,
         _ => {}
     }
@@ -77,7 +79,11 @@ pub(super) fn unusual(node: &Node, size: usize, value: i64) -> u32 {
             unless(is_set, IMPLAUSIBLE)
         }
         Meaning::Choice(_) | Meaning::Duration(_) | Meaning::Size(_) | Meaning::Bits(_) => 0,
-        _ if node.name.ends_with("Epoch") => unless((-2..1 << 32).contains(&value), UNUSUAL),
+        // The epoch of a broker is an offset in the metadata log; the others count changes.
+        _ if node.name.ends_with("Epoch") => {
+            let limit = if size == 8 { 1 << 32 } else { 1 << 24 };
+            unless((-2..limit).contains(&value), UNUSUAL)
+        }
         _ if size == 8 => long(value),
         _ if size == 4 => int(value),
         _ => 0,
@@ -123,17 +129,19 @@ pub(super) fn id(id: Uuid) -> u32 {
 pub(super) fn text(node: &Node, text: &str) -> u32 {
     let is_legal = match node.role {
         Role::TopicName => {
-            let legal = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-            text.len() <= 249 && text.chars().all(legal)
+            let legal =
+                |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
+            text.len() <= 249 && text.bytes().all(legal)
         }
-        _ => !text.contains(|c: char| c.is_control()),
+        _ if text.is_ascii() => !text.bytes().any(|byte| byte.is_ascii_control()),
+        _ => !text.contains(char::is_control),
     };
     unless(is_legal, IMPLAUSIBLE)
 }
 
-/// Scores a possible but unusual string: a host is empty only when there is no node.
+/// Scores a possible but unusual string: hosts and topics have names.
 pub(super) fn unusual_text(node: &Node, text: &str) -> u32 {
-    unless(node.role != Role::Host || !text.is_empty(), RARE)
+    unless(!matches!(node.role, Role::Host | Role::TopicName) || !text.is_empty(), RARE)
 }
 
 /// Scores the content of a bytes field: subscriptions and assignments start with a small version.
@@ -145,6 +153,33 @@ pub(super) fn content(inside: FieldContent, bytes: &[u8]) -> u32 {
         }
         _ => 0,
     }
+}
+
+/// Scores the end of records. Only a broker cuts the last entry, at the size limit of a fetch.
+pub(super) fn records_end(node: &Node, records: &[u8]) -> u32 {
+    let rest = records.get(whole_entries_len(records)..).unwrap_or_default();
+    let may_be_cut = || may_start_a_batch(rest) || looks_like_records(rest);
+    match rest {
+        [] => 0,
+        _ if node.section == Section::Response && may_be_cut() => RARE,
+        _ => IMPLAUSIBLE,
+    }
+}
+
+/// The length of the complete batches and messages at the start of `bytes`.
+pub(super) fn whole_entries_len(bytes: &[u8]) -> usize {
+    let mut rest = bytes;
+    while let Extent::Whole(len) = Extent::of(rest)
+        && looks_like_records(rest)
+    {
+        rest = rest.get(len..).unwrap_or_default();
+    }
+    bytes.len() - rest.len()
+}
+
+/// Scores an array element. Surplus zeros read as elements repeat each other, and real ones differ.
+pub(super) fn element(previous: &[u8], bytes: &[u8]) -> u32 {
+    unless(previous != bytes || bytes.iter().any(|&byte| byte != 0), UNUSUAL)
 }
 
 fn unless(is_plausible: bool, implausibility: u32) -> u32 {

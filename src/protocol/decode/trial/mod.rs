@@ -9,13 +9,15 @@ pub(super) mod correction;
 mod implausibility;
 pub(super) mod length_prefix;
 pub(super) mod mistake;
+pub(super) mod scope;
 pub(super) mod trace;
 pub(super) mod walk;
 pub(super) mod wording;
 
-pub(super) use implausibility::IMPLAUSIBLE;
-use mistake::Tolerance;
+pub(super) use implausibility::{IMPLAUSIBLE, UNUSUAL};
+use scope::Tolerance;
 use trace::Trace;
+use walk::Precedent;
 pub(super) use walk::{Ending, Outcome};
 
 use crate::protocol::schema::{
@@ -77,11 +79,11 @@ impl Interpretation {
 
     /// Decodes `bytes`, applying each of `tolerances` throughout its scope.
     pub(super) fn walk(self, bytes: &[u8], tolerances: &[Tolerance]) -> Outcome {
-        self.run(bytes, tolerances, &[], None)
+        self.run(bytes, tolerances, Precedent::default(), None)
     }
 
     /// Like [`Self::walk`], but also records the decisions made.
     pub(super) fn trace(self, bytes: &[u8], tolerances: &[Tolerance]) -> Outcome {
-        self.run(bytes, tolerances, &[], Some(Trace::default()))
+        self.run(bytes, tolerances, Precedent::default(), Some(Trace::default()))
     }
 }

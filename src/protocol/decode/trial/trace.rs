@@ -1,7 +1,7 @@
 //! Records the decisions of a trial decode, which are the positions at which the search tries
 //! mistakes.
 
-use super::mistake::Site;
+use super::scope::Site;
 use crate::protocol::decode::limits;
 use crate::protocol::schema::{FieldPlan, TypePlan};
 use crate::protocol::wire::Span;
@@ -13,6 +13,21 @@ pub(in crate::protocol::decode) struct Decision {
     pub site: Site,
     /// Offset of the field, or of the struct's tagged fields.
     pub at: usize,
+    /// The number of untagged fields that follow in the same struct.
+    pub n_later: usize,
+    /// Whether this is the first visit to the site.
+    pub is_first: bool,
+    /// Whether an enclosing array has several elements.
+    pub is_repeated: bool,
+}
+
+/// The evidence for and against the values read so far; see [`Outcome`](super::Outcome).
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::protocol::decode) struct Scores {
+    pub implausibility: u32,
+    pub unusual: u32,
+    pub implausible_at: Option<usize>,
+    pub text: usize,
 }
 
 /// The walker's state before an array element. A later trial that agrees up to this point can
@@ -25,9 +40,9 @@ pub(in crate::protocol::decode) struct Checkpoint {
     /// The number of decisions before the element.
     pub step: usize,
     pub at: usize,
-    pub implausibility: u32,
-    pub unusual: u32,
-    pub text: usize,
+    /// The length of the preceding element.
+    pub previous_len: usize,
+    pub scores: Scores,
 }
 
 /// A length that is negative or exceeds the remaining bytes.
@@ -64,9 +79,9 @@ pub(in crate::protocol::decode) struct Trace {
 #[derive(Default)]
 pub(in crate::protocol::decode) struct TraceSummary {
     /// The first decision at each site, those before the first implausible value, and the most
-    /// recent ones.
+    /// recent ones, in order.
     pub decisions: Vec<Decision>,
-    /// The checkpoints before the first implausible value, and the most recent ones.
+    /// The checkpoints before the first implausible value, and the most recent ones, in order.
     pub checkpoints: Vec<Checkpoint>,
     pub contents: Vec<EmbeddedContent>,
     pub suspect_lengths: Vec<SuspectLength>,
@@ -77,7 +92,7 @@ impl Trace {
         let is_new = self.firsts.len() < limits::MAX_TRACED_SITES
             && !self.firsts.iter().any(|first| first.site == decision.site);
         if is_new {
-            self.firsts.push(decision);
+            self.firsts.push(Decision { is_first: true, ..decision });
             return;
         }
         if self.recent.len() >= 2 * limits::MAX_TRACED_STEPS {
@@ -124,11 +139,11 @@ impl Trace {
     pub(in crate::protocol::decode) fn end(self) -> TraceSummary {
         let (suspects, mut checkpoints) = self.suspects.unwrap_or_default();
         let mut decisions = self.firsts;
-        let is_evicted =
-            |decision: &Decision| !self.recent.iter().any(|recent| recent.step == decision.step);
-        decisions.extend(suspects.into_iter().filter(is_evicted));
-        decisions.extend(self.recent);
+        decisions.extend(suspects.into_iter().chain(self.recent));
+        decisions.sort_by_key(|decision| decision.step);
+        decisions.dedup_by_key(|decision| decision.step);
         checkpoints.extend(self.checkpoints);
+        checkpoints.sort_by_key(|checkpoint| checkpoint.step);
         TraceSummary {
             decisions,
             checkpoints,

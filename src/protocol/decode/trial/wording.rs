@@ -1,11 +1,50 @@
 //! The user-visible description of each mistake.
 
-use super::{length_prefix::LengthPrefix, mistake::Mistake};
+use uuid::Uuid;
+
+use super::{
+    length_prefix::LengthPrefix,
+    mistake::{Mistake, TextUnit},
+};
 use crate::protocol::event::{Section, counted, n_bytes};
-use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
+use crate::protocol::schema::{FieldPlan, OtherField, OtherFieldKind, Plan, StructPlan, TypePlan};
 
 const REQUEST_HEADER: &str = "RequestHeader";
 const RESPONSE_HEADER: &str = "ResponseHeader";
+
+/// Describes a mistake that affects the whole body, if it has a description of its own.
+pub(in crate::protocol::decode) fn throughout(
+    mistake: Mistake,
+    body: &StructPlan,
+) -> Option<&'static str> {
+    Some(match mistake {
+        Mistake::NonFlexible => {
+            "the body uses the non-flexible encoding (int16 and int32 lengths, no tagged fields), \
+             but this version is flexible"
+        }
+        Mistake::Flexible => {
+            "the body uses the flexible encoding (compact lengths and tagged fields), but this \
+             version is not flexible"
+        }
+        Mistake::TagsMissing => {
+            "every struct in the body is missing its final tagged-fields byte (00)"
+        }
+        Mistake::TagsExtra if !body.flexible => {
+            "every struct in the body ends with a tagged-fields byte (00), which this version \
+             does not have"
+        }
+        Mistake::Fixed(0) => {
+            "the lengths in the body are fixed-width, but this version is flexible and uses \
+             compact lengths"
+        }
+        Mistake::Compact => {
+            "the lengths in the body are compact, but this version is not flexible and uses \
+             fixed-width lengths"
+        }
+        Mistake::Reversed => "the integers in the body are little-endian, expected big-endian",
+        _ => return None,
+    })
+}
 
 pub(super) fn tags_missing(plan: &StructPlan) -> String {
     match plan.name {
@@ -20,6 +59,13 @@ pub(super) fn tags_missing(plan: &StructPlan) -> String {
         }
         name => format!("the tagged-fields byte (00) at the end of {name} is missing"),
     }
+}
+
+pub(super) fn tags_after_loop(plan: &StructPlan) -> String {
+    format!(
+        "only the last {} ends with a tagged-fields byte (00), but every element needs its own",
+        plan.name
+    )
 }
 
 pub(super) fn tags_extra(plan: &StructPlan) -> String {
@@ -47,12 +93,70 @@ pub(super) fn tag_count(plan: &StructPlan, count: u8) -> String {
     )
 }
 
-pub(super) fn tag_size(field: &FieldPlan, size: usize, taken: usize) -> String {
+pub(super) fn tag_count_width(plan: &StructPlan, width: usize) -> String {
     format!(
-        "tagged field {} has size {size}, but its content is {}",
-        field.node.name,
-        n_bytes(taken as u64)
+        "the tagged-field count at the end of {} is an int{}, expected an unsigned varint (00)",
+        plan.name,
+        8 * width
     )
+}
+
+pub(super) fn tag_size(field: &FieldPlan, size: Option<usize>, taken: usize) -> String {
+    let (name, content) = (field.node.name, n_bytes(taken as u64));
+    match size {
+        Some(size) => format!("tagged field {name} has size {size}, but its content is {content}"),
+        None => format!(
+            "the size of tagged field {name} is missing: expected an unsigned varint ({taken}) \
+             after its tag"
+        ),
+    }
+}
+
+/// The name of a field, with that of its struct if `message` has another field of that name.
+pub(super) fn unique_name(message: &'static Plan, plan: &FieldPlan, owner: &str) -> String {
+    let own = message.structs().into_iter().flat_map(|structure| &structure.fields);
+    let others = message.other_fields().iter().map(|other| &other.plan);
+    match own.chain(others).filter(|field| field.node.name == plan.node.name).count() {
+        ..=1 => name(plan).to_owned(),
+        _ => format!("{} of {owner}", name(plan)),
+    }
+}
+
+/// Names a field of another version, or describes a tagged field among the untagged ones.
+pub(super) fn added(message: &'static Plan, other: &OtherField) -> String {
+    let name = unique_name(message, &other.plan, other.owner.name);
+    match other.kind {
+        OtherFieldKind::Untagged => name,
+        OtherFieldKind::Tagged(_) => format!("the tagged field {name}"),
+        OtherFieldKind::TaggedHere(tag) => {
+            format!("{name} is written as an ordinary field, but is tagged field {tag}")
+        }
+    }
+}
+
+/// The name of a field with its value, given the `bytes` that encode it.
+pub(super) fn assignment(plan: &FieldPlan, bytes: &[u8]) -> String {
+    let prefix = LengthPrefix::read(plan, bytes);
+    let content = bytes.get(prefix.map_or(0, |prefix| prefix.width)..).unwrap_or_default();
+    let hex = || String::from_iter(content.iter().map(|byte| format!(" {byte:02x}")));
+    let value = match (&plan.ty, prefix) {
+        (_, Some(LengthPrefix { length: -1, .. })) => "null".to_owned(),
+        (TypePlan::String, _) => format!("{:?}", String::from_utf8_lossy(content)),
+        (_, Some(prefix)) if content.is_empty() => amount(plan, prefix.length),
+        (_, Some(prefix)) => format!("{}:{}", amount(plan, prefix.length), hex()),
+        (TypePlan::Bool, _) => (content != [0]).to_string(),
+        (TypePlan::Uuid, _) => Uuid::from_slice(content).unwrap_or_default().to_string(),
+        (TypePlan::Int8 | TypePlan::Int16 | TypePlan::Int32 | TypePlan::Int64, _) => {
+            let sign = -i64::from(content.first().is_some_and(|&byte| byte >= 0x80));
+            content.iter().fold(sign, |value, &byte| value << 8 | i64::from(byte)).to_string()
+        }
+        _ => hex().trim_start().to_owned(),
+    };
+    format!("{} = {value}", name(plan))
+}
+
+pub(super) fn rest_missing(plan: &FieldPlan) -> String {
+    format!("the message ends early: {} and everything after it is missing", name(plan))
 }
 
 pub(super) fn field_missing(plan: &FieldPlan, owner: &str) -> String {
@@ -65,6 +169,10 @@ pub(super) fn presence_missing(plan: &FieldPlan) -> String {
 
 pub(super) fn extra(plan: &FieldPlan, len: usize) -> String {
     format!("{} of unexpected data before {}", n_bytes(len as u64), name(plan))
+}
+
+pub(super) fn extra_at_end(plan: &StructPlan, len: usize) -> String {
+    format!("{} of unexpected data after the last field of {}", n_bytes(len as u64), plan.name)
 }
 
 pub(super) fn width(plan: &FieldPlan, width: usize, size: usize) -> String {
@@ -80,10 +188,15 @@ pub(super) fn uuid_as_text(plan: &FieldPlan) -> String {
 }
 
 pub(super) fn length_missing(plan: &FieldPlan, len: usize) -> String {
+    let content = match plan.ty {
+        TypePlan::Records => "the records",
+        TypePlan::Array(_) => "the elements",
+        _ => "the content",
+    };
     format!(
-        "the length of {} is missing: expected {} before the record batch",
-        name(plan),
-        correct_length(plan, "int32", len)
+        "{} is missing: expected {} before {content}",
+        length_of(plan),
+        correct_length(plan, len)
     )
 }
 
@@ -95,9 +208,26 @@ pub(super) fn extra_before_batch(plan: &FieldPlan, len: usize) -> String {
     )
 }
 
-pub(super) fn swapped(plan: &FieldPlan, next: &FieldPlan) -> String {
-    let (first, second) = (name(plan), name(next));
-    format!("{second} comes before {first}, but should come after it")
+/// Describes the one field in `delayed`, which was written after `advanced`.
+pub(super) fn late(owner: &StructPlan, delayed: &[FieldPlan], advanced: &[FieldPlan]) -> String {
+    let [moved, next, previous, last] =
+        [delayed.first(), advanced.first(), advanced.last(), owner.fields.last()]
+            .map(|field| field.map_or("", name));
+    match previous == last {
+        true => format!("{moved} is the last field, but should come before {next}"),
+        false if previous == next => {
+            format!("{moved} comes after {next}, but should come before it")
+        }
+        false => format!("{moved} comes after {previous}, but should come before {next}"),
+    }
+}
+
+/// Describes the one field in `advanced`, which was written before `delayed`.
+pub(super) fn early(delayed: &[FieldPlan], advanced: &[FieldPlan]) -> String {
+    let [moved, next, last] =
+        [advanced.first(), delayed.first(), delayed.last()].map(|field| field.map_or("", name));
+    let last = if last == next { "it" } else { last };
+    format!("{moved} comes before {next}, but should come after {last}")
 }
 
 pub(super) fn extra_nul(plan: &FieldPlan) -> String {
@@ -112,15 +242,15 @@ pub(super) fn nul_terminated(plan: &FieldPlan, len: usize) -> String {
     format!(
         "{} is NUL-terminated (00), expected a length prefix instead: {}",
         name(plan),
-        correct_length(plan, "int16", len)
+        correct_length(plan, len)
     )
 }
 
-/// Describes the correct length prefix. `fixed` is its type in non-flexible versions.
-fn correct_length(plan: &FieldPlan, fixed: &str, len: usize) -> String {
+/// Describes the correct length prefix.
+fn correct_length(plan: &FieldPlan, len: usize) -> String {
     match plan.compact {
         true => format!("an unsigned varint of n+1 ({})", len + 1),
-        false => format!("an {fixed} ({len})"),
+        false => format!("an int{} ({len})", 8 * plan.fixed_length().unwrap_or(0)),
     }
 }
 
@@ -144,20 +274,25 @@ pub(super) fn null(plan: &FieldPlan, is_compact: bool, fixed_width: usize) -> St
     )
 }
 
-/// Describes a wrong length or count. `stored` is the number on the wire and `declared` the length
-/// that it encodes.
+pub(super) fn null_struct(plan: &FieldPlan) -> String {
+    format!("{} is null, but its presence byte is 00; a null struct is written as ff", name(plan))
+}
+
+pub(super) fn negative_null(plan: &FieldPlan) -> String {
+    format!("{} is null with the length -1, but a compact null is written as 00", name(plan))
+}
+
+/// Describes a wrong length or count. `stored` is the number on the wire, `declared` the length
+/// that it encodes, and `correct` the length of the content.
 pub(super) fn length(
     plan: &FieldPlan,
     mistake: Mistake,
-    fixed_width: usize,
     stored: i64,
     declared: i64,
+    correct: i64,
 ) -> String {
     let of = length_of(plan);
-    let mistake = match mistake {
-        Mistake::Narrow => Mistake::Fixed(2),
-        mistake => mistake,
-    };
+    let fixed_width = plan.fixed_length().unwrap_or(0);
     match mistake {
         Mistake::Fixed(width) if plan.compact => {
             let bits = 8 * if width == 0 { fixed_width } else { width };
@@ -188,8 +323,18 @@ pub(super) fn length(
         Mistake::PlusOne => {
             format!("{of} is {stored}, one too high: only compact lengths are n+1")
         }
-        Mistake::Off(by) => miscount(plan, declared, declared + by),
-        _ => of,
+        Mistake::Zigzag => {
+            format!("{of} is a zigzag varint, but compact lengths are unsigned varints")
+        }
+        Mistake::Characters(unit) => {
+            let noun = match unit {
+                TextUnit::CodePoints => "character",
+                TextUnit::Utf16 => "UTF-16 code unit",
+            };
+            let (found, expected) = (counted(declared, noun), amount(plan, correct));
+            format!("{of} counts {found}, expected its {expected} of UTF-8")
+        }
+        _ => miscount(plan, declared, correct),
     }
 }
 

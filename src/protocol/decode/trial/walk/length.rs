@@ -1,28 +1,30 @@
 //! Reads lengths and counts in a trial decode, applying any tolerated mistake.
 
-use super::{Stop, TrialWalker, value::reversed};
+use super::{Stop, TrialWalker, Wrong, value::reversed};
 use crate::protocol::decode::{
     limits,
     trial::{
-        correction, implausibility, length_prefix::LengthPrefix, mistake::Mistake,
-        trace::SuspectLength, wording,
+        correction, implausibility,
+        length_prefix::LengthPrefix,
+        mistake::{Mistake, TextUnit},
+        trace::SuspectLength,
+        wording,
     },
 };
 use crate::protocol::schema::{FieldPlan, TypePlan};
+use crate::protocol::wire::Span;
 
 impl TrialWalker<'_> {
-    /// Reads a length or count. `fixed_width` is the width of its non-compact form.
-    pub(super) fn length(
-        &mut self,
-        plan: &'static FieldPlan,
-        fixed_width: usize,
-        wrong: Option<(usize, Mistake)>,
-    ) -> Result<usize, Stop> {
+    /// Reads a length or count.
+    pub(super) fn length(&mut self, plan: &'static FieldPlan, wrong: Wrong) -> Result<usize, Stop> {
+        let fixed_width = plan.fixed_length().ok_or(Stop::Invalid)?;
         let wrong = match wrong {
             Some((idx, Mistake::Byte { idx: byte_idx, correct })) => {
                 return self.length_byte(plan, idx, byte_idx, correct);
             }
-            Some((_, Mistake::PlusOne)) if self.is_legal_zero(plan) => None,
+            Some((idx, Mistake::NullMarker)) if self.negative_null(plan, idx) => return Ok(0),
+            Some((_, Mistake::NullMarker)) => None,
+            Some((_, Mistake::PlusOne | Mistake::Zigzag)) if self.is_legal_zero(plan) => None,
             wrong => wrong,
         };
         let from = self.cursor.at();
@@ -30,12 +32,14 @@ impl TrialWalker<'_> {
         let width = match mistake {
             Some(Mistake::Fixed(0)) => Some(fixed_width),
             Some(Mistake::Fixed(width)) => Some(width),
-            Some(Mistake::Narrow) => Some(2),
             Some(Mistake::Compact) => None,
             _ if plan.compact => None,
             _ => Some(fixed_width),
         };
         let (stored, is_compact) = match width {
+            None if mistake == Some(Mistake::Zigzag) => {
+                (i64::from(self.cursor.varint().map_err(|_| Stop::Invalid)?), true)
+            }
             None => (i64::from(self.uvarint()?), true),
             Some(width) if mistake == Some(Mistake::Reversed) => {
                 (reversed(self.int(width)?, width), false)
@@ -43,7 +47,7 @@ impl TrialWalker<'_> {
             Some(width) => (self.int(width)?, false),
         };
         let plus_one = is_compact != (mistake == Some(Mistake::PlusOne));
-        let declared = stored - i64::from(plus_one);
+        let declared = stored.saturating_sub(plus_one.into());
         let span = self.cursor.since(from);
         self.declared = Some(declared);
         if mistake.is_none() {
@@ -54,13 +58,19 @@ impl TrialWalker<'_> {
                 self.score_miscount(declared);
                 declared + by
             }
+            Some(Mistake::Characters(unit)) if declared > 0 => {
+                utf8_len(self.cursor.rest(), declared as usize, unit).ok_or(Stop::Invalid)? as i64
+            }
             _ => declared,
         };
-        if let Some(mistake) = mistake {
-            let is_null_refused = mistake == Mistake::Null && length == -1;
-            let correct = if is_null_refused { 0 } else { length };
-            self.correct(span, || correction::length(plan, correct));
-        }
+        let wrong = wrong.filter(|&(_, mistake)| match mistake {
+            Mistake::Null => length == -1,
+            Mistake::Characters(_) => length != declared,
+            // A length that reads the same in both byte orders is not a mistake.
+            Mistake::Reversed => reversed(stored, fixed_width) != stored,
+            _ => true,
+        });
+        let correct = length;
         let length = match usize::try_from(length) {
             Ok(length) if length <= self.cursor.left() => length,
             // The message may be truncated inside the array.
@@ -73,26 +83,52 @@ impl TrialWalker<'_> {
             }
             Ok(_) => return Err(Stop::Truncated),
             Err(_) if length == -1 && plan.nullable => 0,
-            Err(_) if length == -1 && mistake == Some(Mistake::Null) => {
-                let idx = wrong.map_or(usize::MAX, |(idx, _)| idx);
-                self.record_use(idx, span, || wording::null(plan, is_compact, fixed_width));
-                self.declared = None;
-                return Ok(0);
-            }
+            Err(_) if length == -1 && mistake == Some(Mistake::Null) => 0,
             Err(_) => return Err(Stop::Invalid),
         };
         self.declared = None;
-        // A length that reads the same in both byte orders is not a mistake.
-        let has_no_effect =
-            mistake == Some(Mistake::Reversed) && reversed(stored, fixed_width) == stored;
-        if let Some((idx, mistake)) =
-            wrong.filter(|&(_, mistake)| mistake != Mistake::Null && !has_no_effect)
-        {
-            self.record_use(idx, span, || {
-                wording::length(plan, mistake, fixed_width, stored, declared)
-            });
+        match wrong {
+            Some((idx, Mistake::Null)) => {
+                self.record_use(idx, span, || wording::null(plan, is_compact, fixed_width));
+                self.correct(span, || correction::length(plan, 0));
+            }
+            Some((idx, mistake)) => {
+                self.record_use(idx, span, || {
+                    wording::length(plan, mistake, stored, declared, correct)
+                });
+                self.correct(span, || correction::length(plan, correct));
+            }
+            None => {}
         }
         Ok(length)
+    }
+
+    /// Records that `length` is missing at offset `at`.
+    pub(super) fn missing_length(
+        &mut self,
+        idx: usize,
+        plan: &FieldPlan,
+        at: usize,
+        length: usize,
+    ) {
+        let span = Span { at, ..self.here(0) };
+        self.record_use(idx, span, || wording::length_missing(plan, length));
+        self.correct(span, || correction::length(plan, length as i64));
+    }
+
+    /// Reads a compact null that was written as -1: a varint, an integer of the field's
+    /// non-compact width, or one byte. Returns whether there was one.
+    fn negative_null(&mut self, plan: &FieldPlan, idx: usize) -> bool {
+        const VARINT: &[u8] = &[0xff, 0xff, 0xff, 0xff, 0x0f];
+        let widths = [VARINT.len(), plan.fixed_length().unwrap_or(1), 1];
+        let mut forms = widths.into_iter().filter_map(|width| VARINT.get(..width));
+        let Some(form) = forms.find(|form| self.cursor.rest().starts_with(form)) else {
+            return false;
+        };
+        let span = self.here(form.len());
+        self.record_use(idx, span, || wording::negative_null(plan));
+        self.correct(span, || Some(vec![0]));
+        self.take(form.len()).is_ok()
     }
 
     /// Whether the next length is stored as 0 in a nullable field. That is null or empty, and
@@ -107,7 +143,7 @@ impl TrialWalker<'_> {
     /// A miscount is unlikely to yield null or more than the whole message.
     fn score_miscount(&mut self, declared: i64) {
         if declared < 0 || declared > self.cursor.end() as i64 {
-            self.unusual += implausibility::IMPLAUSIBLE;
+            self.scores.unusual += implausibility::IMPLAUSIBLE;
         }
     }
 
@@ -141,4 +177,20 @@ impl TrialWalker<'_> {
         self.correct(span, || correction::length(plan, correct.length));
         Ok(usize::try_from(correct.length).unwrap_or(0))
     }
+}
+
+/// The length in bytes of the first `n` units of the UTF-8 text at the start of `bytes`.
+fn utf8_len(bytes: &[u8], n: usize, unit: TextUnit) -> Option<usize> {
+    let window = bytes.get(..n.saturating_mul(4)).unwrap_or(bytes);
+    let mut n_units = 0;
+    for (at, c) in window.utf8_chunks().next()?.valid().char_indices() {
+        n_units += match unit {
+            TextUnit::CodePoints => 1,
+            TextUnit::Utf16 => c.len_utf16(),
+        };
+        if n_units == n {
+            return Some(at + c.len_utf8());
+        }
+    }
+    None
 }

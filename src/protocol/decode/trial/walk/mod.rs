@@ -1,19 +1,20 @@
 //! Walks a schema over the bytes while tolerating given mistakes, to test whether they then fit
 //! exactly.
 
+mod array;
 mod length;
 mod outcome;
+mod structure;
 mod tagged;
 mod value;
 
 use super::{
-    Interpretation,
-    mistake::{Mistake, Scope, Site, Tolerance},
-    trace::{Checkpoint, Decision, Trace, TraceSummary},
-    wording,
+    IMPLAUSIBLE, Interpretation,
+    mistake::Mistake,
+    scope::{Scope, Site, Tolerance},
+    trace::{Checkpoint, Decision, Scores, Trace, TraceSummary},
 };
-use crate::protocol::encode::default_bytes;
-use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
+use crate::protocol::schema::Plan;
 use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
 
 pub(in crate::protocol::decode) use outcome::{AppliedMistake, Ending, Outcome};
@@ -21,6 +22,26 @@ pub(in crate::protocol::decode) use outcome::{AppliedMistake, Ending, Outcome};
 enum Stop {
     Truncated,
     Invalid,
+}
+
+/// The mistake to apply at a decision, with the index of its tolerance.
+type Wrong = Option<(usize, Mistake)>;
+
+/// What is known from earlier trials. That of `checkpoints` made the same decisions before `step`.
+#[derive(Clone, Copy, Default)]
+pub(in crate::protocol::decode) struct Precedent<'a> {
+    pub checkpoints: &'a [Checkpoint],
+    pub step: usize,
+    /// The penalty above which the trial is abandoned.
+    pub max_penalty: Option<u32>,
+}
+
+/// What a set of tolerated mistakes means for some bytes.
+pub(in crate::protocol::decode) struct Explanation {
+    /// For each tolerance, the description of its first occurrence.
+    pub texts: Vec<String>,
+    /// The edits, in order, that undo the mistakes; `None` unless all are known.
+    pub edits: Option<Vec<Edit>>,
 }
 
 struct TrialWalker<'a> {
@@ -31,46 +52,46 @@ struct TrialWalker<'a> {
     /// The site of the mistake being applied.
     site: Option<Site>,
     trace: Option<Trace>,
-    /// Checkpoints of the baseline decode, usable up to decision `unchanged`.
-    checkpoints: &'a [Checkpoint],
-    unchanged: usize,
+    precedent: Precedent<'a>,
     n_skipped: usize,
     applied: Vec<Option<AppliedMistake>>,
-    implausibility: u32,
-    unusual: u32,
-    text: usize,
+    scores: Scores,
     declared: Option<i64>,
     excess_count_at: Option<usize>,
+    /// Whether the next struct is an array element other than the last.
+    precedes_element: bool,
+    /// Whether an enclosing array has several elements.
+    is_repeated: bool,
+    /// The tolerance under which the message has ended early.
+    ended_by: Option<usize>,
     /// The body that is being decoded.
     message: &'static Plan,
-    /// The edits that undo the mistakes so far, if they are wanted and all are known.
-    edits: Option<Vec<Edit>>,
+    /// The explanation so far, if one is wanted.
+    explanation: Option<Explanation>,
 }
 
 impl Interpretation {
-    /// Runs a trial decode, skipping ahead with the baseline's `checkpoints` where possible.
+    /// Runs a trial decode, skipping ahead to a checkpoint of `precedent` where possible. Mistakes
+    /// in the skipped bytes are not counted as applied.
     pub(in crate::protocol::decode) fn run(
         self,
         bytes: &[u8],
         tolerances: &[Tolerance],
-        checkpoints: &[Checkpoint],
+        precedent: Precedent<'_>,
         trace: Option<Trace>,
     ) -> Outcome {
         let mut walk = TrialWalker::new(self, bytes, tolerances);
-        (walk.checkpoints, walk.trace) = (checkpoints, trace);
+        (walk.precedent, walk.trace) = (precedent, trace);
         let mut body = None;
-        let header = match self.header {
-            Some(header) => walk.structure(&header.body),
-            None => Ok(()),
-        };
-        let header_text = walk.text;
+        let header = walk.header(self.header);
+        let header_text = walk.scores.text;
         let read = header.and_then(|()| {
             body = Some(walk.cursor.at());
-            walk.in_body = true;
             walk.structure(&self.body.body)
         });
         let TraceSummary { decisions, checkpoints, contents, suspect_lengths } =
             walk.trace.map(Trace::end).unwrap_or_default();
+        let Scores { implausibility, unusual, text, implausible_at } = walk.scores;
         Outcome {
             ending: match read {
                 Ok(()) if walk.cursor.left() == 0 => Ending::Exact,
@@ -80,9 +101,10 @@ impl Interpretation {
             },
             at: walk.cursor.at(),
             body,
-            implausibility: walk.implausibility,
-            unusual: walk.unusual,
-            text: walk.text,
+            implausibility,
+            unusual,
+            implausible_at,
+            text,
             header_text,
             applied: walk.applied,
             decisions,
@@ -95,32 +117,24 @@ impl Interpretation {
         }
     }
 
-    /// The edits, in order, after which `bytes` need none of `tolerances`.
-    pub(in crate::protocol::decode) fn corrections(
+    /// Describes the mistakes that `tolerances` accept in `bytes`, and how to undo them.
+    pub(in crate::protocol::decode) fn explain(
         self,
         bytes: &[u8],
         tolerances: &[Tolerance],
-    ) -> Option<Vec<Edit>> {
+    ) -> Explanation {
         let mut walk = TrialWalker::new(self, bytes, tolerances);
-        walk.edits = Some(Vec::new());
-        if let Some(header) = self.header {
-            walk.structure(&header.body).ok()?;
+        let texts = vec![String::new(); tolerances.len()];
+        walk.explanation = Some(Explanation { texts, edits: Some(Vec::new()) });
+        let read = walk.header(self.header).and_then(|()| walk.structure(&self.body.body));
+        let (texts, edits) =
+            walk.explanation.map(|found| (found.texts, found.edits)).unwrap_or_default();
+        let mut edits = edits.filter(|_| read.is_ok());
+        if let Some(edits) = &mut edits {
+            edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
         }
-        walk.in_body = true;
-        walk.structure(&self.body.body).ok()?;
-        let mut edits = walk.edits?;
-        edits.sort_by_key(|edit| edit.range.start);
-        Some(edits)
+        Explanation { texts, edits }
     }
-}
-
-/// The number of leading decisions that `tolerances` cannot affect.
-fn unchanged(tolerances: &[Tolerance]) -> usize {
-    let steps = tolerances.iter().map(|tolerance| match tolerance.scope {
-        Scope::Step(step) => step,
-        Scope::Site(_) | Scope::All(_) | Scope::Everywhere => 0,
-    });
-    steps.min().unwrap_or(0)
 }
 
 impl<'a> TrialWalker<'a> {
@@ -135,49 +149,65 @@ impl<'a> TrialWalker<'a> {
             n_decisions: 0,
             site: None,
             trace: None,
-            checkpoints: &[],
-            unchanged: unchanged(tolerances),
+            precedent: Precedent::default(),
             n_skipped: 0,
             applied: vec![None; tolerances.len()],
-            implausibility: 0,
-            unusual: 0,
-            text: 0,
+            scores: Scores::default(),
             declared: None,
             excess_count_at: None,
+            precedes_element: false,
+            is_repeated: false,
+            ended_by: None,
             message: interpretation.body,
-            edits: None,
+            explanation: None,
         }
     }
 
-    /// Records a decision and returns the mistake to apply there, with the index of its tolerance.
-    fn decide(&mut self, site: Site) -> Option<(usize, Mistake)> {
+    fn header(&mut self, header: Option<&'static Plan>) -> Result<(), Stop> {
+        if let Some(header) = header {
+            self.structure(&header.body)?;
+        }
+        self.in_body = true;
+        Ok(())
+    }
+
+    /// Records a decision and returns the mistake to apply there. `n_later` is the number of
+    /// untagged fields that follow in the same struct.
+    fn decide(&mut self, site: Site, n_later: usize) -> Wrong {
         let step = self.n_decisions;
         self.n_decisions += 1;
         if let Some(trace) = &mut self.trace {
-            if self.implausibility > 0 {
+            if self.scores.implausible_at.is_some() {
                 trace.save_history();
             }
-            trace.note(Decision { step, site, at: self.cursor.at() });
+            trace.note(Decision {
+                step,
+                site,
+                at: self.cursor.at(),
+                n_later,
+                is_first: false,
+                is_repeated: self.is_repeated,
+            });
         }
-        if self.tolerances.is_empty() {
-            return None;
+        if let Some(idx) = self.ended_by {
+            return Some(match site {
+                Site::Field(_) => (idx, Mistake::FieldMissing),
+                Site::End(_) => (idx, Mistake::TagsMissing),
+            });
         }
-        let in_body = self.in_body;
-        self.tolerances
-            .iter()
-            .position(|tolerance| {
-                let in_scope = match tolerance.scope {
-                    Scope::Step(wanted) => wanted == step,
-                    Scope::Site(wanted) => wanted == site,
-                    Scope::All(class) => in_body && class.includes(site),
-                    Scope::Everywhere => true,
-                };
-                in_scope && tolerance.mistake.can_occur_at(site)
-            })
-            .and_then(|idx| {
+        for (idx, tolerance) in self.tolerances.iter().enumerate() {
+            let is_in_scope = match tolerance.scope {
+                Scope::Step(wanted) => wanted == step,
+                Scope::Site(wanted) => wanted == site,
+                Scope::All(class) => self.in_body && class.includes(site),
+                Scope::Everywhere => true,
+            };
+            if is_in_scope && tolerance.mistake.can_occur_at(site) {
                 self.site = Some(site);
-                Some((idx, self.tolerances.get(idx)?.mistake))
-            })
+                return Some((idx, tolerance.mistake.applied_at(site)));
+            }
+        }
+        None
     }
 
     /// Records that tolerance `idx` applied. Only the first occurrence is described.
@@ -185,23 +215,46 @@ impl<'a> TrialWalker<'a> {
         match (self.applied.get_mut(idx), self.site) {
             (Some(Some(applied)), _) => applied.n_occurrences += 1,
             (Some(none), Some(site)) => {
-                *none = Some(AppliedMistake { span, text: text(), n_occurrences: 1, site });
+                *none = Some(AppliedMistake { span, n_occurrences: 1, site, is_padding: false });
+                let texts = self.explanation.as_mut().map(|wanted| &mut wanted.texts);
+                if let Some(description) = texts.and_then(|texts| texts.get_mut(idx)) {
+                    *description = text();
+                }
             }
             _ => {}
         }
     }
 
-    /// Records what `span` should have been, if edits are wanted.
+    /// Records what `span` should have been, if an explanation is wanted.
     fn correct(&mut self, span: Span, bytes: impl FnOnce() -> Option<Vec<u8>>) {
         self.add_edit(|| Some(Edit::new(span.at..span.end(), bytes()?)));
     }
 
     fn add_edit(&mut self, edit: impl FnOnce() -> Option<Edit>) {
-        if let Some(edits) = &mut self.edits {
+        if let Some(explanation) = &mut self.explanation
+            && let Some(edits) = &mut explanation.edits
+        {
             match edit() {
                 Some(edit) => edits.push(edit),
-                None => self.edits = None,
+                None => explanation.edits = None,
             }
+        }
+    }
+
+    fn edits_mut(&mut self) -> Option<&mut Vec<Edit>> {
+        self.explanation.as_mut()?.edits.as_mut()
+    }
+
+    fn n_edits(&mut self) -> usize {
+        self.edits_mut().map_or(0, |edits| edits.len())
+    }
+
+    /// Adds the scores of the value that has just been read.
+    fn score(&mut self, implausibility: u32, unusual: u32) {
+        self.scores.implausibility += implausibility;
+        self.scores.unusual += unusual;
+        if implausibility >= IMPLAUSIBLE || unusual >= IMPLAUSIBLE {
+            self.scores.implausible_at.get_or_insert(self.cursor.at());
         }
     }
 
@@ -209,7 +262,7 @@ impl<'a> TrialWalker<'a> {
         Span { buffer: BufferId::FRAME, at: self.cursor.at(), len }
     }
 
-    fn take(&mut self, len: usize) -> Result<&[u8], Stop> {
+    fn take(&mut self, len: usize) -> Result<&'a [u8], Stop> {
         self.cursor.take(len).map_err(|_| Stop::Truncated)
     }
 
@@ -231,149 +284,5 @@ impl<'a> TrialWalker<'a> {
             _ => cursor.i64(),
         }
         .map_err(|_| Stop::Truncated)
-    }
-
-    fn structure(&mut self, plan: &'static StructPlan) -> Result<(), Stop> {
-        let mut fields = plan.fields.iter();
-        while let Some(field) = fields.next() {
-            match self.decide(Site::Field(field)) {
-                Some((idx, Mistake::Swapped)) => {
-                    let next = fields.next().ok_or(Stop::Invalid)?;
-                    let (from, rest) = (self.cursor.at(), self.cursor.rest());
-                    self.content(next, plan.name, None)?;
-                    let span = self.cursor.since(from);
-                    self.content(field, plan.name, None)?;
-                    self.record_use(idx, span, || wording::swapped(field, next));
-                    let both = self.cursor.since(from);
-                    self.correct(both, || {
-                        Some([rest.get(span.len..both.len)?, rest.get(..span.len)?].concat())
-                    });
-                }
-                wrong => self.content(field, plan.name, wrong)?,
-            }
-        }
-        self.tagged_fields(plan)
-    }
-
-    fn field(&mut self, plan: &'static FieldPlan, owner: &str) -> Result<(), Stop> {
-        let wrong = self.decide(Site::Field(plan));
-        self.content(plan, owner, wrong)
-    }
-
-    fn content(
-        &mut self,
-        plan: &'static FieldPlan,
-        owner: &str,
-        mut wrong: Option<(usize, Mistake)>,
-    ) -> Result<(), Stop> {
-        match wrong {
-            Some((idx, Mistake::FieldMissing)) => {
-                let span = self.here(0);
-                self.record_use(idx, span, || wording::field_missing(plan, owner));
-                let message = self.message;
-                self.add_edit(|| Some(Edit::placeholder(span.at, default_bytes(message, plan)?)));
-                return Ok(());
-            }
-            Some((idx, Mistake::Extra(len))) => {
-                let span = self.here(len);
-                self.take(len)?;
-                self.record_use(idx, span, || wording::extra(plan, len));
-                self.correct(span, || Some(Vec::new()));
-                wrong = None;
-            }
-            _ => {}
-        }
-        if let Some(size) = plan.int_size() {
-            return self.number(plan, size, wrong);
-        }
-        match &plan.ty {
-            TypePlan::Bool => self.bool(plan, wrong),
-            TypePlan::Float64 => self.float(),
-            TypePlan::Uuid => self.id(plan, wrong),
-            TypePlan::String => self.text(plan, wrong),
-            TypePlan::Struct(structure) => {
-                if plan.nullable {
-                    match wrong {
-                        Some((idx, Mistake::PresenceMissing)) => {
-                            let span = self.here(0);
-                            self.record_use(idx, span, || wording::presence_missing(plan));
-                            self.correct(span, || Some(vec![1]));
-                        }
-                        _ => match self.int(1)? {
-                            marker if marker == i64::from(plan.null_marker()) => return Ok(()),
-                            1 => {}
-                            _ => return Err(Stop::Invalid),
-                        },
-                    }
-                }
-                self.structure(structure)
-            }
-            TypePlan::Array(element) => {
-                let count = self.length(plan, 4, wrong)?;
-                self.elements(element, plan.node.name, count)
-            }
-            _ => {
-                let length = match wrong {
-                    Some((idx, Mistake::LengthMissing)) => self.batch(plan, idx)?,
-                    Some((idx, Mistake::ExtraBeforeBatch)) => self.displaced_batch(plan, idx)?,
-                    _ => self.length(plan, 4, wrong)?,
-                };
-                self.bytes(plan, length)
-            }
-        }
-    }
-
-    fn elements(
-        &mut self,
-        element: &'static FieldPlan,
-        owner: &str,
-        count: usize,
-    ) -> Result<(), Stop> {
-        if element.is_zero_sized() && count > 0 {
-            return Err(Stop::Invalid);
-        }
-        let array = self.n_decisions;
-        for idx in self.resume_array(array)?..count {
-            let from = self.cursor.at();
-            let checkpoint = Checkpoint {
-                array,
-                idx,
-                step: self.n_decisions,
-                at: from,
-                implausibility: self.implausibility,
-                unusual: self.unusual,
-                text: self.text,
-            };
-            if let Some(trace) = &mut self.trace {
-                trace.note_checkpoint(checkpoint);
-            }
-            self.field(element, owner)?;
-            // A mistake can make elements empty; stop rather than loop over a huge count.
-            if self.cursor.at() == from {
-                return Err(Stop::Invalid);
-            }
-        }
-        Ok(())
-    }
-
-    /// Resumes from the array's last checkpoint that the tolerances do not affect, and returns the
-    /// index of the next element.
-    fn resume_array(&mut self, array: usize) -> Result<usize, Stop> {
-        let checkpoint = self
-            .checkpoints
-            .iter()
-            .rev()
-            .find(|checkpoint| checkpoint.array == array && checkpoint.step <= self.unchanged);
-        let Some(&checkpoint) = checkpoint else {
-            return Ok(0);
-        };
-        let len = checkpoint.at.saturating_sub(self.cursor.at());
-        self.take(len)?;
-        self.n_skipped += len;
-        self.n_decisions = checkpoint.step;
-        self.implausibility = checkpoint.implausibility;
-        self.unusual = checkpoint.unusual;
-        self.text = checkpoint.text;
-        Ok(checkpoint.idx)
     }
 }

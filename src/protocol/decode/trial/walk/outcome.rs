@@ -1,7 +1,7 @@
 //! The result of a trial decode.
 
 use crate::protocol::decode::trial::{
-    mistake::Site,
+    scope::Site,
     trace::{Checkpoint, Decision, EmbeddedContent, SuspectLength},
 };
 use crate::protocol::wire::Span;
@@ -20,13 +20,14 @@ pub(in crate::protocol::decode) enum Ending {
 }
 
 /// A tolerated mistake that occurred.
-#[derive(Clone, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::protocol::decode) struct AppliedMistake {
     /// The first occurrence.
     pub span: Span,
-    pub text: String,
     pub n_occurrences: usize,
     pub site: Site,
+    /// Whether it is an added field that consists of the zeros at the end of the message.
+    pub is_padding: bool,
 }
 
 /// The result of a trial decode.
@@ -41,6 +42,8 @@ pub(in crate::protocol::decode) struct Outcome {
     pub implausibility: u32,
     /// Total score of values that are possible but unusual.
     pub unusual: u32,
+    /// Offset after the first value that real messages do not have.
+    pub implausible_at: Option<usize>,
     /// Bytes of readable text, which is evidence for the interpretation.
     pub text: usize,
     /// The part of `text` that is in the header.
@@ -67,6 +70,11 @@ impl Outcome {
     /// The offset up to which the bytes are valid, ending at any impossible count.
     pub(in crate::protocol::decode) fn valid_end(&self) -> usize {
         self.excess_count_at.unwrap_or(self.at)
+    }
+
+    /// The offset up to which the bytes are valid and their values plausible.
+    pub(in crate::protocol::decode) fn plausible_end(&self) -> usize {
+        self.valid_end().min(self.implausible_at.unwrap_or(usize::MAX))
     }
 
     /// The cost that implausible and unusual values add to an explanation.

@@ -2,12 +2,20 @@
 
 use uuid::Uuid;
 
-use super::{Stop, TrialWalker};
+use super::{Stop, TrialWalker, Wrong};
 use crate::protocol::decode::{
     limits,
-    trial::{correction, implausibility, mistake::Mistake, trace::EmbeddedContent, wording},
+    trial::{
+        correction, implausibility,
+        mistake::{ContentEnd, Mistake},
+        trace::EmbeddedContent,
+        wording,
+    },
 };
-use crate::protocol::records::{Extent, MAGIC_AT, has_valid_checksum, looks_like_records};
+use crate::protocol::event::Section;
+use crate::protocol::records::{
+    Extent, MAGIC_AT, has_valid_checksum, looks_like_records, may_start_a_batch,
+};
 use crate::protocol::schema::{FieldPlan, TypePlan};
 
 impl TrialWalker<'_> {
@@ -15,7 +23,7 @@ impl TrialWalker<'_> {
         &mut self,
         plan: &'static FieldPlan,
         size: usize,
-        wrong: Option<(usize, Mistake)>,
+        wrong: Wrong,
     ) -> Result<(), Stop> {
         let from = self.cursor.at();
         let value = match wrong {
@@ -34,17 +42,15 @@ impl TrialWalker<'_> {
             }
             _ => self.int(size)?,
         };
-        self.implausibility += implausibility::number(&plan.node, size, value);
-        self.unusual += implausibility::unusual(&plan.node, size, value);
+        self.score(
+            implausibility::number(&plan.node, size, value),
+            implausibility::unusual(&plan.node, size, value),
+        );
         Ok(())
     }
 
-    /// Reads a length-prefixed string, or a NUL-terminated one if that is tolerated.
-    pub(super) fn text(
-        &mut self,
-        plan: &'static FieldPlan,
-        wrong: Option<(usize, Mistake)>,
-    ) -> Result<(), Stop> {
+    /// Reads a length-prefixed string, or one without a length if that is tolerated.
+    pub(super) fn text(&mut self, plan: &'static FieldPlan, wrong: Wrong) -> Result<(), Stop> {
         match wrong {
             Some((idx, Mistake::NulTerminated)) => {
                 let len = memchr::memchr(0, self.cursor.rest()).filter(|&len| len > 0);
@@ -56,8 +62,17 @@ impl TrialWalker<'_> {
                 self.take(1)?;
                 self.record_use(idx, span, || wording::nul_terminated(plan, len));
             }
+            Some((idx, Mistake::LengthMissing(_))) => {
+                let rest = self.cursor.rest();
+                let len = rest.iter().take_while(|byte| matches!(byte, b' '..=b'~')).count();
+                if len == 0 {
+                    return Err(Stop::Invalid);
+                }
+                self.missing_length(idx, plan, self.cursor.at(), len);
+                self.string(plan, len)?;
+            }
             Some((idx, Mistake::ExtraNul)) => {
-                let length = self.length(plan, 2, None)?;
+                let length = self.length(plan, None)?;
                 self.string(plan, length)?;
                 // Only non-empty strings are assumed to have a terminator.
                 if length > 0 {
@@ -70,7 +85,7 @@ impl TrialWalker<'_> {
                 }
             }
             _ => {
-                let length = self.length(plan, 2, wrong)?;
+                let length = self.length(plan, wrong)?;
                 self.string(plan, length)?;
             }
         }
@@ -83,9 +98,8 @@ impl TrialWalker<'_> {
             Ok(text) => {
                 let score = implausibility::text(&plan.node, text);
                 let unusual = implausibility::unusual_text(&plan.node, text);
-                self.implausibility += score;
-                self.unusual += unusual;
-                self.text += length;
+                self.score(score, unusual);
+                self.scores.text += length;
                 Ok(())
             }
             Err(_) => Err(Stop::Invalid),
@@ -94,7 +108,7 @@ impl TrialWalker<'_> {
 
     pub(super) fn float(&mut self) -> Result<(), Stop> {
         let value = self.cursor.f64().map_err(|_| Stop::Truncated)?;
-        self.unusual += implausibility::float(value);
+        self.score(0, implausibility::float(value));
         Ok(())
     }
 
@@ -111,14 +125,13 @@ impl TrialWalker<'_> {
         let span = self.cursor.since(from);
         self.record_use(idx, span, text);
         self.correct(span, || correction::integer(value, size));
+        if width > size && !(-1 << (8 * size - 1)..1 << (8 * size)).contains(&value) {
+            return Err(Stop::Invalid);
+        }
         Ok(value)
     }
 
-    pub(super) fn bool(
-        &mut self,
-        plan: &FieldPlan,
-        wrong: Option<(usize, Mistake)>,
-    ) -> Result<(), Stop> {
+    pub(super) fn bool(&mut self, plan: &FieldPlan, wrong: Wrong) -> Result<(), Stop> {
         let value = match wrong {
             Some((idx, Mistake::Width(width))) => {
                 self.of_width(idx, width, 1, || wording::wide_bool(plan, width))?
@@ -132,11 +145,7 @@ impl TrialWalker<'_> {
         }
     }
 
-    pub(super) fn id(
-        &mut self,
-        plan: &FieldPlan,
-        wrong: Option<(usize, Mistake)>,
-    ) -> Result<(), Stop> {
+    pub(super) fn id(&mut self, plan: &FieldPlan, wrong: Wrong) -> Result<(), Stop> {
         if let Some((idx, Mistake::UuidAsText)) = wrong {
             let (id, len) = uuid_as_text(self.cursor.rest()).ok_or(Stop::Invalid)?;
             let span = self.here(len);
@@ -146,26 +155,13 @@ impl TrialWalker<'_> {
             return Ok(());
         }
         let id = self.cursor.array().map_err(|_| Stop::Truncated)?;
-        self.unusual += implausibility::id(Uuid::from_bytes(id));
+        self.score(0, implausibility::id(Uuid::from_bytes(id)));
         Ok(())
     }
 
-    /// Returns the length of a record batch that has no length prefix.
-    pub(super) fn batch(&mut self, plan: &FieldPlan, idx: usize) -> Result<usize, Stop> {
-        let len = batch(self.cursor.rest()).ok_or(Stop::Invalid)?;
-        let span = self.here(0);
-        self.record_use(idx, span, || wording::length_missing(plan, len));
-        self.correct(span, || correction::length(plan, len as i64));
-        Ok(len)
-    }
-
     /// Reads the length of a records field, and skips to the intact batch that has this length.
-    pub(super) fn displaced_batch(
-        &mut self,
-        plan: &'static FieldPlan,
-        idx: usize,
-    ) -> Result<usize, Stop> {
-        let len = self.length(plan, 4, None)?;
+    fn displaced_batch(&mut self, plan: &'static FieldPlan, idx: usize) -> Result<usize, Stop> {
+        let len = self.length(plan, None)?;
         let rest = self.cursor.rest();
         let starts_batch = |&at: &usize| {
             let bytes = rest.get(at..at + len).unwrap_or_default();
@@ -179,15 +175,36 @@ impl TrialWalker<'_> {
         Ok(len)
     }
 
-    pub(super) fn bytes(&mut self, plan: &'static FieldPlan, length: usize) -> Result<(), Stop> {
+    pub(super) fn bytes(&mut self, plan: &'static FieldPlan, wrong: Wrong) -> Result<(), Stop> {
+        let length = match wrong {
+            Some((idx, Mistake::LengthMissing(end))) => {
+                let length = match end {
+                    ContentEnd::Before(n_left) => self.cursor.left().saturating_sub(n_left),
+                    _ => implausibility::whole_entries_len(self.cursor.rest()),
+                };
+                if length == 0 {
+                    return Err(Stop::Invalid);
+                }
+                self.missing_length(idx, plan, self.cursor.at(), length);
+                length
+            }
+            Some((idx, Mistake::ExtraBeforeBatch)) => self.displaced_batch(plan, idx)?,
+            _ => self.length(plan, wrong)?,
+        };
         let from = self.cursor.at();
-        let bytes = self.cursor.take(length).map_err(|_| Stop::Truncated)?;
-        let is_records = matches!(plan.ty, TypePlan::Records) && length > 0;
-        if is_records && !looks_like_records(bytes) {
-            self.implausibility += implausibility::IMPLAUSIBLE;
+        let bytes = self.take(length)?;
+        if matches!(plan.ty, TypePlan::Records) && length > 0 {
+            match looks_like_records(bytes) {
+                true => self.score(0, implausibility::records_end(&plan.node, bytes)),
+                // A fetch can end inside the first offset, although zeros do so more often.
+                false if may_start_a_batch(bytes) && plan.node.section == Section::Response => {
+                    self.scores.implausibility += implausibility::IMPLAUSIBLE;
+                }
+                false => self.score(implausibility::IMPLAUSIBLE, 0),
+            }
         }
         if let Some(inside) = plan.inside {
-            self.unusual += implausibility::content(inside, bytes);
+            self.score(0, implausibility::content(inside, bytes));
         }
         let span = self.cursor.since(from);
         if let Some(trace) = &mut self.trace {
