@@ -45,10 +45,11 @@ pub(super) fn check(
             })
     });
     let decode = |&MessageRef { n, direction, .. }: &MessageRef| {
-        let mut problems = ProblemCollector::default();
-        if let Some(exchange) = index.exchange(n as usize) {
-            session.decode_into(Catalogue::current(), &exchange, direction, &mut problems);
-        }
+        let Some(exchange) = index.exchange(n as usize) else {
+            return Vec::new();
+        };
+        let mut problems = ProblemCollector::of(&exchange);
+        session.decode_into(Catalogue::current(), &exchange, direction, &mut problems);
         problems.list
     };
     let report = |&MessageRef { n, direction, .. }: &MessageRef, mut problems: Vec<PathProblem>| {
@@ -105,10 +106,13 @@ pub(super) fn check(
     let _ = map_in_order(messages, |message| message.size as usize, decode, report);
 }
 
-/// Only Produce requests and the responses of the fetch APIs contain records.
+/// Whether a message is a Produce request, or a response with records.
 fn has_records(exchange: &Exchange, direction: Direction) -> bool {
     let is_produce = matches!(exchange.api, Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE);
-    exchange.records > 0 && is_produce == (direction == Direction::Request)
+    match direction {
+        Direction::Request => is_produce,
+        Direction::Response => !is_produce && exchange.records > 0,
+    }
 }
 
 /// Reports the messages that were not captured in full.

@@ -1,8 +1,11 @@
 //! A decoder sink that collects the problems of a message or batch, with their field paths.
 
 use super::{Severity, findings::Kind};
-use crate::protocol::event::{Code, Descend, FieldRef, Node, Problem, Shape, Sink, Value};
+use crate::protocol::event::{
+    Code, Descend, FieldRef, Node, Problem, RejectedAt, Shape, Sink, Value,
+};
 use crate::protocol::wire::{BufferId, Span};
+use crate::source::session::Exchange;
 
 /// Problems kept per message; a thoroughly corrupt message can have one for every record.
 const MAX_PROBLEMS: usize = 1_000;
@@ -33,6 +36,15 @@ impl PathProblem {
 pub(super) struct ProblemCollector {
     open: Vec<PathStep>,
     pub(super) list: Vec<PathProblem>,
+    /// Whether the broker accepted the request, so that its rejections do not apply.
+    is_accepted: bool,
+}
+
+impl ProblemCollector {
+    /// A collector for the messages of `exchange`.
+    pub(super) fn of(exchange: &Exchange) -> ProblemCollector {
+        ProblemCollector { is_accepted: exchange.is_accepted(), ..ProblemCollector::default() }
+    }
 }
 
 /// The path component of an open node.
@@ -65,6 +77,12 @@ impl Sink for ProblemCollector {
 
     fn leave(&mut self, _: usize) {
         self.open.pop();
+    }
+
+    fn rejection(&mut self, _: RejectedAt, problem: Problem) {
+        if !self.is_accepted {
+            self.problem(problem);
+        }
     }
 
     fn problem(&mut self, problem: Problem) {

@@ -6,9 +6,9 @@ mod repair;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
-    diagnose_records, repair_notes, request, request_as, response, split_messages, structure,
-    structure_from, topic_log,
+    Choice, DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
+    choose_repair, diagnose_fully, diagnose_records, repair_notes, request, request_as, response,
+    split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 
@@ -124,6 +124,9 @@ pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
 pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
     let (mut tree, repairs) = examine_records(topic, bytes);
     if !tree.problems().is_empty() {
+        attribute_errors(&mut tree, &repairs, |_, bytes| {
+            vec![Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink)).0]
+        });
         tree.set_repair(repair::repair(&tree, &repairs, &|_, bytes| {
             let (tree, repairs) = examine_records(topic, bytes.to_vec());
             (vec![tree], repairs)
@@ -187,20 +190,59 @@ pub(crate) fn add_diagnosis_given(
             tree.add_problem(problem);
         }
     }
+    attribute_errors(tree, &found.repairs, |fix, bytes| {
+        decode_repaired(catalogue, subject, premises, fix.is_several, &bytes).0
+    });
     tree.set_repair(repair::repair(tree, &found.repairs, &|fix, bytes| {
         examine(catalogue, subject, premises, fix.is_several, bytes)
     }));
     found.repairs.first().is_some_and(Repair::is_confident)
 }
 
-/// Decodes and diagnoses the bytes of `subject` after a repair, which may have added a size prefix.
+/// Marks the problems that merely follow from the first of `repairs`, if it is confident. `decode`
+/// decodes the result of a fix.
+fn attribute_errors(
+    tree: &mut Tree,
+    repairs: &[Repair],
+    decode: impl FnOnce(&Fix, Vec<u8>) -> Vec<Tree>,
+) {
+    let Some((best, frame)) = repairs.first().zip(tree.buffers().first()) else {
+        return;
+    };
+    if !best.is_confident() {
+        return;
+    }
+    match choose_repair(std::slice::from_ref(best), &frame.bytes) {
+        Choice::Apply(fix, bytes) => tree.attribute_by_repair(&decode(fix, bytes)),
+        _ => tree.attribute_by_position(best.span),
+    }
+}
+
+/// Decodes and diagnoses the bytes of `subject` after a repair.
 fn examine(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises,
+    is_several: bool,
+    bytes: &[u8],
+) -> (Vec<Tree>, Vec<Repair>) {
+    let (trees, subject) = decode_repaired(catalogue, subject, premises, is_several, bytes);
+    let repairs = match !is_several && trees.iter().any(Tree::needs_diagnosis) {
+        true => diagnose_fully(catalogue, subject, premises, bytes).repairs,
+        false => Vec::new(),
+    };
+    (trees, repairs)
+}
+
+/// Decodes the bytes of `subject` after a repair, and returns what they are now: the repair may
+/// have added a size prefix.
+fn decode_repaired(
     catalogue: &'static Catalogue,
     mut subject: Subject,
     premises: Premises,
     is_several: bool,
     bytes: &[u8],
-) -> (Vec<Tree>, Vec<Repair>) {
+) -> (Vec<Tree>, Subject) {
     let tree = match subject {
         Subject::Structure(plan) => {
             let at = premises.prefix_len;
@@ -212,7 +254,7 @@ fn examine(
                 let frames = split_messages(catalogue, claim, bytes).into_iter();
                 let frames = frames.filter_map(|frame| bytes.get(frame.range));
                 let trees = frames.map(|frame| decode(Framing::Sized, frame));
-                return (trees.collect(), Vec::new());
+                return (trees.collect(), subject);
             }
             let tree = decode(framing, bytes);
             let sized = (framing == Framing::Bare && tree.has_errors())
@@ -224,9 +266,5 @@ fn examine(
             sized.unwrap_or(tree)
         }
     };
-    let repairs = match tree.needs_diagnosis() {
-        true => diagnose_fully(catalogue, subject, premises, bytes).repairs,
-        false => Vec::new(),
-    };
-    (vec![tree], repairs)
+    (vec![tree], subject)
 }

@@ -11,7 +11,7 @@ const MAX_PLAUSIBLE_VERSION: i16 = 9999;
 /// For each node, whether it must be removed together with its descendants.
 pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Vec<bool> {
     let errors: Vec<&NodeProblem> =
-        tree.problems().iter().filter(|found| may_misalign(found)).collect();
+        tree.decoding_problems().filter(|found| may_misalign(found)).collect();
     let mut untrusted = vec![false; tree.len()];
     let mut mark = |nodes: Vec<NodeId>| {
         for id in nodes {

@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, secrets};
 use crate::protocol::event::{
-    Code, Descend, FieldRef, Node, Problem, Role, Severity, Shape, Sink, Value,
+    Code, Descend, FieldRef, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
 };
 use crate::protocol::explain::{Cluster, ErrorCode, FactCollector, version_note};
 use crate::protocol::wire::{BufferId, Span};
@@ -33,6 +33,7 @@ impl Builder {
                 entries: Vec::new(),
                 buffers: vec![Buffer::new(Arc::new(bytes), None)],
                 problems: Vec::new(),
+                causes: Default::default(),
                 secrets: Vec::new(),
                 gaps: Vec::new(),
                 secrecy: Secrecy::default(),
@@ -180,6 +181,11 @@ impl Sink for Builder {
     fn problem(&mut self, problem: Problem) {
         let node = self.open.last().map_or(NodeId::ROOT, |&(id, _)| id);
         self.tree.problems.push(NodeProblem { problem, node });
+    }
+
+    fn rejection(&mut self, _: RejectedAt, problem: Problem) {
+        self.tree.causes.rejections.push(self.tree.problems.len());
+        self.problem(problem);
     }
 
     fn topic_name(&self, id: Uuid) -> Option<&str> {

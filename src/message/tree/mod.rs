@@ -4,6 +4,7 @@
 //! contiguous range. The tree owns its bytes. [`Builder`] constructs it.
 
 mod builder;
+mod causes;
 mod compat;
 mod path;
 mod payloads;
@@ -16,9 +17,7 @@ pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
-use crate::protocol::event::{
-    Code, FieldRef, Node, Prefix, Problem, Role, Section, Severity, Shape, Value,
-};
+use crate::protocol::event::{Code, Node, Prefix, Problem, Role, Section, Severity, Shape, Value};
 use crate::protocol::explain::{Cluster, ClusterLookup};
 use crate::protocol::wire::{BufferId, Span};
 
@@ -66,6 +65,7 @@ pub struct Tree {
     entries: Vec<Entry>,
     buffers: Vec<Buffer>,
     problems: Vec<NodeProblem>,
+    causes: causes::Causes,
     /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
     /// Byte ranges that were not captured, in order.
@@ -368,27 +368,20 @@ impl Tree {
     /// Whether the message violates the protocol. Errors inside records do not count: a bad batch
     /// checksum does not make the enclosing message malformed.
     pub fn has_errors(&self) -> bool {
-        self.problems
-            .iter()
+        self.decoding_problems()
             .any(|found| found.problem.severity == Severity::Error && !self.concerns_records(found))
     }
 
-    /// Whether there is any error, or any problem in an embedded structure. Unlike
+    /// Whether there is any decoding error, or any problem in an embedded structure. Unlike
     /// [`Tree::has_errors`], this includes records.
     pub fn needs_diagnosis(&self) -> bool {
-        self.problems.iter().any(|found| {
-            found.problem.severity == Severity::Error || found.problem.code == Code::Embedded
-        })
+        let is_embedded = |found: &NodeProblem| found.problem.code == Code::Embedded;
+        self.decoding_problems().any(|found| found.problem.severity == Severity::Error)
+            || self.problems.iter().any(is_embedded)
     }
 
     fn concerns_records(&self, found: &NodeProblem) -> bool {
-        // Content that is not a batch is a leaf, whose problem belongs to the enclosing struct.
-        let leaf = match (found.problem.code, found.problem.place) {
-            (Code::Embedded, FieldRef::Field(name)) => self.field(found.node, name),
-            _ => None,
-        };
-        std::iter::successors(leaf.or(Some(found.node)), |&id| self.parent(id))
-            .any(|id| self.is_records(id))
+        std::iter::successors(Some(found.node), |&id| self.parent(id)).any(|id| self.is_records(id))
     }
 
     /// Whether a node holds batches, or is a `records` field that holds something else.

@@ -2,12 +2,8 @@
 
 use std::fmt;
 
-use super::{NodeId, Tree};
-use crate::protocol::event::{Code, Node, Problem, Severity, Shape, n_bytes};
-use crate::protocol::records::{
-    ProduceRules, looks_like_records, may_start_a_batch, why_not_appended, why_not_records,
-};
-use crate::protocol::schema::{ApiKey, Catalogue, Kind, Plan, record_format};
+use super::Tree;
+use crate::protocol::event::{Code, Problem, Severity, n_bytes};
 use crate::protocol::wire::{Edit, EditEffect};
 
 /// Bytes shown of each side of a change.
@@ -80,44 +76,10 @@ impl Tree {
         };
         diagnosis
             .or_else(|| problems.find(is_malformed))
+            .or_else(|| self.first_rejection())
             .map(|problem| problem.message.clone())
-            .or_else(|| self.nodes().find_map(|id| self.records_rejection(id)))
             .map_or(NoRepair::Valid, NoRepair::Unknown)
     }
-
-    /// Why the receiver rejects node `id`, if it is a `records` field. The decoder reports this only
-    /// in a request with its header.
-    fn records_rejection(&self, id: NodeId) -> Option<String> {
-        if !self.is_records(id) || self.overlaps_gap(self.span(id)) {
-            return None;
-        }
-        // The message set inside a compressed message is not a field.
-        let mut owners = self.ancestors(id).take_while(|&owner| !self.is_records(owner));
-        let (name, version) = owners.find_map(|owner| match *self.node(owner)? {
-            Node { name, shape: Shape::Body { version }, .. } => Some((name, version)),
-            _ => None,
-        })?;
-        let content = match self.value(id) {
-            Some(_) => self.text_or_bytes(id)?,
-            None => self.content(id),
-        };
-        let why = why_records_are_rejected(Catalogue::current().plan(name, version)?, content)?;
-        Some(format!("in {}: {why}", self.path(id)))
-    }
-}
-
-/// Why the receiver of a message of `plan` rejects `bytes` as the content of a `records` field,
-/// apart from errors inside the batches.
-fn why_records_are_rejected(plan: &Plan, bytes: &[u8]) -> Option<String> {
-    if plan.kind == Kind::Request {
-        let rejection = ProduceRules::new(plan.version, record_format(plan)).check(bytes);
-        return rejection.map(|rejection| rejection.message).or_else(|| why_not_appended(bytes));
-    }
-    // A chunk of a snapshot may start in the middle of a batch, and a fetch may end in one.
-    let is_legal = plan.api_key.map(ApiKey) == Some(ApiKey::FETCH_SNAPSHOT)
-        || may_start_a_batch(bytes)
-        || looks_like_records(bytes);
-    (!is_legal).then(|| why_not_records(bytes))
 }
 
 impl Repaired {

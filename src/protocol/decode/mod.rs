@@ -17,9 +17,7 @@ pub use crate::protocol::payload::StructurePrefix;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
-pub(crate) use diagnosis::{
-    Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
-};
+pub(crate) use diagnosis::{Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully};
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub use framing::{DecodeAs, Framing};
 pub use identify::{
@@ -31,3 +29,12 @@ pub use message::{
     structure, structure_from, undecoded, wrapped_request,
 };
 pub(crate) use message::{control_value_format, topic_log};
+
+use crate::protocol::records::{MAGIC_AT, displaced_magic};
+
+/// Returns the repair for standalone batches or messages. Unlike in a `records` field, bytes before
+/// the first batch are no mistake: they are the end of whatever it was copied from.
+pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
+    let has_leading_bytes = displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT);
+    diagnosis::diagnose_records(bytes).filter(|_| !has_leading_bytes)
+}

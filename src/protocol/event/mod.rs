@@ -18,7 +18,7 @@ pub use compat::*;
 pub use context::{Assignor, Context, GroupType, Topic};
 pub use meaning::{Attributes, Meaning, Names};
 pub use node::{Node, Role, Section, Shape};
-pub use problem::{Code, FieldRef, Problem, Severity};
+pub use problem::{Code, FieldRef, Problem, RejectedAt, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub use units::n_bytes;
 pub(crate) use units::{
@@ -56,6 +56,14 @@ pub trait Sink {
     fn leave(&mut self, at: usize);
     /// A problem was found in the innermost open compound. Decoding continues where possible.
     fn problem(&mut self, problem: Problem);
+    /// The receiver would reject the message because of a field that is well-formed. By default,
+    /// the wrong record format in a request is a problem, and the others are ignored.
+    #[doc(hidden)]
+    fn rejection(&mut self, stage: RejectedAt, problem: Problem) {
+        if stage == RejectedAt::Validation {
+            self.problem(problem);
+        }
+    }
     /// The value at `source` was decompressed into a new buffer. Buffers are numbered from 1 in
     /// order of creation. The next compound starts in the new buffer, and its parent is in the
     /// buffer of `source`. A sink that needs the bytes clones the `Arc`.

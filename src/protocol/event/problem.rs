@@ -153,3 +153,32 @@ pub struct Problem {
     /// What was expected and what was found, in one sentence without a full stop.
     pub message: String,
 }
+
+impl Problem {
+    pub(crate) fn error(
+        code: Code,
+        place: impl Into<FieldRef>,
+        span: Span,
+        message: impl Into<String>,
+    ) -> Problem {
+        let (place, message) = (place.into(), message.into());
+        Problem { severity: Severity::Error, code, span, place, message }
+    }
+
+    /// Turns a rejection into a note, because the broker's response shows that it was lenient.
+    pub(crate) fn set_accepted(&mut self) {
+        self.severity = Severity::Note;
+        self.message.push_str("; this broker accepted the request");
+    }
+}
+
+/// The stage at which the receiver rejects a message that decodes.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RejectedAt {
+    /// A broker's check of the records' format against the version of a Produce request.
+    Validation,
+    /// Any later check, such as those before a broker appends a batch.
+    Content,
+}

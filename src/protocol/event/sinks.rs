@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{Descend, Node, Problem, Shape, Sink, Value};
+use super::{Descend, Node, Problem, RejectedAt, Shape, Sink, Value};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Any sink, called through its vtable.
@@ -107,6 +107,10 @@ impl Sink for DynSink<'_> {
 
     fn problem(&mut self, problem: Problem) {
         self.0.problem(problem);
+    }
+
+    fn rejection(&mut self, stage: RejectedAt, problem: Problem) {
+        self.0.rejection(stage, problem);
     }
 
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {

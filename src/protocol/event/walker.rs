@@ -6,8 +6,8 @@ use std::{ops::Range, sync::Arc};
 use uuid::Uuid;
 
 use super::{
-    Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, Role, Section, Severity,
-    Shape, Sink, Value, n_bytes, only_n_remain,
+    Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, RejectedAt, Role, Section,
+    Severity, Shape, Sink, Value, n_bytes, only_n_remain,
 };
 use crate::protocol::wire::{BufferId, Cursor, Fault, Span};
 
@@ -34,10 +34,12 @@ pub struct Walker<'s, S> {
     is_passthrough: bool,
     decompression_usage: DecompressionUsage,
     context: Context,
-    /// The version of the last body that was entered, if it is that of a request with a header.
+    /// The version of the last body that was entered, if it is that of a request.
     request_version: Option<i16>,
     /// The name and version of the innermost message that is being decoded.
     message: Option<(&'static str, i16)>,
+    /// Whether that body has a null transactional id.
+    lacks_transactional_id: bool,
 }
 
 /// The resources used by decompression so far. Uncompressed data needs no accounting, because the
@@ -67,6 +69,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             context: Context::default(),
             request_version: None,
             message: None,
+            lacks_transactional_id: false,
         }
     }
 
@@ -86,6 +89,15 @@ impl<'s, S: Sink> Walker<'s, S> {
 
     pub(crate) fn set_request_version(&mut self, version: Option<i16>) {
         self.request_version = version;
+        self.lacks_transactional_id = false;
+    }
+
+    pub(crate) fn lacks_transactional_id(&self) -> bool {
+        self.lacks_transactional_id
+    }
+
+    pub(crate) fn note_null_transactional_id(&mut self) {
+        self.lacks_transactional_id = true;
     }
 
     pub(crate) fn message_mut(&mut self) -> &mut Option<(&'static str, i16)> {
@@ -263,6 +275,12 @@ impl<'s, S: Sink> Walker<'s, S> {
         message: String,
     ) {
         self.sink.problem(Problem { severity, code, span, place: place.into(), message });
+    }
+
+    /// Reports a well-formed field because of which a broker would reject the request.
+    #[cold]
+    pub(crate) fn rejection(&mut self, stage: RejectedAt, problem: Problem) {
+        self.sink.rejection(stage, problem);
     }
 
     /// Declares that the capture is missing bytes at the end of the message or in `gaps`.

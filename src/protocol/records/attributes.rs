@@ -32,6 +32,12 @@ impl Attributes {
         }
     }
 
+    /// The same attributes with another codec.
+    pub(crate) fn with_codec(self, codec: Option<Codec>) -> Attributes {
+        let mut all = (0..=7).map(|number| Attributes(self.0 & !7 | number));
+        all.find(|attributes| attributes.codec() == codec).unwrap_or(self)
+    }
+
     /// The source of the timestamps (bit 3).
     pub fn timestamp_type(self) -> TimestampType {
         match self.has(3) {

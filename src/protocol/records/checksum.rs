@@ -1,4 +1,4 @@
-//! Computes the checksums of batches (CRC-32C) and messages (CRC-32), and explains mismatches.
+//! Computes the checksums of batches (CRC-32C) and messages (CRC-32).
 
 use std::ops::Range;
 
@@ -27,101 +27,41 @@ impl Polynomial {
         }
     }
 
+    /// The name with that by which libraries tell the two apart.
+    pub(super) fn full_name(self) -> &'static str {
+        match self {
+            Polynomial::Crc32c => "CRC-32C (Castagnoli)",
+            Polynomial::Crc32 => "CRC-32 (IEEE)",
+        }
+    }
+
     /// The checksum of `bytes`.
     pub fn of(self, bytes: &[u8]) -> u32 {
         match self {
             Polynomial::Crc32c if CHUNKED_LENGTHS.contains(&bytes.len()) => {
-                Polynomial::crc32c_of(bytes.chunks(MAX_SCALAR_LEN))
+                Polynomial::Crc32c.of_pieces(bytes.chunks(MAX_SCALAR_LEN))
             }
             Polynomial::Crc32c => crc32_iscsi(bytes),
             Polynomial::Crc32 => crc32_iso_hdlc(bytes),
         }
     }
 
-    /// The CRC-32C of the concatenated `pieces`.
-    pub(super) fn crc32c_of<'p>(pieces: impl Iterator<Item = &'p [u8]>) -> u32 {
-        let mut digest = Digest::new(CrcAlgorithm::Crc32Iscsi);
+    /// The checksum of the concatenated `pieces`.
+    pub(super) fn of_pieces<'p>(self, pieces: impl Iterator<Item = &'p [u8]>) -> u32 {
+        let mut digest = Digest::new(match self {
+            Polynomial::Crc32c => CrcAlgorithm::Crc32Iscsi,
+            Polynomial::Crc32 => CrcAlgorithm::Crc32IsoHdlc,
+        });
         pieces.for_each(|piece| digest.update(piece));
         digest.finalize() as u32
     }
 
-    fn other(self) -> Polynomial {
+    pub(super) fn other(self) -> Polynomial {
         match self {
             Polynomial::Crc32c => Polynomial::Crc32,
             Polynomial::Crc32 => Polynomial::Crc32c,
         }
     }
-}
-
-/// Describes a mismatch between `stored` and `computed`, the checksum of `bytes[from..]`. If a
-/// known mistake yields the stored value, the message names it.
-pub(super) fn mismatch_message(
-    polynomial: Polynomial,
-    stored: u32,
-    computed: u32,
-    bytes: &[u8],
-    from: usize,
-) -> String {
-    let mistake = mistake(polynomial, stored, computed, bytes, from);
-    let mistake =
-        mistake.map_or(String::new(), |mistake| format!("; the stored value is {mistake}"));
-    format!(
-        "crc is 0x{stored:08x}, computed 0x{computed:08x} ({} of the {} after it){mistake}",
-        polynomial.name(),
-        crate::protocol::event::n_bytes(bytes.len().saturating_sub(from) as u64),
-    )
-}
-
-fn mistake(
-    polynomial: Polynomial,
-    stored: u32,
-    computed: u32,
-    bytes: &[u8],
-    from: usize,
-) -> Option<String> {
-    let name = polynomial.name();
-    if stored == !computed {
-        return Some("the bitwise NOT of the computed one".to_owned());
-    }
-    if stored == computed.swap_bytes() {
-        return Some("the computed one in reverse byte order".to_owned());
-    }
-    let covered = bytes.get(from..)?;
-    let other = polynomial.other();
-    if stored == other.of(covered) {
-        return Some(format!("the {} of these bytes", other.name()));
-    }
-    // A common mistake is to include the checksum field itself, still zeroed.
-    let mut before = bytes.get(..from)?.to_vec();
-    if let Some(own) = before.last_chunk_mut::<4>() {
-        *own = [0; 4];
-    }
-    let of = |parts: Option<[&[u8]; 2]>| parts.map(|parts| polynomial.of(&parts.concat()));
-    let with = |n_before: usize| of(Some([before.get(from.checked_sub(n_before)?..)?, covered]));
-    // The magic precedes the checksum in batches and follows it in messages.
-    let is_batch = polynomial == Polynomial::Crc32c;
-    let magic = before.iter().nth_back(4).filter(|_| is_batch);
-    let magic = magic.map(std::slice::from_ref);
-    let ranges = [
-        (with(1), "these bytes plus one at the start"),
-        (of(covered.get(1..).map(|less| [less, &[]])), "these bytes without the first"),
-        (of(covered.split_last().map(|(_, less)| [less, &[]])), "these bytes without the last"),
-        // A batch is followed by the next base offset, which starts with a zero.
-        (of(Some([covered, &[0]])), "these bytes plus one at the end"),
-        (with(4), "these bytes and the zeroed crc field"),
-        (of(magic.map(|magic| [magic, covered])), "these bytes and the magic"),
-        (with(5).filter(|_| is_batch), "these bytes, the magic and the zeroed crc field"),
-        (with(from), "the entire entry with the crc field zeroed"),
-    ];
-    for (sum, what) in ranges {
-        if sum == Some(stored) {
-            return Some(format!("the {name} of {what}"));
-        }
-    }
-    if stored == 0 {
-        return Some("zero, so it was probably never computed".to_owned());
-    }
-    None
 }
 
 #[cfg(test)]
@@ -140,7 +80,7 @@ mod tests {
             let castagnoli = crc32c::crc32c(&bytes);
             assert_eq!(Polynomial::Crc32c.of(&bytes), castagnoli, "{len}");
             for size in [1, 5, 1448] {
-                assert_eq!(Polynomial::crc32c_of(bytes.chunks(size)), castagnoli);
+                assert_eq!(Polynomial::Crc32c.of_pieces(bytes.chunks(size)), castagnoli);
             }
         }
     }

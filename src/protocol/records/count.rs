@@ -36,7 +36,7 @@ pub fn count_valid_batches_in_pieces(mut pieces: Pieces<'_>) -> Option<(u32, usi
         };
         let mut covered = pieces.take(len)?;
         covered.take(ATTRIBUTES_AT)?;
-        let crc = Polynomial::crc32c_of(covered.slices());
+        let crc = Polynomial::Crc32c.of_pieces(covered.slices());
         n_records = n_records.saturating_add(count_from_header(BatchHeader(&header), crc)?);
         n_batches += 1;
     }

@@ -10,13 +10,45 @@ pub const LOG_OVERHEAD: usize = 12;
 pub const MAGIC_AT: usize = 16;
 pub(super) const CRC_AT: usize = 17;
 /// Offset of the attributes, which is also where the bytes that the CRC covers begin.
-pub(super) const ATTRIBUTES_AT: usize = 21;
+pub(crate) const ATTRIBUTES_AT: usize = 21;
 const LAST_OFFSET_DELTA_AT: usize = 23;
+const BASE_TIMESTAMP_AT: usize = 27;
+const MAX_TIMESTAMP_AT: usize = 35;
 const PRODUCER_ID_AT: usize = 43;
-const BASE_SEQUENCE_AT: usize = 53;
-const RECORDS_COUNT_AT: usize = 57;
+const PRODUCER_EPOCH_AT: usize = 51;
+pub(super) const BASE_SEQUENCE_AT: usize = 53;
+pub(super) const RECORDS_COUNT_AT: usize = 57;
 /// Length of a batch header, which no message header exceeds.
 pub(crate) const BATCH_HEADER_LEN: usize = 61;
+
+/// An integer of the batch header.
+pub(crate) struct HeaderField {
+    pub name: &'static str,
+    pub at: usize,
+    pub len: usize,
+    /// A value that can stand in for a missing field; `None` if the records would contradict any.
+    pub default: Option<i64>,
+}
+
+const fn field(name: &'static str, at: usize, len: usize, default: Option<i64>) -> HeaderField {
+    HeaderField { name, at, len, default }
+}
+
+pub(crate) const HEADER_FIELDS: [HeaderField; 13] = [
+    field("base_offset", 0, 8, Some(0)),
+    field("batch_length", LENGTH_AT, 4, Some(0)),
+    field("partition_leader_epoch", LOG_OVERHEAD, 4, Some(-1)),
+    field("magic", MAGIC_AT, 1, Some(2)),
+    field("crc", CRC_AT, 4, Some(0)),
+    field("attributes", ATTRIBUTES_AT, 2, Some(0)),
+    field("last_offset_delta", LAST_OFFSET_DELTA_AT, 4, Some(0)),
+    field("base_timestamp", BASE_TIMESTAMP_AT, 8, None),
+    field("max_timestamp", MAX_TIMESTAMP_AT, 8, None),
+    field("producer_id", PRODUCER_ID_AT, 8, Some(-1)),
+    field("producer_epoch", PRODUCER_EPOCH_AT, 2, Some(-1)),
+    field("base_sequence", BASE_SEQUENCE_AT, 4, Some(-1)),
+    field("records_count", RECORDS_COUNT_AT, 4, Some(1)),
+];
 
 /// The size field of the batch or message at the start of `bytes`.
 pub(super) fn size_field(bytes: &[u8]) -> Option<i32> {
@@ -60,6 +92,14 @@ impl BatchHeader<'_> {
 
     pub(crate) fn last_offset_delta(self) -> i32 {
         i32::from_be_bytes(self.field(LAST_OFFSET_DELTA_AT))
+    }
+
+    pub(crate) fn base_timestamp(self) -> i64 {
+        i64::from_be_bytes(self.field(BASE_TIMESTAMP_AT))
+    }
+
+    pub(crate) fn max_timestamp(self) -> i64 {
+        i64::from_be_bytes(self.field(MAX_TIMESTAMP_AT))
     }
 
     pub(crate) fn producer_id(self) -> i64 {

@@ -16,6 +16,7 @@ mod overview;
 mod plausible;
 mod produce;
 mod reader;
+mod wrong_checksum;
 
 pub use attributes::{Attributes, TimestampType};
 pub use checksum::Polynomial;
@@ -23,12 +24,18 @@ pub use compat::*;
 pub use compress::compress;
 pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
-pub(crate) use header::{BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, declared_len};
+pub(crate) use decompress::Container;
+pub(crate) use header::{
+    ATTRIBUTES_AT, BATCH_HEADER_LEN, BatchHeader, HEADER_FIELDS, HeaderField, LENGTH_AT,
+    declared_len,
+};
 pub use header::{LOG_OVERHEAD, MAGIC_AT};
 pub use overview::{BatchOverview, Overview};
-pub(crate) use plausible::{has_valid_checksum, may_start_a_batch, why_not_records};
+pub(crate) use plausible::{
+    displaced_magic, has_valid_checksum, holds_records, may_start_a_batch, why_not_records,
+};
 pub use plausible::{is_plausible_offset, looks_like_records};
-pub(crate) use produce::{ProduceRules, Rejection, why_not_appended};
+pub(crate) use produce::{ProduceRules, Rejection};
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,
     batch_crc_matches, compressed, decompressed, is_preallocated,

@@ -5,7 +5,7 @@
 
 use super::{
     checksum::Polynomial,
-    header::{ATTRIBUTES_AT, BATCH_HEADER_LEN, CRC_AT, LOG_OVERHEAD, MAGIC_AT},
+    header::{ATTRIBUTES_AT, BATCH_HEADER_LEN, CRC_AT, LOG_OVERHEAD, MAGIC_AT, declared_len},
 };
 use crate::protocol::event::n_bytes;
 use crate::protocol::wire::{BufferId, Cursor};
@@ -14,6 +14,10 @@ use crate::protocol::wire::{BufferId, Cursor};
 pub(super) const MIN_MESSAGE_V0_LEN: usize = 26;
 /// The same for magic 1, which adds a timestamp.
 pub(super) const MIN_MESSAGE_V1_LEN: usize = 34;
+
+/// The most bytes before a batch that are taken for a mistake. The value of a message, which could
+/// be a batch, starts later.
+const MAX_LEADING_BYTES: usize = MIN_MESSAGE_V0_LEN - 1;
 
 /// The minimum value of the size field; `None` for an unknown magic.
 pub(super) fn min_size(magic: i8) -> Option<usize> {
@@ -59,8 +63,40 @@ pub fn looks_like_records(bytes: &[u8]) -> bool {
     if min_size_field.is_some() && is_plausible_offset && (is_size || has_attributes && size > 0) {
         return true;
     }
-    // The checksum is the only remaining evidence.
-    has_valid_checksum(bytes)
+    // The checksum is the only remaining evidence. A message may have the magic of a batch.
+    let message = declared_len(bytes).and_then(|len| bytes.get(LOG_OVERHEAD..len));
+    let is_message =
+        message.and_then(<[u8]>::split_first_chunk).is_some_and(|(stored, covered)| {
+            magic == 2 && Polynomial::Crc32.of(covered) == u32::from_be_bytes(*stored)
+        });
+    is_message || has_valid_checksum(bytes)
+}
+
+/// Whether the content of a `records` field was meant to be records, even if misaligned.
+pub(crate) fn holds_records(bytes: &[u8]) -> bool {
+    looks_like_records(bytes) || displaced_magic(bytes).is_some()
+}
+
+/// The offset of the magic of a batch with a valid CRC, if it is not where it belongs: bytes precede
+/// the batch, or a field before the magic is missing or has another width.
+pub(crate) fn displaced_magic(bytes: &[u8]) -> Option<usize> {
+    let magics = bytes.iter().take(MAGIC_AT + MAX_LEADING_BYTES + 1).enumerate();
+    let mut offsets = magics.filter(|&(at, &magic)| magic == 2 && at != MAGIC_AT).map(|(at, _)| at);
+    offsets.find(|&at| {
+        // The batch ends with the input, or where a length before the magic says.
+        let length_ends = [at.checked_sub(4), Some(at)].into_iter().flatten();
+        let ends = length_ends.filter_map(|length_end| {
+            let length = bytes.get(..length_end)?.last_chunk().copied().map(i32::from_be_bytes)?;
+            Some(length_end + usize::try_from(length).ok()?)
+        });
+        ends.chain([bytes.len()]).any(|end| {
+            let rest = bytes.get(at + 1..end).and_then(<[u8]>::split_first_chunk);
+            rest.is_some_and(|(stored, covered)| {
+                covered.len() >= BATCH_HEADER_LEN - ATTRIBUTES_AT
+                    && Polynomial::Crc32c.of(covered) == u32::from_be_bytes(*stored)
+            })
+        })
+    })
 }
 
 /// Whether `bytes` could be a batch truncated before the end of its length field, judging by the

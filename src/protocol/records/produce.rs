@@ -1,13 +1,18 @@
-//! What a broker requires of the `records` of a Produce request, whatever the topic.
+//! What a broker requires of a Produce request, whatever the topic.
 
 use std::ops::Range;
 
 use super::{
     Codec,
-    header::{ATTRIBUTES_AT, BatchHeader, LOG_OVERHEAD, MAGIC_AT, declared_len},
-    plausible::{looks_like_records, why_not_records},
+    decompress::linked_lz4_flag,
+    header::{
+        ATTRIBUTES_AT, BASE_SEQUENCE_AT, BatchHeader, LOG_OVERHEAD, MAGIC_AT, RECORDS_COUNT_AT,
+        declared_len,
+    },
+    plausible::{holds_records, looks_like_records, why_not_records},
 };
-use crate::protocol::event::Code;
+use crate::protocol::event::{Code, FieldRef, Node, Problem, RejectedAt, Severity, Sink, Walker};
+use crate::protocol::wire::{Cursor, Span};
 
 /// The first version that may carry zstd (KIP-110).
 const MIN_ZSTD_VERSION: i16 = 7;
@@ -42,7 +47,7 @@ impl ProduceRules {
                            partition in this version (KIP-98)";
             return self.format.map(|_| inconsistent(0, 0, message));
         }
-        if !looks_like_records(bytes) {
+        if !holds_records(bytes) {
             let message = why_not_records(bytes);
             return Some(Rejection { code: Code::Embedded, range: 0..bytes.len(), message });
         }
@@ -76,22 +81,72 @@ impl ProduceRules {
     }
 }
 
-/// Why a broker does not append the well-formed batch at the start of `bytes`, according to Kafka's
-/// `UnifiedLog` and `LogValidator`.
-pub(crate) fn why_not_appended(bytes: &[u8]) -> Option<String> {
-    let header = BatchHeader::of(bytes).filter(|header| header.magic() == 2)?;
-    let base_offset = header.base_offset();
-    let base_sequence = header.base_sequence();
-    if base_offset != 0 {
-        Some(format!("base_offset is {base_offset}, but brokers require 0 from a producer"))
-    } else if header.records_count() == 0 {
-        Some("records_count is 0, but brokers require at least one record".to_owned())
-    } else if header.attributes().is_control() {
-        Some("brokers do not accept a control batch from a producer".to_owned())
-    } else if header.producer_id() >= 0 && base_sequence < 0 {
-        Some(format!("base_sequence is {base_sequence}, but a producer id requires at least 0"))
-    } else {
-        None
+impl<S: Sink> Walker<'_, S> {
+    /// Checks the acks at the cursor, as `ReplicaManager.isValidRequiredAcks` does.
+    pub(crate) fn check_acks(&mut self, node: &Node, mut cursor: Cursor<'_>) {
+        let from = cursor.at();
+        if let Ok(acks @ (..-1 | 2..)) = cursor.i16() {
+            let message = format!("acks is {acks}, but brokers accept only 0, 1 and -1 (all)");
+            self.reject_value(node, cursor.since(from), message);
+        }
+    }
+
+    /// Reports null records in a request, on which brokers fail. It is only a note, because the
+    /// definition allows them.
+    pub(crate) fn reject_null_records(&mut self, node: &Node, span: Span) {
+        let message = "the records are null, but brokers require records for each partition";
+        let problem = Problem::error(Code::UnexpectedNull, node, span, message);
+        self.rejection(RejectedAt::Content, Problem { severity: Severity::Note, ..problem });
+    }
+
+    /// Checks the header of a produced `batch`, as `UnifiedLog`, `LogValidator` and `KafkaApis` do.
+    pub(super) fn check_produced_header(&mut self, batch: &Cursor<'_>) {
+        let Some(header) = BatchHeader::of(batch.rest()) else {
+            return;
+        };
+        let lacks_transactional_id = self.lacks_transactional_id();
+        let mut reject = |name, at: usize, len: usize, message: String| {
+            let span = Span::new(batch.buffer(), batch.at() + at, batch.at() + at + len);
+            self.reject_value(FieldRef::Field(name), span, message);
+        };
+        let (offset, sequence) = (header.base_offset(), header.base_sequence());
+        if offset != 0 {
+            let message = format!("base_offset is {offset}, but brokers require 0 from a producer");
+            reject("base_offset", 0, 8, message);
+        }
+        if header.attributes().is_control() {
+            let message = "brokers do not accept a control batch from a producer";
+            reject("attributes", ATTRIBUTES_AT, 2, message.to_owned());
+        } else if header.attributes().is_transactional() && lacks_transactional_id {
+            let message = "the batch is transactional, so brokers require a TransactionalId in \
+                           the request, but it is null";
+            reject("attributes", ATTRIBUTES_AT, 2, message.to_owned());
+        }
+        if header.producer_id() >= 0 && sequence < 0 {
+            let message = format!(
+                "base_sequence is {sequence}, but brokers require at least 0 with a producer id"
+            );
+            reject("base_sequence", BASE_SEQUENCE_AT, 4, message);
+        }
+        if header.records_count() == 0 {
+            let message = "records_count is 0, but brokers require at least one record";
+            reject("records_count", RECORDS_COUNT_AT, 4, message.to_owned());
+        }
+    }
+
+    /// Checks the produced LZ4 frame `bytes` at `span`, as `Lz4BlockInputStream` does.
+    pub(super) fn check_produced_lz4(&mut self, bytes: &[u8], span: Span) {
+        if let Some(at) = linked_lz4_flag(bytes) {
+            let message = "the lz4 frame has linked blocks, but brokers require independent ones \
+                           (bit 5 of its flags)";
+            let flags = Span { at: span.at + at, len: 1, ..span };
+            self.reject_value(FieldRef::Here, flags, message.to_owned());
+        }
+    }
+
+    fn reject_value(&mut self, place: impl Into<FieldRef>, span: Span, message: String) {
+        let problem = Problem::error(Code::Inconsistent, place, span, message);
+        self.rejection(RejectedAt::Content, problem);
     }
 }
 

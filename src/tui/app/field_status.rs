@@ -102,7 +102,7 @@ fn fits(parts: &[Part], area: Rect) -> bool {
 /// The problem at the cursor. The cause of the message's errors is added if it is not under the grid.
 fn problems(app: &App, message: &OpenMessage, areas: &Areas) -> Vec<Part> {
     let (tree, id, span) = (&message.tree, message.selected(), message.span());
-    let here = tree.problems().iter().find(|found| {
+    let here = tree.independent_problems().map(|(_, found)| found).find(|found| {
         let location = found.problem.span;
         location.buffer == span.buffer
             && (span.covers(location) || location.contains(span.buffer, message.byte))

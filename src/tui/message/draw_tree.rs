@@ -81,8 +81,10 @@ fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> Str
     if *message.interpretation() != Interpretation::Captured {
         text.push_str(", reinterpreted");
     }
-    let errors = tree.problems().iter().filter(|found| found.problem.severity == Severity::Error);
-    if let n_errors @ 1.. = errors.count() {
+    // The diagnosis counts as one error in place of those that follow from it.
+    let severities = tree.independent_problems().map(|(_, found)| found.problem.severity);
+    let severities = severities.chain(tree.consequences().map(|(severity, _)| severity));
+    if let n_errors @ 1.. = severities.filter(|&severity| severity == Severity::Error).count() {
         let key = ui.keymap.name_of(Action::NextProblem);
         text.push_str(&format!(", {} ({key})", counted(n_errors, "error")));
     }

@@ -5,18 +5,17 @@ use crate::message::tree::NodeId;
 use crate::tui::{Pattern, Step};
 
 impl OpenMessage {
-    /// Selects the next or previous problem in detection order, wrapping around. Returns false if
-    /// there are none.
+    /// Selects the next or previous problem in detection order, wrapping around. Those that follow
+    /// from the diagnosis are skipped. Returns false if there are none.
     pub(crate) fn select_problem(&mut self, step: Step) -> bool {
-        let n = self.tree.problems().len();
-        if n == 0 {
+        let all = Vec::from_iter(self.tree.independent_problems().map(|(idx, _)| idx));
+        let current = self.problem;
+        let next = match step {
+            Step::Forward => all.iter().find(|&&idx| Some(idx) > current).or(all.first()),
+            Step::Back => all.iter().rfind(|&&idx| Some(idx) < current).or(all.last()),
+        };
+        let Some(&idx) = next else {
             return false;
-        }
-        let idx = match (self.problem, step) {
-            (None, Step::Forward) => 0,
-            (None, Step::Back) => n - 1,
-            (Some(idx), Step::Forward) => (idx + 1) % n,
-            (Some(idx), Step::Back) => (idx + n - 1) % n,
         };
         self.problem = Some(idx);
         if let Some(found) = self.tree.problems().get(idx) {

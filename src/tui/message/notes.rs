@@ -48,7 +48,9 @@ pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String
 pub(crate) fn notes_view(tree: &Tree, width: u16) -> ViewText {
     // The pager has a margin and a scrollbar.
     let width = width.saturating_sub(4);
-    let lines = cause_lines(tree, width).into_iter().chain(note_lines(tree, width));
+    let consequences = tree.consequences().map(|(_, summary)| summary);
+    let lines = cause_lines(tree, width).into_iter().chain(consequences);
+    let lines = lines.chain(note_lines(tree, width));
     ViewText {
         title: "notes about this message".to_owned(),
         lines: lines.map(TextLine::plain).collect(),

@@ -320,7 +320,9 @@ fn smallest_instances_round_trip() {
     for plan in plans() {
         let bytes = smallest(plan);
         let (json, problems) = decoded(plan, &bytes);
-        assert_eq!(problems, 0, "{} {}", plan.name, plan.version);
+        // Brokers reject a batch without records.
+        let n_rejections = usize::from(plan.name == "ProduceRequest");
+        assert_eq!(problems, n_rejections, "{} {}", plan.name, plan.version);
         let again = body(plan, &json);
         assert_eq!(again.as_ref(), Ok(&bytes), "{} {}", plan.name, plan.version);
     }

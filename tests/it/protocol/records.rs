@@ -217,15 +217,23 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     gzip.update(&good[21..]);
     let covered = &good[21..];
     let crc_of = |parts: &[&[u8]]| crc32c::crc32c(&parts.concat());
+    let mut reversed_words = covered.to_vec();
+    reversed_words.chunks_exact_mut(8).for_each(<[u8]>::reverse);
     for (stored, hint) in [
         (!crc, "the stored value is the bitwise NOT"),
         (crc.swap_bytes(), "in reverse byte order"),
         (gzip.sum(), "the CRC-32 of these bytes"),
         (crc_of(&[&[0], covered]), "these bytes plus one at the start"),
-        (crc_of(&[&[0; 4], covered]), "these bytes and the zeroed crc field"),
-        (crc_of(&[&[2], covered]), "the CRC-32C of these bytes and the magic"),
-        (crc_of(&[&[2, 0, 0, 0, 0], covered]), "the magic and the zeroed crc field"),
-        (crc_of(&[&good[..17], &[0; 4], covered]), "the entire entry"),
+        (crc_of(&[&[0; 4], covered]), "from crc on, with the crc field zeroed"),
+        (crc_of(&[&[2], covered]), "from magic on, without the crc field"),
+        (crc_of(&[&[2, 0, 0, 0, 0], covered]), "from magic on, with the crc field zeroed"),
+        (crc_of(&[&good[..17], &[0; 4], covered]), "from base_offset on"),
+        (crc_of(&[&good[12..17], covered]), "from partition_leader_epoch on, without the crc"),
+        (crc_of(&[&good[61..]]), "from the records on"),
+        (crc_of(&[&good[21..57], &[0; 4], &good[61..]]), "with 0 for records_count"),
+        (crc32c::crc32c_append(u32::MAX, covered), "with an initial value of 0"),
+        (crc_of(&[&reversed_words]), "each 8-byte word reversed"),
+        (gzip.sum().swap_bytes(), "the CRC-32 of these bytes in reverse byte order"),
         (crc32c::crc32c(&good[22..]), "these bytes without the first"),
         (crc32c::crc32c(&good[21..good.len() - 1]), "these bytes without the last"),
         (crc32c::crc32c(&[&good[21..], &[0]].concat()), "these bytes plus one at the end"),
@@ -241,8 +249,12 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     let mut bytes = message(0, 0, Some(3), None, Some(b"value"));
     let covered = crc32c::crc32c(&bytes[16..]);
     bytes[12..16].copy_from_slice(&covered.to_be_bytes());
-    let message = problem(&bytes, Severity::Error, Code::Checksum);
-    assert!(message.ends_with("the CRC-32C of these bytes"), "{message}");
+    let text = problem(&bytes, Severity::Error, Code::Checksum);
+    assert!(text.ends_with("CRC-32C of these bytes, but this format uses CRC-32 (IEEE)"), "{text}");
+    let mut bytes = message(0, 0, Some(3), Some(b"key"), None);
+    bytes[12..16].copy_from_slice(&message(0, 0, Some(3), Some(b"key"), Some(b""))[12..16]);
+    let text = problem(&bytes, Severity::Error, Code::Checksum);
+    assert!(text.ends_with("with 0 for the value's length instead of -1"), "{text}");
 }
 
 #[test]
@@ -346,7 +358,7 @@ fn non_record_bytes_stay_a_single_value() {
     for bytes in [&[0, 1][..], &[0; 40], &[0xff; 80], b"GET / HTTP/1.1\r\nHost: example.com\r\n"] {
         assert!(!looks_like_records(bytes), "{bytes:?}");
         let (tree, json) = decode_fetch(bytes);
-        assert_eq!(problems(&tree), []);
+        assert!(matches!(problems(&tree)[..], [(Severity::Note, Code::Embedded, _)]));
         assert!(json.is_string());
     }
     // Deterministic pseudo-random bytes.

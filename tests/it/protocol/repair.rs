@@ -63,15 +63,16 @@ fn assert_repaired(flags: &str, bytes: &[u8], expected: &[u8]) {
 
 /// A Produce v9 request without a transactional id, and the offset of its topic name.
 fn produce_without_transaction() -> (Vec<u8>, usize) {
-    let text = "00000024000000090000000000016100000001000003e802076f7264657273020000000000000000";
-    (unhex(text), 0x18)
+    let batch = hex(&Batch::new(0, TIME).record(0, None, Some(b"v"), &[]).bytes());
+    let head = "00000069000000090000000000016100000001000003e802076f7264657273020000000046";
+    (unhex(&format!("{head}{batch}000000")), 0x18)
 }
 
 #[test]
 fn a_legal_null_is_kept() {
     let (valid, name_at) = produce_without_transaction();
     // The name's length is n instead of n+1; then the counts around it are too.
-    for offsets in [&[name_at][..], &[name_at - 1, name_at, name_at + 7]] {
+    for offsets in [&[name_at][..], &[name_at - 1, name_at, name_at + 7, name_at + 12]] {
         let mut broken = valid.clone();
         for &at in offsets {
             broken[at] -= 1;
@@ -102,7 +103,7 @@ fn produced_records_that_are_not_a_batch_are_an_error() {
     let mut random = Random(4);
     for version in 0..=13 {
         let batch = random_batch(&mut random);
-        let mut contents = vec![batch[4..].to_vec(), br#"{"order":17,"amount":100}"#.to_vec()];
+        let mut contents = vec![batch[22..].to_vec(), br#"{"order":17,"amount":100}"#.to_vec()];
         let len = 1 + random.below(80);
         contents.push(random.non_kafka(1, len));
         if version >= 3 {

@@ -3,6 +3,7 @@
 use kafscope::{
     decode::{StructurePrefix, structure},
     encode::body,
+    event::Code,
     render::{DecodedAs, json_message},
     tree::{Builder, Secrecy},
 };
@@ -17,7 +18,11 @@ fn every_vector_decodes_completely_to_its_value() {
     for vector in vectors {
         let mut audit = Audit::new(vector.body.len());
         structure(vector.plan(), StructurePrefix::None, &vector.body, &mut audit);
-        let problems = audit.finish();
+        let mut problems = audit.finish();
+        // The records are random bytes, which brokers reject.
+        if vector.message == "ProduceRequest" {
+            problems.retain(|problem| !matches!(problem.code, Code::Embedded | Code::Inconsistent));
+        }
         let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
             structure(vector.plan(), StructurePrefix::None, bytes, sink);
         });

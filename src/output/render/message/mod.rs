@@ -57,13 +57,21 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
+    let (shown, consequences) = match truncation {
+        Truncation::Wide => (Vec::from_iter(tree.problems()), None),
+        _ => (tree.independent_problems().map(|(_, found)| found).collect(), tree.consequences()),
+    };
     let (diagnosis, others): (Vec<_>, Vec<_>) =
-        tree.problems().iter().partition(|found| found.problem.code == Code::Diagnosis);
+        shown.into_iter().partition(|found| found.problem.code == Code::Diagnosis);
     let columns = fitted_width(truncation);
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
             object_tree(out, tree, Wording::Counted, truncation, palette)?;
             problems::fitted_problems(out, tree, others, columns, palette, &source)?;
+            if let Some((severity, summary)) = &consequences {
+                let style = palette.severity(*severity);
+                writeln!(out, "{style}{summary}{style:#} below (--wide shows the details)")?;
+            }
             notes(out, tree, palette)?;
         }
         if parts == Parts::All {

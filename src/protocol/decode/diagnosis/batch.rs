@@ -1,29 +1,69 @@
-//! Diagnoses common mistakes in hand-written encoders of record batches (magic 2, KIP-98).
+//! Diagnoses common mistakes in hand-written encoders of record batches and message sets.
+//!
+//! A mistake is reported only if the checksum confirms it, or all of the records parse with it.
+
+mod compression;
+mod header_layout;
+mod legacy;
+mod record_layout;
+
+use std::ops::Range;
 
 use super::{Fix, Repair, cost, fix::size_edit};
-use crate::protocol::encode::Writer;
 use crate::protocol::records::{
-    BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
+    BATCH_HEADER_LEN, BatchHeader, Extent, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
 };
-use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
+use record_layout::{Evidence, are_records};
 
-/// Number of leading batches that are also tried as extending to the end of the input, whatever
-/// their declared length.
-const MAX_BATCHES_TRIED_AS_LAST: usize = 16;
+/// Number of leading entries that get the costly checks: decompression, pairs of mistakes, and an
+/// end other than the declared one, which would take quadratic time for all.
+const MAX_THOROUGH_ENTRIES: usize = 16;
 
-/// Returns the repair for the first faulty batch in a sequence of batches.
+/// Returns the repair for the first faulty entry in a sequence of batches or messages.
 pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
     let mut at = 0;
-    let mut n_batches = 0;
-    while let Some(batch) = bytes.get(at..).and_then(Batch::of) {
-        // Checking the whole remainder for every batch would take quadratic time.
-        n_batches += 1;
-        if let Some(repair) = batch.mistake(n_batches <= MAX_BATCHES_TRIED_AS_LAST) {
-            return Some(repair.shifted(at));
+    let mut n_entries = 0;
+    while let Some(rest @ [_, ..]) = bytes.get(at..) {
+        n_entries += 1;
+        if let Some(mistake) = entry_mistake(rest, n_entries <= MAX_THOROUGH_ENTRIES) {
+            let Mistake { range, message, fixes } = mistake;
+            let span = Span::new(BufferId::FRAME, range.start, range.end);
+            let repair = Repair::new(span, message, cost::RECORD_BATCH);
+            return Some(repair.with_fixes(fixes.into_iter().map(Fix::of)).shifted(at));
         }
-        at += declared_len(batch.bytes)?;
+        // After an impossible size, the bytes are more likely something else that contains a batch.
+        let Extent::Whole(len) = Extent::of(rest) else {
+            break;
+        };
+        at += len;
     }
     None
+}
+
+/// A mistake in an entry, with offsets from its start. Its fixes leave the checksum as it is.
+struct Mistake {
+    range: Range<usize>,
+    message: String,
+    /// The equally likely ways to correct it.
+    fixes: Vec<Vec<Edit>>,
+}
+
+impl Mistake {
+    /// A mistake that is corrected by replacing its bytes.
+    fn replacing(edit: Edit, message: String) -> Mistake {
+        Mistake { range: edit.range.clone(), message, fixes: vec![vec![edit]] }
+    }
+}
+
+/// Finds the mistake of the entry at the start of `bytes`.
+fn entry_mistake(bytes: &[u8], is_thorough: bool) -> Option<Mistake> {
+    let batch = BatchHeader::of(bytes).map(|header| Batch { bytes, header });
+    let found = batch.as_ref().and_then(|batch| batch.mistake(is_thorough));
+    if found.is_some() || !is_thorough || batch.is_some_and(|batch| batch.is_intact()) {
+        return found;
+    }
+    legacy::diagnose(bytes).or_else(|| header_layout::diagnose(bytes))
 }
 
 struct Batch<'a> {
@@ -32,14 +72,42 @@ struct Batch<'a> {
     header: BatchHeader<'a>,
 }
 
-fn repair(at: usize, len: usize, message: String, fix: Option<Fix>) -> Repair {
-    Repair::new(Span::new(BufferId::FRAME, at, at + len), message, cost::RECORD_BATCH)
-        .with_fixes(fix)
-}
-
-impl<'a> Batch<'a> {
-    fn of(bytes: &'a [u8]) -> Option<Batch<'a>> {
-        BatchHeader::of(bytes).map(|header| Batch { bytes, header })
+impl Batch<'_> {
+    fn mistake(&self, is_thorough: bool) -> Option<Mistake> {
+        let (end, input_end) = (self.end(), self.bytes.len());
+        if self.header.magic() != 2 {
+            let is_batch = end.is_some_and(|end| self.crc_matches(end))
+                || is_thorough && self.crc_matches(input_end);
+            return is_batch.then(|| {
+                let message = format!(
+                    "magic is {}, expected 2: the layout and CRC are those of a record batch",
+                    self.header.magic()
+                );
+                Mistake::replacing(Edit::new(MAGIC_AT..MAGIC_AT + 1, [2]), message)
+            });
+        }
+        // The CRC or the records confirm either the declared end or the end of the input.
+        let ends_at = |end: usize| self.crc_matches(end) || self.has_records(end);
+        if is_thorough && end != Some(input_end) && !end.is_some_and(ends_at) && ends_at(input_end)
+        {
+            return Some(wrong_size(SizeField::Batch, self.header.batch_length(), input_end));
+        }
+        let records = self.bytes.get(BATCH_HEADER_LEN..end?)?;
+        let evidence = match is_thorough && self.crc_matches(end?) {
+            true => Evidence::Checksum,
+            false => Evidence::None,
+        };
+        let is_uncompressed = self.header.attributes().codec_number() == 0;
+        let mistake =
+            is_uncompressed.then(|| record_layout::diagnose(self.header, records, evidence));
+        match mistake.flatten() {
+            Some(found) => Some(Mistake {
+                range: BATCH_HEADER_LEN + found.range.start..BATCH_HEADER_LEN + found.range.end,
+                message: found.message,
+                fixes: found.results.iter().map(|new| replace_records(records, new)).collect(),
+            }),
+            None => is_thorough.then(|| compression::diagnose(self.header, records, evidence))?,
+        }
     }
 
     /// The end offset according to `batch_length`, if it is in range.
@@ -47,286 +115,61 @@ impl<'a> Batch<'a> {
         declared_len(self.bytes).filter(|end| (BATCH_HEADER_LEN..=self.bytes.len()).contains(end))
     }
 
-    /// Finds this batch's mistake. With `may_be_last`, the batch may extend to the end of the
-    /// input.
-    fn mistake(&self, may_be_last: bool) -> Option<Repair> {
-        let crc_matches = |end: usize| {
-            let batch = self.bytes.get(..end);
-            batch.is_some_and(|batch| self.header.crc_matches(batch))
-        };
-        let end = self.end();
-        if self.header.magic() != 2 {
-            let is_batch =
-                end.is_some_and(crc_matches) || may_be_last && crc_matches(self.bytes.len());
-            return is_batch.then(|| {
-                let message = format!(
-                    "magic is {}, expected 2: the layout and CRC are those of a record batch",
-                    self.header.magic()
-                );
-                let fix = Fix::of([Edit::new(MAGIC_AT..MAGIC_AT + 1, [2])]);
-                repair(MAGIC_AT, 1, message, Some(fix))
-            });
-        }
-        // The CRC or the records confirm either the declared end or the end of the input.
-        let actual = self.bytes.len() - LOG_OVERHEAD;
-        let has_records = |end: usize| self.offset_deltas(end, CORRECT).is_some();
-        let is_correct = end.is_some_and(|end| crc_matches(end) || has_records(end));
-        let fills_input = || crc_matches(self.bytes.len()) || has_records(self.bytes.len());
-        if !is_correct && end != Some(self.bytes.len()) && may_be_last && fills_input() {
-            let fix = Fix::of([size_edit(LENGTH_AT..LOG_OVERHEAD, actual)]);
-            return Some(repair(LENGTH_AT, 4, self.wrong_length(actual), Some(fix)));
-        }
-        let end = end.filter(|&end| !self.has_consecutive_offsets(end, CORRECT))?;
-        // Some encoders write every offset delta as 0, so fall back to any layout that parses.
-        let numbered = |layout| self.has_consecutive_offsets(end, layout);
-        let any = |layout| !has_records(end) && self.offset_deltas(end, layout).is_some();
-        let mut layouts = WRONG_LAYOUTS.iter();
-        let &(layout, text) = layouts
-            .clone()
-            .find(|(layout, _)| numbered(*layout))
-            .or_else(|| layouts.find(|(layout, _)| any(*layout)))?;
-        let (len, fix) = (end - BATCH_HEADER_LEN, self.rewrite(end, layout));
-        Some(repair(BATCH_HEADER_LEN, len, text.to_owned(), fix))
+    fn crc_matches(&self, end: usize) -> bool {
+        self.bytes.get(..end).is_some_and(|batch| self.header.crc_matches(batch))
     }
 
-    /// Encodes the records, which have this layout, correctly. The CRC is left as it is.
-    fn rewrite(&self, end: usize, layout: RecordLayout) -> Option<Fix> {
-        let mut cursor = Cursor::new(self.bytes.get(BATCH_HEADER_LEN..end)?, BufferId::FRAME);
-        let mut records = Writer::default();
-        for _ in 0..self.header.records_count() {
-            records.varint_bytes(Some(&layout.record(&mut cursor)?.encode()));
-        }
-        let records = records.into_bytes();
-        let length = BATCH_HEADER_LEN - LOG_OVERHEAD + records.len();
-        Some(Fix::of([
-            size_edit(LENGTH_AT..LOG_OVERHEAD, length),
-            Edit::new(BATCH_HEADER_LEN..end, records),
-        ]))
+    /// Whether uncompressed records, as many as the header counts, end at `end`.
+    fn has_records(&self, end: usize) -> bool {
+        let records = self.bytes.get(BATCH_HEADER_LEN..end);
+        self.header.attributes().codec_number() == 0
+            && records.is_some_and(|records| are_records(self.header, records))
     }
 
-    fn wrong_length(&self, actual: usize) -> String {
-        let length = self.header.batch_length();
-        let counts = |more: usize| i64::from(length) == (actual + more) as i64;
-        if counts(LOG_OVERHEAD) {
-            return format!(
-                "batch_length is {length}, expected {actual}: it includes base_offset and itself"
-            );
-        }
-        if counts(4) {
-            return format!("batch_length is {length}, expected {actual}: it includes itself");
-        }
-        if i64::from(length.swap_bytes()) == actual as i64 {
-            return format!("batch_length is little-endian, expected {actual} in big-endian");
-        }
-        format!(
-            "batch_length is {length}, expected {actual}: the rest of the batch matches that \
-             length"
-        )
-    }
-
-    /// Whether the records up to `end` parse in this layout with offset deltas 0, 1, 2 and so on,
-    /// as producers number them.
-    fn has_consecutive_offsets(&self, end: usize, layout: RecordLayout) -> bool {
-        let offset_deltas = self.offset_deltas(end, layout);
-        offset_deltas.is_some_and(|offset_deltas| {
-            (0..).zip(offset_deltas).all(|(expected, number)| number == expected)
-        })
-    }
-
-    /// The offset deltas of the records in this layout, if they end exactly at `end` and match
-    /// `records_count`.
-    fn offset_deltas(&self, end: usize, layout: RecordLayout) -> Option<Vec<i64>> {
-        let is_uncompressed = self.header.attributes().codec_number() == 0;
-        let count = self.header.records_count();
-        let records = self.bytes.get(BATCH_HEADER_LEN..end)?;
-        if !is_uncompressed || !(1..=records.len() as i64).contains(&count.into()) {
-            return None;
-        }
-        let mut cursor = Cursor::new(records, BufferId::FRAME);
-        let offset_deltas: Option<Vec<i64>> =
-            (0..count).map(|_| Some(layout.record(&mut cursor)?.offset_delta)).collect();
-        offset_deltas.filter(|_| cursor.left() == 0)
+    /// Whether the records or, if they are compressed, the CRC confirm the header's layout.
+    fn is_intact(&self) -> bool {
+        let is_compressed = self.header.attributes().codec().is_some();
+        let is_valid = |end| self.has_records(end) || is_compressed && self.crc_matches(end);
+        self.header.magic() == 2 && self.end().is_some_and(is_valid)
     }
 }
 
-/// How an encoder writes the fields of a record.
-#[derive(Clone, Copy)]
-struct RecordLayout {
-    /// Encoding of the record length.
-    length: IntEncoding,
-    /// Which bytes the record length covers.
-    length_covers: LengthCovers,
-    attributes: bool,
-    /// Encoding of the timestamp and offset deltas.
-    deltas: IntEncoding,
-    /// Encoding of the key, value and header lengths.
-    parts: IntEncoding,
-    /// Encoding of the header count; `None` if the count is omitted.
-    headers: Option<IntEncoding>,
+/// The edits that replace the `old` records of a batch.
+fn replace_records(old: &[u8], new: &[u8]) -> Vec<Edit> {
+    // A report of the edit should show what changed, not a large batch from its start.
+    let n_leading = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+    let from_end = old.iter().skip(n_leading).rev().zip(new.iter().skip(n_leading).rev());
+    let n_trailing = from_end.take_while(|(old, new)| old == new).count();
+    let changed = new.get(n_leading..new.len() - n_trailing).unwrap_or_default();
+    vec![
+        size_edit(LENGTH_AT..LOG_OVERHEAD, BATCH_HEADER_LEN - LOG_OVERHEAD + new.len()),
+        Edit::new(BATCH_HEADER_LEN + n_leading..BATCH_HEADER_LEN + old.len() - n_trailing, changed),
+    ]
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum IntEncoding {
-    ZigZag,
-    /// A varint without zig-zag encoding.
-    Plain,
-    Int32,
+enum SizeField {
+    Batch,
+    Message,
 }
 
-/// The bytes that a record length covers.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum LengthCovers {
-    Content,
-    /// The content and the length field itself.
-    Itself,
-}
-
-const CORRECT: RecordLayout = RecordLayout {
-    length: IntEncoding::ZigZag,
-    length_covers: LengthCovers::Content,
-    attributes: true,
-    deltas: IntEncoding::ZigZag,
-    parts: IntEncoding::ZigZag,
-    headers: Some(IntEncoding::ZigZag),
-};
-
-/// Incorrect layouts that encoders are known to produce, with their descriptions.
-const WRONG_LAYOUTS: [(RecordLayout, &str); 11] = [
-    (
-        RecordLayout {
-            length: IntEncoding::Plain,
-            deltas: IntEncoding::Plain,
-            parts: IntEncoding::Plain,
-            headers: Some(IntEncoding::Plain),
-            ..CORRECT
-        },
-        "the records use plain varints, expected zig-zag (n is written as 2n)",
-    ),
-    (
-        RecordLayout { length: IntEncoding::Plain, ..CORRECT },
-        "the record lengths are plain varints, expected zig-zag (n is written as 2n)",
-    ),
-    (
-        RecordLayout {
-            length: IntEncoding::Plain,
-            parts: IntEncoding::Plain,
-            headers: Some(IntEncoding::Plain),
-            ..CORRECT
-        },
-        "the record lengths and the lengths inside the records are plain varints, expected \
-         zig-zag (n is written as 2n)",
-    ),
-    (
-        RecordLayout { parts: IntEncoding::Plain, ..CORRECT },
-        "the key and value lengths are plain varints, expected zig-zag (n is written as 2n)",
-    ),
-    (
-        RecordLayout { deltas: IntEncoding::Plain, ..CORRECT },
-        "the timestamp and offset deltas are plain varints, expected zig-zag (n is written as \
-         2n); read as plain varints, the offsets are consecutive",
-    ),
-    (
-        RecordLayout { length: IntEncoding::Int32, ..CORRECT },
-        "the record lengths are int32, expected zig-zag varints",
-    ),
-    (
-        RecordLayout { length: IntEncoding::Int32, parts: IntEncoding::Int32, ..CORRECT },
-        "the record lengths and the lengths inside the records are int32, expected zig-zag varints",
-    ),
-    (
-        RecordLayout { length_covers: LengthCovers::Itself, ..CORRECT },
-        "the record lengths include the length field itself, but should count only the bytes \
-         after it",
-    ),
-    (
-        RecordLayout { headers: None, ..CORRECT },
-        "the records are missing their header count (00 for no headers)",
-    ),
-    (
-        RecordLayout { headers: Some(IntEncoding::Int32), ..CORRECT },
-        "the header counts are int32, expected zig-zag varints (00 for no headers)",
-    ),
-    (
-        RecordLayout { attributes: false, ..CORRECT },
-        "the records are missing the attributes byte (00) after their length",
-    ),
-];
-
-/// The fields of a record. `None` is null.
-struct Record<'a> {
-    attributes: i8,
-    timestamp_delta: i64,
-    offset_delta: i64,
-    key_and_value: [Option<&'a [u8]>; 2],
-    headers: Vec<[Option<&'a [u8]>; 2]>,
-}
-
-impl Record<'_> {
-    /// The correct encoding, without the length.
-    fn encode(&self) -> Vec<u8> {
-        let mut writer = Writer::default();
-        writer.i8(self.attributes);
-        writer.varint(self.timestamp_delta);
-        writer.varint(self.offset_delta);
-        for part in self.key_and_value {
-            writer.varint_bytes(part);
-        }
-        writer.varint(self.headers.len() as i64);
-        for &part in self.headers.iter().flatten() {
-            writer.varint_bytes(part);
-        }
-        writer.into_bytes()
-    }
-}
-
-impl RecordLayout {
-    fn record<'a>(self, cursor: &mut Cursor<'a>) -> Option<Record<'a>> {
-        let from = cursor.at();
-        let length = usize::try_from(self.length.read(cursor)?).ok()?;
-        let length = match self.length_covers {
-            LengthCovers::Content => length,
-            LengthCovers::Itself => length.checked_sub(cursor.at() - from)?,
-        };
-        let mut record = cursor.window(length).ok()?;
-        let attributes = match self.attributes {
-            true => record.i8().ok()?,
-            false => 0,
-        };
-        let timestamp_delta = self.deltas.read(&mut record)?;
-        let offset_delta = self.deltas.read(&mut record)?;
-        let key_and_value = self.parts.key_and_value(&mut record)?;
-        let n_headers = self.headers.map_or(Some(0), |count| count.read(&mut record))?;
-        let headers = (0..n_headers).map(|_| self.parts.key_and_value(&mut record));
-        let headers = headers.collect::<Option<_>>()?;
-        (record.left() == 0).then_some(Record {
-            attributes,
-            timestamp_delta,
-            offset_delta,
-            key_and_value,
-            headers,
-        })
-    }
-}
-
-impl IntEncoding {
-    fn read(self, cursor: &mut Cursor<'_>) -> Option<i64> {
-        match self {
-            IntEncoding::ZigZag => cursor.varlong().ok(),
-            IntEncoding::Int32 => cursor.i32().ok().map(i64::from),
-            // Without zig-zag encoding, -1 has all 32 or all 64 bits set.
-            IntEncoding::Plain => cursor.uvarlong().ok().map(|number| match number {
-                0xffff_ffff => -1,
-                number => number.cast_signed(),
-            }),
-        }
-    }
-
-    /// Reads the length-prefixed key and value of a record or header. A length of -1 means null.
-    fn key_and_value<'a>(self, cursor: &mut Cursor<'a>) -> Option<[Option<&'a [u8]>; 2]> {
-        let mut part = || match self.read(cursor)? {
-            -1 => Some(None),
-            length => cursor.take(usize::try_from(length).ok()?).ok().map(Some),
-        };
-        Some([part()?, part()?])
-    }
+/// The size `field` is `stored`, although its entry has `len` bytes.
+fn wrong_size(field: SizeField, stored: i32, len: usize) -> Mistake {
+    let actual = len - LOG_OVERHEAD;
+    let is_batch = field == SizeField::Batch;
+    let name = if is_batch { "batch_length" } else { "message_size" };
+    let cause = match i64::from(stored) - actual as i64 {
+        12 if is_batch => "it includes base_offset and itself",
+        12 => "it includes the offset and itself",
+        4 => "it includes itself",
+        -9 if is_batch => "it counts only the bytes after the crc",
+        -49 if is_batch => "it counts only the records",
+        _ if stored == 0 => "it was never filled in",
+        _ => "the rest of the entry matches that length",
+    };
+    let message = match i64::from(stored.swap_bytes()) == actual as i64 {
+        true => format!("{name} is little-endian, expected {actual} in big-endian"),
+        false => format!("{name} is {stored}, expected {actual}: {cause}"),
+    };
+    Mistake::replacing(size_edit(LENGTH_AT..LOG_OVERHEAD, actual), message)
 }

@@ -4,8 +4,8 @@ use uuid::Uuid;
 
 use crate::protocol::decode::limits;
 use crate::protocol::event::{
-    Code, FieldRef, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker, n_bytes,
-    only_n_remain,
+    Code, FieldRef, Meaning, Names, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker,
+    n_bytes, only_n_remain,
 };
 use crate::protocol::payload::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
@@ -61,7 +61,12 @@ impl<S: Sink> Walker<'_, S> {
         match &plan.ty {
             TypePlan::Bool => self.boolean(node, cursor),
             TypePlan::Int8 => self.int8(plan, node, cursor),
-            TypePlan::Int16 => self.leaf(node, cursor, Cursor::i16, Value::Int16),
+            TypePlan::Int16 => {
+                if matches!(node.meaning, Meaning::Choice(Names::Acks)) {
+                    self.check_acks(node, *cursor);
+                }
+                self.leaf(node, cursor, Cursor::i16, Value::Int16)
+            }
             TypePlan::Uint16 => self.leaf(node, cursor, Cursor::u16, Value::Uint16),
             TypePlan::Int32 => self.leaf(node, cursor, Cursor::i32, Value::Int32),
             TypePlan::Uint32 => self.leaf(node, cursor, Cursor::u32, Value::Uint32),
@@ -133,6 +138,9 @@ impl<S: Sink> Walker<'_, S> {
         let Some(length) = self.length(plan, node, prefix, cursor)? else {
             if let Some(tells) = plan.tells {
                 update_context_from_string(tells, None, self.context_mut());
+            }
+            if node.role == Role::TransactionalId {
+                self.note_null_transactional_id();
             }
             self.value(node, Value::Null(prefix), cursor.since(from));
             return Ok(());

@@ -14,7 +14,6 @@ mod structure;
 mod tagged;
 
 pub use embedded::{content, undecoded};
-use records::produce_rules;
 pub use records::{
     broker_rejects_records, count_records, count_records_in_pieces, log, metadata_log, record_set,
 };
@@ -348,9 +347,7 @@ impl<S: Sink> Walker<'_, S> {
             );
             self.problem(Severity::Note, Code::VersionFallback, FieldRef::Here, span, message);
         }
-        let rules = produce_rules(plan);
-        self.context_mut().records_format = rules.and_then(|rules| rules.format);
-        self.set_request_version(rules.map(|rules| rules.version));
+        self.set_produce_rules(plan);
         let node = structure::body(plan, section);
         self.compound(&node, cursor, |walker, cursor| walker.fields_of(plan, cursor))
     }

@@ -6,14 +6,14 @@ use super::{
     field::int32_or_compact,
 };
 use crate::protocol::event::{
-    Code, Context, FieldRef, Meaning, Node, Role, Section, Severity, Shape, Sink, Stop, Topic,
-    Value, Walker, n_bytes,
+    Code, Context, FieldRef, Meaning, Node, Problem, RejectedAt, Role, Section, Severity, Shape,
+    Sink, Stop, Topic, Value, Walker, n_bytes,
 };
 use crate::protocol::payload::{self, ContentFormat, Structure, StructurePrefix};
 use crate::protocol::records::{
     BATCH_HEADER_LEN, ControlType, Interpreter, Part, Payload, PayloadKind, ProduceRules,
     RecordSetReader, Rejection, Source, count_valid_batches, count_valid_batches_in_pieces,
-    looks_like_records, may_start_a_batch,
+    holds_records, looks_like_records, may_start_a_batch, why_not_records,
 };
 use crate::protocol::schema::{
     Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format,
@@ -43,7 +43,7 @@ pub fn metadata_log<S: Sink>(bytes: &[u8], sink: &mut S) {
 /// Decodes the content of a `records` field of a Produce request or Fetch response. Emits nothing
 /// unless it looks like records.
 pub fn record_set<S: Sink>(direction: Direction, bytes: &[u8], sink: &mut S) {
-    if looks_like_records(bytes) {
+    if holds_records(bytes) {
         read(source(direction), Topic::Ordinary, bytes, sink);
     }
 }
@@ -110,6 +110,9 @@ impl<S: Sink> Walker<'_, S> {
         let prefix = int32_or_compact(plan);
         let Some(length) = self.length(plan, node, prefix, cursor)? else {
             self.value(node, Value::Null(prefix), cursor.since(from));
+            if self.request_version().is_some() {
+                self.reject_null_records(node, cursor.since(from));
+            }
             return Ok(());
         };
         let length_span = cursor.since(from);
@@ -130,7 +133,7 @@ impl<S: Sink> Walker<'_, S> {
         if self.is_skipping() {
             return Ok(());
         }
-        if !bytes.is_empty() && self.next_gap(&content).is_none() && !looks_like_records(bytes) {
+        if !bytes.is_empty() && self.next_gap(&content).is_none() && !holds_records(bytes) {
             let span = cursor.since(from);
             self.value(node, Value::Bytes(bytes, prefix), span);
             if node.section == Section::Response && may_start_a_batch(bytes) {
@@ -143,7 +146,15 @@ impl<S: Sink> Walker<'_, S> {
             } else if let Some(rejection) =
                 self.produce_rules().and_then(|rules| rules.check(bytes))
             {
-                self.problem(Severity::Error, rejection.code, node, span, rejection.message);
+                let problem = Problem::error(rejection.code, node, span, rejection.message);
+                self.rejection(RejectedAt::Validation, problem);
+            } else if plan.inside.is_none() {
+                // A chunk of a snapshot may start anywhere. Mock brokers send arbitrary bytes.
+                let problem = Problem::error(Code::Embedded, node, span, why_not_records(bytes));
+                self.rejection(
+                    RejectedAt::Content,
+                    Problem { severity: Severity::Note, ..problem },
+                );
             }
             return Ok(());
         }
@@ -181,6 +192,13 @@ impl<S: Sink> Walker<'_, S> {
         })
     }
 
+    /// Sets the rules for the records in the body of `plan`.
+    pub(super) fn set_produce_rules(&mut self, plan: &Plan) {
+        let rules = produce_rules(plan);
+        self.context_mut().records_format = rules.and_then(|rules| rules.format);
+        self.set_request_version(rules.map(|rules| rules.version));
+    }
+
     fn produce_rules(&self) -> Option<ProduceRules> {
         let version = self.request_version()?;
         Some(ProduceRules { version, format: self.context().records_format })
@@ -195,7 +213,8 @@ impl<S: Sink> Walker<'_, S> {
         if let Some(Rejection { code, range, message }) = rejection {
             let at = content.at();
             let span = Span::new(content.buffer(), at + range.start, at + range.end);
-            self.problem(Severity::Error, code, FieldRef::Here, span, message);
+            let problem = Problem::error(code, FieldRef::Here, span, message);
+            self.rejection(RejectedAt::Validation, problem);
         }
     }
 }
@@ -207,7 +226,7 @@ pub fn broker_rejects_records(plan: &Plan, bytes: &[u8]) -> bool {
 }
 
 /// The rules for the records in a message of `plan`; `None` unless it is a request.
-pub(super) fn produce_rules(plan: &Plan) -> Option<ProduceRules> {
+fn produce_rules(plan: &Plan) -> Option<ProduceRules> {
     (plan.kind == Kind::Request).then(|| ProduceRules::new(plan.version, record_format(plan)))
 }
 

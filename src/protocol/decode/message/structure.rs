@@ -39,6 +39,7 @@ fn decode_to_end<S: Sink>(
     walker: &mut Walker<'_, S>,
     cursor: &mut Cursor<'_>,
 ) -> Result<(), Stop> {
+    walker.set_produce_rules(plan);
     let read = walker.fields_of(plan, cursor);
     if read.is_ok() {
         walker.trailing(cursor);

@@ -16,6 +16,8 @@ use crate::protocol::wire::{BufferId, Cursor, Fault};
 const MAGIC: u32 = 0x184d_2204;
 /// The magic number of skippable frames, whose low four bits are arbitrary.
 const SKIPPABLE: u32 = 0x184d_2a50;
+/// The flag of a frame whose blocks do not refer to each other.
+const INDEPENDENCE_BIT: u8 = 5;
 /// How far back a linked block can refer.
 const WINDOW: usize = 64 << 10;
 
@@ -41,6 +43,12 @@ pub(super) fn decompress_into(magic: i8, input: &[u8], limit: usize, out: &mut D
         }
     }
     SCRATCH.set(frames.scratch);
+}
+
+/// The offset of the flags, if `input` starts with a frame whose blocks depend on earlier ones.
+pub(in crate::protocol::records) fn linked_flag(input: &[u8]) -> Option<usize> {
+    let flags = input.strip_prefix(&MAGIC.to_le_bytes())?.first()?;
+    (flags & (1 << INDEPENDENCE_BIT) == 0).then_some(size_of_val(&MAGIC))
 }
 
 struct FrameReader<'a> {
@@ -143,7 +151,7 @@ impl<'a> FrameReader<'a> {
         let &[stored] = self.array("header checksum", out)?;
         self.header_checksum(stored, bytes.get(..length).unwrap_or_default(), from, out);
         Ok(Descriptor {
-            is_linked: !has(5),
+            is_linked: !has(INDEPENDENCE_BIT),
             has_block_checksums: has(4),
             has_content_checksum: has(2),
             content_size,

@@ -3,6 +3,7 @@
 //! The result is as much output as could be recovered within a limit, plus any problems. Output is
 //! produced incrementally; memory is never reserved for a size that the input merely declares.
 
+mod container;
 mod gzip;
 mod lz4;
 mod snappy;
@@ -13,6 +14,9 @@ use std::{
     io::{self, Read},
     ops::Range,
 };
+
+pub(crate) use container::Container;
+pub(super) use lz4::linked_flag as linked_lz4_flag;
 
 use crate::protocol::event::{Code, Severity, n_bytes};
 

@@ -10,9 +10,7 @@ use crate::protocol::event::{
     Sink, Stop, Value, Walker, counted,
 };
 use crate::protocol::records::{
-    Attributes, TimestampType,
-    checksum::{Polynomial, mismatch_message},
-    limits,
+    Attributes, TimestampType, checksum::Polynomial, limits, wrong_checksum::mismatch_message,
 };
 use crate::protocol::wire::{Cursor, Span};
 
@@ -119,8 +117,12 @@ impl<S: Sink> EntryReader<'_, S> {
         is_complete: bool,
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
+        let start = *window;
         let batch =
             walker.until_gap(window, |walker, front| self.header(walker, is_complete, front))?;
+        if self.source == Source::Produce && extent != Extent::Rest {
+            walker.check_produced_header(&start);
+        }
         if !is_complete && batch.attributes.codec_number() != 0 {
             return Ok(());
         }
@@ -322,10 +324,20 @@ impl<S: Sink> EntryReader<'_, S> {
             report(Severity::Error, "last_offset_delta", span, message);
         }
         if let Some(last) = totals.last_offset_delta.filter(|&last| last != delta) {
-            let message = format!("last_offset_delta is {delta}, but the last record has {last}");
+            let cause = match i64::from(delta) {
+                _ if delta == count => ": it is the number of records instead of one less",
+                0 => ": it was never set",
+                absolute if absolute == batch.base_offset.wrapping_add(last.into()) => {
+                    ": it is an offset, not relative to base_offset"
+                }
+                _ => "",
+            };
+            let message =
+                format!("last_offset_delta is {delta}, but the last record has {last}{cause}");
             // Compaction removes records but preserves the batch's offset range.
             let (severity, why) = match (self.source, delta > last) {
                 (Source::Produce, _) | (_, false) => (Severity::Error, ""),
+                _ if delta == count => (Severity::Note, ", unless compaction removed a record"),
                 _ => (Severity::Note, "; compaction may have removed later records"),
             };
             report(severity, "last_offset_delta", span, message + why);
@@ -334,7 +346,12 @@ impl<S: Sink> EntryReader<'_, S> {
         if batch.attributes.timestamp_type() == TimestampType::CreateTime
             && let Some(latest) = totals.max_timestamp.filter(|&latest| latest != stored)
         {
-            let message = format!("max_timestamp is {stored}, but the latest record has {latest}");
+            let cause = match latest.checked_sub(batch.base_timestamp) == Some(stored) {
+                true => ": its timestamp_delta is a timestamp, not relative to base_timestamp",
+                false => "",
+            };
+            let message =
+                format!("max_timestamp is {stored}, but the latest record has {latest}{cause}");
             report(Severity::Warning, "max_timestamp", batch.max_timestamp_span, message);
         }
     }

@@ -92,6 +92,9 @@ impl<S: Sink> EntryReader<'_, S> {
                 ..node
             };
             walker.value(&leaf, Value::Bytes(bytes, Prefix::None), source);
+            if self.source == Source::Produce && field.codec == Codec::Lz4 {
+                walker.check_produced_lz4(bytes, source);
+            }
             self.decompress_into(walker, &field, bytes, source, read)
         });
     }

@@ -22,7 +22,7 @@ pub use record::{Interpreter, Opaque, Part, Payload, PayloadKind};
 use super::{
     header::{BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, size_field},
     limits,
-    plausible::{MIN_MESSAGE_V0_LEN, min_size},
+    plausible::{MIN_MESSAGE_V0_LEN, displaced_magic, min_size},
 };
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Role, Section, Severity, Sink, Stop, Value, Walker, n_bytes,
@@ -275,6 +275,9 @@ impl<S: Sink> EntryReader<'_, S> {
                 };
                 let (severity, why) = match self.source {
                     _ if self.depth > 0 => (Severity::Error, ""),
+                    _ if displaced_magic(window.rest()).is_some() => {
+                        (Severity::Error, "; a valid CRC shows a whole batch at another offset")
+                    }
                     Source::Fetch => {
                         (Severity::Note, "; brokers truncate the last one at the fetch size limit")
                     }

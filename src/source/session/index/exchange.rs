@@ -116,6 +116,13 @@ impl Status {
 }
 
 impl Exchange {
+    /// Whether the whole response was captured, and neither message has a problem or an error code.
+    pub(crate) fn is_accepted(&self) -> bool {
+        self.response.is_some_and(|response| response.is_fully_captured())
+            && self.errors == ListId(0)
+            && self.problems == 0
+    }
+
     /// Its API, or [`ApiKey::UNKNOWN`] if it has none.
     pub(crate) fn api_key(&self) -> ApiKey {
         self.api.map_or(ApiKey::UNKNOWN, |(key, _)| ApiKey(key))

@@ -135,7 +135,7 @@ impl Index {
             topics_cut: has(RowFlags::TOPICS_TRUNCATED),
             errors: ListId(row.errors),
             records: row.records,
-            problems: row.problems.into(),
+            problems: row.n_problems(),
         })
     }
 
@@ -475,6 +475,9 @@ impl Index {
         row.records = row.records.saturating_add(summary.records);
         let problems = u16::try_from(summary.problems).unwrap_or(u16::MAX);
         row.problems = row.problems.saturating_add(problems);
+        if summary.has_invalid_records {
+            row.flags.set(RowFlags::INVALID_RECORDS);
+        }
         if summary.topics_truncated {
             row.flags.set(RowFlags::TOPICS_TRUNCATED);
         }

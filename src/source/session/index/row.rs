@@ -41,6 +41,14 @@ impl IndexRow {
         }
     }
 
+    /// The decoding problems, plus one for invalid records unless the broker accepted them.
+    #[inline(always)]
+    pub(super) fn n_problems(&self) -> u32 {
+        let is_rejected = self.flags.has(RowFlags::INVALID_RECORDS)
+            && (!self.response.is_some() || self.errors > 0);
+        u32::from(self.problems) + u32::from(is_rejected)
+    }
+
     #[inline(always)]
     pub(super) fn status(&self, connection: &Connection) -> Status {
         let has = |flag| self.flags.has(flag);
@@ -84,6 +92,8 @@ impl RowFlags {
     const UNEXPECTED: RowFlags = RowFlags(128);
     /// The response may have been in uncaptured bytes.
     pub(crate) const RESPONSE_MAY_BE_LOST: RowFlags = RowFlags(256);
+    /// The request has records in a format that brokers reject.
+    pub(super) const INVALID_RECORDS: RowFlags = RowFlags(512);
 
     /// The unit of the pending summary counter.
     const PENDING_SUMMARY: u16 = 1 << 14;

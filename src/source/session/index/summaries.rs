@@ -17,6 +17,7 @@ pub(crate) struct MessageSummary {
     pub(crate) records: u32,
     pub(crate) throttle_ms: i32,
     pub(crate) problems: u32,
+    pub(crate) has_invalid_records: bool,
     pub(crate) topics_truncated: bool,
 }
 

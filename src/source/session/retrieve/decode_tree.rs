@@ -86,6 +86,9 @@ impl Session {
         let framing = gathered.framing();
         let bytes = gathered.bytes.clone();
         let (mut tree, decoded) = self.decode_bytes(catalogue, exchange, direction, framing, bytes);
+        if direction == Direction::Request && exchange.is_accepted() {
+            tree.set_accepted();
+        }
         if let Some(first_gap) = gathered.missing.first() {
             tree.add_problem(gap_problem(message, direction, &gathered, first_gap));
         }

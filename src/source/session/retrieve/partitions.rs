@@ -7,7 +7,9 @@ use uuid::Uuid;
 
 use super::topic_instances::{TopicInstance, TopicInstances};
 use crate::protocol::decode::{request, response};
-use crate::protocol::event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value};
+use crate::protocol::event::{
+    Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
+};
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
@@ -421,6 +423,9 @@ impl Sink for PartitionReader<'_> {
     fn problem(&mut self, problem: Problem) {
         self.position.is_damaged |= problem.severity == Severity::Error;
     }
+
+    // The fields are intact, and the response says whether the records were appended.
+    fn rejection(&mut self, _: RejectedAt, _: Problem) {}
 }
 
 impl PartitionRow {

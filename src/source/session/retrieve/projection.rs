@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{request, response};
-use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
+use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Role, Shape, Sink, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Rename, secrets::secret_fields};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Kind, Session};
@@ -207,6 +207,10 @@ impl Sink for Pruner<'_> {
 
     fn problem(&mut self, problem: Problem) {
         self.builder.problem(problem);
+    }
+
+    fn rejection(&mut self, stage: RejectedAt, problem: Problem) {
+        self.builder.rejection(stage, problem);
     }
 
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {

@@ -73,6 +73,9 @@ pub struct Facts {
     pub throttle_ms: i32,
     /// Number of decoding problems.
     pub problems: u32,
+    /// Whether the records have a format that brokers reject. It counts as a problem unless the
+    /// response shows otherwise.
+    pub(super) has_invalid_records: bool,
 }
 
 /// An owned [`ClusterFact`] about the cluster that no earlier message contained.
@@ -188,6 +191,7 @@ impl Facts {
         self.records = 0;
         self.throttle_ms = 0;
         self.problems = 0;
+        self.has_invalid_records = false;
     }
 
     #[inline(always)]

@@ -87,6 +87,7 @@ impl<'a> SummaryWorker<'a> {
                 records: self.facts.records,
                 throttle_ms: self.facts.throttle_ms,
                 problems: self.facts.problems,
+                has_invalid_records: self.facts.has_invalid_records,
                 topics_truncated: self.facts.topics_truncated(),
             });
         }

@@ -18,7 +18,9 @@ use crate::protocol::decode::{
     Framing, broker_rejects_records, count_records, count_records_in_pieces, only_response,
     request, response,
 };
-use crate::protocol::event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value};
+use crate::protocol::event::{
+    Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
+};
 use crate::protocol::explain::{Cluster, ClusterFact, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Surveyor};
 use crate::protocol::wire::{BufferId, Pieces, Span};
@@ -336,7 +338,7 @@ impl Surveyor for FactScanner<'_> {
         let n_records = count_records(self.direction, bytes, &mut self.sink);
         let facts = &mut self.sink.facts;
         facts.records = facts.records.saturating_add(n_records);
-        facts.problems += u32::from(broker_rejects_records(self.plan, bytes));
+        facts.has_invalid_records |= broker_rejects_records(self.plan, bytes);
         self.sink.listener.boundary();
         if self.sink.is_metadata_log {
             metadata_log::read(bytes, self.sink.cluster, self.sink.facts);
@@ -439,6 +441,10 @@ impl Sink for FactSink<'_> {
         if problem.severity > Severity::Note {
             self.facts.problems += 1;
         }
+    }
+
+    fn rejection(&mut self, stage: RejectedAt, _: Problem) {
+        self.facts.has_invalid_records |= stage == RejectedAt::Validation;
     }
 }
 

@@ -1,0 +1,92 @@
+//! Tells a message's problems apart by their cause: a broker's rules, a diagnosed mistake, or
+//! neither.
+
+use std::collections::HashSet;
+
+use super::{NodeProblem, Tree};
+use crate::protocol::event::{Code, Problem, Severity, counted};
+use crate::protocol::wire::{BufferId, Span};
+
+/// Indices into the problems of a tree, in order.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Causes {
+    /// The well-formed fields because of which a broker would reject the request.
+    pub rejections: Vec<usize>,
+    /// The errors and warnings that merely follow from the diagnosis.
+    consequences: Vec<usize>,
+}
+
+impl Tree {
+    /// The problems without those of well-formed fields that a broker would reject.
+    pub(crate) fn decoding_problems(&self) -> impl Iterator<Item = &NodeProblem> {
+        self.problems_except(&self.causes.rejections).map(|(_, found)| found)
+    }
+
+    /// The first reason for which a broker would reject the request.
+    pub(super) fn first_rejection(&self) -> Option<&Problem> {
+        Some(&self.problems.get(*self.causes.rejections.first()?)?.problem)
+    }
+
+    /// Turns the rejections into notes, because the broker is known to have accepted the request.
+    pub(crate) fn set_accepted(&mut self) {
+        for idx in std::mem::take(&mut self.causes.rejections) {
+            if let Some(found) = self.problems.get_mut(idx) {
+                found.problem.set_accepted();
+            }
+        }
+    }
+
+    /// The problems that do not merely follow from the diagnosis, with their indices.
+    pub(crate) fn independent_problems(&self) -> impl Iterator<Item = (usize, &NodeProblem)> {
+        self.problems_except(&self.causes.consequences)
+    }
+
+    /// Counts the other problems, as in `7 errors follow from the diagnosis`, and gives their
+    /// highest severity.
+    pub(crate) fn consequences(&self) -> Option<(Severity, String)> {
+        let problems = self.causes.consequences.iter().filter_map(|&idx| self.problems.get(idx));
+        let severities = problems.map(|found| found.problem.severity);
+        let counts = [Severity::Error, Severity::Warning].into_iter().filter_map(|severity| {
+            let n_problems = severities.clone().filter(|&other| other == severity).count();
+            (n_problems > 0).then(|| counted(n_problems, severity.name()))
+        });
+        let counts = Vec::from_iter(counts).join(" and ");
+        let verb = if self.causes.consequences.len() == 1 { "follows" } else { "follow" };
+        Some((severities.max()?, format!("{counts} {verb} from the diagnosis")))
+    }
+
+    /// Attributes to the diagnosis the problems that are gone in `repaired`, the result of its fix.
+    pub(crate) fn attribute_by_repair(&mut self, repaired: &[Tree]) {
+        let identity = |tree: &Tree, found: &NodeProblem| {
+            (found.problem.code, found.problem.severity, tree.problem_path(found))
+        };
+        let remaining: HashSet<_> = repaired
+            .iter()
+            .flat_map(|tree| tree.problems.iter().map(move |found| identity(tree, found)))
+            .collect();
+        self.attribute(|tree, found| !remaining.contains(&identity(tree, found)));
+    }
+
+    /// Attributes to a diagnosis without a fix the problems from its `span` on. A checksum is wrong
+    /// or right whatever the bytes mean.
+    pub(crate) fn attribute_by_position(&mut self, span: Span) {
+        self.attribute(|_, NodeProblem { problem, .. }| {
+            problem.span.buffer == BufferId::FRAME
+                && problem.span.end() >= span.at
+                && problem.code != Code::Checksum
+        });
+    }
+
+    fn attribute(&mut self, follows: impl Fn(&Tree, &NodeProblem) -> bool) {
+        let is_fault =
+            |problem: &Problem| problem.severity > Severity::Note && problem.code != Code::Gap;
+        let problems = self.problems.iter().enumerate();
+        let following =
+            problems.filter(|(_, found)| is_fault(&found.problem) && follows(self, found));
+        self.causes.consequences = following.map(|(idx, _)| idx).collect();
+    }
+
+    fn problems_except(&self, excluded: &[usize]) -> impl Iterator<Item = (usize, &NodeProblem)> {
+        self.problems.iter().enumerate().filter(|(idx, _)| excluded.binary_search(idx).is_err())
+    }
+}

@@ -1,0 +1,110 @@
+//! `decode` says what a broker would reject, unless a capture shows that it did not; and it prints
+//! each fault once.
+
+use kafscope::{
+    encode::{body, request_frame},
+    records::Codec,
+    schema::{ApiKey, Catalogue, Direction},
+};
+use lz4_flex::frame::{BlockMode, FrameEncoder, FrameInfo};
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    batch_builder::Batch,
+    capture_builder::{Traffic, lines},
+    payload::hex,
+    program::kafscope,
+};
+
+fn batch() -> Batch {
+    Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"value"), &[])
+}
+
+fn request(acks: i16, records: Option<&[u8]>) -> Json {
+    let partition = json!({ "Index": 0, "Records": records.map(hex) });
+    json!({
+        "TransactionalId": null, "Acks": acks, "TimeoutMs": 1000,
+        "TopicData": [{ "Name": "orders", "PartitionData": [partition] }],
+    })
+}
+
+fn frame(request: &Json) -> String {
+    let catalogue = Catalogue::current();
+    let plan = catalogue.api_plan(ApiKey::PRODUCE, Direction::Request, 6).unwrap();
+    hex(&request_frame(
+        catalogue,
+        ApiKey::PRODUCE,
+        6,
+        7,
+        Some("shop"),
+        &body(plan, request).unwrap(),
+    ))
+}
+
+/// Requests that Kafka rejects, each with the end of the path of its faulty field.
+fn rejected() -> Vec<(Json, &'static str)> {
+    let with = |batch: Batch| request(1, Some(&batch.bytes()));
+    let info = FrameInfo::new().block_mode(BlockMode::Linked);
+    let mut linked = FrameEncoder::with_frame_info(info, Vec::new());
+    std::io::Write::write_all(&mut linked, &batch().records).unwrap();
+    vec![
+        (request(2, Some(&batch().bytes())), "Acks"),
+        (with(Batch { base_offset: 5, ..batch() }), "base_offset"),
+        (with(Batch { attributes: 0x10, ..batch() }), "attributes"),
+        (with(Batch::new(0, 0)), "records_count"),
+        (with(Batch { attributes: 3, records: linked.finish().unwrap(), ..batch() }), "records"),
+        (with(batch().compressed(Codec::Zstd)), "Records"),
+    ]
+}
+
+fn problems(line: &Json) -> Vec<(&str, &str)> {
+    let problems = line["problems"].as_array().unwrap().iter();
+    problems.map(|it| (it["severity"].as_str().unwrap(), it["path"].as_str().unwrap())).collect()
+}
+
+#[test]
+fn a_rejected_field_is_a_problem_and_is_not_passed_by_the_repair() {
+    let errors = rejected().into_iter().map(|(request, field)| (request, field, "error"));
+    for (request, field, severity) in errors.chain([(request(1, None), "Records", "note")]) {
+        let decoded = lines(&kafscope(&["decode", "--json"], frame(&request))).remove(0);
+        let [(found, path)] = problems(&decoded)[..] else { panic!("{decoded}") };
+        assert!(found == severity && path.ends_with(field), "{decoded}");
+        let repair = kafscope(&["decode", "--repair"], frame(&request));
+        assert_eq!((repair.status, repair.stdout.as_str()), (1, ""), "{field}");
+    }
+}
+
+#[test]
+fn an_accepted_request_has_no_error_and_its_records_are_counted() {
+    for (request, field) in rejected() {
+        for (code, severity) in [(0, "note"), (87, "error")] {
+            let partition = json!({ "Index": 0, "ErrorCode": code, "BaseOffset": 3 });
+            let response =
+                json!({ "Responses": [{ "Name": "orders", "PartitionResponses": [partition] }] });
+            let mut traffic = Traffic::new();
+            traffic.exchange(1, "shop", ("Produce", 6), &request, &response);
+            let shown = kafscope(&["show", "-", "1", "--request"], traffic.file()).stdout;
+            assert!(shown.contains(&format!("{severity} [inconsistent]")), "{shown}");
+            let findings = traffic.json(&["check"]);
+            let is_malformed = findings.iter().any(|finding| finding["kind"] == "malformed");
+            assert_eq!(is_malformed, code != 0, "{field}: {findings:?}");
+            if code == 0 && field != "records_count" {
+                let offsets = traffic.json(&["stats", "--by", "offsets"]);
+                assert_eq!(offsets[0]["acknowledged"], 1, "{field}");
+            }
+        }
+    }
+}
+
+#[test]
+fn only_the_errors_that_follow_from_the_diagnosis_are_one_line() {
+    let mut text = frame(&request(1, Some(&Batch { base_offset: 5, ..batch() }.bytes())));
+    let size = u32::from_str_radix(&text[..8], 16).unwrap();
+    text.replace_range(..8, &format!("{:08x}", size + 4));
+    let decode = |flag| kafscope(&["decode", "--request", flag], &text).stdout;
+    let short = decode("--only=tree");
+    assert!(short.contains("1 error follows from the diagnosis"), "{short}");
+    assert!(short.contains("base_offset is 5") && !short.contains("[frame-size]"), "{short}");
+    assert!(decode("--wide").contains("[frame-size]"));
+    assert!(decode("--json").contains("\"frame-size\""));
+}
