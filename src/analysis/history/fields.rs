@@ -182,6 +182,7 @@ struct FieldCollector {
     root: Fields,
     open: Vec<OpenNode>,
     skipped: Option<&'static str>,
+    is_content_malformed: bool,
 }
 
 /// A struct, array or wrapper whose fields are still being decoded.
@@ -191,13 +192,17 @@ enum OpenNode {
     Transparent,
     Struct(&'static str, Fields),
     Array(&'static str, Vec<Field>),
+    /// The content of a bytes field. It is dropped if it turns out to be malformed.
+    Content(&'static str, Fields),
 }
 
 impl FieldCollector {
     fn put(&mut self, name: &'static str, field: Field) {
         let parent = self.open.iter_mut().rfind(|open| !matches!(open, OpenNode::Transparent));
         match parent {
-            Some(OpenNode::Struct(_, fields)) => fields.0.push((name, field)),
+            Some(OpenNode::Struct(_, fields) | OpenNode::Content(_, fields)) => {
+                fields.0.push((name, field))
+            }
             Some(OpenNode::Array(_, elements)) => elements.push(field),
             _ => self.root.0.push((name, field)),
         }
@@ -235,8 +240,9 @@ impl Sink for FieldCollector {
             }
             _ if node.role == Role::Message => (OpenNode::Transparent, Descend::Skip),
             Shape::Array { .. } => (OpenNode::Array(node.name, Vec::new()), Descend::Into),
-            Shape::Struct { .. } | Shape::Content { .. } => {
-                (OpenNode::Struct(node.name, Fields::default()), Descend::Into)
+            Shape::Struct { .. } => (OpenNode::Struct(node.name, Fields::default()), Descend::Into),
+            Shape::Content { .. } => {
+                (OpenNode::Content(node.name, Fields::default()), Descend::Into)
             }
             _ => (OpenNode::Transparent, Descend::Into),
         };
@@ -270,11 +276,16 @@ impl Sink for FieldCollector {
 
     fn leave(&mut self, _: usize) {
         match self.open.pop() {
-            Some(OpenNode::Struct(name, fields)) => self.put(name, Field::Struct(fields)),
+            Some(OpenNode::Content(..)) if std::mem::take(&mut self.is_content_malformed) => {}
+            Some(OpenNode::Struct(name, fields) | OpenNode::Content(name, fields)) => {
+                self.put(name, Field::Struct(fields))
+            }
             Some(OpenNode::Array(name, elements)) => self.put(name, Field::Array(elements)),
             Some(OpenNode::Transparent) | None => {}
         }
     }
 
-    fn problem(&mut self, _: Problem) {}
+    fn problem(&mut self, problem: Problem) {
+        self.is_content_malformed |= problem.is_malformed_content();
+    }
 }

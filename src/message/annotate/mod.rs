@@ -7,9 +7,10 @@ mod repair;
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     Choice, DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
-    choose_repair, diagnose_fully, diagnose_records, repair_notes, request, request_as, response,
-    split_messages, structure, structure_from, topic_log,
+    choose_repair, diagnose_fully, diagnose_records, group_type_of, repair_notes, request,
+    request_as, response, response_given, split_messages, structure, structure_from, topic_log,
 };
+use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 
 /// How to decode a byte sequence.
@@ -96,10 +97,21 @@ pub(crate) fn decode_message(
     framing: Framing<'_>,
     bytes: &[u8],
 ) -> (Tree, Decoded) {
+    decode_message_given(catalogue, claim, framing, Context::default(), bytes)
+}
+
+/// Like [`decode_message`], with what the request says about the content of a response.
+pub(crate) fn decode_message_given(
+    catalogue: &'static Catalogue,
+    claim: DecodeAs,
+    framing: Framing<'_>,
+    context: Context,
+    bytes: &[u8],
+) -> (Tree, Decoded) {
     Builder::build(bytes.to_vec(), |bytes, sink| match claim {
         DecodeAs::Requests => request(catalogue, framing, bytes, sink),
         DecodeAs::Responses { api, version } => {
-            response(catalogue, framing, bytes, api, version, sink)
+            response_given(catalogue, framing, bytes, (api, version), context, sink)
         }
     })
 }
@@ -190,13 +202,23 @@ pub(crate) fn add_diagnosis_given(
             tree.add_problem(problem);
         }
     }
+    let context = group_context(tree);
     attribute_errors(tree, &found.repairs, |fix, bytes| {
-        decode_repaired(catalogue, subject, premises, fix.is_several, &bytes).0
+        decode_repaired(catalogue, subject, premises, context, fix.is_several, &bytes).0
     });
     tree.set_repair(repair::repair(tree, &found.repairs, &|fix, bytes| {
-        examine(catalogue, subject, premises, fix.is_several, bytes)
+        examine(catalogue, subject, premises, context, fix.is_several, bytes)
     }));
     found.repairs.first().is_some_and(Repair::is_confident)
+}
+
+/// The protocol type with which `tree` was decoded, which may have come from its request.
+fn group_context(tree: &Tree) -> Context {
+    let group = tree.nodes().find_map(|id| match tree.node(id)?.shape {
+        Shape::Content { ty, .. } => group_type_of(ty),
+        _ => None,
+    });
+    Context { group: group.unwrap_or_default(), ..Context::default() }
 }
 
 /// Marks the problems that merely follow from the first of `repairs`, if it is confident. `decode`
@@ -223,10 +245,12 @@ fn examine(
     catalogue: &'static Catalogue,
     subject: Subject,
     premises: Premises,
+    context: Context,
     is_several: bool,
     bytes: &[u8],
 ) -> (Vec<Tree>, Vec<Repair>) {
-    let (trees, subject) = decode_repaired(catalogue, subject, premises, is_several, bytes);
+    let (trees, subject) =
+        decode_repaired(catalogue, subject, premises, context, is_several, bytes);
     let repairs = match !is_several && trees.iter().any(Tree::needs_diagnosis) {
         true => diagnose_fully(catalogue, subject, premises, bytes).repairs,
         false => Vec::new(),
@@ -240,6 +264,7 @@ fn decode_repaired(
     catalogue: &'static Catalogue,
     mut subject: Subject,
     premises: Premises,
+    context: Context,
     is_several: bool,
     bytes: &[u8],
 ) -> (Vec<Tree>, Subject) {
@@ -249,7 +274,8 @@ fn decode_repaired(
             Builder::build(bytes.to_vec(), |bytes, sink| structure_from(plan, at, bytes, sink)).0
         }
         Subject::Message(claim, framing) => {
-            let decode = |framing, bytes| decode_message(catalogue, claim, framing, bytes).0;
+            let decode =
+                |framing, bytes| decode_message_given(catalogue, claim, framing, context, bytes).0;
             if is_several {
                 let frames = split_messages(catalogue, claim, bytes).into_iter();
                 let frames = frames.filter_map(|frame| bytes.get(frame.range));

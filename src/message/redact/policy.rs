@@ -2,7 +2,7 @@
 
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
-use crate::protocol::payload::{METRICS, Token};
+use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
     error_codes::*,
     secrets::{Sensitivity, is_credential_config, is_public_config, secret_fields},
@@ -79,6 +79,9 @@ fn private_data(tree: &Tree, id: NodeId, node: &Node) -> Option<Data> {
             return Some(record_data(node, parent));
         }
         (None, Shape::Content { ty: METRICS, .. }) => return Some(Data::Opaque),
+        (None, Shape::Content { ty, .. }) if group_type_of(ty).is_some() => {
+            return is_malformed(tree, id).then_some(Data::Opaque);
+        }
         (Some(value @ (Value::String([_, ..], _) | Value::Bytes([_, ..], _))), _) => value,
         _ => return None,
     };
@@ -98,6 +101,12 @@ fn private_data(tree: &Tree, id: NodeId, node: &Node) -> Option<Data> {
         }
         _ => Some(Data::Opaque),
     }
+}
+
+/// Whether the content `id` does not parse. Its user data can then appear in any field.
+fn is_malformed(tree: &Tree, id: NodeId) -> bool {
+    let mut malformed = tree.problems().iter().filter(|found| found.problem.is_malformed_content());
+    malformed.any(|found| found.node == id || tree.ancestors(found.node).any(|owner| owner == id))
 }
 
 fn record_data(node: &Node, parent: Option<&Node>) -> Data {

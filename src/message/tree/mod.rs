@@ -396,6 +396,16 @@ impl Tree {
         self.problems.push(NodeProblem { problem, node: NodeId::ROOT });
     }
 
+    /// Adds a problem of the leaf `id` that makes its description untrue, and replaces that.
+    pub(crate) fn contradict(&mut self, id: NodeId, about: &'static str, problem: Problem) {
+        if let Some(entry) = self.entries.get_mut(id.idx()) {
+            entry.node.about = about;
+            let idx =
+                self.problems.partition_point(|found| found.problem.span.at < problem.span.at);
+            self.problems.insert(idx, NodeProblem { problem, node: entry.parent });
+        }
+    }
+
     fn entry(&self, id: NodeId) -> Option<&Entry> {
         self.entries.get(id.idx())
     }

@@ -72,7 +72,7 @@ impl Tree {
         // A partial batch is only a note where it is legal, at the end of a fetch.
         let is_malformed = |problem: &&Problem| match problem.code {
             Code::PartialBatch => problem.severity > Severity::Note,
-            _ => problem.severity == Severity::Error,
+            _ => problem.severity == Severity::Error || problem.is_malformed_content(),
         };
         diagnosis
             .or_else(|| problems.find(is_malformed))

@@ -193,6 +193,8 @@ pub(crate) struct LayoutMatch {
     pub has_text: bool,
     /// Whether the bytes end inside a field of record batches.
     pub ends_in_records: bool,
+    /// Whether bytes remain after the last field.
+    pub has_trailing_bytes: bool,
 }
 
 impl LayoutMatch {
@@ -235,6 +237,7 @@ impl LayoutMatch {
             has_text: outcome.text >= limits::MIN_TEXT_EVIDENCE
                 && outcome.implausibility as usize <= outcome.text,
             ends_in_records,
+            has_trailing_bytes: outcome.ending == Ending::Trailing,
         }
     }
 }

@@ -14,6 +14,7 @@ mod message;
 mod trial;
 
 pub use crate::protocol::payload::StructurePrefix;
+pub(crate) use crate::protocol::payload::group_type_of;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
@@ -28,7 +29,9 @@ pub use message::{
     envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,
     structure, structure_from, undecoded, wrapped_request,
 };
-pub(crate) use message::{control_value_format, topic_log};
+pub(crate) use message::{
+    control_value_format, has_response_context, response_context, response_given, topic_log,
+};
 
 use crate::protocol::records::{MAGIC_AT, displaced_magic};
 

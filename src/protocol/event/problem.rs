@@ -27,6 +27,13 @@ impl Severity {
     }
 }
 
+impl Problem {
+    /// Whether the content of a bytes field does not parse, so that its values may be misaligned.
+    pub(crate) fn is_malformed_content(&self) -> bool {
+        (self.severity, self.code) == (Severity::Warning, Code::Embedded)
+    }
+}
+
 /// The kinds of problems. The names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Code {

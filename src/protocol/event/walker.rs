@@ -36,10 +36,12 @@ pub struct Walker<'s, S> {
     context: Context,
     /// The version of the last body that was entered, if it is that of a request.
     request_version: Option<i16>,
-    /// The name and version of the innermost message that is being decoded.
-    message: Option<(&'static str, i16)>,
     /// Whether that body has a null transactional id.
     lacks_transactional_id: bool,
+    /// The name and version of the innermost message that is being decoded.
+    message: Option<(&'static str, i16)>,
+    /// Whether the bytes being decoded are ones that a broker forwards without parsing them.
+    is_forwarded: bool,
 }
 
 /// The resources used by decompression so far. Uncompressed data needs no accounting, because the
@@ -70,6 +72,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             request_version: None,
             message: None,
             lacks_transactional_id: false,
+            is_forwarded: false,
         }
     }
 
@@ -274,6 +277,10 @@ impl<'s, S: Sink> Walker<'s, S> {
         span: Span,
         message: String,
     ) {
+        let (severity, code) = match severity {
+            Severity::Error if self.is_forwarded => (Severity::Warning, Code::Embedded),
+            _ => (severity, code),
+        };
         self.sink.problem(Problem { severity, code, span, place: place.into(), message });
     }
 
@@ -281,6 +288,16 @@ impl<'s, S: Sink> Walker<'s, S> {
     #[cold]
     pub(crate) fn rejection(&mut self, stage: RejectedAt, problem: Problem) {
         self.sink.rejection(stage, problem);
+    }
+
+    /// Runs `content` on the complete bytes of a field that a broker forwards without parsing it.
+    /// Its errors are warnings, because the message around it is valid.
+    pub(crate) fn forwarded<T>(&mut self, content: impl FnOnce(&mut Self) -> T) -> T {
+        let before = (self.is_forwarded, self.is_truncated);
+        (self.is_forwarded, self.is_truncated) = (true, false);
+        let result = content(self);
+        (self.is_forwarded, self.is_truncated) = before;
+        result
     }
 
     /// Declares that the capture is missing bytes at the end of the message or in `gaps`.

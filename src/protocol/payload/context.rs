@@ -9,8 +9,14 @@ use crate::protocol::schema::ContextField;
 pub fn update_context_from_string(tells: ContextField, text: Option<&[u8]>, context: &mut Context) {
     match tells {
         ContextField::Topic => context.topic = text.map_or(Topic::Ordinary, topic),
-        ContextField::GroupType => context.group = text.map_or(GroupType::Unknown, group),
-        ContextField::Assignor => context.assignor = text.map_or(Assignor::Unknown, assignor),
+        // A response may leave the protocol type to its request.
+        ContextField::GroupType => context.group = text.map_or(context.group, group),
+        ContextField::Assignor => {
+            context.assignor = text.map_or(Assignor::Unknown, assignor);
+            if context.group == GroupType::Unknown && text.is_some_and(is_consumer_assignor) {
+                context.group = GroupType::Consumer;
+            }
+        }
         ContextField::TopicId | ContextField::Codec => {}
     }
 }
@@ -53,6 +59,12 @@ fn group(name: &[u8]) -> GroupType {
         b"connect" => GroupType::Connect,
         _ => GroupType::Other,
     }
+}
+
+/// Whether `name` is one of Kafka's own assignors, which imply a consumer group.
+fn is_consumer_assignor(name: &[u8]) -> bool {
+    matches!(name, b"range" | b"roundrobin")
+        || !matches!(assignor(name), Assignor::Unknown | Assignor::Other)
 }
 
 fn assignor(name: &[u8]) -> Assignor {

@@ -2,24 +2,48 @@
 //! (KIP-429), the Connect protocol (KIP-415) and assignor user data.
 //!
 //! Clients encode this data themselves, so trailing fields may be missing and versions may be newer
-//! than any known one; readers must tolerate both. A mismatch is reported only for a known version.
+//! than any known one; readers must tolerate both. Data that does not parse is still decoded as the
+//! structure of its protocol type, so that the decoder reports where it fails.
 
 use super::{
     ContentFormat, catalogue,
     prefixed::{Structure, StructurePrefix, exactly, int16, mismatch_reason},
 };
-use crate::protocol::event::{Assignor, Context, GroupType};
-use crate::protocol::schema::Plan;
+use crate::protocol::event::{Assignor, Context, GroupType, n_trailing_bytes};
+use crate::protocol::schema::{FieldContent, Plan};
 use crate::protocol::wire::{BufferId, Cursor};
+
+/// The structures of a member's metadata in the consumer protocol and in the Connect protocol.
+const SUBSCRIPTIONS: [&str; 2] = ["ConsumerProtocolSubscription", "ConnectProtocolMetadata"];
+
+/// The same for a member's assignment.
+const ASSIGNMENTS: [&str; 2] = ["ConsumerProtocolAssignment", "ConnectProtocolAssignment"];
+
+/// The structures that a field holds in the consumer protocol and in the Connect protocol.
+pub(crate) fn group_structures(inside: FieldContent) -> Option<[&'static str; 2]> {
+    match inside {
+        FieldContent::Subscription => Some(SUBSCRIPTIONS),
+        FieldContent::Assignment => Some(ASSIGNMENTS),
+        _ => None,
+    }
+}
+
+/// The protocol type whose members exchange the structure `name`.
+pub(crate) fn group_type_of(name: &str) -> Option<GroupType> {
+    let pairs = [SUBSCRIPTIONS, ASSIGNMENTS].into_iter();
+    let mut typed =
+        pairs.flat_map(|names| [GroupType::Consumer, GroupType::Connect].into_iter().zip(names));
+    typed.find_map(|(group, structure)| (structure == name).then_some(group))
+}
 
 /// Identifies a member's subscription metadata.
 pub(super) fn subscription(context: Context, bytes: &[u8]) -> ContentFormat {
-    by_type(context, "ConsumerProtocolSubscription", "ConnectProtocolMetadata", bytes)
+    by_type(context.group, SUBSCRIPTIONS, bytes)
 }
 
 /// Identifies a member's assignment.
 pub(super) fn assignment(context: Context, bytes: &[u8]) -> ContentFormat {
-    by_type(context, "ConsumerProtocolAssignment", "ConnectProtocolAssignment", bytes)
+    by_type(context.group, ASSIGNMENTS, bytes)
 }
 
 /// Identifies a Connect worker's current assignment.
@@ -27,23 +51,49 @@ pub(super) fn allocation(bytes: &[u8]) -> ContentFormat {
     structure("ConnectProtocolAssignment", bytes)
 }
 
-fn by_type(context: Context, consumer: &str, connect: &str, bytes: &[u8]) -> ContentFormat {
-    match context.group {
-        GroupType::Consumer => structure(consumer, bytes),
-        GroupType::Connect => structure(connect, bytes),
-        GroupType::Other => ContentFormat::Opaque,
-        GroupType::Unknown => match structure(consumer, bytes) {
-            ContentFormat::Structure(found) => ContentFormat::Structure(found),
-            _ => match structure(connect, bytes) {
-                ContentFormat::Structure(found) => ContentFormat::Structure(found),
-                // One of Kafka's own assignors implies a consumer group.
-                _ => match context.assignor {
-                    Assignor::Unknown | Assignor::Other => ContentFormat::Opaque,
-                    _ => structure(consumer, bytes),
-                },
-            },
-        },
+fn by_type(group: GroupType, [consumer, connect]: [&str; 2], bytes: &[u8]) -> ContentFormat {
+    let found = match group {
+        GroupType::Consumer => group_data(consumer, bytes).or_else(|| malformed(consumer, bytes)),
+        GroupType::Connect => group_data(connect, bytes).or_else(|| malformed(connect, bytes)),
+        GroupType::Other => None,
+        GroupType::Unknown => group_data(consumer, bytes)
+            .or_else(|| group_data(connect, bytes))
+            .or_else(|| malformed(consumer, bytes).filter(|_| starts_with_topics(bytes))),
+    };
+    found.map_or(ContentFormat::Opaque, ContentFormat::Structure)
+}
+
+/// The structure `name`, if `bytes` are one that readers accept.
+pub(crate) fn group_data(name: &str, bytes: &[u8]) -> Option<Structure> {
+    match structure(name, bytes) {
+        ContentFormat::Structure(found) => Some(found),
+        _ => None,
     }
+}
+
+/// The structure `name` in the version that `bytes` state, or else in the newest.
+fn malformed(name: &str, bytes: &[u8]) -> Option<Structure> {
+    let newest = catalogue().definition(name)?.ok()?.newest();
+    let (version, body) = int16(bytes).unwrap_or((newest, &[]));
+    let plan = catalogue().plan(name, version).or_else(|| catalogue().plan(name, newest))?;
+    let mut cursor = Cursor::new(body, BufferId::FRAME);
+    // The decoder reports neither an unknown version nor the bytes after a complete structure.
+    let remark = match plan.measure(&mut cursor) {
+        _ if plan.version != version => Some(format!("{name} has no version {version}")),
+        Some(()) => Some(format!("{} after the last field", n_trailing_bytes(cursor.left()))),
+        None => None,
+    };
+    Some(Structure { remark, ..Structure::complete(plan, StructurePrefix::VERSION) })
+}
+
+/// Whether `bytes` start as both structures of the consumer protocol do: with a small version, a
+/// count and a topic name.
+fn starts_with_topics(bytes: &[u8]) -> bool {
+    let [0, 0..=9, 0, 0, _, 1..=255, 0, len @ 1..=249, rest @ ..] = bytes else {
+        return false;
+    };
+    let is_legal = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
+    rest.get(..usize::from(*len)).is_some_and(|name| name.iter().all(is_legal))
 }
 
 /// Identifies the version-prefixed structure `name`, tolerating known client deviations.

@@ -2,8 +2,9 @@
 //! SASL tokens, client metrics and application data.
 //!
 //! The field ([`FieldContent`]) and earlier fields ([`Context`]) select a [`ContentFormat`]. Content that
-//! does not match it exactly stays as bytes, so that a guess is never shown as fact. The `decode`
-//! layer decodes schema-defined structures; tokens and metrics have no schema and are decoded here.
+//! does not match it exactly stays as bytes, so that a guess is never shown as fact, unless a group's
+//! protocol type prescribes the format. The `decode` layer decodes schema-defined structures; tokens
+//! and metrics have no schema and are decoded here.
 
 mod compat;
 mod context;
@@ -21,6 +22,7 @@ pub use compat::*;
 pub use context::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
 };
+pub(crate) use group::{group_data, group_structures, group_type_of};
 pub use guess::guess;
 pub(crate) use guess::is_plain_text;
 pub use internal::{key, value};

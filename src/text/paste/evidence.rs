@@ -67,7 +67,7 @@ impl Score {
     }
 
     /// Adds the evidence of reading the first four of `bytes` as a size prefix.
-    pub(super) fn add_size_prefix(&mut self, bytes: &[u8]) {
+    pub(super) fn add_size_prefix(&mut self, bytes: &[u8], has_trailing_bytes: bool) {
         let Some((size, rest)) = bytes.split_first_chunk() else {
             return;
         };
@@ -79,6 +79,8 @@ impl Score {
             (1..=8, Coverage::Exact) => (8.0, "a nearly correct size prefix"),
             (1..=8, _) => (16.0, "a nearly correct size prefix"),
             (_, Coverage::Exact) => (-8.0, ""),
+            // The message cannot both lack bytes and end before the ones that are there.
+            _ if has_trailing_bytes && size > rest.len() => (-8.0, ""),
             _ if (8..1 << 16).contains(&size) => (12.0, "a plausible size prefix"),
             _ if (8..1 << 24).contains(&size) => (4.0, "a plausible size prefix"),
             _ => (-8.0, ""),

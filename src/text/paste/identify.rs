@@ -48,6 +48,8 @@ pub(super) struct Surroundings<'a> {
     pub request_framing: Framing<'static>,
     /// The response to an earlier request whose correlation id the bytes have.
     pub paired: Option<(ApiKey, i16, Framing<'static>)>,
+    /// Whether that request has had no response yet.
+    pub is_awaited: bool,
     /// The API and version of the preceding item, if it is a request.
     pub previous_request: Option<(ApiKey, i16)>,
     /// The text before the bytes.
@@ -161,7 +163,7 @@ impl Ranking<'_> {
         let is_expected = self.surroundings.has_raw_tokens;
         let expected = is_expected.then(|| Score::of(CONVINCING, "SaslHandshake version 0"));
         if let Some(mut score) = token_score(token).or(expected) {
-            score.add_size_prefix(bytes);
+            score.add_size_prefix(bytes, false);
             // A token with a wrong size must still be masked.
             score.bits = score.bits.max(CONVINCING + 1.0);
             self.push(Reading::SaslToken(Framing::Sized), score);
@@ -181,7 +183,7 @@ impl Ranking<'_> {
     }
 
     fn response(&mut self, api: ApiKey, version: i16, framing: Framing<'static>, is_paired: bool) {
-        let (catalogue, start) = (self.catalogue, start(framing));
+        let (catalogue, start) = (self.catalogue, header_offset(framing));
         let content = self.bytes.get(start..).unwrap_or_default();
         let layout = (Direction::Response, api, version);
         let matched = LayoutMatch::message(catalogue, layout, content);
@@ -227,19 +229,29 @@ impl Ranking<'_> {
             let id = int32(content, 0).filter(|&id| id > 0).unwrap_or(-1);
             score.add(small_number_bits(id.into(), 4), "plausible numbers");
         }
-        self.add_framing(&mut score, framing);
-        self.label.add_evidence(&mut score, Some(Direction::Response), api.name());
+        self.add_framing(&mut score, framing, matched);
+        self.label.add_evidence(&mut score, Some(Direction::Response), api.name(), version);
         if is_paired {
-            // A response in another version than the request's is malformed, however well it fits.
-            let other_version = self.best(|Scored { reading, .. }| {
-                matches!(*reading, Reading::Response { api: other, framing: other_framing, .. }
-                    if (other, other_framing) == (api, framing))
-            });
-            let floor = other_version.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
+            let floor = self.best(|rival| self.is_overruled(rival.reading, api, framing));
+            let floor = floor.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
             score.bits = score.bits.max(floor);
         }
         let reading = Reading::Response { api, version, framing, is_paired };
         self.push(reading, score);
+    }
+
+    /// Whether the request of a response to `api` rules out the `rival` reading, however well that
+    /// fits. Only where the correlation id starts is open to doubt, unless the size prefix is right.
+    fn is_overruled(&self, rival: Reading, api: ApiKey, framing: Framing<'_>) -> bool {
+        let is_awaited = self.surroundings.is_awaited;
+        match rival {
+            Reading::Response { api: other, framing: same, .. } if same == framing => {
+                is_awaited || other == api
+            }
+            // A token must stay masked.
+            Reading::SaslToken(_) => false,
+            _ => is_awaited && framing == Framing::Sized && is_size_prefixed(self.bytes),
+        }
     }
 
     fn structures(&mut self) {
@@ -264,7 +276,7 @@ impl Ranking<'_> {
                 });
                 score.bits -= cost + self.guess_cost(matched, api);
                 let name = api.and_then(ApiKey::name).unwrap_or(name);
-                self.label.add_evidence(&mut score, direction, Some(name));
+                self.label.add_evidence(&mut score, direction, Some(name), plan.version);
                 self.push(Reading::Structure(plan, lead), score);
             }
         }
@@ -294,16 +306,18 @@ impl Ranking<'_> {
     /// Scores the request. It must come last, because it is diagnosed only if that can make it win.
     fn request(&mut self) {
         let (catalogue, framing) = (self.catalogue, self.surroundings.request_framing);
-        let start = start(framing);
+        let start = header_offset(framing);
         let content = self.bytes.get(start..).unwrap_or_default();
         let api = ApiKey(int16(content, 0).unwrap_or(-1));
-        let layout = (Direction::Request, api, int16(content, 2).unwrap_or(-1));
+        let version = int16(content, 2).unwrap_or(-1);
+        let layout = (Direction::Request, api, version);
         let mut matched = LayoutMatch::message(catalogue, layout, content).unwrap_or(LayoutMatch {
             coverage: Coverage::Malformed,
             end: 8,
             penalty: 0,
             has_text: false,
             ends_in_records: false,
+            has_trailing_bytes: false,
         });
         // Values after a mistake are expected to be implausible.
         matched.penalty = matched.penalty.min(4);
@@ -311,8 +325,8 @@ impl Ranking<'_> {
             request(catalogue, Framing::Bare, bytes, sink);
         });
         let names_layout = add_request_header(catalogue, content, &mut score);
-        self.add_framing(&mut score, framing);
-        self.label.add_evidence(&mut score, Some(Direction::Request), api.name());
+        self.add_framing(&mut score, framing, matched);
+        self.label.add_evidence(&mut score, Some(Direction::Request), api.name(), version);
         if self.surroundings.is_in_stream {
             score.add(16.0, "the adjacent frames");
         }
@@ -452,10 +466,10 @@ impl Ranking<'_> {
             }
     }
 
-    fn add_framing(&self, score: &mut Score, framing: Framing<'_>) {
+    fn add_framing(&self, score: &mut Score, framing: Framing<'_>, matched: LayoutMatch) {
         match framing {
             Framing::Bare => score.bits -= 2.0,
-            _ => score.add_size_prefix(self.bytes),
+            _ => score.add_size_prefix(self.bytes, matched.has_trailing_bytes),
         }
     }
 }
@@ -475,6 +489,6 @@ fn is_worth_scoring(matched: LayoutMatch, api: Option<ApiKey>) -> bool {
 }
 
 /// The offset of the header.
-fn start(framing: Framing<'_>) -> usize {
+pub(super) fn header_offset(framing: Framing<'_>) -> usize {
     if framing == Framing::Bare { 0 } else { 4 }
 }

@@ -16,31 +16,34 @@ pub(super) struct Label {
     pub direction: Option<Direction>,
     /// The API with the longest name in the text, since OffsetFetch contains Fetch.
     pub api: Option<ApiKey>,
+    version: Option<i16>,
 }
 
 impl Label {
     pub(super) fn new(text: &str) -> Label {
         let mut text = text.to_ascii_lowercase();
+        let version = named_version(&text);
         text.retain(|character| character.is_ascii_alphanumeric());
         let direction = named_direction(&text);
         let api = ApiKey::all()
             .filter(|api| api.name().is_some_and(|name| mentions(&text, name)))
             .max_by_key(|api| api.name().map(str::len));
-        Label { text, direction, api }
+        Label { text, direction, api, version }
     }
 
-    /// Adds the evidence for a reading of this direction and type name.
+    /// Adds the evidence for a reading of this direction, type name and version.
     pub(super) fn add_evidence(
         &self,
         score: &mut Score,
         direction: Option<Direction>,
         name: Option<&str>,
+        version: i16,
     ) {
         if let Some((labelled, direction)) = self.direction.zip(direction) {
             score.add(if labelled == direction { 6.0 } else { -6.0 }, LABEL);
         }
         if name.is_some_and(|name| mentions(&self.text, name)) {
-            score.add(10.0, LABEL);
+            score.add(if self.version == Some(version) { 16.0 } else { 10.0 }, LABEL);
         }
     }
 }
@@ -53,6 +56,19 @@ pub(super) fn named_direction(text: &str) -> Option<Direction> {
         (false, true) => Some(Direction::Response),
         _ => None,
     }
+}
+
+/// The number in `v7` or `version 7`. A release, such as `v2.1`, is not a version of a message.
+fn named_version(text: &str) -> Option<i16> {
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
+    let mut words = words.map(|word| word.trim_end_matches('.')).filter(|word| !word.is_empty());
+    while let Some(word) = words.next() {
+        let digits = if word == "version" { words.next() } else { word.strip_prefix('v') };
+        if let Some(version) = digits.and_then(|digits| digits.parse().ok()) {
+            return Some(version);
+        }
+    }
+    None
 }
 
 /// The framing of the response at offset `start`, if `notes` name its header: a correlation id that

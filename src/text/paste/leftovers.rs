@@ -12,10 +12,10 @@ use super::{
     error::PasteError,
     interpret::{Interpretations, interpret, parse_outcome},
     join::join_pieces,
-    options::{DecodeMode, PasteOptions},
+    options::PasteOptions,
     rank::ParsedBytes,
     raw_evidence::is_size_prefixed,
-    trial::{Fit, Trial, try_parts},
+    trial::{Fit, try_parts},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Lines, ParseWarning, Part};
@@ -192,8 +192,10 @@ impl Search {
         let is_conversation = is_conversation(known);
         leftovers.retain(|Leftover { part, is_written_like_bytes, .. }| {
             let trial = trials.get(&first_place(part));
-            let is_recognised =
-                trial.is_some_and(|trial| self.is_recognised(*trial, *is_written_like_bytes));
+            let is_recognised = trial.is_some_and(|trial| {
+                // Almost any numbers that start with a zero are some malformed message.
+                trial.fit == Fit::Sound || trial.is_recognised() && *is_written_like_bytes
+            });
             let reason = match (is_recognised, is_written_like_bytes) {
                 (true, _) if is_conversation => SkipReason::OutsideConversation,
                 (true, _) => return true,
@@ -207,12 +209,6 @@ impl Search {
             false
         });
         leftovers
-    }
-
-    fn is_recognised(&self, trial: Trial, is_written_like_bytes: bool) -> bool {
-        // Any numbers are a malformed message of a stated type.
-        let is_detected = matches!(self.options.mode, DecodeMode::Auto) && !trial.has_guess;
-        trial.fit == Fit::Sound || trial.is_recognised() && (is_written_like_bytes || is_detected)
     }
 
     fn skip_lines(&mut self, reason: SkipReason, indexes: Range<usize>) {

@@ -3,10 +3,11 @@
 
 use super::{
     evidence::{KNOWN_MISTAKE, POSSIBLE},
-    identify::{Scored, Surroundings, rank_readings},
+    identify::{Scored, Surroundings, header_offset, rank_readings},
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     label::{LABEL, noted_response},
-    raw_evidence::{SIGNATURE, is_size_prefixed},
+    pairing::{LookAhead, Request, Requests},
+    raw_evidence::{SIGNATURE, int32, is_size_prefixed},
     reading::Reading,
     salvage::salvage_batches,
     signatures::Printable,
@@ -14,13 +15,13 @@ use super::{
     structure::{decode_content, decode_records},
     verdict::{Verdict, paired_response, winner},
 };
-use crate::message::annotate::{add_diagnosis, decode_message, decode_plan};
+use crate::message::annotate::{add_diagnosis_given, decode_message_given, decode_plan};
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject,
-    sasl_token, split_messages,
+    Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
+    Subject, sasl_token, split_messages,
 };
-use crate::protocol::event::{self, Code, Problem, Role, Severity};
+use crate::protocol::event::{self, Code, Context, Problem, Role, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
 use crate::text::hextext::Part;
@@ -38,23 +39,28 @@ const AROUND_BATCHES: &str = "bytes outside a batch";
 const UNRECOGNISED: &str = "not recognised as Kafka";
 
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
-pub(super) struct MessageDecoder {
+pub(super) struct MessageDecoder<'a> {
     catalogue: &'static Catalogue,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
     correlator: PasteCorrelator,
+    requests: Requests,
+    /// `None` in a trial, which needs no warnings about unanswered requests.
+    pub look_ahead: Option<LookAhead<'a>>,
     /// The API and version of the preceding item, if it is a request.
     previous_request: Option<(ApiKey, i16)>,
     n_malformed: usize,
     n_ranked: usize,
 }
 
-impl MessageDecoder {
-    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<DecodeAs>) -> MessageDecoder {
+impl MessageDecoder<'_> {
+    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<DecodeAs>) -> Self {
         MessageDecoder {
             catalogue,
             claim,
             correlator: PasteCorrelator::new(catalogue),
+            requests: Requests::default(),
+            look_ahead: None,
             previous_request: None,
             n_malformed: 0,
             n_ranked: 0,
@@ -84,6 +90,10 @@ impl MessageDecoder {
         self.correlator.find_resume_offset(bytes)
     }
 
+    pub(super) fn into_requests(self) -> Requests {
+        self.requests
+    }
+
     fn decode_frame<V: PasteVisitor>(
         &mut self,
         chunk: &Part,
@@ -94,7 +104,9 @@ impl MessageDecoder {
         let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
         let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
         let mut message = (frame.claim, frame.framing);
-        let mut item = self.message(message, bytes, source);
+        let request = self.request_of(frame, bytes, chunk);
+        let context = request.map(|request| request.context).unwrap_or_default();
+        let mut item = self.message(message, context, bytes, source);
         let mut hints = Vec::new();
         if frame.known == Identification::EmptyToken {
             item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
@@ -117,6 +129,7 @@ impl MessageDecoder {
             let reading = winner(&ranking).map(|best| best.reading);
             item = match reading {
                 Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
+                Some(Reading::Response { is_paired: true, .. }) => item,
                 Some(reading) => self.item(reading, bytes, source),
                 None => {
                     let label = Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name());
@@ -155,9 +168,12 @@ impl MessageDecoder {
             hints.push(paired_response(api));
         }
 
+        self.requests.add(&mut item, message.1, chunk.way, self.look_ahead);
         // A gap at the end of the frame already explains its errors.
         if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
-            self.diagnose(message, bytes, &mut item.tree);
+            let is_api_confirmed = request.is_some() && message.0 == frame.claim;
+            let premises = Premises { is_api_confirmed, ..Premises::default() };
+            self.diagnose(message, premises, bytes, &mut item.tree);
         }
         let request = item.header();
         let request = request.filter(|header| header.direction == Direction::Request);
@@ -171,6 +187,15 @@ impl MessageDecoder {
         Ok(())
     }
 
+    /// The earlier request that has the correlation id of `frame`.
+    fn request_of(&self, frame: &IdentifiedMessage, bytes: &[u8], chunk: &Part) -> Option<Request> {
+        let (DecodeAs::Responses { api, .. }, Identification::Paired) = (frame.claim, &frame.known)
+        else {
+            return None;
+        };
+        self.requests.find(int32(bytes, header_offset(frame.framing))?, api, chunk.way)
+    }
+
     fn surroundings<'a>(
         &self,
         chunk: &'a Part,
@@ -179,11 +204,16 @@ impl MessageDecoder {
         may_search: bool,
     ) -> Surroundings<'a> {
         let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
+        let request = self.request_of(frame, bytes, chunk);
+        // A broker that always sends the same id is responding to a later request.
+        let is_stale = request.is_some_and(|request| request.is_answered)
+            && self.requests.has_unanswered(chunk.way);
         let (request_framing, paired) = match frame.claim {
             DecodeAs::Requests => (frame.framing, None),
             DecodeAs::Responses { api, version } => {
                 let requests = split_messages(self.catalogue, DecodeAs::Requests, bytes);
-                let is_paired = self.claim.is_some() || frame.known == Identification::Paired;
+                let is_paired =
+                    self.claim.is_some() || frame.known == Identification::Paired && !is_stale;
                 (
                     requests.first().map_or(frame.framing, |one| one.framing),
                     is_paired.then_some((api, version, frame.framing)),
@@ -193,6 +223,7 @@ impl MessageDecoder {
         Surroundings {
             request_framing,
             paired,
+            is_awaited: request.is_some_and(|request| !request.is_answered),
             previous_request: self.previous_request,
             label: chunk.label.as_deref(),
             noted_response: noted_response(&chunk.notes, frame.range.start),
@@ -206,10 +237,11 @@ impl MessageDecoder {
     /// Decodes `bytes` as `reading`, without diagnosing them.
     fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let content = |name| decode_content(name, bytes.to_vec(), source.clone());
+        let message = |message| self.message(message, Context::default(), bytes, source);
         let mut item = match reading {
-            Reading::Request(framing) => self.message((DecodeAs::Requests, framing), bytes, source),
+            Reading::Request(framing) => message((DecodeAs::Requests, framing)),
             Reading::Response { api, version, framing, .. } => {
-                self.message((DecodeAs::Responses { api, version }, framing), bytes, source)
+                message((DecodeAs::Responses { api, version }, framing))
             }
             Reading::Structure(plan, lead) => {
                 let tree = decode_plan(plan, lead, bytes);
@@ -244,8 +276,14 @@ impl MessageDecoder {
         item
     }
 
-    fn message(&self, (claim, framing): Message, bytes: &[u8], source: &SourceMap) -> PasteItem {
-        let (tree, header) = decode_message(self.catalogue, claim, framing, bytes);
+    fn message(
+        &self,
+        (claim, framing): Message,
+        context: Context,
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        let (tree, header) = decode_message_given(self.catalogue, claim, framing, context, bytes);
         PasteItem::new(tree, ItemKind::Message(header), source.clone())
     }
 
@@ -274,12 +312,19 @@ impl MessageDecoder {
         offsets.map(|span| span.at).min()
     }
 
-    fn diagnose(&mut self, (claim, framing): Message, bytes: &[u8], tree: &mut Tree) {
+    fn diagnose(
+        &mut self,
+        (claim, framing): Message,
+        premises: Premises,
+        bytes: &[u8],
+        tree: &mut Tree,
+    ) {
         self.n_malformed += 1;
         if self.n_malformed > MAX_DIAGNOSED {
             tree.add_problem(diagnosis_limit_problem());
         } else {
-            add_diagnosis(self.catalogue, Subject::Message(claim, framing), bytes, tree);
+            let subject = Subject::Message(claim, framing);
+            add_diagnosis_given(self.catalogue, subject, premises, bytes, tree);
         }
     }
 }
@@ -321,7 +366,10 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
         }
         Reading::Records if best.score.reasons.contains(&KNOWN_MISTAKE) => false,
         Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
+            // A partial batch fits any bytes.
+            let mut problems = tree.problems().iter();
             best.score.coverage != Coverage::Exact
+                || problems.any(|found| found.problem.code == Code::PartialBatch)
         }
         Reading::RegistryValue { .. } => true,
         _ => false,

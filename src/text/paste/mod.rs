@@ -24,6 +24,7 @@ mod log_numbers;
 mod messages;
 mod options;
 mod packets;
+mod pairing;
 mod parse;
 mod parts;
 mod prepare;

@@ -1,5 +1,7 @@
 //! Parses the input into ranked interpretations, which can then be decoded one at a time.
 
+use std::cell::LazyCell;
+
 use super::{
     error::PasteError,
     interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
@@ -8,6 +10,7 @@ use super::{
     parts::PartDecoder,
     rank::{ParsedBytes, RankedInterpretation},
     surroundings::read_by_lines,
+    trial::try_pairing,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Gap;
@@ -74,9 +77,12 @@ impl Paste {
         interpretation: &RankedInterpretation,
         visitor: &mut V,
     ) -> Result<(), V::Error> {
-        let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor);
-        let mut parts = interpretation.parsed.parts.iter();
-        parts.try_for_each(|part| decoder.decode(part))
+        let parts = &interpretation.parsed.parts;
+        let at_end = LazyCell::new(|| try_pairing(self.catalogue, self.options, parts));
+        let look_ahead = |idx| at_end.is_answered(idx);
+        let mut decoder =
+            PartDecoder::new(self.catalogue, self.options, visitor).with_look_ahead(&look_ahead);
+        parts.iter().try_for_each(|part| decoder.decode(part))
     }
 }
 

@@ -6,6 +6,7 @@ use super::{
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::MessageDecoder,
     options::{DecodeMode, PasteOptions},
+    pairing::{LookAhead, Requests},
     salvage::salvage_batches,
     stated_request::decode_stated_requests,
     structure::{decode_content, decode_records, decode_structure},
@@ -21,7 +22,7 @@ const AFTER_GAP: &str = "bytes behind a gap";
 pub(super) struct PartDecoder<'v, V> {
     catalogue: &'static Catalogue,
     mode: DecodeMode,
-    messages: MessageDecoder,
+    messages: MessageDecoder<'v>,
     visitor: WithSecrecy<'v, V>,
 }
 
@@ -41,6 +42,16 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             messages: MessageDecoder::new(catalogue, claim),
             visitor: WithSecrecy { inner: visitor, show_secrets: options.show_secrets },
         }
+    }
+
+    /// Enables the warnings about responses that answer no request.
+    pub(super) fn with_look_ahead(mut self, look_ahead: LookAhead<'v>) -> Self {
+        self.messages.look_ahead = Some(look_ahead);
+        self
+    }
+
+    pub(super) fn into_requests(self) -> Requests {
+        self.messages.into_requests()
     }
 
     pub(super) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {

@@ -7,6 +7,7 @@ use super::{
     evidence::CONVINCING,
     item::{PasteItem, PasteNote, PasteVisitor},
     options::PasteOptions,
+    pairing::Requests,
     parts::PartDecoder,
 };
 use crate::protocol::schema::Catalogue;
@@ -84,6 +85,20 @@ pub(super) fn try_parts(
         Trial { fit, ..trial }
     });
     trials.collect()
+}
+
+/// The requests in `parts`, after all responses have been matched with them.
+pub(super) fn try_pairing(
+    catalogue: &'static Catalogue,
+    options: PasteOptions,
+    parts: &[Part],
+) -> Requests {
+    let ignored = Cell::new(Trial::EMPTY);
+    let mut tally = Tally(&ignored);
+    let mut decoder = PartDecoder::new(catalogue, options, &mut tally);
+    // An error also ends the decode that looks ahead.
+    let _ = parts.iter().try_for_each(|part| decoder.decode(part));
+    decoder.into_requests()
 }
 
 /// How well `item` decodes, and its score.

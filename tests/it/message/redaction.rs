@@ -167,6 +167,18 @@ fn assert_removed(case: &str, capture: &[u8]) {
 }
 
 #[test]
+fn malformed_group_metadata_is_removed() {
+    // The count of topics is one too high, so the user data is read as a topic.
+    let user_data = [&(MARKER.len() as u16).to_be_bytes(), MARKER.as_bytes()].concat();
+    let metadata = [b"\0\0\0\0\0\x02\0\x01t", &user_data[..], b"\x7f"].concat();
+    let protocols = json!([{ "Name": "range", "Metadata": hex(&metadata) }]);
+    let request = json!({ "GroupId": "g", "ProtocolType": "consumer", "Protocols": protocols });
+    let mut traffic = connected();
+    traffic.exchange(1, "app", ("JoinGroup", 2), &request, &json!({}));
+    assert_removed("subscription", &traffic.file());
+}
+
+#[test]
 fn the_findings_of_a_page_derive_from_redacted_data() {
     let mut traffic = connected();
     let mut records = batch().bytes();

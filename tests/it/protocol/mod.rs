@@ -11,6 +11,7 @@ mod encode;
 mod examples;
 mod external_schemas;
 mod field_meanings;
+mod group_metadata;
 mod internal_topics;
 mod payload;
 mod record_mistakes;

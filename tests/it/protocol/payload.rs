@@ -116,17 +116,17 @@ fn decodes_short_payloads_and_newer_versions_partially() {
 }
 
 #[test]
-fn a_malformed_payload_stays_raw() {
+fn trailing_bytes_in_a_payload_are_a_note() {
     let mut bytes = versioned(1, &smallest(plan("ConsumerProtocolAssignment", 1)));
     bytes.push(0);
     let message = sync("consumer", &bytes);
     let (tree, line) = decoded("SyncGroupResponse", 5, &message);
-    assert_eq!(line["embedded"], Json::Null);
+    assert_eq!(line["embedded"][0]["as"], "ConsumerProtocolAssignment");
     assert_eq!(line["value"]["Assignment"], hex(&bytes));
     let [found] = tree.problems() else {
         panic!("{:?}", tree.problems());
     };
-    assert_eq!(found.problem.code, Code::Embedded);
+    assert_eq!((found.problem.severity, found.problem.code), (Severity::Note, Code::Embedded));
     assert_eq!(tree.problem_path(found), "Assignment");
 }
 

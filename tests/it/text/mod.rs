@@ -5,4 +5,5 @@ mod identification;
 mod line_endings;
 mod paste_agreement;
 mod paste_evidence;
+mod paste_pairing;
 mod paste_surroundings;

@@ -86,6 +86,37 @@ fn a_label_and_a_correct_size_identify_a_malformed_response() {
 }
 
 #[test]
+fn a_version_in_the_label_decides_between_layouts_that_fit() {
+    for version in 3..=8 {
+        let plan = Catalogue::current().plan("MetadataResponse", version).unwrap();
+        let body = example_body(plan);
+        let label = format!("Metadata v{version} response");
+        let found = last(&labelled(&[(&label, &body[..body.len() / 2])]));
+        assert_eq!(found["version"], version, "{label}");
+    }
+}
+
+#[test]
+fn a_size_that_is_too_large_is_no_evidence_for_a_message_that_ends_early() {
+    // A Produce response without a size, whose start also reads as a size and a Produce request.
+    let start = b"\0\0\0\xd3\0\0\0\0\0\0\0\x01\0\x0adye-orders\0\0\0\x01";
+    let bytes = [&start[..], &[0; 15], &[9], &[0xff; 8]].concat();
+    assert_ne!(last(&raw(&bytes))["kind"], "request");
+}
+
+#[test]
+fn a_valid_batch_outranks_a_layout_that_takes_it_for_a_partial_one() {
+    // The start of a Fetch response's body, without the length of its records.
+    let start = [&b"\0\0\0\0\0\0\0\x01\0\x05spool\0\0\0\x01"[..], &[0; 26]].concat();
+    let mut random = Random(9);
+    for _ in 0..20 {
+        let bytes = [start.clone(), batch(&mut random, 0).0].concat();
+        let found = last(&raw(&bytes));
+        assert_eq!((&found["kind"], problems(&found).count()), (&"records".into(), 0), "{found}");
+    }
+}
+
+#[test]
 fn a_label_alone_does_not_make_other_data_kafka() {
     let mut random = Random(2);
     let mut presented = Vec::new();

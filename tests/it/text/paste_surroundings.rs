@@ -86,6 +86,17 @@ fn log_lines_change_nothing() {
 }
 
 #[test]
+fn numbers_in_a_log_line_are_not_a_malformed_message() {
+    let mut random = Random(12);
+    for _ in 0..20 {
+        let alone = NOTATIONS[4](&random.heartbeat(0));
+        let tasks = Vec::from_iter((0..6).map(|idx| format!("{}_{}", idx / 4, random.below(4))));
+        let paste = format!("assigned active {{consumer=[{}]}}\n{alone}\n", tasks.join(", "));
+        assert_eq!(decoded(&paste), decoded(&alone), "{paste}");
+    }
+}
+
+#[test]
 fn splitting_changes_nothing() {
     let mut random = Random(2);
     for (opening, notation, separator, end) in CONTAINERS {

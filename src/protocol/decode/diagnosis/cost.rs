@@ -37,6 +37,8 @@ pub(super) const TRAILING_MESSAGE: u32 = 5;
 pub(super) const OTHER_START: u32 = 6;
 /// A mistake in a batch, which its CRC or all of its records confirm.
 pub(super) const RECORD_BATCH: u32 = 8;
+/// Group metadata without its leading version.
+pub(super) const VERSION_PREFIX_MISSING: u32 = 8;
 /// Added to a response that no readable text supports.
 pub(super) const NO_TEXT: u32 = 8;
 /// Added if a field's content, such as a record batch, is malformed after the repair.

@@ -5,10 +5,11 @@ use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
     trial::{correction, trace::EmbeddedContent, wording},
 };
-use crate::protocol::event::{Code, DynSink, Problem, ProblemSink, Scope, Severity};
+use crate::protocol::event::{Code, Descend, DynSink, Node, Problem, Severity, Shape, Sink, Value};
+use crate::protocol::payload::{group_data, group_structures};
 use crate::protocol::records::{looks_like_records, why_not_records};
-use crate::protocol::schema::{ApiKey, FieldContent, TypePlan};
-use crate::protocol::wire::{Edit, Span};
+use crate::protocol::schema::{ApiKey, Direction, FieldContent, Plan, TypePlan};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 /// Length of the version prefix of an embedded structure.
 const VERSION_LEN: usize = 2;
@@ -17,12 +18,24 @@ impl Case<'_> {
     /// Returns the repairs for the first embedded content that has any, within `budget`.
     pub(super) fn embedded_repairs(&self, budget: &mut Budget) -> Vec<Repair> {
         let contents = self.baseline.iter().flat_map(|baseline| &baseline.contents);
-        let problem_spans = self.problem_spans();
+        let decoding = self.decoding();
+        // The request of a response may state a protocol type that the response does not.
+        let may_be_typed = self.is_api_confirmed && self.direction == Direction::Response;
         contents
-            .filter(|content| problem_spans.iter().any(|span| overlap(*span, content.span)))
-            .map_while(|content| {
+            .map(|content| (*content, decoding.structure_of(content)))
+            .filter(|(content, structure)| {
+                let is_group_data = content.plan.inside.and_then(group_structures).is_some();
+                let is_records = matches!(content.plan.ty, TypePlan::Records);
+                // Decompressed records have a buffer of their own.
+                let is_inside = |span: &Span| {
+                    overlap(*span, content.span) || is_records && span.buffer != BufferId::FRAME
+                };
+                may_be_typed && is_group_data && structure.is_none()
+                    || decoding.problem_spans.iter().any(is_inside)
+            })
+            .map_while(|(content, structure)| {
                 let has_remaining = budget.has_remaining();
-                has_remaining.then(|| self.diagnose_content(*content, budget))
+                has_remaining.then(|| self.diagnose_content(content, structure, budget))
             })
             .find(|repairs| !repairs.is_empty())
             .unwrap_or_default()
@@ -54,13 +67,12 @@ impl Case<'_> {
 
     /// The spans at which the decoder reports errors or undecodable content.
     pub(super) fn problem_spans(&self) -> Vec<Span> {
-        let mut spans = Vec::new();
-        let mut collect = |problem: Problem| {
-            if problem.severity == Severity::Error || problem.code == Code::Embedded {
-                spans.push(problem.span);
-            }
-        };
-        let sink = &mut DynSink(&mut ProblemSink(Scope::ALL, &mut collect));
+        self.decoding().problem_spans
+    }
+
+    fn decoding(&self) -> Decoding {
+        let mut decoding = Decoding::default();
+        let sink = &mut DynSink(&mut decoding);
         match self.subject {
             Subject::Message(DecodeAs::Requests, framing) => {
                 request(self.catalogue, framing, self.bytes, sink);
@@ -70,10 +82,16 @@ impl Case<'_> {
             }
             Subject::Structure(plan) => structure_from(plan, self.start, self.bytes, sink),
         }
-        spans
+        decoding
     }
 
-    fn diagnose_content(&self, content: EmbeddedContent, budget: &mut Budget) -> Vec<Repair> {
+    /// `structure` is what the decoder takes the content for.
+    fn diagnose_content(
+        &self,
+        content: EmbeddedContent,
+        structure: Option<&str>,
+        budget: &mut Budget,
+    ) -> Vec<Repair> {
         let (at, end) = (content.span.at, content.span.end());
         let bytes = self.bytes.get(at..end).unwrap_or_default();
         budget.spend(bytes.len());
@@ -90,9 +108,10 @@ impl Case<'_> {
                 diagnose_within(self.catalogue, subject, bytes, budget)
             }
             FieldContent::Principal => self.versioned("DefaultPrincipalData", bytes, budget),
-            FieldContent::Subscription | FieldContent::Assignment => {
-                self.group(inside, bytes, budget)
-            }
+            FieldContent::Subscription | FieldContent::Assignment => match structure {
+                Some(name) => self.group_data(name, bytes, budget),
+                None => self.untyped_group_data(inside, bytes, budget),
+            },
             _ => Vec::new(),
         };
         let name = wording::name(content.plan);
@@ -119,20 +138,67 @@ impl Case<'_> {
 
     /// Diagnoses group metadata as consumer and as Connect protocol and keeps the cheaper result.
     /// Other group types have their own formats, so expensive repairs are discarded.
-    fn group(&self, inside: FieldContent, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
-        let names = match inside {
-            FieldContent::Subscription => {
-                ["ConsumerProtocolSubscription", "ConnectProtocolMetadata"]
-            }
-            _ => ["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
-        };
-        let found = names.map(|name| self.versioned(name, bytes, budget));
-        let cost = |repairs: &Vec<Repair>| repairs.first().map_or(u32::MAX, |first| first.cost);
-        let best = found.into_iter().min_by_key(cost).unwrap_or_default();
-        match cost(&best) {
+    fn untyped_group_data(
+        &self,
+        inside: FieldContent,
+        bytes: &[u8],
+        budget: &mut Budget,
+    ) -> Vec<Repair> {
+        let names = group_structures(inside).into_iter().flatten();
+        let found = names.map(|name| self.group_data(name, bytes, budget));
+        let best = found.min_by_key(|repairs| lowest_cost(repairs)).unwrap_or_default();
+        match lowest_cost(&best) {
             ..=cost::MAX_IN_UNKNOWN_PROTOCOL => best,
             _ => Vec::new(),
         }
+    }
+
+    /// Diagnoses group metadata as the structure `name`, whose version prefix may be missing.
+    fn group_data(&self, name: &str, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
+        let mut best = self.versioned(name, bytes, budget);
+        let definition = self.catalogue.definition(name).and_then(Result::ok);
+        let Some(definition) = definition.filter(|_| group_data(name, bytes).is_none()) else {
+            return best;
+        };
+        let plans = definition.ever.iter().filter_map(|version| self.catalogue.plan(name, version));
+        for plan in plans {
+            if lowest_cost(&best) <= cost::VERSION_PREFIX_MISSING {
+                break;
+            }
+            let found = self.without_version(plan, bytes, budget);
+            if lowest_cost(&found) < lowest_cost(&best) {
+                best = found;
+            }
+        }
+        best
+    }
+
+    /// Diagnoses `bytes` as the fields of `plan` without their version prefix.
+    fn without_version(
+        &self,
+        plan: &'static Plan,
+        bytes: &[u8],
+        budget: &mut Budget,
+    ) -> Vec<Repair> {
+        let missing = format!("the int16 version before {} is missing", plan.name);
+        let span = Span::new(BufferId::FRAME, 0, 0);
+        let insertion = || Edit::placeholder(0, plan.version.to_be_bytes());
+        if plan.fits(bytes) {
+            let repair = Repair::new(span, missing, cost::VERSION_PREFIX_MISSING);
+            return vec![repair.with_fixes([Fix::of([insertion()])])];
+        }
+        let mut repairs = diagnose_within(self.catalogue, Subject::Structure(plan), bytes, budget);
+        // Another layout, or one that only comes close, is no evidence of a missing version.
+        repairs.retain(|repair| !repair.fixes.is_empty());
+        for repair in &mut repairs {
+            repair.span = span;
+            repair.message = format!("{missing}, and {}", repair.message);
+            repair.cost += cost::VERSION_PREFIX_MISSING;
+            for fix in &mut repair.fixes {
+                fix.edits.insert(0, insertion());
+            }
+        }
+        repairs
     }
 
     /// Diagnoses a structure that starts with its version.
@@ -144,6 +210,49 @@ impl Case<'_> {
         let repairs = diagnose_within(self.catalogue, Subject::Structure(plan), body, budget);
         repairs.into_iter().map(|repair| repair.shifted(VERSION_LEN)).collect()
     }
+}
+
+/// What the decoder makes of the content of a message's fields.
+#[derive(Default)]
+struct Decoding {
+    problem_spans: Vec<Span>,
+    /// The offset of each content after its length prefix, and the structure that it is decoded as.
+    structures: Vec<(usize, &'static str)>,
+    /// The structure whose length prefix is the next value.
+    entered: Option<&'static str>,
+}
+
+impl Decoding {
+    fn structure_of(&self, content: &EmbeddedContent) -> Option<&'static str> {
+        let mut structures = self.structures.iter();
+        structures.find_map(|&(at, name)| (at == content.span.at).then_some(name))
+    }
+}
+
+impl Sink for Decoding {
+    fn enter(&mut self, node: &Node, buffer: BufferId, _: usize) -> Descend {
+        self.entered = match node.shape {
+            Shape::Content { ty, .. } if buffer == BufferId::FRAME => Some(ty),
+            _ => None,
+        };
+        Descend::Into
+    }
+
+    fn value(&mut self, _: &Node, _: Value<'_>, span: Span) {
+        self.structures.extend(self.entered.take().map(|name| (span.end(), name)));
+    }
+
+    fn leave(&mut self, _: usize) {}
+
+    fn problem(&mut self, problem: Problem) {
+        if problem.severity == Severity::Error || problem.code == Code::Embedded {
+            self.problem_spans.push(problem.span);
+        }
+    }
+}
+
+fn lowest_cost(repairs: &[Repair]) -> u32 {
+    repairs.first().map_or(u32::MAX, |first| first.cost)
 }
 
 fn overlap(one: Span, other: Span) -> bool {
@@ -160,7 +269,7 @@ mod tests {
     use super::*;
     use crate::protocol::decode::limits;
     use crate::protocol::encode::{body, example, request_frame};
-    use crate::protocol::schema::{Catalogue, Direction};
+    use crate::protocol::schema::Catalogue;
     use serde_json::json;
 
     /// Content without an explanation consumes the budget of the whole message.

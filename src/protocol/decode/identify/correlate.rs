@@ -4,7 +4,11 @@
 use std::net::SocketAddr;
 use std::ops::Range;
 
-use super::{FrameRange, split_messages};
+use super::{
+    FrameRange,
+    attached::{attached_response, is_ambiguous_id},
+    split_messages,
+};
 use crate::protocol::decode::{
     Candidate, DecodeAs, Framing,
     framing::{fits_exactly, has_client_id, request_body, size, strip_size_prefix},
@@ -86,6 +90,34 @@ impl PasteCorrelator {
     /// Splits unlabelled `bytes` into messages and identifies each. The result is empty only if
     /// `bytes` is.
     pub fn identify(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
+        self.identify_and_detach(bytes, limits::MAX_RESYNC_ATTEMPTS)
+    }
+
+    /// Also separates requests from the responses attached to them, up to `n_splits` in a row.
+    fn identify_and_detach(&mut self, bytes: &[u8], n_splits: usize) -> Vec<IdentifiedMessage> {
+        let mut messages = Vec::new();
+        for message in self.identify_frames(bytes) {
+            let frame = bytes.get(message.range.clone()).unwrap_or_default();
+            let may_split = n_splits > 0 && message.known != Identification::Paired;
+            let found = may_split.then(|| attached_response(self.catalogue, frame));
+            let Some(response) = found.flatten() else {
+                messages.push(message);
+                continue;
+            };
+            for piece in [0..response.start, response.clone(), response.end..frame.len()] {
+                let at = message.range.start + piece.start;
+                let found =
+                    self.identify_and_detach(frame.get(piece).unwrap_or_default(), n_splits - 1);
+                messages.extend(found.into_iter().map(|message| IdentifiedMessage {
+                    range: at + message.range.start..at + message.range.end,
+                    ..message
+                }));
+            }
+        }
+        messages
+    }
+
+    fn identify_frames(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
         if let Some(messages) = self.conversation(bytes) {
             return messages;
         }
@@ -180,19 +212,23 @@ impl PasteCorrelator {
 
     /// Matches `content` to an earlier request. It must be a valid response unless it is truncated.
     fn match_response(&self, content: &[u8], is_truncated: bool) -> Option<DecodeAs> {
-        let decode_as = self.expected_response(int32(content, 0)?)?;
         let fits = |decode_as| fits_exactly(self.catalogue, decode_as, content);
-        (is_truncated || fits(decode_as) || fallback(decode_as).is_some_and(fits))
-            .then_some(decode_as)
+        // Requests on different connections may have the same id.
+        let mut expected =
+            self.expected_responses(int32(content, 0)?).take(limits::MAX_MISMATCHED_REQUESTS);
+        expected.find(|&decode_as| {
+            is_truncated || fits(decode_as) || fallback(decode_as).is_some_and(fits)
+        })
     }
 
-    /// The response expected for the latest request with this correlation id in the opposite
-    /// direction.
-    fn expected_response(&self, correlation_id: i32) -> Option<DecodeAs> {
-        let is_match =
-            |seen: &&SeenRequest| seen.correlation_id == correlation_id && self.is_reply_to(seen);
-        let mut seen = self.requests.iter().rev();
-        seen.find(is_match).map(|seen| DecodeAs::Responses { api: seen.api, version: seen.version })
+    /// The responses expected for the requests with this correlation id in the opposite direction,
+    /// latest first.
+    fn expected_responses(&self, correlation_id: i32) -> impl Iterator<Item = DecodeAs> {
+        let is_match = move |seen: &&SeenRequest| {
+            seen.correlation_id == correlation_id && self.is_reply_to(seen)
+        };
+        let seen = self.requests.iter().rev().filter(is_match);
+        seen.map(|seen| DecodeAs::Responses { api: seen.api, version: seen.version })
     }
 
     /// The response expected for the correlation id after a size prefix, however wrong that is.
@@ -201,12 +237,13 @@ impl PasteCorrelator {
         // A size that was never filled in is 0. Otherwise the frame may have no size and start like
         // a request, or like a body with a throttle time of 0 or a count of 1.
         let is_ambiguous =
-            matches!(correlation_id, 0 | 1) || request_body(self.catalogue, frame).is_some();
+            is_ambiguous_id(correlation_id) || request_body(self.catalogue, frame).is_some();
         let fits = |decode_as| {
             let content = frame.get(4..).unwrap_or_default();
             fits_exactly(self.catalogue, decode_as, content)
         };
-        self.expected_response(correlation_id)
+        self.expected_responses(correlation_id)
+            .next()
             .filter(|&decode_as| size == 0 || !is_ambiguous || fits(decode_as))
     }
 
@@ -292,7 +329,7 @@ impl PasteCorrelator {
         let is_like_request = request_body(self.catalogue, content).is_some();
         for &framing in framings {
             let content = strip_size_prefix(framing, frame).unwrap_or_default();
-            let decode_as = int32(content, 0).and_then(|id| self.expected_response(id));
+            let decode_as = int32(content, 0).and_then(|id| self.expected_responses(id).next());
             if let Some(decode_as) = decode_as
                 && (!is_like_request
                     || self.valid_response_len(decode_as, content)

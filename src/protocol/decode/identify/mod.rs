@@ -1,5 +1,6 @@
 //! Finds the messages in unlabelled bytes, such as a paste, and works out what each one is.
 
+mod attached;
 mod correlate;
 mod split;
 

@@ -244,7 +244,13 @@ impl<S: Sink> Walker<'_, S> {
         let _ = self.compound_from(&compound, length.at, &mut content, |walker, content| {
             walker.content_length(node.section, prefix, bytes.len(), length);
             // Any error has been reported; the remaining bytes are emitted below.
-            let _ = walker.nested(|walker| found.read(walker, node.section, content));
+            let mut read = |walker: &mut Self| {
+                walker.nested(|walker| found.read(walker, node.section, content))
+            };
+            let _ = match plan.inside.and_then(payload::group_structures) {
+                Some(_) => walker.forwarded(read),
+                None => read(walker),
+            };
             walker.undecoded(content, node.section);
             Ok(())
         });

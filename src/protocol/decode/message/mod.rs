@@ -23,11 +23,12 @@ pub use structure::{structure, structure_from};
 
 use super::{DecodeAs, Framing, framing::fits_exactly};
 use crate::protocol::event::{
-    Code, DynSink, FieldRef, FieldSink, Meaning, Node, Role, Scope, Section, Severity, Shape, Sink,
-    Stop, Value, Walker,
+    Code, Context, DynSink, FieldRef, FieldSink, Meaning, Node, Role, Scope, Section, Severity,
+    Shape, Sink, Stop, Value, Walker,
 };
+use crate::protocol::payload::update_context_from_string;
 use crate::protocol::schema::{
-    ApiKey, Catalogue, Direction, Plan, fallback_version, request_header_version,
+    ApiKey, Catalogue, ContextField, Direction, Plan, fallback_version, request_header_version,
     response_header_version, secrets::carries_secrets,
 };
 use crate::protocol::wire::{BufferId, Cursor, Span};
@@ -97,7 +98,7 @@ pub fn request_as<S: Sink>(
     };
     let versions = (version, header_version);
     let mut decoded = Decoded::new(Direction::Request, api, versions, plan);
-    message(framing, bytes, None, sink, &mut decoded);
+    message(framing, bytes, Context::default(), sink, &mut decoded);
     decoded
 }
 
@@ -111,7 +112,7 @@ pub fn response<S: Sink>(
     version: i16,
     sink: &mut S,
 ) -> Decoded {
-    decode_response(catalogue, framing, bytes, (api, version), None, sink)
+    response_given(catalogue, framing, bytes, (api, version), Context::default(), sink)
 }
 
 /// Decodes an Envelope response. `wrapped` is the API key and version of the inner request, as
@@ -124,8 +125,8 @@ pub fn envelope_response<S: Sink>(
     wrapped: Option<(i16, i16)>,
     sink: &mut S,
 ) -> Decoded {
-    let requested = (ApiKey::ENVELOPE, version);
-    decode_response(catalogue, framing, bytes, requested, wrapped, sink)
+    let context = Context { wrapped, ..Context::default() };
+    response_given(catalogue, framing, bytes, (ApiKey::ENVELOPE, version), context, sink)
 }
 
 /// API key and version of the request that an Envelope request wraps.
@@ -145,12 +146,46 @@ pub fn wrapped_request(
     headers.get(1).copied()
 }
 
-fn decode_response<S: Sink>(
+/// Whether the request can say something about the content of a response of `api`.
+pub(crate) fn has_response_context(api: ApiKey) -> bool {
+    matches!(api, ApiKey::ENVELOPE | ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP)
+}
+
+/// What a request says about the content of its response: the wrapped request, or the group's
+/// protocol type.
+pub(crate) fn response_context(
+    catalogue: &'static Catalogue,
+    framing: Framing<'_>,
+    bytes: &[u8],
+) -> Context {
+    let mut context = Context::default();
+    let mut read = |node: &Node, value: Value<'_>, _| {
+        if let ("ProtocolType", Value::String(text, _)) = (node.name, value) {
+            update_context_from_string(ContextField::GroupType, Some(text), &mut context);
+        }
+    };
+    match api_and_version(framing, bytes).0 {
+        ApiKey::ENVELOPE => context.wrapped = wrapped_request(catalogue, framing, bytes),
+        api if has_response_context(api) => {
+            request(
+                catalogue,
+                framing,
+                bytes,
+                &mut DynSink(&mut FieldSink(Scope::SCALARS, &mut read)),
+            );
+        }
+        _ => {}
+    }
+    context
+}
+
+/// Like [`response`], with the [`response_context`] of its request.
+pub(crate) fn response_given<S: Sink>(
     catalogue: &'static Catalogue,
     framing: Framing<'_>,
     bytes: &[u8],
     (api, version): (ApiKey, i16),
-    wrapped: Option<(i16, i16)>,
+    context: Context,
     sink: &mut S,
 ) -> Decoded {
     let requested = catalogue.api_plan(api, Direction::Response, version);
@@ -166,7 +201,7 @@ fn decode_response<S: Sink>(
     };
     let versions = (version, header_version);
     let mut decoded = Decoded::new(Direction::Response, api, versions, plan);
-    message(framing, bytes, wrapped, sink, &mut decoded);
+    message(framing, bytes, context, sink, &mut decoded);
     decoded
 }
 
@@ -195,13 +230,13 @@ fn api_and_version(framing: Framing<'_>, bytes: &[u8]) -> (ApiKey, i16) {
 fn message<S: Sink>(
     framing: Framing<'_>,
     bytes: &[u8],
-    wrapped: Option<(i16, i16)>,
+    context: Context,
     sink: &mut S,
     decoded: &mut Decoded,
 ) {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let mut walker = Walker::new(sink);
-    walker.context_mut().wrapped = wrapped;
+    *walker.context_mut() = context;
     let section = match decoded.direction {
         Direction::Request => Section::Request,
         Direction::Response => Section::Response,

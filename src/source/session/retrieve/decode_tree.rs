@@ -7,10 +7,10 @@ use crate::message::annotate::{add_diagnosis_given, is_suspect};
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Framing, Premises, Subject, envelope_response, request, response,
-    response_candidates, sasl_token, wrapped_request,
+    DecodeAs, Decoded, Framing, Premises, Subject, has_response_context, request, response,
+    response_candidates, response_context, response_given, sasl_token,
 };
-use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Kind, Message, Session, Termination};
@@ -45,8 +45,10 @@ impl Session {
             && is_suspect(message.gathered.framing(), &message.tree)
         {
             let premises = Premises {
-                is_api_confirmed: direction == Direction::Request
-                    && self.has_valid_response(catalogue, exchange),
+                is_api_confirmed: match direction {
+                    Direction::Request => self.has_valid_response(catalogue, exchange),
+                    Direction::Response => exchange.request.is_some(),
+                },
                 ..Premises::default()
             };
             let bytes = &message.gathered.bytes;
@@ -118,31 +120,26 @@ impl Session {
                     builder.decode(bytes, |bytes, sink| request(catalogue, framing, bytes, sink));
                 (tree, Some(decoded))
             }
-            (_, Some((key, version)), Direction::Response) if ApiKey(key) == ApiKey::ENVELOPE => {
-                let wrapped = self.wrapped_request(catalogue, exchange);
-                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
-                    envelope_response(catalogue, framing, bytes, version, wrapped, sink)
-                });
-                (tree, Some(decoded))
-            }
             (_, Some((key, version)), Direction::Response) => {
+                let context = self.response_context(catalogue, exchange).unwrap_or_default();
                 let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
-                    response(catalogue, framing, bytes, ApiKey(key), version, sink)
+                    response_given(catalogue, framing, bytes, (ApiKey(key), version), context, sink)
                 });
                 (tree, Some(decoded))
             }
         }
     }
 
-    /// The API key and version of the request inside an Envelope request.
-    fn wrapped_request(
+    /// What the request of `exchange` says about the content of its response.
+    fn response_context(
         &self,
         catalogue: &'static Catalogue,
         exchange: &Exchange,
-    ) -> Option<(i16, i16)> {
+    ) -> Option<Context> {
+        exchange.api.filter(|&(key, _)| has_response_context(ApiKey(key)))?;
         let gathered = self.bytes(exchange.request.as_ref()?);
         let framing = Framing::Cut { holes: &gathered.missing };
-        wrapped_request(catalogue, framing, &gathered.bytes)
+        Some(response_context(catalogue, framing, &gathered.bytes))
     }
 }
 

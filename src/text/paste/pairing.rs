@@ -1,0 +1,151 @@
+//! Tracks which requests of a paste have been answered, and warns of a response that answers none.
+
+use std::net::SocketAddr;
+
+use super::item::PasteItem;
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::decode::{Decoded, Framing, has_response_context, response_context};
+use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity, Value};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+
+/// The source and destination of a message, if it comes from packets.
+pub(super) type Endpoints = Option<(SocketAddr, SocketAddr)>;
+
+/// The requests that were decoded so far and expect a response, in order.
+#[derive(Debug, Default)]
+pub(super) struct Requests(Vec<Request>);
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Request {
+    correlation_id: i32,
+    api: ApiKey,
+    endpoints: Endpoints,
+    /// What the request says about the content of its response.
+    pub context: Context,
+    pub is_answered: bool,
+}
+
+/// Whether the request with this index is answered anywhere in the paste. The response to a
+/// pipelined request follows those to earlier ones, which may not have been pasted.
+pub(super) type LookAhead<'a> = &'a dyn Fn(usize) -> bool;
+
+impl Requests {
+    /// The request that a response of `api` with this id refers to, preferably an unanswered one.
+    pub(super) fn find(&self, id: i32, api: ApiKey, endpoints: Endpoints) -> Option<Request> {
+        self.position(id, api, endpoints).and_then(|idx| self.0.get(idx)).copied()
+    }
+
+    pub(super) fn is_answered(&self, request_idx: usize) -> bool {
+        self.0.get(request_idx).is_some_and(|request| request.is_answered)
+    }
+
+    /// Whether any request awaits a response from `endpoints`.
+    pub(super) fn has_unanswered(&self, endpoints: Endpoints) -> bool {
+        self.unanswered(endpoints).next().is_some()
+    }
+
+    /// Records `item` if it is a request or response.
+    pub(super) fn add(
+        &mut self,
+        item: &mut PasteItem,
+        framing: Framing<'_>,
+        endpoints: Endpoints,
+        look_ahead: Option<LookAhead<'_>>,
+    ) {
+        let Some(&Decoded { direction, api, correlation_id: Some(id), .. }) = item.header() else {
+            return;
+        };
+        let tree = &mut item.tree;
+        if direction == Direction::Request {
+            if api.name().is_some() && expects_response(api, tree) {
+                let bytes = tree.bytes(tree.span(NodeId::ROOT));
+                let context = match has_response_context(api) {
+                    true => response_context(Catalogue::current(), framing, bytes),
+                    false => Context::default(),
+                };
+                self.0.push(Request {
+                    correlation_id: id,
+                    api,
+                    endpoints,
+                    context,
+                    is_answered: false,
+                });
+            }
+            return;
+        }
+        match self.position(id, api, endpoints).and_then(|idx| self.0.get_mut(idx)) {
+            Some(request) if !request.is_answered => request.is_answered = true,
+            _ => {
+                if let Some(request) =
+                    look_ahead.and_then(|ahead| self.never_answered(api, endpoints, ahead))
+                {
+                    warn_of_mismatch(tree, id, request);
+                }
+            }
+        }
+    }
+
+    fn position(&self, id: i32, api: ApiKey, endpoints: Endpoints) -> Option<usize> {
+        let unanswered =
+            || self.unanswered(endpoints).filter(|(_, seen)| seen.correlation_id == id);
+        let found = unanswered().find(|(_, seen)| seen.api == api).or_else(|| unanswered().next());
+        found.map(|(idx, _)| idx).or_else(|| {
+            self.0.iter().rposition(|seen| seen.correlation_id == id && seen.is_sent_to(endpoints))
+        })
+    }
+
+    /// The latest request that no response answers, preferably one of `api`.
+    fn never_answered(
+        &self,
+        api: ApiKey,
+        endpoints: Endpoints,
+        is_answered: LookAhead<'_>,
+    ) -> Option<&Request> {
+        let unanswered = self.unanswered(endpoints);
+        let requests = unanswered.filter_map(|(idx, seen)| (!is_answered(idx)).then_some(seen));
+        requests.min_by_key(|seen| seen.api != api)
+    }
+
+    /// The requests that await a response from `endpoints` with their indexes, latest first.
+    fn unanswered(&self, endpoints: Endpoints) -> impl Iterator<Item = (usize, &Request)> {
+        let requests = self.0.iter().enumerate().rev();
+        requests.filter(move |(_, seen)| !seen.is_answered && seen.is_sent_to(endpoints))
+    }
+}
+
+impl Request {
+    /// Whether a response with these endpoints may be on the connection of the request.
+    fn is_sent_to(&self, response: Endpoints) -> bool {
+        let both = self.endpoints.zip(response);
+        both.is_none_or(|((client, broker), response)| response == (broker, client))
+    }
+}
+
+/// A broker does not respond to a Produce request with `acks=0`.
+fn expects_response(api: ApiKey, request: &Tree) -> bool {
+    api != ApiKey::PRODUCE
+        || field(request, "Acks").and_then(|id| request.value(id)) != Some(Value::Int16(0))
+}
+
+fn warn_of_mismatch(response: &mut Tree, id: i32, request: &Request) {
+    const NAME: &str = "correlation_id";
+    let Some(node) = field(response, NAME) else {
+        return;
+    };
+    let Request { api, correlation_id: expected, .. } = request;
+    let problem = Problem {
+        severity: Severity::Warning,
+        code: Code::Orphan,
+        span: response.span(node),
+        place: FieldRef::Field(NAME),
+        message: format!(
+            "the correlation id is {id}, but the unanswered {api} request has {expected}"
+        ),
+    };
+    response.contradict(node, "differs from the correlation_id of the request", problem);
+}
+
+/// The first node called `name`.
+fn field(tree: &Tree, name: &str) -> Option<NodeId> {
+    tree.nodes().find(|&id| tree.node(id).is_some_and(|node| node.name == name))
+}
