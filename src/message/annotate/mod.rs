@@ -6,9 +6,9 @@ mod repair;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    Choice, DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
-    choose_repair, diagnose_fully, diagnose_records, group_type_of, repair_notes, request,
-    request_as, response, response_given, split_messages, structure, structure_from, topic_log,
+    DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
+    diagnose_records, group_type_of, repair_notes, request, request_as, response, response_given,
+    split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -234,9 +234,9 @@ fn attribute_errors(
     if !best.is_confident() {
         return;
     }
-    match choose_repair(std::slice::from_ref(best), &frame.bytes) {
-        Choice::Apply(fix, bytes) => tree.attribute_by_repair(&decode(fix, bytes)),
-        _ => tree.attribute_by_position(best.span),
+    match best.first_result(&frame.bytes) {
+        Some((fix, bytes)) => tree.attribute_by_repair(&decode(fix, bytes)),
+        None => tree.attribute_by_position(best.span),
     }
 }
 

@@ -1,10 +1,10 @@
 //! Tells a message's problems apart by their cause: a broker's rules, a diagnosed mistake, or
 //! neither.
 
-use std::collections::HashSet;
+use std::{cmp::Reverse, collections::HashSet};
 
 use super::{NodeProblem, Tree};
-use crate::protocol::event::{Code, Problem, Severity, counted};
+use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Indices into the problems of a tree, in order.
@@ -41,18 +41,17 @@ impl Tree {
         self.problems_except(&self.causes.consequences)
     }
 
-    /// Counts the other problems, as in `7 errors follow from the diagnosis`, and gives their
-    /// highest severity.
+    /// Sums up the other problems, as in `error [short] and 6 more follow from the diagnosis`, and
+    /// gives their highest severity.
     pub(crate) fn consequences(&self) -> Option<(Severity, String)> {
         let problems = self.causes.consequences.iter().filter_map(|&idx| self.problems.get(idx));
-        let severities = problems.map(|found| found.problem.severity);
-        let counts = [Severity::Error, Severity::Warning].into_iter().filter_map(|severity| {
-            let n_problems = severities.clone().filter(|&other| other == severity).count();
-            (n_problems > 0).then(|| counted(n_problems, severity.name()))
-        });
-        let counts = Vec::from_iter(counts).join(" and ");
-        let verb = if self.causes.consequences.len() == 1 { "follows" } else { "follow" };
-        Some((severities.max()?, format!("{counts} {verb} from the diagnosis")))
+        let first = &problems.min_by_key(|found| Reverse(found.problem.severity))?.problem;
+        let rest = match self.causes.consequences.len() - 1 {
+            0 => "follows".to_owned(),
+            n_more => format!("and {n_more} more follow"),
+        };
+        let (severity, code) = (first.severity.name(), first.code.name());
+        Some((first.severity, format!("{severity} [{code}] {rest} from the diagnosis")))
     }
 
     /// Attributes to the diagnosis the problems that are gone in `repaired`, the result of its fix.

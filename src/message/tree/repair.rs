@@ -72,6 +72,8 @@ impl Tree {
         // A partial batch is only a note where it is legal, at the end of a fetch.
         let is_malformed = |problem: &&Problem| match problem.code {
             Code::PartialBatch => problem.severity > Severity::Note,
+            // A response with a wrong correlation id.
+            Code::Orphan => problem.severity == Severity::Warning,
             _ => problem.severity == Severity::Error || problem.is_malformed_content(),
         };
         diagnosis

@@ -18,7 +18,9 @@ pub(crate) use crate::protocol::payload::group_type_of;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
-pub(crate) use diagnosis::{Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully};
+pub(crate) use diagnosis::{
+    Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
+};
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub use framing::{DecodeAs, Framing};
 pub use identify::{
@@ -32,12 +34,3 @@ pub use message::{
 pub(crate) use message::{
     control_value_format, has_response_context, response_context, response_given, topic_log,
 };
-
-use crate::protocol::records::{MAGIC_AT, displaced_magic};
-
-/// Returns the repair for standalone batches or messages. Unlike in a `records` field, bytes before
-/// the first batch are no mistake: they are the end of whatever it was copied from.
-pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
-    let has_leading_bytes = displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT);
-    diagnosis::diagnose_records(bytes).filter(|_| !has_leading_bytes)
-}

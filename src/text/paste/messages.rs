@@ -369,6 +369,7 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
             // A partial batch fits any bytes.
             let mut problems = tree.problems().iter();
             best.score.coverage != Coverage::Exact
+                || tree.has_errors()
                 || problems.any(|found| found.problem.code == Code::PartialBatch)
         }
         Reading::RegistryValue { .. } => true,

@@ -250,6 +250,16 @@ fn null_in_a_non_nullable_field_is_diagnosed() {
     );
 }
 
+/// librdkafka leaves three bytes of a placeholder after the null that asks for all topics.
+#[test]
+fn four_zeros_as_a_nullable_compact_count_have_two_readings() {
+    assert_eq!(
+        diagnose_request("00000014 0003 000d 00000006 0002 6d65 00 00000000 01 00 00"),
+        "0x0011+4 the count of Topics is an int32 (0), expected one byte: 01 for no elements, or \
+         00 for null, which librdkafka pads like this"
+    );
+}
+
 #[test]
 fn missing_size_or_header_is_diagnosed() {
     // DeleteGroups 2 without its size, and with half of it.

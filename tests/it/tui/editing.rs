@@ -65,7 +65,7 @@ fn structure_is_decoded_from_the_cursor() {
     let mut session = Session::on(EmptySource, 160, 50);
     paste(&mut session, PASTE);
     // The paste opens at its size field, which is wrong. The body starts after the header.
-    assert!(session.screen(160, 50).contains("error: size prefix is 20"));
+    assert!(session.screen(160, 50).contains("the size prefix is 20"));
     session.enter(":", "offset 0x10");
     session.enter(":", "as ApiVersionsRequest:3");
     let screen = session.screen(160, 50);

@@ -108,10 +108,10 @@ fn several_messages_are_repaired_or_kept() {
 
 #[test]
 fn an_unknown_or_ambiguous_repair_is_refused() {
-    // A truncated message, and a Metadata body that versions 0 to 3 have in common.
+    // A truncated message, and a Metadata body of another version with the topic "pings!".
     for (broken, reason) in [
         (&VALID[..VALID.len() - 6], "no repair is known"),
-        ("00000017000300090000000700016100000001000670696e677321", "several repairs"),
+        ("00000017000300090000000700016100000001000670696e677321", "an implausible value"),
     ] {
         let run = kafscope(&["decode", "--repair", "--request"], broken);
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{}", run.stderr);

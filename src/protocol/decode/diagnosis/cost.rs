@@ -55,6 +55,8 @@ const CONTRARY_VERSIONS: u32 = 10;
 pub(super) const TEXT_CONVERSION_BY_SIZE: u32 = 12;
 /// Up to here an explanation is confident, and other APIs are not tried.
 pub(super) const MAX_CONFIDENT: u32 = 16;
+/// Added to an explanation that contradicts a correct size prefix.
+pub(super) const AGAINST_SIZE: u32 = 20;
 /// Repeated U+FFFD, which real messages do not contain.
 pub(super) const REPLACEMENT_CHARACTERS: u32 = 20;
 /// A response header that is missing after a correct size prefix.
@@ -71,8 +73,8 @@ pub(super) const TRAILING_BYTES: u32 = 27;
 pub(super) const MAX_SINGLE: u32 = 27;
 /// Up to here group metadata is diagnosed, although its protocol may be an unknown one.
 pub(super) const MAX_IN_UNKNOWN_PROTOCOL: u32 = 32;
-/// Added to an explanation that contradicts a correct size prefix, which any other then outranks.
-pub(super) const AGAINST_SIZE: u32 = 50;
+/// Added instead of [`AGAINST_SIZE`] if a plausible explanation agrees with the size prefix.
+pub(super) const AGAINST_SIZE_AND_RIVAL: u32 = 50;
 /// Added to an explanation that does not cover every byte.
 pub(super) const PARTIAL: u32 = 100;
 
@@ -159,12 +161,13 @@ fn base(mistake: Mistake, field: Option<&FieldPlan>) -> u32 {
         Mistake::Width(4) if size == Some(8) => 20,
         Mistake::FieldMissing if !field.is_some_and(FieldPlan::is_element) => 21,
         Mistake::Fixed(2) | Mistake::Zigzag => 21,
-        Mistake::LengthMissing(ContentEnd::Evident | ContentEnd::After(_)) => 22,
-        Mistake::Late(_) | Mistake::Early(_) | Mistake::LengthMissing(_) => 23,
+        Mistake::LengthMissing(ContentEnd::Evident | ContentEnd::After(1)) => 22,
+        Mistake::Late(_) | Mistake::Early(_) | Mistake::LengthMissing(ContentEnd::Before(_)) => 23,
         Mistake::Width(2 | 4 | 8) if matches!(size, Some(2 | 4)) => 24,
         Mistake::TagCount | Mistake::TagCountWidth(_) | Mistake::RestMissing => 26,
         Mistake::Fixed(_) | Mistake::FieldMissing | Mistake::Extra(_) => 27,
         Mistake::Width(_) => 30,
+        Mistake::LengthMissing(ContentEnd::After(_)) => 38,
     }
 }
 

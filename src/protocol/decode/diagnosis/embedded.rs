@@ -1,6 +1,6 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Budget, Case, Fix, Repair, Subject, cost, diagnose_records, diagnose_within};
+use super::{Budget, Case, Fix, Repair, Subject, cost, diagnose_records_field, diagnose_within};
 use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
     trial::{correction, trace::EmbeddedContent, wording},
@@ -96,7 +96,7 @@ impl Case<'_> {
         let bytes = self.bytes.get(at..end).unwrap_or_default();
         budget.spend(bytes.len());
         if matches!(content.plan.ty, TypePlan::Records) {
-            let found = diagnose_records(bytes);
+            let found = diagnose_records_field(bytes);
             return Vec::from_iter(found.map(|repair| self.lift(content, repair)));
         }
         let Some(inside) = content.plan.inside else {
@@ -182,10 +182,11 @@ impl Case<'_> {
     ) -> Vec<Repair> {
         let missing = format!("the int16 version before {} is missing", plan.name);
         let span = Span::new(BufferId::FRAME, 0, 0);
-        let insertion = || Edit::placeholder(0, plan.version.to_be_bytes());
         if plan.fits(bytes) {
             let repair = Repair::new(span, missing, cost::VERSION_PREFIX_MISSING);
-            return vec![repair.with_fixes([Fix::of([insertion()])])];
+            return vec![
+                repair.with_fixes([Fix::of([Edit::placeholder(0, plan.version.to_be_bytes())])]),
+            ];
         }
         let mut repairs = diagnose_within(self.catalogue, Subject::Structure(plan), bytes, budget);
         // Another layout, or one that only comes close, is no evidence of a missing version.
@@ -194,9 +195,8 @@ impl Case<'_> {
             repair.span = span;
             repair.message = format!("{missing}, and {}", repair.message);
             repair.cost += cost::VERSION_PREFIX_MISSING;
-            for fix in &mut repair.fixes {
-                fix.edits.insert(0, insertion());
-            }
+            // With a further mistake, other versions fit as well.
+            repair.fixes.clear();
         }
         repairs
     }

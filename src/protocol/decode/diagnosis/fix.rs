@@ -73,8 +73,7 @@ pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'
     let Some(best) = repairs.first() else {
         return Choice::Unknown;
     };
-    let Some((fix, result)) = best.fixes.first().and_then(|fix| Some((fix, fix.apply(bytes)?)))
-    else {
+    let Some((fix, result)) = best.first_result(bytes) else {
         return Choice::Unknown;
     };
     let mut tied = repairs.iter().filter(|repair| repair.cost == best.cost);
@@ -89,6 +88,12 @@ pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'
 }
 
 impl Repair {
+    /// The first way to make the repair, and what it makes of `bytes`.
+    pub(crate) fn first_result(&self, bytes: &[u8]) -> Option<(&Fix, Vec<u8>)> {
+        let fix = self.fixes.first()?;
+        Some((fix, fix.apply(bytes)?))
+    }
+
     /// The message, followed by the offsets at which the repair could be made.
     fn with_offsets(&self) -> String {
         let other_edits = self.fixes.iter().skip(1).filter_map(|fix| fix.own_edits().first());

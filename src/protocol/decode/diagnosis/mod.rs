@@ -32,6 +32,7 @@ use super::{
     trial::{Ending, Interpretation, Outcome},
 };
 use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::records::{MAGIC_AT, displaced_magic};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
@@ -120,8 +121,16 @@ pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -
     diagnose_within(catalogue, subject, bytes, &mut budget)
 }
 
-/// Returns the repair for record batches or a message set, standalone or from a `records` field.
+/// Returns the repair for standalone batches or messages. Unlike in a `records` field, bytes before
+/// the first batch are no mistake: they are the end of whatever it was copied from.
 pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
+    match displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT) {
+        true => text_mode::diagnose_records(bytes),
+        false => diagnose_records_field(bytes),
+    }
+}
+
+fn diagnose_records_field(bytes: &[u8]) -> Option<Repair> {
     text_mode::diagnose_records(bytes).or_else(|| batch::diagnose(bytes))
 }
 
@@ -217,6 +226,7 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     let surplus = case.trailing_surplus().filter(|_| trailing_data.is_none());
     repairs.extend(trailing_data);
     let mut found = case.search(budget);
+    let is_explained = surplus.is_some() || found.exact.iter().any(Attempt::is_plausible);
     let mut mistakes = case.other_versions(&mut found.exact);
     mistakes.extend(case.explanations(&found.exact).into_iter().chain(surplus));
     let is_size_wrong = case.start == 4 && case.size().is_some() && !case.has_correct_size();
@@ -224,8 +234,12 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
         mistake.cost += cost::WRONG_SIZE_TOO;
     }
     repairs.append(&mut mistakes);
-    for repair in repairs.iter_mut().filter(|repair| repair.contradicts_size) {
-        repair.cost += if case.has_correct_size() { cost::AGAINST_SIZE } else { 0 };
+    for repair in &mut repairs {
+        repair.cost += match repair.contradicts_size && case.has_correct_size() {
+            true if is_explained => cost::AGAINST_SIZE_AND_RIVAL,
+            true => cost::AGAINST_SIZE,
+            false => 0,
+        };
     }
     if !case.is_api_confirmed && !repairs.iter().any(Repair::is_confident) {
         repairs.extend(case.other_apis());

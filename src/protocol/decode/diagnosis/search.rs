@@ -55,7 +55,9 @@ pub(super) fn search(
     let partial = search.extend(&root, hypotheses.alone(baseline), |_| true);
     let of_versions = search.combine_version_fields(&hypotheses, &partial);
     if !search.has_specific_explanation() {
-        search.combine(&hypotheses, partial.iter().chain(&of_versions).collect());
+        let n_body_bytes =
+            bytes.len().saturating_sub(baseline.body.unwrap_or(interpretation.start));
+        search.combine(&hypotheses, partial.iter().chain(&of_versions).collect(), n_body_bytes);
     }
     search.force_fit(&hypotheses, &root);
     SearchResult { exact: search.exact, partial }
@@ -106,7 +108,12 @@ impl Search<'_> {
     }
 
     /// Extends the most promising of `parents` with further mistakes, at most one of them unspecific.
-    fn combine(&mut self, hypotheses: &Hypotheses<'_>, parents: Vec<&Attempt>) {
+    fn combine(
+        &mut self,
+        hypotheses: &Hypotheses<'_>,
+        parents: Vec<&Attempt>,
+        n_body_bytes: usize,
+    ) {
         // A wrong header hides the body, so how far it decodes says little.
         let (in_header, in_body): (Vec<&Attempt>, _) =
             parents.into_iter().partition(|parent| parent.is_in_header());
@@ -124,8 +131,7 @@ impl Search<'_> {
                 };
                 let further = hypotheses.further(&parent.outcome, allowed);
                 next.extend(self.extend(&parent, further, |attempt| {
-                    let n_bytes = attempt.outcome.at - attempt.outcome.body.unwrap_or(0);
-                    n_bytes >= limits::MIN_BYTES_PER_MISTAKE * (attempt.tolerances.len() - 1)
+                    n_body_bytes >= limits::MIN_BYTES_PER_MISTAKE * (attempt.tolerances.len() - 1)
                         && (attempt.specificity() == Specificity::Specific
                             || attempt.is_plausible())
                 }));

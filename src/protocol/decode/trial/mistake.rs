@@ -39,7 +39,7 @@ pub(in crate::protocol::decode) enum Mistake {
     Characters(TextUnit),
     /// Null where it is not allowed.
     Null,
-    /// A null struct is 0 instead of -1, or the reverse for a compact length.
+    /// A null struct is 0 instead of -1, or a compact null is -1 or padded.
     NullMarker,
     /// A length or count is off by this amount.
     Off(i64),

@@ -78,7 +78,9 @@ pub(super) fn tags_extra(plan: &StructPlan) -> String {
              not have"
                 .to_owned()
         }
-        (name, true) => format!("{name} ends with an extra 00 byte"),
+        (name, true) => {
+            format!("{name} ends with an extra 00 byte, like a second tagged-fields count")
+        }
         (name, false) => {
             format!("{name} ends with a tagged-fields byte, which this version does not have")
         }
@@ -282,6 +284,15 @@ pub(super) fn negative_null(plan: &FieldPlan) -> String {
     format!("{} is null with the length -1, but a compact null is written as 00", name(plan))
 }
 
+/// Describes four zeros in place of a nullable compact count, which have two readings.
+pub(super) fn zero_count(plan: &FieldPlan) -> String {
+    format!(
+        "{} is an int32 (0), expected one byte: 01 for no elements, or 00 for null, which \
+         librdkafka pads like this",
+        length_of(plan)
+    )
+}
+
 /// Describes a wrong length or count. `stored` is the number on the wire, `declared` the length
 /// that it encodes, and `correct` the length of the content.
 pub(super) fn length(
@@ -294,6 +305,11 @@ pub(super) fn length(
     let of = length_of(plan);
     let fixed_width = plan.fixed_length().unwrap_or(0);
     match mistake {
+        Mistake::Fixed(0)
+            if stored == 0 && plan.nullable && matches!(plan.ty, TypePlan::Array(_)) =>
+        {
+            zero_count(plan)
+        }
         Mistake::Fixed(width) if plan.compact => {
             let bits = 8 * if width == 0 { fixed_width } else { width };
             let correct = stored + 1;

@@ -34,10 +34,11 @@ pub(super) fn diagnose(
     if attributes.codec_number() == 0 && are_records(header, stored) {
         return None;
     }
-    let (actual, content) = Container::find(stored, |content| are_records(header, content))?;
+    let (actual, _) = Container::find(stored, |content| are_records(header, content))?;
     let message = describe("records", attributes.codec_number(), declared, actual);
     let Container::Kafka(codec) = actual else {
-        return Some(Mistake { range, message, fixes: Vec::from_iter(recompress(&content)) });
+        // A repair would have to replace all of the data with another compressor's.
+        return Some(Mistake { range, message, fixes: Vec::new() });
     };
     let bits = attributes.with_codec(codec).0.to_be_bytes();
     Some(Mistake::replacing(Edit::new(ATTRIBUTES_AT..ATTRIBUTES_AT + 2, bits), message))

@@ -22,7 +22,7 @@ impl TrialWalker<'_> {
             Some((idx, Mistake::Byte { idx: byte_idx, correct })) => {
                 return self.length_byte(plan, idx, byte_idx, correct);
             }
-            Some((idx, Mistake::NullMarker)) if self.negative_null(plan, idx) => return Ok(0),
+            Some((idx, Mistake::NullMarker)) if self.wrong_null(plan, idx) => return Ok(0),
             Some((_, Mistake::NullMarker)) => None,
             Some((_, Mistake::PlusOne | Mistake::Zigzag)) if self.is_legal_zero(plan) => None,
             wrong => wrong,
@@ -116,17 +116,23 @@ impl TrialWalker<'_> {
         self.correct(span, || correction::length(plan, length as i64));
     }
 
-    /// Reads a compact null that was written as -1: a varint, an integer of the field's
-    /// non-compact width, or one byte. Returns whether there was one.
-    fn negative_null(&mut self, plan: &FieldPlan, idx: usize) -> bool {
+    /// Reads a compact null that was written as -1 (a varint, an integer of the field's non-compact
+    /// width, or one byte), or that fills the placeholder of a count. Returns whether there was one.
+    fn wrong_null(&mut self, plan: &FieldPlan, idx: usize) -> bool {
         const VARINT: &[u8] = &[0xff, 0xff, 0xff, 0xff, 0x0f];
+        const PLACEHOLDER: &[u8] = &[0; 4];
         let widths = [VARINT.len(), plan.fixed_length().unwrap_or(1), 1];
-        let mut forms = widths.into_iter().filter_map(|width| VARINT.get(..width));
+        let negative = widths.into_iter().filter_map(|width| VARINT.get(..width));
+        let mut forms =
+            negative.chain(matches!(plan.ty, TypePlan::Array(_)).then_some(PLACEHOLDER));
         let Some(form) = forms.find(|form| self.cursor.rest().starts_with(form)) else {
             return false;
         };
         let span = self.here(form.len());
-        self.record_use(idx, span, || wording::negative_null(plan));
+        self.record_use(idx, span, || match form {
+            PLACEHOLDER => wording::zero_count(plan),
+            _ => wording::negative_null(plan),
+        });
         self.correct(span, || Some(vec![0]));
         self.take(form.len()).is_ok()
     }
