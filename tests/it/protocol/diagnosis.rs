@@ -236,6 +236,16 @@ fn repeated_mistake_is_reported_once() {
     );
 }
 
+/// The error response of librdkafka's mock broker, which costlier fields of other versions fit too.
+#[test]
+fn the_cheapest_combination_of_mistakes_is_found() {
+    assert_eq!(
+        diagnose_response("ApiVersions", 3, "00000011 00000001 0023 01 0012 0000 0002 00000000"),
+        "0x000a+1 the count of ApiKeys is written as 1, expected 2: compact lengths are n+1; and \
+         every struct in the body is missing its final tagged-fields byte (00)"
+    );
+}
+
 #[test]
 fn null_in_a_non_nullable_field_is_diagnosed() {
     assert_eq!(

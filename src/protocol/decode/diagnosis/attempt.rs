@@ -10,7 +10,7 @@ use crate::protocol::decode::limits;
 use crate::protocol::decode::trial::{
     Outcome,
     mistake::{ContentEnd, Mistake, Specificity},
-    scope::{Class, Scope, Tolerance},
+    scope::{Class, Scope, Site, Tolerance},
     walk::AppliedMistake,
     wording,
 };
@@ -39,8 +39,13 @@ impl Attempt {
     /// Whether the mistake of `tolerance` occurred, and more than once if it is for a whole class.
     pub(super) fn needs(&self, tolerance: Tolerance) -> bool {
         let min_occurrences = if matches!(tolerance.scope, Scope::All(_)) { 2 } else { 1 };
-        self.applied()
-            .any(|(used, applied)| used == tolerance && applied.n_occurrences >= min_occurrences)
+        // Without a length, these are only wrong tagged fields.
+        let needs_length = matches!(tolerance.mistake, Mistake::Flexible | Mistake::NonFlexible);
+        self.applied().any(|(used, applied)| {
+            used == tolerance
+                && applied.n_occurrences >= min_occurrences
+                && !(needs_length && matches!(applied.site, Site::End(_)))
+        })
     }
 
     pub(super) fn needs_all_mistakes(&self) -> bool {

@@ -9,7 +9,7 @@ use crate::protocol::decode::trial::{
     walk::AppliedMistake,
 };
 use crate::protocol::event::Role;
-use crate::protocol::schema::{FieldPlan, TypePlan};
+use crate::protocol::schema::{FieldPlan, OtherFieldKind, TypePlan};
 
 /// A fact rather than a guess, such as a wrong size prefix before a valid message.
 pub(super) const CERTAIN: u32 = 0;
@@ -124,10 +124,16 @@ pub(super) fn of_mistake(tolerance: Tolerance, site: Site, is_repeated: bool) ->
         base(mistake, field) + if site.is_in_header() { in_header(mistake, field) } else { 0 };
     match scope {
         Scope::Step(_) if is_easy_to_fit(mistake) => cost + ONLY_ONCE,
-        // Each further occurrence of a wrong encoding confirms it.
-        Scope::All(_) | Scope::Site(_) if is_repeated && !mistake.concerns_layout() => cost * 2 / 3,
+        Scope::All(_) | Scope::Site(_) if is_repeated && is_confirmed_by_repetition(mistake) => {
+            cost * 2 / 3
+        }
         _ => cost,
     }
+}
+
+/// Each further occurrence confirms a wrong encoding, but not a layout or a guessed count.
+fn is_confirmed_by_repetition(mistake: Mistake) -> bool {
+    !mistake.concerns_layout() && !matches!(mistake, Mistake::LengthMissing(ContentEnd::After(2..)))
 }
 
 fn is_easy_to_fit(mistake: Mistake) -> bool {
@@ -144,12 +150,15 @@ fn base(mistake: Mistake, field: Option<&FieldPlan>) -> u32 {
         Mistake::Flexible | Mistake::NonFlexible => 6,
         Mistake::TagsMissing | Mistake::TagsExtra => 8,
         Mistake::TagsAfterLoop => 9,
-        Mistake::VersionFieldMissing | Mistake::Added(_) => VERSION_FIELD,
+        Mistake::Added(other) if !matches!(other.kind, OtherFieldKind::TaggedHere(_)) => {
+            VERSION_FIELD
+        }
+        Mistake::VersionFieldMissing => VERSION_FIELD,
         Mistake::PlusOne | Mistake::PresenceMissing | Mistake::TagSize => 10,
         // It comes first in most responses, but last in some.
         Mistake::Late(_) if field.is_some_and(|field| field.node.role == Role::Throttle) => 10,
         Mistake::Fixed(0 | 4) | Mistake::Compact => 11,
-        Mistake::ExtraNul => 12,
+        Mistake::ExtraNul | Mistake::Added(_) => 12,
         Mistake::Off(-1 | 1) => 14,
         Mistake::LengthMissing(_) if matches!(ty, Some(TypePlan::Records)) => 14,
         Mistake::Fixed(2) if !is_classic => 14,
@@ -164,10 +173,10 @@ fn base(mistake: Mistake, field: Option<&FieldPlan>) -> u32 {
         Mistake::LengthMissing(ContentEnd::Evident | ContentEnd::After(1)) => 22,
         Mistake::Late(_) | Mistake::Early(_) | Mistake::LengthMissing(ContentEnd::Before(_)) => 23,
         Mistake::Width(2 | 4 | 8) if matches!(size, Some(2 | 4)) => 24,
+        Mistake::LengthMissing(ContentEnd::After(_)) => 24,
         Mistake::TagCount | Mistake::TagCountWidth(_) | Mistake::RestMissing => 26,
         Mistake::Fixed(_) | Mistake::FieldMissing | Mistake::Extra(_) => 27,
         Mistake::Width(_) => 30,
-        Mistake::LengthMissing(ContentEnd::After(_)) => 38,
     }
 }
 

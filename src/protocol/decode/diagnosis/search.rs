@@ -103,6 +103,7 @@ impl Search<'_> {
     fn has_specific_explanation(&self) -> bool {
         self.exact.iter().min_by_key(|attempt| attempt.cost()).is_some_and(|best| {
             best.specificity() == Specificity::Specific
+                && best.cost_of_mistakes() <= cost::MAX_CONFIDENT
                 && best.outcome.implausible_at.is_none_or(|at| at <= best.span().at)
         })
     }
