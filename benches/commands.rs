@@ -63,7 +63,7 @@ fn broken_versus_correct() {
     let correct = metadata_response(7);
     let (len, middle) = (correct.len(), correct.len() / 2);
     let time = |body: &[u8]| {
-        let frame = response_frame(Catalogue::current(), ApiKey::METADATA, 7, 1, body);
+        let frame = response_frame(Catalogue::current(), ApiKey(3), 7, 1, body);
         let file = tempfile::NamedTempFile::new().unwrap();
         fs::write(&file, String::from_iter(frame.iter().map(|byte| format!("{byte:02x}"))))
             .unwrap();

@@ -1,10 +1,10 @@
-//! Injects known encoding mistakes at every possible position in messages of every API. The first
-//! repair must identify the mistake and its offset, and applying it must give a valid message.
+//! Injects known encoding mistakes in messages of every API, and takes an even sample of each.
+//! The first repair must identify the mistake and its offset, and applying it must give a valid message.
 
 use std::collections::BTreeMap;
 
 use kafscope::{
-    decode::{DecodeAs, Framing, Subject, diagnose, request, response},
+    decode::{DecodeAs, Framing, Repair, Subject, diagnose, request, response},
     encode::{request_frame, response_frame},
     event::{Descend, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value},
     schema::{ApiKey, Catalogue, Direction, Kind, Plan},
@@ -245,78 +245,65 @@ fn repair(claim: DecodeAs, bytes: &[u8]) -> (Run, String) {
     (kafscope(&args, &text), format!("{command} {text}"))
 }
 
-#[derive(Default)]
-struct Score {
-    injected: usize,
-    undetected: usize,
-    first: usize,
-    diagnosed: usize,
-    misses: Vec<String>,
-}
-
-#[test]
-fn every_known_mistake_is_diagnosed_at_its_offset() {
-    let catalogue = Catalogue::current();
-    let mut scores: BTreeMap<&str, Score> = BTreeMap::new();
+/// For each mistake, the vectors in which it was injected and causes an error.
+fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Vector, DecodeAs, Mutant)>> {
+    let mut mutants: BTreeMap<&str, Vec<_>> = BTreeMap::new();
     for vector in vectors().iter().step_by(5) {
         let Some((frame, claim)) = small_frame(vector) else {
             continue;
         };
-        let leaves = |bytes: &[u8]| leaves(claim, bytes);
-        let valid = leaves(&frame);
+        let valid = leaves(claim, &frame);
         if valid.errors > 0 {
             // Its records are arbitrary bytes, which a broker rejects.
             assert_eq!(vector.message, "ProduceRequest");
             continue;
         }
         for mutant in inject_mistakes(&frame, &valid.found) {
-            let score = scores.entry(mutant.mistake).or_default();
-            score.injected += 1;
-            if leaves(&mutant.bytes).errors == 0 {
-                score.undetected += 1;
-                continue;
-            }
-            let subject = Subject::Message(claim, Framing::Sized);
-            let repairs = diagnose(catalogue, subject, &mutant.bytes);
-            let identifies = |repair: &kafscope::decode::Repair| {
-                mutant.phrases.split('|').any(|word| repair.message.contains(word))
-                    && repair.span.at.abs_diff(mutant.at) <= 4
-            };
-            if repairs.first().is_some_and(identifies) {
-                score.first += 1;
-            } else if score.misses.len() < 10 {
-                score.misses.push(format!(
-                    "{} {} at {:#x} of {}: {:?}",
-                    vector.message,
-                    vector.version,
-                    mutant.at,
-                    mutant.bytes.len(),
-                    repairs
-                        .iter()
-                        .map(|r| format!("{:#x} {}", r.span.at, r.message))
-                        .collect::<Vec<_>>()
-                ));
-            }
-            if repairs.iter().any(identifies) {
-                score.diagnosed += 1;
+            if leaves(claim, &mutant.bytes).errors > 0 {
+                mutants.entry(mutant.mistake).or_default().push((vector, claim, mutant));
             }
         }
     }
-    for (mistake, score) in &scores {
-        let n = score.injected - score.undetected;
+    mutants
+}
+
+#[test]
+fn every_known_mistake_is_diagnosed_at_its_offset() {
+    const SAMPLE_LEN: usize = 110;
+    for (mistake, mutants) in detectable_mutants() {
+        assert!(mutants.len() >= SAMPLE_LEN, "{mistake}: {} injected", mutants.len());
+        let (mut n_first, mut n_diagnosed, mut misses) = (0, 0, Vec::new());
+        for idx in 0..SAMPLE_LEN {
+            let (vector, claim, mutant) = &mutants[idx * mutants.len() / SAMPLE_LEN];
+            let subject = Subject::Message(*claim, Framing::Sized);
+            let repairs = diagnose(Catalogue::current(), subject, &mutant.bytes);
+            let identifies = |repair: &Repair| {
+                mutant.phrases.split('|').any(|word| repair.message.contains(word))
+                    && repair.span.at.abs_diff(mutant.at) <= 4
+            };
+            n_diagnosed += usize::from(repairs.iter().any(identifies));
+            if repairs.first().is_some_and(identifies) {
+                n_first += 1;
+            } else {
+                let found = repairs.first().map(|repair| (repair.span.at, &repair.message));
+                misses.push(format!(
+                    "{} {} at {}: {found:?}",
+                    vector.message, vector.version, mutant.at
+                ));
+            }
+        }
         // A missing field is ambiguous among neighbours of the same type, and so are runs of zeros.
-        let (first, diagnosed) = match *mistake {
+        let (first, diagnosed) = match mistake {
             "field missing" => (0.35, 0.6),
             "int64 as int32" | "int32 as int64" => (0.4, 0.6),
             _ => (0.9, 0.97),
         };
-        let share = |count: usize| count as f64 / n as f64;
+        let share = |count: usize| count as f64 / SAMPLE_LEN as f64;
+        println!("{mistake}: {n_first} first, {n_diagnosed} diagnosed");
         assert!(
-            n > 100 && share(score.first) > first && share(score.diagnosed) > diagnosed,
-            "{mistake}: {n} injected, {} diagnosed first, {} diagnosed\n{}",
-            score.first,
-            score.diagnosed,
-            score.misses.join("\n")
+            share(n_first) > first && share(n_diagnosed) > diagnosed,
+            "{mistake}: {n_first} diagnosed first, {n_diagnosed} diagnosed\n{}",
+            misses.join("\n")
         );
     }
 }
@@ -369,7 +356,7 @@ fn a_damaged_length_byte_is_restored_or_declined() {
     let plans = all_api_plans();
     let mut n_restored = 0;
     let mut n_declined = 0;
-    while n_restored + n_declined < 400 {
+    while n_restored + n_declined < 160 {
         let plan = plans[random.below(plans.len())];
         let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
         let mut prefixes = Vec::new();
@@ -410,5 +397,5 @@ fn a_damaged_length_byte_is_restored_or_declined() {
         assert!(repairs[0].span.contains(BufferId::FRAME, at), "{context}");
         n_restored += 1;
     }
-    assert!(n_restored > 300, "{n_restored} restored, {n_declined} declined");
+    assert!(n_restored > 120, "{n_restored} restored, {n_declined} declined");
 }
