@@ -12,7 +12,7 @@ use crate::protocol::wire::{BufferId, Span};
 pub(super) struct Causes {
     /// The well-formed fields because of which a broker would reject the request.
     pub rejections: Vec<usize>,
-    /// The errors and warnings that merely follow from the diagnosis.
+    /// The problems that merely follow from the diagnosis.
     consequences: Vec<usize>,
 }
 
@@ -70,15 +70,15 @@ impl Tree {
     /// or right whatever the bytes mean.
     pub(crate) fn attribute_by_position(&mut self, span: Span) {
         self.attribute(|_, NodeProblem { problem, .. }| {
-            problem.span.buffer == BufferId::FRAME
+            problem.severity > Severity::Note
+                && problem.span.buffer == BufferId::FRAME
                 && problem.span.end() >= span.at
                 && problem.code != Code::Checksum
         });
     }
 
     fn attribute(&mut self, follows: impl Fn(&Tree, &NodeProblem) -> bool) {
-        let is_fault =
-            |problem: &Problem| problem.severity > Severity::Note && problem.code != Code::Gap;
+        let is_fault = |problem: &Problem| !matches!(problem.code, Code::Diagnosis | Code::Gap);
         let problems = self.problems.iter().enumerate();
         let following =
             problems.filter(|(_, found)| is_fault(&found.problem) && follows(self, found));

@@ -366,11 +366,12 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
         }
         Reading::Records if best.score.reasons.contains(&KNOWN_MISTAKE) => false,
         Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
-            // A partial batch fits any bytes.
-            let mut problems = tree.problems().iter();
+            // A partial or malformed batch fits any bytes.
+            let is_doubtful = |problem: &Problem| {
+                problem.code == Code::PartialBatch || problem.severity == Severity::Error
+            };
             best.score.coverage != Coverage::Exact
-                || tree.has_errors()
-                || problems.any(|found| found.problem.code == Code::PartialBatch)
+                || tree.problems().iter().any(|found| is_doubtful(&found.problem))
         }
         Reading::RegistryValue { .. } => true,
         _ => false,
