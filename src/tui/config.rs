@@ -9,11 +9,11 @@ use toml::de::{DeTable, DeValue};
 use super::{
     keys::{Keymap, parse_key},
     list::Columns,
-    message::TreeColumn,
     suggest::unknown_name,
     theme::Theme,
 };
 use crate::files;
+use crate::output::render::TreeColumn;
 use crate::platform;
 
 /// The user's settings.

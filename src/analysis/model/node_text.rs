@@ -309,28 +309,20 @@ fn is_text(bytes: &[u8]) -> bool {
         && std::str::from_utf8(bytes).is_ok_and(|text| !text.chars().any(char::is_control))
 }
 
-/// The length in bytes of a note such as ` (compact, len+1=7)` at the end of a node's displayed
-/// value; 0 if there is none.
-pub(crate) fn length_note_len(tree: &Tree, id: NodeId) -> usize {
-    let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
-        return 0;
-    };
-    match (node.role, value) {
-        _ if tree.is_hidden(id) || explain::stream_time(node, value).is_some() => 0,
-        (Role::NotCaptured, _) => 0,
-        (Role::Size { .. }, Value::Uvarint(_)) => COMPACT_SIZE_NOTE.len(),
-        (_, Value::Null(prefix)) if explain::null_meaning(node).is_none() => {
-            length_note(prefix, None).len()
+/// The note on the length prefix in the displayed value of node `id`; empty if there is none.
+pub(crate) fn length_note_of(tree: &Tree, id: NodeId) -> String {
+    match tree.node(id).map(|node| node.role).zip(tree.value(id)) {
+        Some((Role::Size { .. }, Value::Uvarint(_))) => COMPACT_SIZE_NOTE.to_owned(),
+        Some((_, Value::Null(prefix))) => length_note(prefix, None),
+        Some((_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix))) => {
+            length_note(prefix, Some(bytes.len()))
         }
-        (_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => {
-            length_note(prefix, Some(bytes.len())).len()
-        }
-        _ => 0,
+        _ => String::new(),
     }
 }
 
 /// Describes the length prefix, e.g. ` (compact, len+1=7)`.
-pub(crate) fn length_note(prefix: Prefix, len: Option<usize>) -> String {
+fn length_note(prefix: Prefix, len: Option<usize>) -> String {
     let stored = len.map_or(-1, |len| len as i64);
     match prefix {
         Prefix::None => String::new(),

@@ -26,7 +26,10 @@ pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
     notes, object_tree, problems, provenance, sections,
 };
-pub(crate) use message::{fitted_grid, number_line};
+pub(crate) use message::{
+    EQUALS, JOINT, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid,
+    number_line,
+};
 pub(crate) use reference::{Nesting, Prose, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,

@@ -4,14 +4,13 @@ use ratatui::{layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::App;
-use crate::analysis::model::{Truncation, escape_str, full_meaning, node_text};
+use crate::analysis::model::{Truncation, escape_str, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::provenance;
 use crate::protocol::event::{Code, Problem, Role, Value};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::{
     layout::Areas,
-    message::{OpenMessage, root_cause, whole_value},
+    message::{OpenMessage, root_cause},
     widgets::{truncate_start, wrapped_height},
 };
 
@@ -28,9 +27,9 @@ pub(super) type Part = (String, Style);
 pub(super) struct FieldStatus {
     problems: Vec<Part>,
     path: String,
-    /// The offset, size and type, which the field's row has too.
+    /// The offset and size.
     location: Vec<Part>,
-    /// The value and the description, unless they are beside the grid.
+    /// The value and the description, unless they are in the row or beside the grid.
     content: Vec<Part>,
     /// Whatever else there is room for.
     extras: Vec<Part>,
@@ -40,28 +39,25 @@ impl FieldStatus {
     pub(super) fn new(app: &App, message: &OpenMessage, areas: &Areas) -> Option<FieldStatus> {
         let (tree, id, dim) = (&message.tree, message.selected(), app.theme.dim());
         let text = node_text(tree, id, message.wording(), Truncation::Short)?;
-        let meaning = (full_meaning(tree, id, message.wording())?, dim);
+        let field = app.panes.field_text(app.draw_context(), areas);
         let (mut content, mut extras) = (Vec::new(), Vec::new());
         extras.extend(error_texts(message, id).map(|text| (text.to_owned(), Style::new())));
-        extras.extend(raw_bytes(message).map(|text| (text, Style::new())));
+        extras.extend(
+            raw_bytes(message).filter(|_| areas.grid.is_empty()).map(|text| (text, Style::new())),
+        );
         if areas.field.is_empty() {
-            if tree.value(id).is_some() {
-                let n_cells = areas.status.union(areas.hints).area() as usize;
-                content.push((format!("= {}", whole_value(message, n_cells)), Style::new()));
+            if tree.value(id).is_some() && !field.value.is_empty() {
+                content.push((format!("= {}", field.value), Style::new()));
             }
-            content.push(meaning);
-        } else {
-            extras.push(meaning);
+            content.extend((!field.meaning.is_empty()).then_some((field.meaning, dim)));
         }
-        extras.extend(message.origin().map(|(origin, file)| {
-            let file = if message.has_several_files() { file } else { "the file" };
-            (provenance::byte(origin, message.byte, file), dim)
-        }));
-        let path = tree.path(id);
+        extras
+            .extend(message.origin().map(|(origin, _)| (format!("packet {}", origin.packet), dim)));
+        let path = message.selected_path();
         Some(FieldStatus {
             problems: problems(app, message, areas),
             path: if path.is_empty() { text.name } else { path },
-            location: vec![(text.range, dim), (text.ty.into_owned(), dim)],
+            location: Vec::from_iter((!message.selects_missing()).then_some((text.range, dim))),
             content,
             extras,
         })

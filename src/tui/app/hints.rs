@@ -337,7 +337,7 @@ fn within_message(app: &App) -> Vec<Hint> {
         Pane::Exchanges => Vec::new(),
         Pane::Tree => vec![
             (&[Action::Toggle], "fold"),
-            (&[Action::ToggleAll], "fold all"),
+            (&[Action::ToggleAll], "(un)fold all"),
             (&[Action::Meanings], "descriptions"),
             zoom,
         ],

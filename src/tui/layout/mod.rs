@@ -19,7 +19,7 @@ pub(super) const GRID_HEADER_ROWS: usize = 2;
 pub(super) const MIN_PAIR_WIDTH: u16 = 160;
 
 /// The width that a tree keeps before a grid or another tree is put beside it.
-const FULL_TREE_WIDTH: u16 = 160;
+const FULL_TREE_WIDTH: u16 = 172;
 
 /// Cells by which one key press moves a divider.
 const DIVIDER_STEP: i32 = 2;

@@ -1,4 +1,4 @@
-//! Draws the type, whole value and description of the selected field beside the grid.
+//! Draws the value and description of the selected field beside the grid, unless its row has them.
 
 use ratatui::{
     buffer::Buffer,
@@ -8,11 +8,11 @@ use ratatui::{
 
 use super::{
     open_message::OpenMessage,
-    value_cell::{EQUALS, ValueCell, whole_characters},
+    value_cell::{ValueCell, whole_characters},
 };
 use crate::analysis::model::{Truncation, escape, full_meaning, hex, is_quoted, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::cut_to_width;
+use crate::output::render::{EQUALS, cut_to_width};
 use crate::protocol::event::{Prefix, Role, Value};
 use crate::protocol::wire::Span;
 use crate::tui::{
@@ -20,9 +20,42 @@ use crate::tui::{
     widgets::{DrawContext, text_at, wrap_anywhere},
 };
 
-pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffer: &mut Buffer) {
+/// The parts of the selected field that its row cuts or omits. The others are empty.
+#[derive(Default)]
+pub(crate) struct FieldText {
+    pub value: String,
+    pub meaning: String,
+}
+
+impl FieldText {
+    /// What the `cells` of the row lack. The value is uncut for at least `n_cells` cells.
+    pub(super) fn beyond(message: &OpenMessage, cells: &[String], n_cells: usize) -> FieldText {
+        if message.selects_missing() {
+            return FieldText::default();
+        }
+        let meaning = full_meaning(&message.tree, message.selected(), message.wording());
+        let [value, meaning] =
+            [whole_value(message, n_cells), meaning.unwrap_or_default()].map(|text| {
+                if cells.iter().any(|cell| shows(cell, &text)) { String::new() } else { text }
+            });
+        FieldText { value, meaning }
+    }
+}
+
+/// Whether `cell` is `text`, or a value that starts with it.
+fn shows(cell: &str, text: &str) -> bool {
+    cell == text || cell.strip_prefix(EQUALS).is_some_and(|value| value.starts_with(text))
+}
+
+pub(super) fn draw(
+    ui: DrawContext<'_>,
+    message: &OpenMessage,
+    FieldText { value, meaning }: FieldText,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let (tree, id) = (&message.tree, message.selected());
-    if area.is_empty() {
+    if area.is_empty() || value.is_empty() && meaning.is_empty() {
         return;
     }
     let Some(text) = node_text(tree, id, message.wording(), Truncation::Short) else {
@@ -35,8 +68,6 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
     text_at(buffer, area, x, 0, &ty, ui.theme.dim());
 
-    let value = whole_value(message, width * height);
-    let meaning = full_meaning(tree, id, message.wording()).unwrap_or_default();
     let [mut value, mut meaning] = [value, meaning].map(|text| match text.is_empty() {
         true => Vec::new(),
         false => wrap_anywhere(&text, width),
@@ -58,12 +89,12 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
 }
 
 /// The value of the selected field, uncut for at least `n_cells` cells.
-pub(crate) fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
+fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
     let id = message.selected();
     content(message, id, n_cells).unwrap_or_else(|| {
         let text = node_text(&message.tree, id, message.wording(), Truncation::Short);
         let printed = text.and_then(|text| text.value);
-        let value = ValueCell::new(message, id, printed.as_deref()).text(usize::MAX);
+        let value = ValueCell::new(message, id, printed.as_deref()).text.fitted(usize::MAX);
         value.strip_prefix(EQUALS).unwrap_or(&value).to_owned()
     })
 }

@@ -1,5 +1,7 @@
 //! Draws the hex grid with its ASCII column and legend.
 
+use std::ops::Range;
+
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -28,6 +30,9 @@ use crate::tui::{
         text_at,
     },
 };
+
+/// Stands between two bytes, like a proofreader's caret.
+const MISSING_BYTES: &str = "^";
 
 /// The width of a full grid for a buffer of `len` bytes.
 pub(super) const fn width(len: usize) -> u16 {
@@ -243,6 +248,28 @@ impl Grid<'_> {
         }
         if (start..start + bytes.len()).contains(&message.byte) {
             self.draw_cursor(y, self.column(message.byte), buffer);
+        }
+        self.mark_missing(y, start..start + bytes.len(), buffer);
+    }
+
+    /// Marks the place of missing bytes, if it is before one of `row` or after the last of all.
+    fn mark_missing(&self, y: u16, row: Range<usize>, buffer: &mut Buffer) {
+        let Grid { ui, message, body, layout, .. } = *self;
+        let Some(span) = message.blame.as_ref().map(|blame| blame.span) else {
+            return;
+        };
+        let is_at_end = span.at == row.end && row.end == message.bytes().len();
+        if span.len == 0 && span.buffer == message.buffer() && (row.contains(&span.at) || is_at_end)
+        {
+            let x = layout.hex + 3 * (span.at - row.start) as u16;
+            text_at(
+                buffer,
+                body,
+                x,
+                y,
+                MISSING_BYTES,
+                ui.theme.error().add_modifier(Modifier::REVERSED),
+            );
         }
     }
 

@@ -3,7 +3,8 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    draw_field, draw_grid, draw_inspector,
+    draw_field::{self, FieldText},
+    draw_grid, draw_inspector,
     draw_tree::{self, TreePane},
     open_message::OpenMessage,
     panes::MessagePanes,
@@ -23,7 +24,11 @@ impl MessagePanes {
     /// The rows that the active tree needs to be whole, however it is folded.
     pub(crate) fn tree_rows(&self) -> usize {
         let lines_per_row = 1 + usize::from(self.tree_options.describes_below);
-        self.message().map_or(0, |message| lines_per_row * message.max_rows)
+        self.message().map_or(0, |message| {
+            let has_missing_row =
+                message.blame.as_ref().is_some_and(|blame| blame.missing_row.is_some());
+            lines_per_row * message.max_rows + usize::from(has_missing_row)
+        })
     }
 
     /// The width of a full grid for the active message.
@@ -104,8 +109,18 @@ impl MessagePanes {
         draw_grid::draw(unfocused, other_pane.message, None, areas.other_grid, buffer);
         draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
         if let Some(message) = self.message() {
-            draw_field::draw(ui, message, areas.field, buffer);
+            draw_field::draw(ui, message, self.field_text(ui, areas), areas.field, buffer);
         }
+    }
+
+    /// What the tree does not show in full about the selected field.
+    pub(crate) fn field_text(&self, ui: DrawContext<'_>, areas: &Areas) -> FieldText {
+        let Some(message) = self.message() else {
+            return FieldText::default();
+        };
+        let row = draw_tree::selected_text(ui, &self.tree_options, message, areas.tree);
+        let n_cells = areas.field.area().max(areas.status.union(areas.hints).area());
+        FieldText::beyond(message, &row, n_cells as usize)
     }
 
     pub(crate) fn draw_inspector(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {

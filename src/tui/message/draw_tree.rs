@@ -119,8 +119,24 @@ pub(crate) fn overflow(
 ) -> usize {
     let window = TreeWindow::new(options, message, area);
     let area = content_area(window);
-    let lines = TreeLines::new(options, window, area.width.into(), true);
+    let lines = TreeLines::new(options, window, window.lines(), area.width.into(), true);
     excess(&lines.segments(ui.theme), area)
+}
+
+/// The text that a pane that occupies `area` has for the selected node.
+pub(super) fn selected_text(
+    ui: DrawContext<'_>,
+    options: &TreeOptions,
+    message: &OpenMessage,
+    area: Rect,
+) -> Vec<String> {
+    let window = TreeWindow::new(options, message, area);
+    let width = usize::from(content_area(window).width);
+    let is_visible = message.hscroll == 0 && window.selected_line().is_some();
+    let selected = is_visible.then(|| message.selected()).into_iter();
+    let lines = TreeLines::new(options, window, selected, width, false).segments(ui.theme);
+    let whole = lines.into_iter().flatten().filter(|cell| cell.x + cell.text.width() <= width);
+    whole.map(|cell| cell.text).collect()
 }
 
 fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
@@ -156,17 +172,17 @@ fn draw_rows(
     buffer: &mut Buffer,
 ) {
     let (message, area) = (window.message, content_area(window));
-    let lines = TreeLines::new(options, window, area.width.into(), message.hscroll > 0);
+    let lines =
+        TreeLines::new(options, window, window.lines(), area.width.into(), message.hscroll > 0);
     let lines = lines.segments(ui.theme);
     // Vertical scrolling may have brought shorter rows into view.
     let skip = message.hscroll.min(excess(&lines, area));
     for (y, segments) in (0..area.height).zip(&lines) {
         scrolled_line::draw(buffer, area, y, segments, skip, ui.theme.dim());
     }
-    let selected = window.lines().position(|id| id == message.selected());
-    if let Some(line) = selected.and_then(|y| area.rows().nth(y)) {
+    if let Some(line) = window.selected_line().and_then(|y| area.rows().nth(y)) {
         ui.theme.paint_selection(focused, line, buffer);
-        if message.is_blamed(message.selected()) {
+        if message.is_blamed(message.selected()) || message.is_on_missing_row {
             buffer.set_style(line, ui.theme.error());
         }
     }

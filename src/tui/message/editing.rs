@@ -177,6 +177,7 @@ impl OpenMessage {
         self.decoded = decoded;
         self.leaves = LeafIndex::new(&self.tree);
         self.blame = Blame::of(&self.tree, &self.leaves);
+        self.is_on_missing_row = false;
         self.max_rows = self.max_rows.max(self.tree.len());
         self.folding = Folding::new(&self.tree, FoldMode::BySize);
         self.problem = None;

@@ -51,7 +51,8 @@ impl OpenMessage {
             return false;
         };
         self.offer(id);
-        self.byte = at;
+        self.is_on_missing_row = self.missing_row_after(self.selected()).is_some();
+        self.byte = at.min(self.bytes().len().saturating_sub(1));
         true
     }
 

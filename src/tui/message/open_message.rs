@@ -1,6 +1,6 @@
 //! An open message: its tree, fold state and cursors.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use super::{
     blame::Blame,
@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::model::Wording;
 use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
+use crate::output::render::NeededWidths;
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
@@ -30,6 +31,11 @@ pub(crate) struct OpenMessage {
     pub(super) leaves: LeafIndex,
     /// `None` unless the message is malformed.
     pub(super) blame: Option<Blame>,
+    /// Whether the selection is the row of an absent field, below that of the cursor.
+    pub(super) is_on_missing_row: bool,
+    /// Whether this is a paste or a layout, whose columns need not match those of other messages.
+    pub(super) is_standalone: bool,
+    pub(super) needed_widths: OnceLock<NeededWidths>,
     /// The most rows that the tree has had. Edits never lower it, so the grid stays where it is.
     pub(super) max_rows: usize,
     /// Whether the cursor is still where the message opened: on its root or its body.
@@ -78,6 +84,9 @@ impl OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
             blame: Blame::of(&tree, &leaves),
             leaves,
+            is_on_missing_row: false,
+            is_standalone: false,
+            needed_widths: OnceLock::new(),
             max_rows: tree.len(),
             is_at_start: true,
             detected: detected_interpretation(&tree, decoded.as_ref()),
@@ -239,7 +248,19 @@ impl OpenMessage {
 
     /// Moves the tree cursor by `rows`.
     pub(crate) fn move_cursor(&mut self, rows: isize) {
-        self.select_row(self.cursor.saturating_add_signed(rows));
+        let has_missing_row =
+            |row| self.rows().get(row).is_some_and(|&id| self.missing_row_after(id).is_some());
+        let (row, is_on_missing_row) = match (rows, self.is_on_missing_row) {
+            (1, false) if has_missing_row(self.cursor) => (self.cursor, true),
+            (1, true) if self.cursor + 1 == self.rows().len() => return,
+            (-1, true) => (self.cursor, false),
+            _ => {
+                let row = self.cursor.saturating_add_signed(rows);
+                (row, rows == -1 && row < self.cursor && has_missing_row(row))
+            }
+        };
+        self.select_row(row);
+        self.is_on_missing_row = is_on_missing_row;
     }
 
     /// Moves the tree cursor to `row`, or to the last row.
@@ -247,7 +268,7 @@ impl OpenMessage {
         self.cursor = row.min(self.rows().len().saturating_sub(1));
         self.byte = self.span().at;
         self.anchor = None;
-        self.is_at_start = false;
+        (self.is_at_start, self.is_on_missing_row) = (false, false);
     }
 
     /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.
@@ -419,7 +440,8 @@ impl OpenMessage {
 
     /// The bytes that the grid highlights. A whole message would hide the colours of its sections.
     pub(super) fn highlighted_span(&self) -> Option<Span> {
-        (!self.is_at_start && self.selected() != NodeId::ROOT).then(|| self.span())
+        let is_whole = self.is_at_start || self.selected() == NodeId::ROOT;
+        (!is_whole && !self.selects_missing()).then(|| self.span())
     }
 }
 

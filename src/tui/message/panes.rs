@@ -204,6 +204,7 @@ impl MessagePanes {
     /// Like [`Self::prepare`], for a message that is read from its root, or from its fault.
     pub(crate) fn prepare_pasted(&self, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
+        message.is_standalone = true;
         if message.is_at_start || message.blame.is_some() {
             message.select_blamed_or_root();
         }
@@ -214,6 +215,7 @@ impl MessagePanes {
     pub(crate) fn prepare_unfolded(&self, decoded: DecodedMessage) -> OpenMessage {
         let mut message = OpenMessage::new(decoded);
         message.set_secrecy(self.secrecy);
+        message.is_standalone = true;
         message.folding.reset(&message.tree, FoldMode::Unfolded);
         message.start_at(NodeId::ROOT);
         message

@@ -23,6 +23,9 @@ const MAX_VALUE_WIDTH: usize = 48;
 /// Number of bytes shown of a value that is not text.
 const MAX_HEX_BYTES: usize = 8;
 
+/// The fields that say most about a partition, with the labels that Kafka's tools give them.
+const LEADERSHIP: [(&str, &str); 3] = [("LeaderId", "leader"), ("IsrNodes", "isr"), ("Isr", "isr")];
+
 const HIDDEN: &str = "***";
 
 /// A line that can be shortened by omitting details from its end.
@@ -143,6 +146,7 @@ impl<'a> Summariser<'a> {
         let has_address = self.with_role(id, Role::Host).is_some();
         // Without a topic, the first string usually names the struct: a member, config or header.
         let mut wants_name = !has_topic;
+        let mut n_leading = 0;
         for (child, node) in self.fields(id) {
             let value = self.tree.value(child);
             let is_essential = match node.role {
@@ -155,6 +159,11 @@ impl<'a> Summariser<'a> {
                 Role::TopicName | Role::TopicId | Role::Partition | Role::ApiKey => continue,
                 Role::BrokerId | Role::Host | Role::Port if has_address => continue,
                 Role::ErrorCode => continue,
+                _ if LEADERSHIP.iter().any(|(name, _)| *name == node.name) => {
+                    summary.details.insert(n_leading, self.leadership(child, node));
+                    n_leading += 1;
+                    continue;
+                }
                 _ if self.is_unset(child, node) => continue,
                 Role::GroupId | Role::TransactionalId => {
                     wants_name = false;
@@ -172,6 +181,13 @@ impl<'a> Summariser<'a> {
             let first = summary.details.remove(0);
             summary.push(first.trim_start());
         }
+    }
+
+    /// One of the [`LEADERSHIP`] fields in its short form, as in ` isr=1,2,3`.
+    fn leadership(self, id: NodeId, node: &Node) -> String {
+        let label = LEADERSHIP.iter().find(|(name, _)| *name == node.name);
+        let value = self.value_text(id).unwrap_or_else(|| self.elements(id).join(","));
+        format!(" {}={value}", label.map_or(node.name, |&(_, label)| label))
     }
 
     /// The offsets, record count and attributes of a batch.

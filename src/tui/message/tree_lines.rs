@@ -7,24 +7,21 @@ use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    open_message::OpenMessage,
-    row_cells::{RowCell, arrange},
-    tree_format::{GAP, TreeFormat},
-    tree_options::{TreeColumn, TreeOptions},
-    tree_window::TreeWindow,
-    value_cell::ValueCell,
+    blame::MissingRow, open_message::OpenMessage, tree_options::TreeOptions,
+    tree_window::TreeWindow, value_cell::ValueCell,
 };
-use crate::analysis::model::{NodeText, Truncation, node_text};
+use crate::analysis::model::{Truncation, node_text, range};
 use crate::message::tree::NodeId;
-use crate::output::render::cut_to_width;
+use crate::output::render::{JOINT, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText};
 use crate::protocol::event::Role;
+use crate::protocol::wire::Span;
 use crate::tui::{Theme, widgets::scrolled_line::Segment};
 
-/// The width of `+-- `.
-const JOINT_WIDTH: usize = 4;
+/// A larger tree is not measured, and has the columns of a captured message.
+const MAX_MEASURED_NODES: usize = 2_000;
 
-/// A name keeps this many cells before its indentation is cut.
-const MIN_NAME_WIDTH: usize = 10;
+/// Stands for the value of a field whose bytes are absent.
+const MISSING: &str = "missing";
 
 /// The visible rows of a message.
 pub(super) struct TreeLines<'m> {
@@ -33,101 +30,106 @@ pub(super) struct TreeLines<'m> {
     rows: Vec<Row>,
     /// The outermost levels of indentation that are left out.
     n_hidden_levels: usize,
-    /// Whether descriptions run past the right edge, for horizontal scrolling.
-    is_scrolled: bool,
 }
 
 struct Row {
     id: NodeId,
-    /// For each level of indentation, whether more rows follow at that level.
-    levels: Vec<bool>,
-    text: NodeText,
-    value: ValueCell,
+    text: RowText,
+    has_error: bool,
+}
+
+impl OpenMessage {
+    /// The widths that the rows need, if the columns follow this message. They are measured once,
+    /// so neither keys nor edits move them.
+    fn needed_widths(&self) -> Option<NeededWidths> {
+        let is_measured = self.is_standalone && self.tree.len() <= MAX_MEASURED_NODES;
+        is_measured.then(|| {
+            *self.needed_widths.get_or_init(|| {
+                let mut needed = NeededWidths::default();
+                let listed = self.tree.nodes().filter(|&id| self.folding.is_listed(&self.tree, id));
+                for row in listed.filter_map(|id| Row::new(self, id)) {
+                    needed.add(&row.text);
+                    self.missing_row_after(row.id)
+                        .inspect(|missing| needed.add(&missing_text(self, missing)));
+                }
+                needed
+            })
+        })
+    }
 }
 
 impl<'m> TreeLines<'m> {
-    /// The rows of `window` for a pane with `width` cells beside its scrollbar.
+    /// The rows for `ids` in a pane with `width` cells beside its scrollbar. With `is_scrolled`,
+    /// descriptions run past the right edge.
     pub(super) fn new(
         options: &TreeOptions,
         window: TreeWindow<'m>,
+        ids: impl Iterator<Item = NodeId>,
         width: usize,
         is_scrolled: bool,
     ) -> TreeLines<'m> {
-        let format = TreeFormat::new(&options.columns, width);
-        let mut ids: Vec<NodeId> = window.lines().collect();
+        let mut columns = options.columns.clone();
+        columns.retain(|&column| column != TreeColumn::Meaning || !window.describes_below);
+        let mut format = TreeFormat::fitted(&columns, width, window.message.needed_widths());
+        if is_scrolled && !window.describes_below {
+            format.extend_descriptions();
+        }
+        let mut ids = Vec::from_iter(ids);
         ids.dedup();
         let rows: Vec<Row> =
-            ids.into_iter().filter_map(|id| Row::new(window.message, id, &format)).collect();
+            ids.into_iter().filter_map(|id| Row::new(window.message, id)).collect();
         let n_hidden_levels = hidden_levels(window.message, &rows, &format);
-        TreeLines { window, format, rows, n_hidden_levels, is_scrolled }
+        TreeLines { window, format, rows, n_hidden_levels }
     }
 
     /// The text of each line of the window.
     pub(super) fn segments(&self, theme: Theme) -> Vec<Vec<Segment>> {
+        let message = self.window.message;
         let mut lines = Vec::new();
         for row in &self.rows {
-            lines.push(self.line(theme, row));
+            let styles = RowStyles::new(theme, message, row);
+            let is_folded = message.has_children(row.id) && !message.is_unfolded(row.id);
+            let joint = match (styles.is_marked, is_folded) {
+                (false, false) => JOINT,
+                (false, true) => "+-▸ ",
+                (true, false) => "≠-- ",
+                (true, true) => "≠-▸ ",
+            };
+            lines.push(self.line(&row.text, joint, &styles));
             if self.window.describes_below && !row.text.meaning.is_empty() {
                 lines.push(self.description_line(theme, row));
+            }
+            if let Some(missing) = message.missing_row_after(row.id) {
+                lines.push(self.line(
+                    &missing_text(message, missing),
+                    JOINT,
+                    &RowStyles::blamed(theme),
+                ));
             }
         }
         lines
     }
 
-    fn line(&self, theme: Theme, row: &Row) -> Vec<Segment> {
-        let styles = RowStyles::new(theme, self.window.message, row);
-        let branch = self.branch(row, styles.is_marked);
-        let mut segments: Vec<Segment> = Vec::new();
-        let cells = self.cells(row, branch.width());
-        for cell in &cells {
-            let (mut x, width) = (cell.cells.start, cell.cells.len());
-            let (text, style) = match cell.column {
-                TreeColumn::Name => {
-                    let branch = cut_branch(&branch, &row.text.name, cell.needed);
-                    let indent = branch.width();
-                    segments.push(Segment { x, text: branch, style: styles.branch });
-                    x += indent;
-                    (cut_name(&row.text.name, cell.needed.saturating_sub(indent)), styles.name)
-                }
-                TreeColumn::Type => (cut_to_width(&row.text.ty, cell.needed), styles.secondary),
-                TreeColumn::Value => (row.value.text(width), styles.value),
-                TreeColumn::Place => (row.text.range.clone(), styles.secondary),
-                TreeColumn::Meaning if self.window.describes_below => continue,
-                TreeColumn::Meaning if self.is_scrolled && cell.column == last_column(&cells) => {
-                    (row.text.meaning.clone(), styles.secondary)
-                }
-                TreeColumn::Meaning => (cut_to_width(&row.text.meaning, width), styles.secondary),
-            };
-            if width > 0 {
-                segments.push(Segment { x, text, style });
+    fn line(&self, row: &RowText, joint: &str, styles: &RowStyles) -> Vec<Segment> {
+        let branch = match row.levels.get(self.n_hidden_levels..) {
+            Some(shown) if !shown.is_empty() || row.levels.is_empty() => {
+                self.format.indentation.branch(shown, joint)
             }
-        }
-        segments
-    }
-
-    /// The position of each column's text in `row`, whose branch is `indent` cells wide.
-    fn cells(&self, row: &Row, indent: usize) -> Vec<RowCell> {
-        let mut cells = Vec::new();
-        for (column, range) in self.format.columns.iter().cloned() {
-            let needed = match column {
-                TreeColumn::Name => indent + row.text.name.width(),
-                TreeColumn::Type => row.text.ty.width(),
-                TreeColumn::Value => row.value.needed_width,
-                TreeColumn::Place | TreeColumn::Meaning => 0,
+            // The joint is in the indentation that is left out.
+            _ => String::from_iter(['…'].into_iter().chain(joint.chars().skip(1))),
+        };
+        let segments = self.format.row(&branch, row).into_iter().map(|cell| {
+            let style = match cell.column {
+                None => styles.branch,
+                Some(TreeColumn::Name) => styles.name,
+                Some(TreeColumn::Value) => styles.value,
+                Some(TreeColumn::Type | TreeColumn::Place | TreeColumn::Meaning) => {
+                    styles.secondary
+                }
             };
-            let wanted = if column == TreeColumn::Value { row.value.wanted_width } else { needed };
-            cells.push(RowCell { column, cells: range, needed, wanted });
-        }
-        if self.is_scrolled && self.format.cells(TreeColumn::Meaning).is_none() {
-            let x = cells.last().map_or(0, |cell| cell.cells.end + GAP);
-            let column = TreeColumn::Meaning;
-            cells.push(RowCell { column, cells: x..usize::MAX, needed: 0, wanted: 0 });
-        }
-        make_room_for_place(&mut cells, row.text.range.len());
-        for run in cells.split_mut(|cell| !cell.column.is_flexible()) {
-            arrange(run);
-        }
-        cells
+            Segment { x: cell.x, text: cell.text, style }
+        });
+        segments.collect()
     }
 
     /// The description of `row`, indented like a child.
@@ -136,8 +138,8 @@ impl<'m> TreeLines<'m> {
         let is_open = message.has_children(row.id) && message.is_unfolded(row.id);
         let mut guides = String::new();
         if self.format.cells(TreeColumn::Name).is_some_and(|cells| cells.start == 0) {
-            guides = self.guides(row.levels.get(self.n_hidden_levels..).unwrap_or_default());
-            guides.push_str(&self.guides(&[is_open]));
+            let shown = row.text.levels.get(self.n_hidden_levels..).unwrap_or_default();
+            guides = self.format.indentation.guides(&[shown, &[is_open]].concat());
         }
         let description = Segment {
             x: guides.width(),
@@ -147,58 +149,53 @@ impl<'m> TreeLines<'m> {
         let guides = Segment { x: 0, text: guides, style: theme.dim() };
         vec![guides, description]
     }
-
-    /// The guide lines before a name, such as `|   +-- `.
-    fn branch(&self, row: &Row, is_marked: bool) -> String {
-        let Some((_, outer)) = row.levels.split_last() else {
-            return String::new();
-        };
-        let message = self.window.message;
-        let is_folded = message.has_children(row.id) && !message.is_unfolded(row.id);
-        let tip = if is_folded { '▸' } else { '-' };
-        match outer.get(self.n_hidden_levels..) {
-            Some(shown) => {
-                let joint = if is_marked { '≠' } else { '+' };
-                format!("{}{joint}-{tip} ", self.guides(shown))
-            }
-            // The joint is in the indentation that is left out.
-            None => format!("…-{tip} "),
-        }
-    }
-
-    fn guides(&self, levels: &[bool]) -> String {
-        let guide = |&goes_on: &bool| {
-            let line = if goes_on { '|' } else { ' ' };
-            format!("{line:0$}", self.format.level_width())
-        };
-        levels.iter().map(guide).collect()
-    }
 }
 
 impl Row {
-    fn new(message: &OpenMessage, id: NodeId, format: &TreeFormat) -> Option<Row> {
-        let tree = &message.tree;
-        let text = node_text(tree, id, message.wording(), Truncation::Fit(usize::MAX))?;
-        let has_later_sibling = |step| {
-            let parent = tree.parent(step)?;
-            let later = std::iter::successors(tree.after(step), |&next| tree.after(next));
-            let mut siblings = later.take_while(|&next| tree.parent(next) == Some(parent));
-            Some(siblings.any(|next| message.folding.is_listed(tree, next)))
-        };
-        let path = std::iter::once(id).chain(tree.ancestors(id));
-        let mut levels: Vec<bool> = path.filter_map(has_later_sibling).collect();
-        levels.reverse();
-        let mut value = ValueCell::new(message, id, text.value.as_deref());
-        if format.is_narrow {
-            value.drop_length_note();
+    fn new(message: &OpenMessage, id: NodeId) -> Option<Row> {
+        let text = node_text(&message.tree, id, message.wording(), Truncation::Fit(usize::MAX))?;
+        let value = ValueCell::new(message, id, text.value.as_deref());
+        let mut text = RowText::new(levels(message, id), text, value.text);
+        if let Some(span) = message.missing_at(id) {
+            (text.value, text.place) = missing_cells(span);
         }
-        Some(Row { id, levels, text, value })
+        Some(Row { id, text, has_error: value.has_error })
     }
+}
 
-    /// The levels of indentation before the joint.
-    fn n_guides(&self) -> usize {
-        self.levels.len().saturating_sub(1)
+/// For each level of indentation of node `id`, whether more rows follow at that level.
+fn levels(message: &OpenMessage, id: NodeId) -> Vec<bool> {
+    let tree = &message.tree;
+    let missing = message.blame.as_ref().and_then(|blame| blame.missing_row.as_ref());
+    let has_later_sibling = |step| {
+        let parent = tree.parent(step)?;
+        let later = std::iter::successors(tree.after(step), |&next| tree.after(next));
+        let mut siblings = later.take_while(|&next| tree.parent(next) == Some(parent));
+        let precedes_missing = missing.is_some_and(|row| row.parent == parent && step <= row.after);
+        Some(precedes_missing || siblings.any(|next| message.folding.is_listed(tree, next)))
+    };
+    let path = std::iter::once(id).chain(tree.ancestors(id));
+    let mut levels: Vec<bool> = path.filter_map(has_later_sibling).collect();
+    levels.reverse();
+    levels
+}
+
+fn missing_text(message: &OpenMessage, missing: &MissingRow) -> RowText {
+    let (value, place) = missing_cells(missing.span);
+    let levels = [levels(message, missing.parent), vec![false]].concat();
+    RowText {
+        levels,
+        name: missing.name.clone(),
+        ty: "".into(),
+        value,
+        place,
+        meaning: String::new(),
     }
+}
+
+/// The value and the place of an absent field.
+fn missing_cells(span: Span) -> (ValueText, String) {
+    (ValueText::of_summary(vec![MISSING.to_owned()]), range(span))
 }
 
 /// The styles of the parts of one row.
@@ -223,7 +220,7 @@ impl RowStyles {
             [name, value, secondary] = [theme.unreliable(); 3];
         } else if message.leaves.is_error(id) {
             [name, value] = [theme.error(); 2];
-        } else if row.value.has_error {
+        } else if row.has_error {
             value = theme.error();
         }
         let is_marked = message.highlights.has_node(tree, id, !message.is_unfolded(id));
@@ -233,6 +230,11 @@ impl RowStyles {
             [name, value] = [name, value].map(|style| style.patch(theme.matching_row()));
         }
         RowStyles { is_marked, branch, name, value, secondary }
+    }
+
+    fn blamed(theme: Theme) -> RowStyles {
+        let [name, value, secondary] = [theme.error(); 3];
+        RowStyles { is_marked: false, branch: theme.dim(), name, value, secondary }
     }
 }
 
@@ -245,48 +247,15 @@ fn hidden_levels(message: &OpenMessage, rows: &[Row], format: &TreeFormat) -> us
         |row: &Row| message.tree.node(row.id).is_some_and(|node| node.role == Role::TaggedCount);
     let last_field = rows.iter().rposition(|row| !closes_struct(row));
     let fields = last_field.and_then(|last| rows.get(..=last)).unwrap_or(rows);
-    let n_shared = fields.iter().map(Row::n_guides).min().unwrap_or(0);
+    let n_shared =
+        fields.iter().map(|row| row.text.levels.len().saturating_sub(1)).min().unwrap_or(0);
 
-    let level = format.level_width();
-    let name_width = |row: &Row| level * row.n_guides() + JOINT_WIDTH + row.text.name.width();
-    let widest = rows.iter().map(name_width).max().unwrap_or(0);
     let available = format.cells(TreeColumn::Name).map_or(0, |cells| cells.len());
-    n_shared.min(widest.saturating_sub(available).div_ceil(level))
-}
-
-/// Gives an offset and size that are too long for their column some of a neighbour's cells: of the
-/// next column, or at the end of the row of the previous one.
-fn make_room_for_place(cells: &mut [RowCell], width: usize) {
-    let Some(idx) = cells.iter().position(|cell| cell.column == TreeColumn::Place) else {
-        return;
+    let fits = |text: &RowText, n_hidden| {
+        let n_levels = text.levels.len().saturating_sub(n_hidden);
+        format.indentation.width(n_levels) + text.name.width() <= available
     };
-    match cells.split_at_mut(idx) {
-        (_, [place, next, ..]) => {
-            next.cells.start = next.cells.start.max(place.cells.start + width + 1);
-        }
-        ([.., previous], [place]) => {
-            place.cells.start = place.cells.start.min(place.cells.end.saturating_sub(width));
-            previous.cells.end = place.cells.start.saturating_sub(GAP);
-        }
-        _ => {}
-    }
-}
-
-fn last_column(cells: &[RowCell]) -> TreeColumn {
-    cells.last().map_or(TreeColumn::Name, |cell| cell.column)
-}
-
-/// Drops the outermost cells of a branch that would leave too little of `width` for the name.
-fn cut_branch(branch: &str, name: &str, width: usize) -> String {
-    let excess = (branch.width() + name.width().min(MIN_NAME_WIDTH)).saturating_sub(width);
-    branch.chars().skip(excess).collect()
-}
-
-/// Shortens a name to `width` cells, and keeps the index of an element if it can.
-fn cut_name(name: &str, width: usize) -> String {
-    let (stem, index) = name.split_at(name.rfind('[').unwrap_or(name.len()));
-    match width.checked_sub(index.width()) {
-        Some(room @ 2..) => format!("{}{index}", cut_to_width(stem, room)),
-        _ => cut_to_width(name, width),
-    }
+    (0..n_shared)
+        .find(|&n_hidden| rows.iter().all(|row| fits(&row.text, n_hidden)))
+        .unwrap_or(n_shared)
 }

@@ -1,7 +1,7 @@
 //! Decides which node is on each line of a tree pane, for drawing, scrolling and clicks alike.
 //!
-//! A row takes a second line if its description is below it. The work depends only on the height of
-//! the pane.
+//! A row takes another line if its description or an absent field is below it. The work depends
+//! only on the height of the pane.
 
 use ratatui::layout::Rect;
 
@@ -42,6 +42,13 @@ impl<'m> TreeWindow<'m> {
             Some(std::iter::repeat_n(id, height))
         })
         .flatten()
+    }
+
+    /// The line of the selection, if it is visible.
+    pub(super) fn selected_line(self) -> Option<usize> {
+        let id = self.message.selected();
+        let first = self.lines().position(|shown| shown == id)?;
+        Some(if self.message.is_on_missing_row { first + self.height_of(id) - 1 } else { first })
     }
 
     /// The node in row `y` of the screen.
@@ -97,7 +104,8 @@ impl<'m> TreeWindow<'m> {
 
     fn height_of(self, id: NodeId) -> usize {
         let meaning = || full_meaning(&self.message.tree, id, self.message.wording());
-        1 + usize::from(self.describes_below && meaning().is_some_and(|text| !text.is_empty()))
+        let is_described = self.describes_below && meaning().is_some_and(|text| !text.is_empty());
+        1 + usize::from(is_described) + usize::from(self.message.missing_row_after(id).is_some())
     }
 }
 

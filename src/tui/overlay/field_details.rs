@@ -2,6 +2,7 @@
 
 use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
 use crate::message::tree::NodeId;
+use crate::output::render::provenance;
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::message::OpenMessage;
@@ -20,6 +21,10 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     }
     paragraphs.extend(explanations(message, id));
     let mut lines = vec![format!("{}  {}", columns.ty, columns.range)];
+    lines.extend(message.origin().map(|(origin, file)| {
+        let file = if message.has_several_files() { file } else { "the file" };
+        provenance::byte(origin, message.byte, file)
+    }));
     lines.extend(paragraphs.into_iter().flat_map(|text| [String::new(), text]));
     let path = message.tree.path(id);
     Some((if path.is_empty() { columns.name } else { path }, lines))

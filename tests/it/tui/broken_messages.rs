@@ -39,6 +39,41 @@ fn the_blamed_byte_is_selected_and_red_in_the_tree_and_the_grid() {
     }
 }
 
+/// The columns of the red cells in the grid's row at `label`.
+fn red_cells(tui: &Tui, label: &str) -> Vec<u16> {
+    let (buffer, y) = (tui.buffer(), tui.find(label).1);
+    (0..55).filter(|&x| buffer[(x, y)].fg == Color::Red).collect()
+}
+
+#[test]
+fn a_missing_last_field_has_a_red_row_and_a_mark_after_the_last_byte() {
+    let broken = "000000220014000600000000000000020100000000000000000000000000000000000000002a";
+    for (width, height) in [(80, 40), (120, 40), (160, 50)] {
+        let mut tui = pasted(broken, width, height);
+        let row = tui.line("  missing  ");
+        assert!(row.starts_with("  ") && row.contains("+-- tagged_fields"), "{}", tui.text());
+        assert!(row.contains("[0x0026, 0B]"), "{row}");
+        assert_eq!(tui.cell("missing  ").fg, Color::Red);
+        tui.assert_selected("missing  ");
+        assert_ne!(tui.cell("+-- TimeoutMs").fg, Color::Red);
+        assert!(tui.line("0020 ").contains("2a^"), "{}", tui.text());
+        assert_eq!(red_cells(&tui, "0020 "), [23]);
+        tui.press("k").assert_selected("+-- TimeoutMs");
+        assert_ne!(tui.cell("= 42").fg, Color::Red);
+        tui.press("j").assert_selected("missing  ");
+    }
+}
+
+#[test]
+fn a_missing_field_has_neither_the_value_nor_the_bytes_of_the_next() {
+    // DeleteGroups 2 without the tagged fields of its header.
+    let tui = pasted("00000010 002a 0002 00000007 0002 6d65 02 02 67 00", 120, 40);
+    let row = tui.line("  missing  ");
+    assert!(row.contains("[0x0010, 0B]") && !row.contains('='), "{}", tui.text());
+    assert!(tui.line("0010 ").starts_with("0010 ^02"), "{}", tui.text());
+    assert_eq!(red_cells(&tui, "0010 "), [5]);
+}
+
 #[test]
 fn the_whole_diagnosis_is_on_the_smallest_screen() {
     let tui = pasted(SHORT_NAME, 80, 24);
@@ -50,7 +85,7 @@ fn the_whole_diagnosis_is_on_the_smallest_screen() {
 #[test]
 fn only_what_was_decoded_after_the_blamed_byte_is_dimmed() {
     let tui = pasted(SHORT_NAME, 120, 40);
-    assert_eq!(tui.cell("PartitionData").fg, Color::DarkGray);
+    assert_eq!(tui.cell("PartitionData  ").fg, Color::DarkGray);
     assert_ne!(tui.cell("TimeoutMs").fg, Color::DarkGray);
 
     // The fields after a wrong size prefix were read correctly.

@@ -6,7 +6,10 @@ use kafscope::{
     tui::{Exchanges, SessionSource},
 };
 
-use crate::support::tui_tree::{Tui, tree_rows};
+use crate::support::{
+    program::kafscope,
+    tui_tree::{Tui, tree_rows},
+};
 
 const REFERENCE_TREES: [&str; 4] = [
     "delete-groups-request-v2",
@@ -26,24 +29,29 @@ fn sample(name: &str) -> SessionSource<'static> {
     SessionSource::new(session, Catalogue::current())
 }
 
-fn column_of(row: &str, text: &str) -> Option<usize> {
-    Some(row[..row.find(text)?].chars().count())
-}
-
-/// The column at which the offset and size of `row` start, unless they are too long for it.
-fn place_column(row: &str) -> Option<usize> {
-    let end = row.find("B]").unwrap_or_else(|| panic!("no offset and size: {row}")) + 2;
-    let start = row[..end].rfind('[').unwrap();
-    (end - start <= "[1:0x0000, 100B]".len()).then(|| row[..start].chars().count())
+/// Checks that the type, the value and the offset of `row` start at `starts`, after a gap. Returns
+/// whether it has a type.
+#[track_caller]
+fn assert_straight(row: &str, [ty, value, place]: [usize; 3]) -> bool {
+    let cells = Vec::from_iter(row.chars());
+    let text = |from: usize, to: usize| String::from_iter(&cells[from..to.min(cells.len())]);
+    let name = text(0, value);
+    let is_element = name.trim_end().ends_with(']') && text(ty - 2, ty) != "  ";
+    let starts = if is_element { vec![value, place] } else { vec![ty, value, place] };
+    for (idx, &start) in starts.iter().enumerate() {
+        let cell = text(start, starts.get(idx + 1).copied().unwrap_or(usize::MAX));
+        assert_eq!(text(start - 2, start), "  ", "{row}");
+        assert!(!cell.starts_with(' ') || cell.trim().is_empty(), "{row}");
+    }
+    assert!(text(place, place + 6).contains("0x"), "{row}");
+    assert!(!name.contains(" = "), "{row}");
+    !is_element && cells[ty] != ' '
 }
 
 #[test]
-fn the_columns_stay_in_place_through_every_exchange_of_the_samples() {
-    // The columns of the type, the value, the offset and the description.
-    let formats =
-        [(80, [27, 40, 62], None), (120, [33, 50, 79], Some(94)), (200, [51, 79, 127], Some(146))];
-    for (width, [ty, value, place], description) in formats {
-        let (mut n_rows, mut n_ids) = (0, 0);
+fn types_and_values_have_one_position_in_every_exchange_of_the_samples() {
+    for (width, starts) in [(80, [31, 40, 62]), (120, [48, 65, 102]), (160, [48, 72, 142])] {
+        let mut n_types = 0;
         for name in SAMPLES {
             let source = sample(name);
             let n_exchanges = source.status().len;
@@ -51,22 +59,10 @@ fn the_columns_stay_in_place_through_every_exchange_of_the_samples() {
             // The message, the side, the selection and the focus all change.
             for keys in ["<enter> g", "G", "r g", "<esc> j"].repeat(n_exchanges) {
                 let rows = tree_rows(tui.press(keys));
-                n_rows += rows.len();
-                for row in &rows {
-                    let screen = || format!("{name}: {row}\n{}", tui.text());
-                    assert!(place_column(row).is_none_or(|x| x == place), "{}", screen());
-                    assert!(row.contains("+-- ") || row.contains("+-▸ "), "{}", screen());
-                    if row.contains("- correlation_id ") {
-                        n_ids += 1;
-                        assert_eq!(column_of(row, "int32"), Some(ty), "{}", screen());
-                        assert_eq!(column_of(row, "= "), Some(value), "{}", screen());
-                        let found = column_of(row, "echoed").or(column_of(row, "matches"));
-                        assert_eq!(found, description, "{}", screen());
-                    }
-                }
+                n_types += rows.iter().filter(|row| assert_straight(row, starts)).count();
             }
         }
-        assert!(n_rows > 5000 && n_ids > 300, "{n_rows} rows, {n_ids} correlation ids");
+        assert!(n_types > 5000, "{n_types} types at {width} columns");
     }
 }
 
@@ -85,18 +81,13 @@ fn reference(name: &str, width: u16, height: u16) -> (Vec<String>, Tui) {
 }
 
 #[test]
-fn the_reference_trees_are_whole_on_the_first_screen_at_120x40() {
+fn the_reference_trees_equal_their_files_up_to_the_descriptions_at_120x40() {
     for name in REFERENCE_TREES {
         let (documented, tui) = reference(name, 120, 40);
         let (text, top) = (tui.text(), tui.find("message v").1.into());
         for (documented, shown) in documented.iter().zip(text.lines().skip(top)) {
             let (fields, _description) = documented.split_once("B]").unwrap();
-            let mut rest = shown;
-            for cell in fields.split("  ").map(str::trim) {
-                let at = rest.find(cell).unwrap_or_else(|| panic!("{cell} in {shown}\n{text}"));
-                rest = &rest[at + cell.len()..];
-            }
-            assert_eq!(shown.find("+--"), documented.find("+--"), "{text}");
+            assert_eq!(shown.split_once("B]").map(|(shown, _)| shown), Some(fields), "{text}");
         }
         let below = text.lines().nth(top + documented.len()).unwrap();
         assert!(below.starts_with(" bytes ("), "the grid is not under the tree\n{text}");
@@ -108,8 +99,41 @@ fn the_reference_trees_start_at_their_root_at_80x24() {
     for name in REFERENCE_TREES {
         let (documented, tui) = reference(name, 80, 24);
         let root = documented[0].split(' ').next().unwrap();
-        assert!(tui.line("message v").starts_with(root), "{}", tui.text());
+        assert!(tui.line("[0x0000, ").starts_with(root), "{}", tui.text());
         let size = tui.line("+-- size");
         assert!(["int32", "= ", "[0x0000, 4B]"].iter().all(|cell| size.contains(cell)), "{size}");
     }
+}
+
+#[test]
+fn the_name_of_a_topic_outlasts_its_id() {
+    for width in [80, 120, 160] {
+        let mut tui = Tui::on(sample("cluster.pcap.zst"), width, 60);
+        let line = tui.run("44").press("<enter> g").line("+-- TopicId");
+        assert!(line.contains("= b43323") && line.contains("orders)  "), "{line}");
+    }
+}
+
+#[test]
+fn the_description_of_the_selected_field_is_on_the_screen_once() {
+    for width in [80, 120, 160, 200, 260] {
+        let mut tui = Tui::on(sample("topics.pcap"), width, 40);
+        tui.press("<enter> g j j j j j j").assert_selected("+-- correlation_id");
+        let words = tui.text().split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(
+            words.matches("echoed back by the broker in the response").count(),
+            1,
+            "{}",
+            tui.text()
+        );
+    }
+}
+
+#[test]
+fn one_long_value_does_not_widen_the_other_rows_of_piped_text() {
+    let args = ["show", "samples/cluster.pcap.zst", "44", "--request", "--only", "tree"];
+    let text = kafscope(&args, "").stdout;
+    let place = |name: &str| text.lines().find(|line| line.contains(name)).unwrap().find("[0x");
+    assert!(place("+-- TopicId") > place("+-- Acks"), "{text}");
+    assert_eq!(place("+-- TimeoutMs"), place("+-- Acks"), "{text}");
 }

@@ -8,7 +8,8 @@ mod log_number;
 mod object_tree;
 mod problems;
 pub mod provenance;
-mod tree_columns;
+mod tree_format;
+mod tree_row;
 
 pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
 pub use error_notes::notes;
@@ -19,6 +20,8 @@ pub use legend::{LEGEND, legend};
 pub(crate) use log_number::number_line;
 pub use object_tree::object_tree;
 pub use problems::problems;
+pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
+pub(crate) use tree_row::{EQUALS, JOINT, RowText, ValueText};
 
 use std::fmt::{self, Write};
 

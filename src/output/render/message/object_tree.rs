@@ -1,11 +1,14 @@
 //! The object tree as text, with name, type, value, range and meaning in aligned columns.
 
-use std::{fmt, iter};
+use std::fmt;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::tree_columns::{GAP, TreeRow, Widths};
-use crate::analysis::model::{Truncation, Wording, length_note_len, node_text};
+use super::{
+    tree_format::{NeededWidths, TreeColumn, TreeFormat},
+    tree_row::{JOINT, RowText, ValueText},
+};
+use crate::analysis::model::{Truncation, Wording, node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::{Palette, fitted_width};
 
@@ -25,10 +28,10 @@ pub fn object_tree(
         return Ok(());
     }
     let mut rows =
-        TreeWriter { tree, wording, truncation, palette, out, buffered: Vec::new(), widths: None };
-    rows.visit(NodeId::ROOT, "", None)?;
+        TreeWriter { tree, wording, truncation, palette, out, buffered: Vec::new(), format: None };
+    rows.visit(NodeId::ROOT, &mut Vec::new())?;
     let shown = rows.buffered.len();
-    match rows.widths {
+    match rows.format {
         Some(_) => Ok(()),
         None => rows.measure_and_write(),
     }?;
@@ -47,102 +50,67 @@ struct TreeWriter<'t, 'o, W> {
     truncation: Truncation,
     palette: Palette,
     out: &'o mut W,
-    buffered: Vec<TreeRow>,
-    widths: Option<Widths>,
+    buffered: Vec<(NodeId, RowText)>,
+    format: Option<TreeFormat>,
 }
 
 impl<W: fmt::Write> TreeWriter<'_, '_, W> {
     /// Visits nodes depth first. Recursion is bounded by the schema's nesting, not by the input.
-    fn visit(&mut self, id: NodeId, trunk: &str, last: Option<bool>) -> fmt::Result {
+    fn visit(&mut self, id: NodeId, levels: &mut Vec<bool>) -> fmt::Result {
         if self.buffered.len() == MAX_ROWS {
             match self.truncation {
                 Truncation::Short | Truncation::Fit(_) => return Ok(()),
                 Truncation::Wide => self.measure_and_write()?,
             }
         }
-        let Some(columns) = node_text(self.tree, id, self.wording, self.truncation) else {
+        let tree = self.tree;
+        let Some(text) = node_text(tree, id, self.wording, self.truncation) else {
             return Ok(());
         };
-        let row = TreeRow {
-            branch: last.map_or(String::new(), |_| format!("{trunk}+-- ")),
-            columns,
-            length_note_len: match self.truncation {
-                Truncation::Fit(_) => length_note_len(self.tree, id),
-                Truncation::Short | Truncation::Wide => 0,
-            },
-            id,
-        };
-        match self.widths {
-            Some(widths) => self.write(&row, widths)?,
-            None => self.buffered.push(row),
+        let value = ValueText::of_field(tree, id, text.value.as_deref());
+        let row = RowText::new(levels.clone(), text, value);
+        match self.format {
+            Some(_) => self.write(id, &row)?,
+            None => self.buffered.push((id, row)),
         }
-        let trunk = match last {
-            None => String::new(),
-            Some(true) => format!("{trunk}    "),
-            Some(false) => format!("{trunk}|   "),
-        };
-        let tree = self.tree;
         let mut children = tree.children(id).peekable();
         while let Some(child) = children.next() {
-            let last = children.peek().is_none();
-            self.visit(child, &trunk, Some(last))?;
+            levels.push(children.peek().is_some());
+            self.visit(child, levels)?;
+            levels.pop();
         }
         Ok(())
     }
 
     fn measure_and_write(&mut self) -> fmt::Result {
         let rows = std::mem::take(&mut self.buffered);
-        let widths = Widths::measure(&rows, fitted_width(self.truncation));
-        self.widths = Some(widths);
-        rows.iter().try_for_each(|row| self.write(row, widths))
+        let mut needed = NeededWidths::default();
+        rows.iter().for_each(|(_, row)| needed.add(row));
+        self.format = Some(match fitted_width(self.truncation) {
+            Some(width) => TreeFormat::fitted(&TreeColumn::ALL, width, Some(needed)),
+            None => TreeFormat::uncut(needed),
+        });
+        rows.iter().try_for_each(|(id, row)| self.write(*id, row))
     }
 
-    fn write(&mut self, row: &TreeRow, widths: Widths) -> fmt::Result {
-        let mut line = LineWriter::new(&mut *self.out);
-        let section = self.tree.node(row.id).map(|node| node.section);
-        let style =
-            section.map_or_else(anstyle::Style::new, |section| self.palette.section(section));
-        let dim = self.palette.dim();
-        let cells = widths.cells(row);
-        line.text(&cells.branch, 0, dim)?;
-        line.text(&cells.name.0, cells.name.1, style)?;
-        line.pad(GAP);
-        for (text, width) in [cells.ty, (cells.value.0.as_str(), cells.value.1)] {
-            if width > 0 {
-                line.text(text, width, anstyle::Style::new())?;
-                line.pad(GAP);
-            }
+    fn write(&mut self, id: NodeId, row: &RowText) -> fmt::Result {
+        let Some(format) = &self.format else {
+            return Ok(());
+        };
+        let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
+        let cells = format.row(&format.indentation.branch(&row.levels, JOINT), row);
+        let mut x = 0;
+        for cell in cells.iter().filter(|cell| !cell.text.is_empty()) {
+            let style = match cell.column {
+                Some(TreeColumn::Name) => self.palette.section(section),
+                Some(TreeColumn::Type | TreeColumn::Value) => anstyle::Style::new(),
+                Some(TreeColumn::Place | TreeColumn::Meaning) | None => self.palette.dim(),
+            };
+            let n_spaces = cell.x.saturating_sub(x);
+            write!(self.out, "{:n_spaces$}{style}{}{style:#}", "", cell.text)?;
+            x = cell.x + cell.text.width();
         }
-        line.text(cells.range.0, cells.range.1, dim)?;
-        line.pad(GAP);
-        line.text(&cells.meaning, 0, dim)?;
         self.out.write_char('\n')
-    }
-}
-
-/// Writes a line without trailing spaces by deferring padding until more text follows.
-struct LineWriter<'o, W> {
-    out: &'o mut W,
-    pending_spaces: usize,
-}
-
-impl<'o, W: fmt::Write> LineWriter<'o, W> {
-    fn new(out: &'o mut W) -> Self {
-        LineWriter { out, pending_spaces: 0 }
-    }
-
-    fn pad(&mut self, columns: usize) {
-        self.pending_spaces += columns;
-    }
-
-    fn text(&mut self, text: &str, width: usize, style: anstyle::Style) -> fmt::Result {
-        if !text.is_empty() {
-            self.out.write_str(&iter::repeat_n(' ', self.pending_spaces).collect::<String>())?;
-            write!(self.out, "{style}{text}{style:#}")?;
-            self.pending_spaces = 0;
-        }
-        self.pad(width.saturating_sub(text.width()));
-        Ok(())
     }
 }
 

@@ -112,7 +112,10 @@ impl TrialWalker<'_> {
         length: usize,
     ) {
         let span = Span { at, ..self.here(0) };
-        self.record_use(idx, span, || wording::length_missing(plan, length));
+        // An empty span would say that the whole field is missing.
+        let has_own_length = matches!(plan.ty, TypePlan::String | TypePlan::Bytes);
+        let blamed = if has_own_length { Span { len: length, ..span } } else { span };
+        self.record_use(idx, blamed, || wording::length_missing(plan, length));
         self.correct(span, || correction::length(plan, length as i64));
     }
 

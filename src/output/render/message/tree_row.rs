@@ -1,0 +1,265 @@
+//! Fits the text of one node into the columns of a [`TreeFormat`].
+//!
+//! Invariant: a cell starts in its column, and is cut in place if it is too long. Only the name of
+//! an array element may cover its type, which repeats it.
+
+use std::borrow::Cow;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::tree_format::{GAP, TreeColumn, TreeFormat};
+use crate::analysis::model::{NodeText, escape_str, length_note_of};
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::text::cut_to_width;
+use crate::protocol::event::{Role, Value};
+
+/// The start of a value, as in `= 42`.
+pub(crate) const EQUALS: &str = "= ";
+
+/// The end of a branch.
+pub(crate) const JOINT: &str = "+-- ";
+
+/// The width of a level of indentation in the documented layout, and of a narrow one.
+const WIDE_LEVEL: usize = 4;
+const NARROW_LEVEL: usize = 2;
+
+/// A terminal of 100 columns has this many beside a scrollbar.
+const MIN_WIDTH_FOR_WIDE_LEVELS: usize = 98;
+
+/// A name keeps this many cells before its indentation is cut.
+const MIN_NAME_WIDTH: usize = 10;
+
+/// How wide the levels of a branch are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Indentation {
+    Narrow,
+    /// The levels that the documented layouts have are wide, and deeper ones narrow.
+    Mixed,
+    Documented,
+}
+
+impl Indentation {
+    pub(super) const ALL: [Indentation; 3] =
+        [Indentation::Narrow, Indentation::Mixed, Indentation::Documented];
+
+    pub(super) fn for_width(width: usize) -> Indentation {
+        if width >= MIN_WIDTH_FOR_WIDE_LEVELS { Indentation::Mixed } else { Indentation::Narrow }
+    }
+
+    /// The width of the branch of a row with `n_levels`, including its joint.
+    pub(crate) fn width(self, n_levels: usize) -> usize {
+        match n_levels.checked_sub(1) {
+            Some(n_guides) => (0..n_guides).map(|idx| self.level(idx)).sum::<usize>() + JOINT.len(),
+            None => 0,
+        }
+    }
+
+    /// The guide lines for `levels`, each of which says whether more rows follow at that level.
+    pub(crate) fn guides(self, levels: &[bool]) -> String {
+        let mut guides = String::new();
+        for (idx, &goes_on) in levels.iter().enumerate() {
+            guides.push(if goes_on { '|' } else { ' ' });
+            guides.extend(std::iter::repeat_n(' ', self.level(idx) - 1));
+        }
+        guides
+    }
+
+    /// The guide lines and the `joint` before the name of a row.
+    pub(crate) fn branch(self, levels: &[bool], joint: &str) -> String {
+        levels.split_last().map_or(String::new(), |(_, outer)| self.guides(outer) + joint)
+    }
+
+    fn level(self, idx: usize) -> usize {
+        match (self, idx) {
+            (Indentation::Documented, _) | (Indentation::Mixed, ..3) => WIDE_LEVEL,
+            _ => NARROW_LEVEL,
+        }
+    }
+}
+
+/// The text of one row before it is fitted.
+pub(crate) struct RowText {
+    /// For each level of indentation, whether more rows follow at that level.
+    pub levels: Vec<bool>,
+    pub name: String,
+    pub ty: Cow<'static, str>,
+    pub value: ValueText,
+    pub place: String,
+    pub meaning: String,
+}
+
+impl RowText {
+    pub(crate) fn new(levels: Vec<bool>, text: NodeText, value: ValueText) -> RowText {
+        let NodeText { name, ty, range: place, meaning, .. } = text;
+        RowText { levels, name, ty, value, place, meaning }
+    }
+
+    /// Whether this is an array element whose name starts with its type.
+    fn repeats_type(&self) -> bool {
+        self.name.strip_prefix(&*self.ty).is_some_and(|index| index.starts_with('['))
+    }
+}
+
+/// The forms of a value, of which the longest that fits is shown.
+#[derive(Default)]
+pub(crate) struct ValueText {
+    /// The longest first.
+    forms: Vec<String>,
+    /// The end of the last form that outlasts the rest of it.
+    kept: String,
+    /// Whether the longer forms only add details, which claim no room.
+    is_summary: bool,
+}
+
+impl ValueText {
+    /// The forms of `printed`, the value of node `id`. It loses the note on its length first, and
+    /// the name of a topic outlasts its id.
+    pub(crate) fn of_field(tree: &Tree, id: NodeId, printed: Option<&str>) -> ValueText {
+        let Some(printed) = printed else {
+            return ValueText::default();
+        };
+        let mut text =
+            ValueText { forms: vec![format!("{EQUALS}{printed}")], ..ValueText::default() };
+        let note = length_note_of(tree, id);
+        if let Some((before, after)) = printed.rsplit_once(&note).filter(|_| !note.is_empty()) {
+            text.forms.push(format!("{EQUALS}{before}{after}"));
+        }
+        if let (Some(node), Some(Value::Uuid(uuid))) = (tree.node(id), tree.value(id))
+            && node.role == Role::TopicId
+            && !tree.is_hidden(id)
+            && let Some(name) = tree.cluster().topic(uuid)
+        {
+            text.kept = format!(" ({})", escape_str(name));
+            text.forms.push(format!("{EQUALS}{uuid}{}", text.kept));
+        }
+        text
+    }
+
+    /// `forms` add more and more details to the first.
+    pub(crate) fn of_summary(mut forms: Vec<String>) -> ValueText {
+        forms.reverse();
+        ValueText { forms, kept: String::new(), is_summary: true }
+    }
+
+    pub(super) fn needed_width(&self) -> usize {
+        let form = if self.is_summary { self.forms.last() } else { self.forms.first() };
+        form.map_or(0, |form| form.width())
+    }
+
+    pub(crate) fn fitted(&self, width: usize) -> String {
+        let fitting = self.forms.iter().find(|form| form.width() <= width);
+        let form = fitting.or(self.forms.last()).map_or("", String::as_str);
+        let start = form.strip_suffix(&self.kept).unwrap_or(form);
+        let room = width.saturating_sub(self.kept.width()).max(EQUALS.len() + 1);
+        match fitting {
+            Some(form) => form.clone(),
+            None => cut_to_width(&(cut_to_width(start, room) + &self.kept), width),
+        }
+    }
+}
+
+/// The text of one column in one row.
+pub(crate) struct RowCell {
+    /// `None` for the branch before the name.
+    pub column: Option<TreeColumn>,
+    pub x: usize,
+    pub text: String,
+}
+
+impl TreeFormat {
+    /// The cells of `row` from left to right. `branch` precedes its name.
+    pub(crate) fn row(&self, branch: &str, row: &RowText) -> Vec<RowCell> {
+        let mut cells: Vec<RowCell> = Vec::new();
+        let mut columns = self.columns.iter().peekable();
+        while let Some((column, range)) = columns.next() {
+            let free = cells.last().map_or(0, |last| last.x + last.text.width() + GAP);
+            let mut x = if self.cuts { range.start } else { range.start.max(free) };
+            let mut width = if self.cuts { range.len() } else { usize::MAX };
+            let text = match column {
+                TreeColumn::Name => {
+                    let may_cover = row.repeats_type() && branch.width() + row.name.width() > width;
+                    let covered =
+                        columns.next_if(|(next, _)| may_cover && *next == TreeColumn::Type);
+                    width = covered.map_or(width, |(_, ty)| ty.end - range.start);
+                    let branch = cut_branch(branch, &row.name, width);
+                    let indent = branch.width();
+                    cells.push(RowCell { column: None, x, text: branch });
+                    x += indent;
+                    cut_name(&row.name, width.saturating_sub(indent))
+                }
+                TreeColumn::Type => cut_type(&row.ty, width),
+                TreeColumn::Value => row.value.fitted(width),
+                TreeColumn::Place => cut_place(&row.place, width),
+                TreeColumn::Meaning => cut_to_width(&row.meaning, width),
+            };
+            cells.push(RowCell { column: Some(*column), x, text });
+        }
+        cells
+    }
+}
+
+/// Drops the outermost cells of a branch that would leave too little of `width` for the name.
+fn cut_branch(branch: &str, name: &str, width: usize) -> String {
+    let excess = (branch.width() + name.width().min(MIN_NAME_WIDTH)).saturating_sub(width);
+    branch.chars().skip(excess).collect()
+}
+
+/// Shortens a name to `width` cells, and keeps the index of an element if it can.
+fn cut_name(name: &str, width: usize) -> String {
+    let (stem, index) = name.split_at(name.rfind('[').unwrap_or(name.len()));
+    match width.checked_sub(index.width()) {
+        Some(room @ 2..) => format!("{}{index}", cut_to_width(stem, room)),
+        _ => cut_to_width(name, width),
+    }
+}
+
+/// Shortens a type to `width` cells. Of `message v13`, the version says most.
+fn cut_type(ty: &str, width: usize) -> String {
+    let version = ty.strip_prefix("message ").filter(|_| ty.len() > width);
+    cut_to_width(version.unwrap_or(ty), width)
+}
+
+/// Drops the space, and then the brackets, of an offset and size before any digit.
+fn cut_place(place: &str, width: usize) -> String {
+    let unwanted: &[char] = match place.len().saturating_sub(width) {
+        0 => &[],
+        1 => &[' '],
+        _ => &[' ', '[', ']'],
+    };
+    cut_to_width(&place.replace(unwanted, ""), width)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::output::render::message::tree_format::NeededWidths;
+
+    proptest! {
+        #[test]
+        fn every_cell_starts_in_its_column_and_ends_before_the_next(
+            width in 20..300_usize,
+            (depth, name, ty, value) in (0..12_usize, 1..60_usize, 1..40_usize, 1..120_usize),
+            is_measured: bool,
+        ) {
+            let row = RowText {
+                levels: vec![true; depth],
+                name: "n".repeat(name),
+                ty: "t".repeat(ty).into(),
+                value: ValueText::of_summary(vec!["v".repeat(value)]),
+                place: "[1:0x10000, 100000B]".to_owned(),
+                meaning: "m".repeat(100),
+            };
+            let mut needed = NeededWidths::default();
+            needed.add(&row);
+            let format = TreeFormat::fitted(&TreeColumn::ALL, width, is_measured.then_some(needed));
+            let branch = format.indentation.branch(&row.levels, JOINT);
+            for cell in format.row(&branch, &row) {
+                let column = format.cells(cell.column.unwrap_or(TreeColumn::Name)).unwrap();
+                prop_assert!(cell.column == Some(TreeColumn::Name) || cell.x == column.start);
+                prop_assert!(cell.x + cell.text.width() <= column.end && column.end <= width);
+            }
+        }
+    }
+}
