@@ -33,6 +33,9 @@ impl App {
     pub fn apply_output(&mut self, output: TaskOutput) -> Effect {
         if let TaskReply::Traffic(scan) = output.reply {
             self.traffic.finish(scan);
+            if let Some(traffic) = self.traffic.traffic() {
+                self.list.set_widest(traffic.widest.clone());
+            }
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {

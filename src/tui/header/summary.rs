@@ -28,10 +28,19 @@ const GAP: usize = 2;
 /// The sparkline is dropped rather than made narrower than this.
 const MIN_SPARKLINE_WIDTH: usize = 12;
 
+/// The text to the left of the sparkline.
+const SPARKLINE_LABEL: &str = "requests ";
+
+/// The width of a key after a count, such as ` <e>`.
+const KEY_WIDTH: usize = 4;
+
 /// The worst finding is dropped rather than truncated to fewer cells than this.
 const MIN_WORST_WIDTH: usize = 10;
 
-/// From this width, all findings are counted and the sparkline has its duration.
+/// The worst finding gives way to the sparkline only if it keeps this many cells.
+const AMPLE_WORST_WIDTH: usize = 80;
+
+/// From this width, the counts of findings are labelled and the sparkline has its duration.
 const WIDE: usize = 110;
 
 /// The state that the summary row displays.
@@ -106,6 +115,8 @@ impl Summary<'_> {
         }
         if let Some(traffic) = self.traffic.filter(|_| !chart.is_empty()) {
             sparkline::draw(ui.theme, traffic, self, chart, buffer);
+            let start = chart.x.saturating_sub(area.x + SPARKLINE_LABEL.len() as u16);
+            text_at(buffer, area, start, 0, SPARKLINE_LABEL, ui.theme.dim());
             let label = self.duration_label(area);
             text_at(buffer, area, chart.right(), 0, &label, ui.theme.dim());
         }
@@ -155,24 +166,28 @@ impl Summary<'_> {
     }
 
     /// The items from the left, and the area of the sparkline. The counts get their width first,
-    /// then the shortest sparkline, then the worst finding.
+    /// then the worst finding, and the sparkline what is left.
     fn layout(&self, ui: DrawContext<'_>, area: Rect) -> (Vec<Item>, Rect) {
         let width = usize::from(area.width);
         let description = self.description.clone();
         let mut items = Vec::from_iter(description.map(|text| Item::text(text, ui.theme.dim())));
-        items.extend(self.errors(ui));
+        let errors = self.errors(ui);
+        // The key of the errors depends on the focus, which must not reshape the sparkline.
+        let lacks_key =
+            errors.as_ref().is_some_and(|it| it.action.is_some() && it.spans.len() == 1);
+        items.extend(errors);
         items.extend(self.hidden(ui));
         items.extend(self.finding_counts(ui, width >= WIDE));
         let label = self.duration_label(area).width();
-        let free = |items: &[Item]| {
-            width.saturating_sub(1 + label + items.iter().map(Item::width).sum::<usize>())
+        let free =
+            |items: &[Item]| width.saturating_sub(1 + items.iter().map(Item::width).sum::<usize>());
+        let reserved = SPARKLINE_LABEL.len() + label + if lacks_key { KEY_WIDTH } else { 0 };
+        let worst_width = match free(&items).saturating_sub(reserved + width / 5 + GAP) {
+            beside_sparkline @ AMPLE_WORST_WIDTH.. => beside_sparkline,
+            _ => free(&items),
         };
-        let reserved = match self.traffic {
-            Some(_) => (width / 5).max(MIN_SPARKLINE_WIDTH),
-            None => 0,
-        };
-        items.extend(self.worst(ui, free(&items).saturating_sub(reserved + GAP)));
-        let cells = match free(&items).min(width * 2 / 5) {
+        items.extend(self.worst(ui, worst_width));
+        let cells = match free(&items).saturating_sub(reserved).min(width * 2 / 5) {
             cells if cells >= MIN_SPARKLINE_WIDTH && self.traffic.is_some() => cells,
             _ => return (items, Rect::default()),
         };
@@ -210,27 +225,20 @@ impl Summary<'_> {
         let Some(findings) = self.findings else {
             return Some(Item::text("checking…".to_owned(), ui.theme.dim()).with_key(ui, action));
         };
-        let counts = [
-            (Severity::Error, findings.n_errors),
-            (Severity::Warning, findings.n_warnings),
-            (Severity::Note, findings.n_notes),
-        ];
+        // Notes are not counted: on this screen, the word means those about the capture.
+        let counts =
+            [(Severity::Error, findings.n_errors), (Severity::Warning, findings.n_warnings)];
         let mut counts = counts.into_iter().filter(|&(_, n)| n > 0).peekable();
         let Some(&(worst, _)) = counts.peek() else {
-            let style = ui.theme.ansi(Color::Green);
-            return Some(Item::text(QUIET.to_owned(), style));
-        };
-        if findings.worst.is_none() {
-            let mut item = Item::text(QUIET.to_owned(), ui.theme.ansi(Color::Green));
-            let notes = format!(", {}", counted(findings.n_notes, "note"));
-            item.spans.push((notes, Style::new()));
+            let item = match findings.worst {
+                Some(_) => Item::text("findings".to_owned(), Style::new()),
+                None => Item::text(QUIET.to_owned(), ui.theme.ansi(Color::Green)),
+            };
             return Some(item.with_key(ui, action));
-        }
+        };
         let label = if is_wide { "findings: " } else { "" };
         let mut item = Item::text(label.to_owned(), Style::new());
-        for (severity, n) in counts
-            .filter(|&(severity, _)| is_wide || severity == worst || severity != Severity::Note)
-        {
+        for (severity, n) in counts {
             let separator = if severity == worst { "" } else { ", " };
             item.spans.extend([
                 (separator.to_owned(), Style::new()),

@@ -16,6 +16,7 @@ use crate::tui::{
     Pane, Row,
     widgets::{
         DrawContext, draw_title, draw_wrapped,
+        name::cut_name,
         scrollbar::{self, Mark},
         table::Tone,
         text_at, title_text, truncate_start,
@@ -97,7 +98,7 @@ impl ListWidget<'_> {
                 self.list.columns.text(visible.idx, exchange, row)
             });
             // A time loses digits of its fraction instead of ending in an ellipsis.
-            let is_time = column.as_default().map(|it| it.field) == Some(ExchangeField::Time);
+            let is_time = column.is(ExchangeField::Time);
             let text = text.map(|text| match text.get(..visible.width) {
                 Some(start) if is_time && start.len() >= "00:00:00".len() => {
                     start.trim_end_matches('.')
@@ -116,8 +117,13 @@ impl ListWidget<'_> {
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
-            let text =
-                aligned(text.unwrap_or(PENDING_CELL), visible.width, column.is_right_aligned());
+            let text = text.unwrap_or(PENDING_CELL);
+            let text = match column.is(ExchangeField::ClientId) || column.is(ExchangeField::Topics)
+            {
+                true => cut_name(text, visible.width),
+                false => text.into(),
+            };
+            let text = aligned(&text, visible.width, column.is_right_aligned());
             let end = text_at(buffer, line, to_u16(visible.x), 0, &text, style);
             // Marks are characters in the gap, so that they survive the selection's colour.
             let (mark, style) = match column.name.as_str() {

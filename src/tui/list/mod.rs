@@ -13,13 +13,12 @@ mod scope;
 mod unit;
 mod window;
 
-use std::sync::Arc;
+use std::{slice, sync::Arc};
 
 use ratatui::layout::Rect;
 
 use super::{
     Effect, History, Query, QueryResult, Row, Work,
-    layout::LIST_HEADER_ROWS,
     widgets::{scroll_to_show, scrollbar},
 };
 use active_query::ActiveQuery;
@@ -52,6 +51,8 @@ pub(super) struct ExchangeList {
     /// The loaded rows, starting at position `first_row`.
     rows: Vec<Row>,
     first_row: usize,
+    /// The widest cells of the whole capture. Until they are known, the loaded rows are measured.
+    widest: Option<Row>,
     /// The exchange to keep selected while a query delivers partial results.
     anchor: Option<usize>,
     /// The selected exchange and its row, if it has left the window. Its message stays open.
@@ -149,8 +150,19 @@ impl ExchangeList {
     }
 
     pub(super) fn set_rows(&mut self, first: usize, rows: Vec<Row>) {
-        self.columns.observe_rows(&rows);
         (self.first_row, self.rows) = (first, rows);
+        self.measure_columns();
+    }
+
+    /// Sizes the columns for the whole capture, so that scrolling and sorting move none of them.
+    pub(super) fn set_widest(&mut self, widest: Row) {
+        self.widest = Some(widest);
+        self.measure_columns();
+    }
+
+    fn measure_columns(&mut self) {
+        let rows = self.widest.as_ref().map_or(self.rows.as_slice(), slice::from_ref);
+        self.columns.observe_rows(rows);
     }
 
     fn select(&mut self, position: usize) {
@@ -321,11 +333,12 @@ impl ExchangeList {
 // Columns. `area` is the list's pane, and a returned string is a notice for the status line.
 impl ExchangeList {
     pub(super) fn column_layout(&self, area: Rect) -> ColumnLayout {
-        self.columns.layout(self.width_for_columns(area))
+        self.columns.layout(width_for_columns(area), self.sort_column())
     }
 
     pub(super) fn move_column_cursor(&mut self, by: isize, area: Rect) {
-        self.columns.move_cursor(by, self.width_for_columns(area));
+        let sorted = self.sort_column().to_owned();
+        self.columns.move_cursor(by, width_for_columns(area), &sorted);
     }
 
     /// Changes the width of the cursor column by `by` cells.
@@ -385,7 +398,7 @@ impl ExchangeList {
             Columns::parse(names, &self.columns)?
         };
         self.columns.restore_widths(|name| history.width(name));
-        self.columns.observe_rows(&self.rows);
+        self.measure_columns();
         self.columns.fit_numbers(self.total);
         self.save_widths(history);
         Ok(())
@@ -419,12 +432,18 @@ impl ExchangeList {
         Some(format!("column {name} is {width} wide"))
     }
 
-    /// The width of the pane without its scrollbar, if it has one.
-    fn width_for_columns(&self, area: Rect) -> usize {
-        let height = usize::from(area.height).saturating_sub(LIST_HEADER_ROWS);
-        let bar = if self.len() > height { scrollbar::WIDTH } else { 0 };
-        usize::from(area.width.saturating_sub(bar))
+    /// The name of the column that shows the sort key.
+    fn sort_column(&self) -> &str {
+        match self.query().sort.as_str() {
+            SLOWEST_FIRST => "latency",
+            sort => sort.trim_start_matches('-'),
+        }
     }
+}
+
+/// The width of the pane without its scrollbar. The columns stay in place when that disappears.
+fn width_for_columns(area: Rect) -> usize {
+    usize::from(area.width.saturating_sub(scrollbar::WIDTH))
 }
 
 /// Pairs `rows`, which start at position `first`, with their exchange indexes.

@@ -1,4 +1,5 @@
-//! The help: the keys of the focused pane, which are its hints, then the key table and the commands.
+//! The help. It opens with the keys of the focused pane, which are its hints, the tabs and common
+//! tasks. Its search covers the whole key table and the commands too.
 
 use ratatui::{
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
@@ -43,15 +44,16 @@ const TIPS: [&str; 6] = [
 ];
 
 /// Common tasks: the actions to perform in turn, and what they achieve.
-const TASKS: [(&[Action], &str); 7] = [
+const TASKS: [(&[Action], &str); 5] = [
     (&[Action::Tab(Tab::Findings), Action::Open], "find the main problem and see its evidence"),
     (&[Action::Tab(Tab::Groups), Action::Open], "learn why a group rebalanced"),
     (&[Action::Tab(Tab::Records), Action::Search], "find a record: type its key"),
     (&[Action::Filter, Action::Sort], "find the slowest produce: type Produce as the filter"),
     (&[Action::Save], "save a redacted excerpt of the listed exchanges"),
-    (&[Action::NextProblem], "go to the next error"),
-    (&[Action::HideRoutine], "hide routine traffic"),
 ];
+
+/// How many of the [`topics`] the help opens with.
+const N_FIRST_TOPICS: usize = 2;
 
 /// The state of the open help.
 #[derive(Clone, Debug)]
@@ -68,6 +70,8 @@ pub(crate) struct Help {
     /// The words that narrow the help.
     search: String,
     is_typing: bool,
+    /// Whether all topics are listed, as they are from the start of a search until Esc.
+    shows_all: bool,
     /// The index of the selected entry among those that match.
     selected: usize,
 }
@@ -96,6 +100,7 @@ impl Help {
             legend: Vec::new(),
             search: String::new(),
             is_typing: false,
+            shows_all: false,
             selected: 0,
         }
     }
@@ -104,15 +109,15 @@ impl Help {
     pub(super) fn search_key(&mut self, event: KeyEvent, action: Option<Action>) -> bool {
         let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         match (self.is_typing, event.code) {
-            (_, KeyCode::Esc) if self.is_typing || !self.search.is_empty() => {
-                (self.search, self.is_typing) = (String::new(), false);
+            (_, KeyCode::Esc) if self.shows_all => {
+                (self.search, self.is_typing, self.shows_all) = (String::new(), false, false);
             }
             (true, KeyCode::Enter) => self.is_typing = false,
             (true, KeyCode::Backspace) => self.is_typing = self.search.pop().is_some(),
             (true, KeyCode::Char('u')) if is_ctrl => self.search.clear(),
             (true, KeyCode::Char(c)) if !is_ctrl => self.search.push(c),
             (false, _) if action == Some(Action::Search) => {
-                (self.search, self.is_typing) = (String::new(), true);
+                (self.search, self.is_typing, self.shows_all) = (String::new(), true, true);
             }
             _ => return false,
         }
@@ -122,10 +127,12 @@ impl Help {
 
     pub(super) fn title(&self) -> String {
         let text = escape_unquoted(&self.search);
-        match (self.is_typing, text.is_empty()) {
+        match (self.is_typing, self.shows_all) {
             (true, _) => format!("help: /{text}▏ Enter keeps, Esc clears"),
-            (false, false) => format!("help: /{text}  Enter runs, Esc clears, q closes"),
-            (false, true) => "help: ↑ ↓ select, Enter runs, / searches, q closes".to_owned(),
+            (false, true) => format!("help: /{text}  Enter runs, Esc clears, q closes"),
+            (false, false) => {
+                "help: ↑ ↓ select, Enter runs, / searches all keys, q closes".to_owned()
+            }
         }
     }
 
@@ -190,8 +197,16 @@ impl Help {
             action: None,
         });
         let legend = ("legend", legend.collect());
+        let mut topics = topics(ui, available);
+        if !self.shows_all {
+            topics.truncate(N_FIRST_TOPICS);
+            let key = ui.keymap.name_of(Action::Search);
+            let description = "list all keys, commands and tips; type to narrow them";
+            let lines = format_entry(&key, KEY_WIDTH + 1, description, available);
+            topics.push(("more", vec![Entry { lines, action: None }]));
+        }
         let (mut lines, mut n_entries) = (Vec::new(), 0);
-        for (heading, mut entries) in [here, legend].into_iter().chain(topics(ui, available)) {
+        for (heading, mut entries) in [here, legend].into_iter().chain(topics) {
             entries.retain(|entry| {
                 let text = format!("{heading} {}", entry.lines.join(" ")).to_lowercase();
                 search.split_whitespace().all(|word| text.contains(word))
@@ -356,7 +371,8 @@ mod tests {
             focus: Pane::Exchanges,
             screen: ratatui::layout::Rect::new(0, 0, columns, 24),
         };
-        let lines = Help::new("list", Pane::Exchanges, Vec::new()).lines(ui);
+        let help = Help { shows_all: true, ..Help::new("list", Pane::Exchanges, Vec::new()) };
+        let lines = help.lines(ui);
         lines.into_iter().map(|line| line.text).collect()
     }
 

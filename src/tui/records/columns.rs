@@ -1,12 +1,13 @@
 //! The columns of the records view.
 
-use std::collections::HashSet;
+use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::timestamp;
 use crate::output::render::latency_text;
 use crate::tui::{
     list::Unit,
-    source::records::{RecordColumn, RecordId, RecordRow},
+    source::records::{Overview, RecordColumn, RecordId, RecordRow},
+    widgets::scrollbar,
     widgets::table::{
         Cell,
         Sizing::{self, Number, Text},
@@ -14,27 +15,26 @@ use crate::tui::{
     },
 };
 
-/// The minimum width of the client and the topic.
-const MIN_NAME_WIDTH: usize = 8;
+/// Cells between two columns, at most.
+const GAP: usize = 2;
 
-/// The columns on a screen of `width` cells, in the order of [`cells`] and of `RecordColumn`.
-///
-/// The minimum widths of all but the headers and the time fit 80 cells. On a wider screen, the
-/// value, the topic and the key grow before the headers are shown.
-pub(super) fn columns(unit: Unit, width: usize) -> [TableColumn; 11] {
-    let spare = width.saturating_sub(80);
+/// Each cell of the screen beyond this width widens a column, until the text has enough.
+const GROWTH_FROM: usize = 100;
+
+/// The columns at their narrowest, in the order of [`cells`] and of `RecordColumn`.
+pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
     [
-        column(unit.singular(), "n", Number, 3),
-        column("time", "time", Text { min: 15 }, 9),
+        column(unit.singular(), "n", Number, 4),
+        column("time", "time", Text { min: 15 }, 3),
         column("direction", "dir", Text { min: 8 }, 2),
-        column("client", "client", Text { min: MIN_NAME_WIDTH }, 8),
-        column("topic", "topic", Text { min: MIN_NAME_WIDTH + spare / 8 }, 4),
-        column("partition", "p", Number, 6),
-        column("offset", "offset", Number, 5),
-        column("key", "key", Text { min: 10 + spare / 20 }, 0),
-        column("value", "value", Text { min: 12 + spare / 5 }, 1),
+        column("client", "client", Text { min: 9 }, 9),
+        column("topic", "topic", Text { min: 8 }, 5),
+        column("partition", "p", Number, 8),
+        column("offset", "offset", Number, 6),
+        column("key", "key", Text { min: 10 }, 0),
+        column("value", "value", Text { min: 16 }, 1),
         column("headers", "headers", Text { min: 24 }, 10),
-        column("outcome", "outcome", Text { min: 8 }, 7),
+        column("outcome", "outcome", Text { min: 7 }, 7),
     ]
 }
 
@@ -47,54 +47,62 @@ fn column(
     TableColumn { title, short_title, sizing, hide_rank }
 }
 
-/// Whether the ends of `names` tell more of them apart than their starts do in a narrow column, as
-/// with `connect-configs` and `connect-status`.
-pub(super) fn differ_at_end<'a>(names: impl Iterator<Item = &'a str>) -> bool {
-    let (mut starts, mut ends) = (HashSet::new(), HashSet::new());
-    for name in names.collect::<HashSet<_>>() {
-        starts.insert(name.chars().take(MIN_NAME_WIDTH - 1).collect::<String>());
-        ends.insert(name.chars().rev().take(MIN_NAME_WIDTH - 1).collect::<String>());
-    }
-    ends.len() > starts.len()
-}
-
-/// How the rows of a list are presented.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// How the rows of a list are presented. It depends on no particular row, so that scrolling and
+/// sorting move no column.
+#[derive(Clone, Debug, Default)]
 pub(super) struct Presentation {
     /// The columns with one value, which the title has instead.
     pub constant: Vec<RecordColumn>,
-    /// The width of the screen.
-    pub width: usize,
     pub hides_microseconds: bool,
-    /// Whether a row with headers has been on the screen. Until then they get no column.
-    pub shows_headers: bool,
-    /// The widths of the widest interpreted key and value that have been loaded.
-    pub interpreted_widths: [usize; 2],
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
 }
 
 impl Presentation {
-    pub(super) fn columns(&self, unit: Unit) -> [TableColumn; 11] {
-        let mut columns = columns(unit, self.width);
-        // A window's time or an exception is of no use when cut short, so it displaces other
-        // columns. The key and the value share three quarters of the width beyond 80 cells.
-        let mut spare = self.width.saturating_sub(80) * 3 / 4;
-        let key_and_value = columns.iter_mut().skip(RecordColumn::Key as usize);
-        for (column, wanted) in key_and_value.zip(self.interpreted_widths) {
-            if let Text { min } = &mut column.sizing {
-                let growth = wanted.saturating_sub(*min).min(spare);
+    /// The columns for a screen of `width` cells, and their widest cells. Microseconds go before
+    /// any cell is cut.
+    pub(super) fn fit(
+        &mut self,
+        unit: Unit,
+        overview: &Overview,
+        width: usize,
+    ) -> ([TableColumn; 11], Vec<Cell>) {
+        use RecordColumn::{Client, Direction, Key, Outcome, Topic, Value};
+        let mut columns = columns(unit);
+        self.hides_microseconds = false;
+        let cells = self.cells(overview.last, &overview.widest);
+        let filled = cells.iter().zip(&columns).filter(|(cell, _)| !cell.text.is_empty());
+        let widths = filled.map(|(cell, column)| cell.text.width().max(column.title.width()) + GAP);
+        self.hides_microseconds =
+            widths.sum::<usize>() + usize::from(scrollbar::WIDTH) > width + GAP;
+
+        // An interpreted key or value, such as a window's time or an exception, is of no use when
+        // cut short. The minimums never grow faster than the screen, so widening hides no column.
+        let [key, value] = overview.widest.interpreted_widths;
+        let mut spare = width.saturating_sub(GROWTH_FROM);
+        for (column, wanted) in [
+            (Key, key),
+            (Value, value.clamp(28, 36)),
+            (Topic, 16),
+            (Client, 16),
+            (Outcome, 10),
+            (Key, 16),
+            (Value, value.max(36)),
+        ] {
+            let content = cells.get(column as usize).map_or(0, |cell| cell.text.width());
+            if let Some(Text { min }) = columns.get_mut(column as usize).map(|it| &mut it.sizing) {
+                let growth = wanted.min(content).saturating_sub(*min).min(spare);
                 *min += growth;
                 spare -= growth;
             }
         }
-        if let Some(direction) = columns.get_mut(RecordColumn::Direction as usize)
+        if let Some(direction) = columns.get_mut(Direction as usize)
             && self.origin.is_some()
         {
             // The delay is what a trace is for, so it is never cut.
             direction.sizing = Text { min: usize::MAX };
         }
-        columns
+        (columns, self.cells(overview.last, &overview.widest))
     }
 
     /// The cells of a row. Those of constant columns are empty, which hides the columns.
@@ -151,7 +159,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell
         or_dim(row.offset.map(|offset| offset.to_string()), "-"),
         or_dim(row.key.clone(), "null"),
         or_dim(row.value.clone(), "null"),
-        plain(if presentation.shows_headers { &row.headers } else { "" }),
+        plain(&row.headers),
         Cell::new(&row.outcome, outcome),
     ]
 }

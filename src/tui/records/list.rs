@@ -3,9 +3,8 @@
 use std::{collections::HashMap, sync::Arc};
 
 use ratatui::{buffer::Buffer, layout::Rect};
-use unicode_width::UnicodeWidthStr;
 
-use super::columns::{Presentation, columns, differ_at_end};
+use super::columns::{Presentation, columns};
 use crate::tui::{
     list::Unit,
     source::records::{
@@ -20,14 +19,11 @@ use crate::tui::{
     },
 };
 
-/// Cells between two columns, at most.
-const GAP: usize = 2;
-
 /// The records of one selection.
 #[derive(Debug)]
 pub(super) struct RecordList {
     pub selection: RecordSelection,
-    /// `None` for capture order.
+    /// `None` for the default order.
     pub sort: Option<RecordSort>,
     pub hides_routine: bool,
     pub overview: Overview,
@@ -43,10 +39,8 @@ pub(super) struct RecordList {
     presentation: Presentation,
     /// The width of the screen.
     available: usize,
-    /// Whether a row with headers has been on the screen.
-    has_shown_headers: bool,
-    /// The width of the widest row so far, with microseconds and without its constant cells.
-    widest_row: usize,
+    /// Number of exchanges that `overview` covers.
+    n_summarised: usize,
     scan: Scan,
     /// Number of exchanges scanned.
     examined: usize,
@@ -89,7 +83,8 @@ impl RecordList {
         anchor: Anchor,
         unit: Unit,
     ) -> RecordList {
-        let mut table = Table::new(&columns(unit, 0));
+        let mut table = Table::new(&columns(unit));
+        table.names = vec![RecordColumn::Client as usize, RecordColumn::Topic as usize];
         table.sorted = sort.map(header_mark);
         RecordList {
             selection,
@@ -99,8 +94,7 @@ impl RecordList {
             unit,
             presentation: Presentation::default(),
             available: 0,
-            has_shown_headers: false,
-            widest_row: 0,
+            n_summarised: 0,
             is_centring: false,
             index: Arc::default(),
             table,
@@ -127,6 +121,7 @@ impl RecordList {
     pub(super) fn set_hides_routine(&mut self, hides_routine: bool) {
         if std::mem::replace(&mut self.hides_routine, hides_routine) != hides_routine {
             let selected = self.selected_id().filter(|_| self.anchor == Anchor::Cursor);
+            self.n_summarised = 0;
             self.restart(selected.map_or(self.anchor, Anchor::Record));
         }
     }
@@ -153,14 +148,6 @@ impl RecordList {
             centre_cursor(&mut self.table, area);
         }
         self.table.scroll_to_cursor(area);
-        let has_headers = |row| {
-            let loaded = self.index.get(row).and_then(|id| self.rows.get(&id));
-            loaded.is_some_and(|(row, _)| !row.headers.is_empty())
-        };
-        if !self.has_shown_headers && self.table.visible(area).any(has_headers) {
-            self.has_shown_headers = true;
-            self.format_rows();
-        }
     }
 
     pub(super) fn selected_id(&self) -> Option<RecordId> {
@@ -216,13 +203,18 @@ impl RecordList {
         let selected = self.selected_id();
         let index = Arc::make_mut(&mut self.index);
         index.merge(&part.replaced, part.runs);
-        if part.sorted.is_some() {
+        if part.sorted.is_some() || part.is_in_input_order {
             index.sorted = part.sorted;
         }
+        let default = index.sorted.is_some().then_some(RecordSort::TIME);
+        self.table.sorted = self.sort.or(default).map(header_mark);
         (self.examined, self.n_damaged) = (part.examined, part.n_damaged);
         let len = self.index.len();
         self.table.set_len(len);
-        self.overview = part.overview;
+        // A scan in another order keeps the columns until it has caught up with the previous one.
+        if part.examined >= self.n_summarised || part.state.is_some() {
+            (self.overview, self.n_summarised) = (part.overview, part.examined);
+        }
         self.format_rows();
         let row = match self.anchor {
             Anchor::Cursor => selected.map(|id| self.index.row_of(id)),
@@ -284,45 +276,24 @@ impl RecordList {
         self.format_rows();
     }
 
-    /// Makes the cells of the loaded rows. Microseconds go before any cell is cut.
+    /// Sizes the columns for the whole list, and makes the cells of the loaded rows.
     fn format_rows(&mut self) {
         let is_trace = matches!(self.selection, RecordSelection::SameAs(_));
-        let mut wanted = Presentation {
-            constant: self.overview.constant.clone(),
-            width: self.available,
-            hides_microseconds: false,
-            shows_headers: self.has_shown_headers,
-            interpreted_widths: self.presentation.interpreted_widths,
-            origin: self.overview.earliest.filter(|_| is_trace),
-        };
+        let presentation = &mut self.presentation;
+        presentation.origin = self.overview.earliest.filter(|_| is_trace);
+        presentation.constant.clone_from(&self.overview.constant);
         // A single record has only constants, and in a trace the direction carries the delay.
-        wanted.constant.retain(|&column| {
+        presentation.constant.retain(|&column| {
             self.index.len() > 1 && !(is_trace && column == RecordColumn::Direction)
         });
-        for (&id, (row, _)) in &self.rows {
-            let cells = wanted.cells(id, row).into_iter().map(|cell| cell.text.width());
-            let width = cells.filter(|&width| width > 0).map(|width| width + GAP);
-            self.widest_row = self.widest_row.max(width.sum());
-            for (widest, own) in wanted.interpreted_widths.iter_mut().zip(row.interpreted_widths) {
-                *widest = own.max(*widest);
-            }
-        }
-        wanted.hides_microseconds = self.widest_row > self.available;
-        if wanted != self.presentation {
-            self.table.set_columns(&wanted.columns(self.unit));
-            self.presentation = wanted;
-        }
+        let (columns, widest) = presentation.fit(self.unit, &self.overview, self.available);
+        self.table.set_columns(&columns);
+        self.table.measure_texts(widest.iter().map(|cell| cell.text.as_str()));
         for (&id, (row, cells)) in &mut self.rows {
-            *cells = self.presentation.cells(id, row);
-            self.table.measure(cells);
-        }
-        for column in [RecordColumn::Client as usize, RecordColumn::Topic as usize] {
-            let cells = self.rows.values().filter_map(|(_, cells)| cells.get(column));
-            // The choice is kept, so that scrolling does not change how a name looks.
-            if !self.table.cut_at_start.contains(&column)
-                && differ_at_end(cells.map(|cell| cell.text.as_str()))
-            {
-                self.table.cut_at_start.push(column);
+            *cells = presentation.cells(id, row);
+            // The longest delay need not have the widest text.
+            if is_trace {
+                self.table.measure_texts(cells.iter().map(|cell| cell.text.as_str()));
             }
         }
     }

@@ -19,8 +19,7 @@ use super::{
     keys::Action,
     list::Unit,
     source::records::{
-        RecordColumn, RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, RowFields,
-        SharedHistory,
+        RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, RowFields, SharedHistory,
     },
     task::{TaskLane, TaskReply, TaskRequest},
     widgets::DrawContext,
@@ -166,7 +165,7 @@ impl RecordsView {
         let selection = RecordSelection::SameAs(id);
         self.trace = Some(RecordList::new(
             selection,
-            Some(RecordSort { column: RecordColumn::Time, is_descending: false }),
+            Some(RecordSort::TIME),
             Anchor::AfterOrigin,
             self.unit,
         ));

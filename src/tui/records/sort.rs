@@ -7,7 +7,7 @@ use crate::tui::{
     suggest::unknown_name,
 };
 
-/// The order by the next of the `filled` columns. Capture order follows the last one.
+/// The order by the next of the `filled` columns. The default order follows the last one.
 pub(super) fn by_next_column(
     current: Option<RecordSort>,
     mut filled: impl Iterator<Item = usize>,
@@ -28,13 +28,13 @@ pub(super) fn by_column(current: Option<RecordSort>, column: usize) -> Option<Re
     Some(RecordSort { column, is_descending })
 }
 
-/// The order by a column title, descending if it starts with `-`; capture order if it is empty.
+/// The order by a column title, descending if it starts with `-`; the default if it is empty.
 pub(super) fn by_name(name: &str, unit: Unit) -> Result<Option<RecordSort>, String> {
     if name.is_empty() {
         return Ok(None);
     }
     let title = name.strip_prefix('-').unwrap_or(name);
-    let all = columns(unit, 0);
+    let all = columns(unit);
     let mut named = all.iter().zip(RecordColumn::ALL);
     match named.find(|(it, _)| [it.title, it.short_title].contains(&title)) {
         Some((_, column)) => Ok(Some(RecordSort { column, is_descending: name.starts_with('-') })),

@@ -16,7 +16,7 @@ pub(super) fn title(list: &RecordList, n_exchanges: usize) -> String {
         title.push_str(&format!(": {noun} {} of {}", row + 1, list.index.len()));
     }
     let n_records = list.index.n_records();
-    if n_records > list.index.len() {
+    if list.sort.is_some() && n_records > list.index.len() {
         title.push_str(&format!(" (sort limit; {n_records} in all)"));
     }
     if let Some(examined) = list.progress() {

@@ -14,6 +14,7 @@ mod query;
 mod record_input;
 pub(super) mod records;
 mod reference_views;
+mod sampling;
 mod segments;
 mod session;
 mod stats_filter;

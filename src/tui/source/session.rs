@@ -65,6 +65,19 @@ fn n_settled(index: &Index, examined: usize) -> usize {
     recent.find(is_answered_since).unwrap_or(examined)
 }
 
+/// The default cells, and what the list shows beside them.
+pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) -> Row {
+    let mut row = ExchangeRow::new(index, exchange);
+    let broker = session.broker_of(index, exchange.connection);
+    row.broker.extend(broker.map(|node| node.to_string()));
+    let troubles = index.tcp_troubles(exchange).into_iter();
+    row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
+    row.slow_latency = exchange.latency().filter(|&nanos| {
+        Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(session, exchange)
+    });
+    row
+}
+
 impl<'s> SessionSource<'s> {
     /// Creates a source that reads from `session`.
     pub fn new(session: &'s Session, catalogue: &'static Catalogue) -> SessionSource<'s> {
@@ -74,19 +87,6 @@ impl<'s> SessionSource<'s> {
     /// Records that the indexing thread panicked.
     pub fn fail(&self) {
         self.failed.store(true, Ordering::Relaxed);
-    }
-
-    /// The default cells, and what the list shows beside them.
-    fn list_row(&self, index: &Index, exchange: &Exchange) -> Row {
-        let mut row = ExchangeRow::new(index, exchange);
-        let broker = self.session.broker_of(index, exchange.connection);
-        row.broker.extend(broker.map(|node| node.to_string()));
-        let troubles = index.tcp_troubles(exchange).into_iter();
-        row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
-        row.slow_latency = exchange.latency().filter(|&nanos| {
-            Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(self.session, exchange)
-        });
-        row
     }
 
     /// If `exchange` matches `target`, returns the side to show.
@@ -194,7 +194,7 @@ impl Exchanges for SessionSource<'_> {
     fn rows(&self, indices: &[usize]) -> Vec<Row> {
         let index = self.session.index();
         let exchanges = indices.iter().filter_map(|idx| index.exchange(idx + 1));
-        let rows = exchanges.map(|exchange| self.list_row(&index, &exchange));
+        let rows = exchanges.map(|exchange| list_row(self.session, &index, &exchange));
         rows.collect()
     }
 

@@ -1,15 +1,27 @@
-//! Counts the exchanges and errors of a capture over time, resuming as the index grows.
+//! Counts the exchanges and errors of a capture over time, and measures the list's columns,
+//! resuming as the index grows.
 
 use std::{
     collections::{BTreeMap, HashMap},
     ops::RangeInclusive,
 };
 
-use crate::analysis::model::{ExchangeFields, is_follower_fetch, is_routine};
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    exchanges::Row,
+    sampling::{Sampler, digits, widen},
+    session::list_row,
+};
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields, is_follower_fetch, is_routine};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
 
 /// Exchanges examined while the index is locked.
 const BATCH: usize = 1 << 10;
+
+/// Exchanges that are all measured, and as many again that have an error or lack a message.
+const MEASURED_ROWS: usize = 2_000;
 
 /// Number of intervals beyond which their length doubles; far more than a screen has columns.
 const MAX_INTERVALS: i64 = 1 << 12;
@@ -22,6 +34,8 @@ pub(crate) struct Traffic {
     /// Number of exchanges with a malformed message.
     pub n_malformed: usize,
     pub n_routine: usize,
+    /// The widest cell of each column of the list.
+    pub widest: Row,
     /// The times of the earliest and the latest exchange.
     times: Option<(i64, i64)>,
     /// An interval is `1 << shift` nanoseconds long.
@@ -113,6 +127,9 @@ pub(crate) struct TrafficScan {
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
     was_numbering_final: bool,
+    sampler: Sampler<5>,
+    /// Number of exchanges seen with an error or without one of their messages.
+    n_unusual: usize,
 }
 
 impl TrafficScan {
@@ -154,6 +171,7 @@ impl TrafficScan {
             first_error: (has_error || is_malformed).then_some(exchange.n),
         };
         self.traffic.add(exchange.time(), interval);
+        self.measure(session, index, exchange, has_error || is_malformed);
         if !exchange.is_complete() {
             return self.pending.push(n);
         }
@@ -164,5 +182,29 @@ impl TrafficScan {
         self.traffic.n_routine += usize::from(is_routine(session, index, exchange, is_follower));
         self.traffic.n_errors += usize::from(has_error);
         self.traffic.n_malformed += usize::from(is_malformed);
+    }
+
+    fn measure(&mut self, session: &Session, index: &Index, exchange: &Exchange, is_failed: bool) {
+        let messages = [&exchange.request, &exchange.response];
+        self.n_unusual += usize::from(is_failed || messages.iter().any(|it| it.is_none()));
+        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+        let sizes = [
+            exchange.connection as usize,
+            api.map_or(0, str::len),
+            messages.into_iter().flatten().map(|message| digits(message.size.into())).sum(),
+            exchange.latency().map_or(0, |nanos| digits(nanos.unsigned_abs())),
+            self.n_unusual.min(MEASURED_ROWS),
+        ];
+        if !self.sampler.picks(MEASURED_ROWS, sizes) {
+            return;
+        }
+        let (row, widest) = (list_row(session, index, exchange), &mut self.traffic.widest);
+        for field in DEFAULT_COLUMNS {
+            if row.text(field).width() > widest.text(field).width() {
+                *widest = std::mem::take(widest).with(field, row.text(field));
+            }
+        }
+        widen(&mut widest.broker, &row.broker);
+        widen(&mut widest.tcp_analysis, &row.tcp_analysis);
     }
 }

@@ -14,7 +14,7 @@ pub(crate) const KEYS: [(Hint, &str); 9] = [
         "go to the next/previous finding, or mark in the lane",
     ),
     ((&[Action::MarkTime], "range"), "start or cancel a range that reaches to the cursor"),
-    ((&[Action::Zoom], "maximise"), "maximise the timeline and unfold flat lanes, or restore it"),
+    ((&[Action::Zoom], "maximise"), "maximise the timeline and unfold quiet lanes, or restore it"),
     ((&[Action::ColumnLeft, Action::ColumnRight], "time"), "move back/forward in time"),
     ((&[Action::Up, Action::Down], "lane"), "go to the lane above/below"),
     ((&[Action::Quit], "back"), "leave the findings tab"),
@@ -36,7 +36,10 @@ pub(crate) fn legend() -> Vec<(&'static str, String)> {
     let marks = MARKS.map(mark_names).map(|(symbol, _, meaning)| format!("{symbol} {meaning}"));
     vec![
         ("├──┤ !", "the period of a finding; a lane that a finding names".to_owned()),
-        ("▂▅█", "the longest wait or a group's overdue lag, with the peak at right".to_owned()),
+        (
+            "▂▅█",
+            "the longest wait for a response, or a group's lag; the peak is at right".to_owned(),
+        ),
         ("▁ ░", format!("quiet; {CAPTURE_GAP}. A blank means no traffic")),
         ("marks", marks.join(", ")),
     ]

@@ -2,6 +2,7 @@
 //! tables.
 
 pub(crate) mod ansi;
+pub(crate) mod name;
 pub(crate) mod scrollbar;
 pub(crate) mod scrolled_line;
 pub(crate) mod table;

@@ -14,7 +14,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate_start,
+    DrawContext, draw_title, draw_wrapped, name::cut_name, scroll_to_show, scrollbar, text_at,
 };
 use crate::output::render::{ColumnWidth, cut_to_width, fit_columns};
 use crate::tui::{Theme, keys::Action};
@@ -24,7 +24,7 @@ pub(crate) use crate::tui::source::tables::model::{Sizing, TableColumn, Tone};
 /// Rows above the first data row: the title bar and the column headers.
 pub(crate) const HEADER_ROWS: u16 = 2;
 
-/// From this width, columns are two cells apart instead of one.
+/// From this width, columns are two cells apart instead of one, unless that would hide a column.
 const WIDE_GAP_FROM: usize = 120;
 
 /// The content of a cell. The text must already be escaped.
@@ -54,7 +54,7 @@ impl Cell {
 /// The state of a table. Every `area` is that of the entire table, including its title bar.
 #[derive(Clone, Debug)]
 pub(crate) struct Table {
-    /// Each column and the width of its widest cell so far, so that scrolling never narrows it.
+    /// Each column and the width of its widest cell.
     columns: Vec<(TableColumn, usize)>,
     len: usize,
     cursor: usize,
@@ -64,8 +64,8 @@ pub(crate) struct Table {
     n_skipped: usize,
     /// The column that the rows are sorted by, which is never hidden, and whether they descend.
     pub sorted: Option<(usize, bool)>,
-    /// The columns whose cells lose their start instead of their end.
-    pub cut_at_start: Vec<usize>,
+    /// The columns of names, which lose whole words instead of their end.
+    pub names: Vec<usize>,
 }
 
 /// A visible column.
@@ -73,7 +73,22 @@ pub(crate) struct Table {
 struct Slot {
     idx: usize,
     column: TableColumn,
+    /// Offset from the left edge of the table.
+    x: usize,
     width: usize,
+    /// Cells before the next column.
+    gap: usize,
+}
+
+impl Slot {
+    /// The offset at which `text` starts. Numbers are right-aligned.
+    fn start_of(&self, text: &str) -> u16 {
+        let indent = match self.column.sizing {
+            Sizing::Number => self.width.saturating_sub(text.width()),
+            Sizing::Text { .. } => 0,
+        };
+        u16::try_from(self.x + indent).unwrap_or(u16::MAX)
+    }
 }
 
 impl Table {
@@ -85,7 +100,7 @@ impl Table {
             scroll: 0,
             n_skipped: 0,
             sorted: None,
-            cut_at_start: Vec::new(),
+            names: Vec::new(),
         }
     }
 
@@ -108,11 +123,9 @@ impl Table {
 
     /// The column whose header is at this screen position.
     pub(crate) fn header_at(&self, at: Position, area: Rect) -> Option<usize> {
-        let (available, mut end) = (self.width_for_columns(area), usize::from(area.x));
-        let slot = self.layout(available).into_iter().find(|slot| {
-            end += slot.width + gap(available);
-            usize::from(at.x) < end
-        });
+        let mut slots = self.layout(self.width_for_columns(area)).into_iter();
+        let x = usize::from(at.x.saturating_sub(area.x));
+        let slot = slots.find(|slot| x < slot.x + slot.width + slot.gap);
         slot.filter(|_| at.y == area.y + 1).map(|slot| slot.idx)
     }
 
@@ -136,11 +149,7 @@ impl Table {
         self.select(self.cursor.saturating_add_signed(by));
     }
 
-    /// Widens the columns for a row that is about to be shown.
-    pub(crate) fn measure(&mut self, cells: &[Cell]) {
-        self.measure_texts(cells.iter().map(|cell| cell.text.as_str()));
-    }
-
+    /// Widens the columns for a row.
     pub(crate) fn measure_texts<'a>(&mut self, texts: impl Iterator<Item = &'a str>) {
         for ((_, width), text) in self.columns.iter_mut().zip(texts) {
             *width = text.width().max(*width);
@@ -202,6 +211,10 @@ impl Table {
             draw_wrapped(buffer, body, &[(placeholder, Style::new())], "");
             return;
         }
+        let slots = self.layout(self.width_for_columns(area));
+        for slot in &slots {
+            self.draw_heading(ui.theme, slot, body, buffer);
+        }
         if self.len > height(area) {
             let scrolled = scrollbar::Scrolled { len: self.len, first: self.scroll, marks: &[] };
             let rows =
@@ -209,26 +222,14 @@ impl Table {
             scrollbar::draw(ui.theme, &scrolled, rows, buffer);
             body.width = body.width.saturating_sub(scrollbar::WIDTH);
         }
-        let slots = self.layout(usize::from(body.width));
-        draw_line(&slots, body, 0, buffer, |slot| {
-            let arrow = self.arrow(slot.idx);
-            let title = match slot.column.title.width() + arrow.width() <= slot.width {
-                true => slot.column.title,
-                false => slot.column.short_title,
-            };
-            match arrow {
-                "" => (title.into(), ui.theme.dim()),
-                _ => (format!("{title}{arrow}").into(), ui.theme.notice()),
-            }
-        });
         for (y, row) in (1..body.height).zip(visible) {
             let (cells, is_selected) = (cells(row), row == self.cursor);
             draw_line(&slots, body, y, buffer, |slot| {
                 let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
                     return ("…".into(), Style::new());
                 };
-                let text = match self.cut_at_start.contains(&slot.idx) {
-                    true => truncate_start(&cell.text, slot.width),
+                let text = match self.names.contains(&slot.idx) {
+                    true => cut_name(&cell.text, slot.width),
                     false => cell.text.as_str().into(),
                 };
                 (text, cell.tone.style(ui.theme))
@@ -238,6 +239,21 @@ impl Table {
                 ui.theme.paint_selection(true, line, buffer);
             }
         }
+    }
+
+    /// Draws the title of a column. The sort arrow may use the gap, so that sorting moves nothing.
+    fn draw_heading(&self, theme: Theme, slot: &Slot, area: Rect, buffer: &mut Buffer) {
+        let arrow = self.arrow(slot.idx);
+        let to_edge = usize::from(area.width).saturating_sub(slot.x + arrow.width());
+        // The full title leaves a blank before the next one.
+        let room = slot.width.min(slot.width + slot.gap - 1 - arrow.width().min(slot.width));
+        let title = match slot.column.title.width() <= room.min(to_edge) {
+            true => slot.column.title,
+            false => slot.column.short_title,
+        };
+        let text = format!("{}{arrow}", cut_to_width(title, to_edge));
+        let style = if arrow.is_empty() { theme.dim() } else { theme.notice() };
+        text_at(buffer, area, slot.start_of(&text), 0, &text, style);
     }
 
     /// The mark after the title of a column.
@@ -262,8 +278,8 @@ impl Table {
         let columns = self.columns.iter().enumerate().skip(self.n_skipped);
         let filled = Vec::from_iter(columns.filter(|(_, (_, content))| *content > 0));
         let widths = filled.iter().map(|&(idx, &(column, content))| {
-            let arrow = self.arrow(idx).width();
-            let full = content.max(column.title.width() + arrow);
+            let is_sorted = self.sorted.is_some_and(|(sorted, _)| sorted == idx);
+            let full = content.max(column.title.width());
             let (min, preferred) = match column.sizing {
                 // On a narrow screen, content needs the space more than the titles of numbers do.
                 Sizing::Number if available < WIDE_GAP_FROM => (content, content),
@@ -271,17 +287,25 @@ impl Table {
                 Sizing::Text { min } => (content.min(min), full),
             };
             ColumnWidth {
-                min: min.max(column.short_title.width() + arrow),
+                min: min.max(column.short_title.width()),
                 preferred,
                 full,
-                hide_rank: if arrow > 0 { 0 } else { column.hide_rank.saturating_add(1) },
+                hide_rank: if is_sorted { 0 } else { column.hide_rank.saturating_add(1) },
                 is_optional: false,
             }
         });
-        let shown = fit_columns(&Vec::from_iter(widths), gap(available), available);
+        let widths = Vec::from_iter(widths);
+        let [tight, loose] = [1, 2].map(|gap| fit_columns(&widths, gap, available));
+        let (shown, gap) = match available >= WIDE_GAP_FROM && loose.len() == tight.len() {
+            true => (loose, 2),
+            false => (tight, 1),
+        };
+        let mut next = 0;
         let slots = shown.into_iter().filter_map(|(nth, width)| {
             let &(idx, &(column, _)) = filled.get(nth)?;
-            Some(Slot { idx, column, width })
+            let x = next;
+            next += width + gap;
+            Some(Slot { idx, column, x, width, gap })
         });
         slots.collect()
     }
@@ -292,10 +316,6 @@ fn height(area: Rect) -> usize {
     usize::from(area.height.saturating_sub(HEADER_ROWS))
 }
 
-fn gap(available: usize) -> usize {
-    if available < WIDE_GAP_FROM { 1 } else { 2 }
-}
-
 /// Draws row `y` of `area` with the text and style that `content` returns for each column.
 fn draw_line<'a>(
     slots: &[Slot],
@@ -304,16 +324,9 @@ fn draw_line<'a>(
     buffer: &mut Buffer,
     content: impl Fn(&Slot) -> (Cow<'a, str>, Style),
 ) {
-    let mut x = 0;
     for slot in slots {
         let (text, style) = content(slot);
         let text = cut_to_width(&text, slot.width);
-        let indent = match slot.column.sizing {
-            Sizing::Number => slot.width.saturating_sub(text.width()),
-            Sizing::Text { .. } => 0,
-        };
-        let start = u16::try_from(x + indent).unwrap_or(u16::MAX);
-        text_at(buffer, area, start, y, &text, style);
-        x += slot.width + gap(usize::from(area.width));
+        text_at(buffer, area, slot.start_of(&text), y, &text, style);
     }
 }

@@ -119,7 +119,7 @@ fn equal_waits_are_drawn_equally_high_on_a_stated_scale() {
         net.packet(socket, SERVER, ".", &response);
     }
     let text = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
-    assert!(text.contains("= 8.00 s wait"), "{text}");
+    assert!(text.contains("request waited 8.00 s"), "{text}");
     for label in ["broker 1", "broker 2"] {
         let lane = text.lines().find(|line| line.contains(label)).unwrap();
         assert!(lane.matches(['█', '8']).count() > 20 && lane.ends_with("8.00 s"), "{text}");
@@ -184,7 +184,7 @@ fn refused_writes_are_marked_in_the_lane_of_their_client_and_blame_no_broker() {
 fn flat_lanes_are_folded_unless_all_are_asked_for() {
     let net = stall(6, 2, 10, 8);
     let folded = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
-    assert!(folded.contains("5 flat lanes") && !folded.contains("broker 6"), "{folded}");
+    assert!(folded.contains("5 more, quiet") && !folded.contains("broker 6"), "{folded}");
     let all = kafscope(&["stats", "--timeline", "--all", "-"], &net.file).stdout;
-    assert!(!all.contains("flat lanes") && all.contains("broker 6"), "{all}");
+    assert!(!all.contains("more, quiet") && all.contains("broker 6"), "{all}");
 }

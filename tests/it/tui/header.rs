@@ -109,17 +109,35 @@ fn the_summary_counts_errors_and_leads_to_them() {
 #[test]
 fn the_sparkline_marks_errors_and_the_selection_without_colour() {
     let capture = open(STALE_LEADER);
-    let mut tui = tui(&capture);
+    let mut tui = Session::on(source(&capture), 240, 24);
+    let row = |tui: &Session<_>, y| tui.screen(240, 24).lines().nth(y).unwrap().to_owned();
     set_theme(&mut tui, Theme::Plain);
     let first = column_of(&row(&tui, 1), "◆");
     let error = column_of(&row(&tui, 1), "!");
     tui.press("G");
-    assert_eq!(column_of(&row(&tui, 1), "◆"), 78);
+    assert_has(&row(&tui, 1), "◆ ");
     assert!(first < error);
     tui.click(error, 1);
     assert_eq!(column_of(&row(&tui, 1), "◆"), error);
     let n = matching(&capture, "size(errors) > 0")[0].n;
     assert_has(&row(&tui, 2), &format!("exchange {n} of"));
+}
+
+#[test]
+fn the_sparkline_is_labelled_cuts_no_finding_and_ignores_the_focus() {
+    let capture = open(STALE_LEADER);
+    let mut tui = tui(&capture);
+    for width in (60..240).step_by(7) {
+        tui.send(Msg::Resize(width, 24));
+        let summary = |tui: &Session<_>| tui.screen(width, 24).lines().nth(1).unwrap().to_owned();
+        let chart = |line: &str| line.split_once("requests ◆").map(|(_, it)| it.to_owned());
+        let line = summary(&tui);
+        assert_eq!(line.contains('◆'), chart(&line).is_some(), "{line}");
+        assert!(width > 160 || !(line.contains('◆') && line.contains('…')), "{line}");
+        tui.press("<enter>");
+        assert_eq!(chart(&summary(&tui)), chart(&line));
+        tui.press("<esc>");
+    }
 }
 
 #[test]

@@ -52,6 +52,18 @@ fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
 }
 
 #[test]
+fn the_first_page_fits_40_rows_and_leads_to_the_rest() {
+    let mut session = Session::on(source(&shop()), 120, 40);
+    session.press("?");
+    let first = session.screen(120, 40);
+    assert!(first.contains("list all keys") && !first.contains(" to line "), "{first}");
+    session.press("/ <enter> G");
+    assert!(session.screen(120, 40).contains("mouse: click selects"));
+    session.press("<esc>");
+    assert!(session.screen(120, 40).contains("list all keys"));
+}
+
+#[test]
 fn enter_runs_the_selected_key() {
     for (through_help, direct) in [
         ("? <enter>", "<enter>"),
@@ -75,7 +87,7 @@ fn duplicates_work_but_are_not_advertised() {
         assert_eq!(tab_bar(duplicate), tab_bar(&tab.to_string()));
     }
     let mut session = Session::on(source(&shop()), 100, 250);
-    session.press("?");
+    session.press("? /");
     let help = session.screen(100, 250).replace('│', "");
     assert!(help.contains("\ntips"), "{help}");
     for start in ["R ", "S ", "A ", "records ", "apis ", "next-pane "] {

@@ -25,6 +25,7 @@ mod screens;
 mod screenshots;
 mod selection;
 mod sizes;
+mod still_lists;
 mod table_data;
 mod tables;
 mod timeline;

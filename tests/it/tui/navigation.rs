@@ -267,7 +267,7 @@ fn view_shows_progress_until_it_is_ready() {
 #[test]
 fn help_scrolls_to_its_end() {
     let mut tui = workload_tui();
-    tui.press("?");
+    tui.press("? / <enter>");
     assert!(tui.shows("keys of the") && tui.shows(" to line "));
     tui.press("G");
     assert!(tui.shows("mouse: click selects"));

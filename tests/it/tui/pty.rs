@@ -87,7 +87,7 @@ fn redraws_after_extreme_resizes() {
         let contents = screen.contents();
         let parts = [
             "exchange 2 of 24",
-            "▸\n 1  17:52:33.94383     111  ApiVersions",
+            "▸\n 1  17:52:33.943  ApiVersions",
             "request: MetadataRequest v12",
             "\n0000  00 00 00 17 00 03 00 0c",
             "\n? help  Enter open",

@@ -47,17 +47,17 @@ fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
     let capture = open(&stall(200, 137, 10, 8));
     let mut tui = findings_tab(&capture);
     let shown = rows(&tui);
-    assert!(shown[1].contains('!'), "the sparkline marks it: {shown:#?}");
+    assert!(shown[1].contains("clients waited long for responses"), "{shown:#?}");
     assert!(shown[4].contains("long-wait"), "{shown:#?}");
     assert!(shown[5].starts_with("! broker 137") && shown[5].contains("████"));
-    assert!(shown[6].starts_with("  199 flat lanes ") && !shown[6].contains('█'));
+    assert!(shown[6].starts_with("  199 more, quiet ") && !shown[6].contains('█'));
     assert!(focused(&tui).starts_with("▌findings"));
     tui.press("<tab>");
     assert!(focused(&tui).contains("broker 137: ApiVersions waited 8.00 s"));
     tui.press("z <down> <down>");
     assert!(focused(&tui).contains("broker 2: "));
     tui.press("z");
-    assert!(focused(&tui).contains("199 flat lanes: "));
+    assert!(focused(&tui).contains("199 more, quiet: "));
     tui.press("1 3");
     assert!(focused(&tui).starts_with("▌findings"));
 }

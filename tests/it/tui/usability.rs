@@ -56,7 +56,7 @@ fn the_summary_alarms_only_with_warnings_or_errors() {
     let healthy = open(CLUSTER);
     assert!(!matching(&healthy, "size(errors) > 0").is_empty());
     let mut calm = tui(&healthy, 80);
-    assert_has(&row(&calm, 80, 1), "error codes <e>  no known incident, ");
+    assert_has(&row(&calm, 80, 1), "error codes <e>  no known incident <3>");
     assert!(!is_red(&calm, 1));
     calm.press("4");
     assert!(!row(&calm, 80, 1).contains(']'));

@@ -155,7 +155,7 @@ impl fmt::Display for LaneId {
             LaneId::Server(address) => address.fmt(f),
             LaneId::Group(id) => write!(f, "group {id}"),
             LaneId::Client(id) => write!(f, "client {id}"),
-            LaneId::Flat(n_lanes) => write!(f, "{n_lanes} flat lanes"),
+            LaneId::Flat(n_lanes) => write!(f, "{n_lanes} more, quiet"),
             LaneId::Topics => f.write_str("topics"),
         }
     }

@@ -36,17 +36,17 @@ macro_rules! default_columns {
 // Field, minimum width, preferred width, maximum automatic width, hide priority.
 default_columns! {
     N 9 9 9 0;
-    Time 8 12 15 4;
-    Connection 4 4 7 7;
-    Client 15 15 24 9;
-    Server 15 15 24 8;
-    Api 15 18 28 0;
+    Time 8 12 15 2;
+    Connection 7 7 7 8;
+    Client 15 15 24 10;
+    Server 15 15 24 9;
+    Api 14 18 28 0;
     Version 2 2 4 0;
-    ClientId 9 10 20 3;
-    Topics 7 10 28 2;
-    Bytes 9 9 17 6;
-    LatencyMs 8 9 11 1;
-    Errors 12 42 42 0;
+    ClientId 9 24 24 3;
+    Topics 7 10 28 4;
+    Bytes 17 17 17 6;
+    LatencyMs 11 11 11 1;
+    Errors 12 26 42 0;
 }
 
 /// The least priority of a default column that is empty: it is hidden before the time and client id.
@@ -54,7 +54,7 @@ const EMPTY_PRIORITY: u8 = 5;
 
 /// The name and hide priority of the column of node ids, which follows the server's address.
 const BROKER: &str = "broker";
-const BROKER_PRIORITY: u8 = 6;
+const BROKER_PRIORITY: u8 = 7;
 
 /// Minimum width and maximum automatic width of a computed column.
 const COMPUTED_MIN_WIDTH: usize = 8;
@@ -87,24 +87,15 @@ pub(crate) struct ListColumn {
     pub source: CellSource,
     /// The width set by the user; `None` for automatic.
     pub width: Option<usize>,
-    /// Width of the widest cell seen so far, so that the layout stays stable while scrolling.
+    /// Width of the widest cell that has been measured.
     widest_cell: usize,
-    /// Whether there are visible rows, and it is empty in all of them.
-    pub is_empty: bool,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
     width_floor: usize,
 }
 
 impl ListColumn {
     fn new(name: &str, source: CellSource) -> ListColumn {
-        ListColumn {
-            name: name.to_owned(),
-            source,
-            width: None,
-            widest_cell: 0,
-            is_empty: false,
-            width_floor: 0,
-        }
+        ListColumn { name: name.to_owned(), source, width: None, widest_cell: 0, width_floor: 0 }
     }
 
     /// The columns of exchanges when none are chosen.
@@ -162,6 +153,16 @@ impl ListColumn {
         }
     }
 
+    /// Whether this is the default column of `field`.
+    pub(crate) fn is(&self, field: ExchangeField) -> bool {
+        self.as_default().is_some_and(|default| default.field == field)
+    }
+
+    /// Whether `name` is its name, or the long name of its field.
+    pub(crate) fn is_named(&self, name: &str) -> bool {
+        self.name == name || self.as_default().is_some_and(|default| default.field.name() == name)
+    }
+
     pub(crate) fn is_computed(&self) -> bool {
         matches!(self.source, CellSource::Computed { .. })
     }
@@ -217,7 +218,7 @@ impl ListColumn {
             (CellSource::Batch(_, it), _) => (usize::MAX, usize::MAX, it.hide_priority),
             (CellSource::Broker, _) if self.widest_cell == 0 => (usize::MAX, usize::MAX, u8::MAX),
             (CellSource::Broker, _) => (usize::MAX, usize::MAX, BROKER_PRIORITY),
-            (_, Some(it)) if self.is_empty => {
+            (_, Some(it)) if self.widest_cell == 0 => {
                 (it.min_width, it.preferred_width, it.hide_priority.max(EMPTY_PRIORITY))
             }
             (_, Some(it)) => (it.min_width, it.preferred_width, it.hide_priority),
@@ -231,15 +232,15 @@ impl ListColumn {
             preferred: unless_set(preferred.min(natural)),
             full: unless_set(full),
             hide_rank,
-            // One that has had content stays if it can, so that scrolling does not move the others.
-            is_optional: hide_rank > EMPTY_PRIORITY || self.is_empty && self.widest_cell == 0,
+            is_optional: hide_rank > EMPTY_PRIORITY || self.widest_cell == 0,
         }
     }
 
     /// Makes the number column wide enough for exchange numbers up to `max`.
     pub(crate) fn fit_numbers(&mut self, max: usize) {
-        if self.as_default().is_some_and(|default| default.field == ExchangeField::N) {
+        if self.is(ExchangeField::N) {
             self.width_floor = max.to_string().len();
+            self.widest_cell = self.width_floor;
         }
     }
 

@@ -1,10 +1,11 @@
 //! Horizontal layout of the exchange list's columns.
 //!
 //! When the list is not scrolled, low-priority columns are hidden and wide ones shrink to fit, and
-//! spare width goes to truncated columns. When it is scrolled, every column has its natural width
-//! and the first column stays pinned.
+//! spare width goes to truncated columns. The time has microseconds only if nothing is hidden or cut.
+//! When it is scrolled, every column has its natural width and the first column stays pinned.
 
 use super::column::ListColumn;
+use crate::analysis::model::ExchangeField;
 use crate::output::render::fit_columns;
 
 /// Cells between two columns.
@@ -34,11 +35,18 @@ pub(crate) struct ColumnLayout {
 
 impl ColumnLayout {
     /// Lays `all` out in `width` cells, skipping `scroll` columns after the first if given.
-    pub(crate) fn new(all: &[ListColumn], scroll: Option<usize>, width: usize) -> ColumnLayout {
+    pub(crate) fn new(
+        all: &[ListColumn],
+        scroll: Option<usize>,
+        width: usize,
+        sorted: &str,
+    ) -> ColumnLayout {
         match scroll {
-            None => match fitted(all, width) {
+            None => match fitted(all, width, sorted) {
                 // Keep the arrow from covering a header.
-                layout if layout.has_more_right => fitted(all, width.saturating_sub(ARROW_WIDTH)),
+                layout if layout.has_more_right => {
+                    fitted(all, width.saturating_sub(ARROW_WIDTH), sorted)
+                }
                 layout => layout,
             },
             Some(skipped) => scrolled(all, skipped, width),
@@ -85,8 +93,17 @@ fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>) -> Vec<VisibleC
 }
 
 /// Fits the columns into `available` cells.
-fn fitted(all: &[ListColumn], available: usize) -> ColumnLayout {
-    let widths = Vec::from_iter(all.iter().map(ListColumn::widths));
+fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
+    let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
+    let is_tight = widths.iter().map(|it| it.full + GAP).sum::<usize>() > available + GAP;
+    for (column, width) in all.iter().zip(&mut widths) {
+        if is_tight && column.is(ExchangeField::Time) {
+            width.full = width.preferred;
+        }
+        if column.is_named(sorted) {
+            width.hide_rank = 0;
+        }
+    }
     let columns = assign_offsets(fit_columns(&widths, GAP, available).into_iter());
     let end = columns.last().map_or(0, |last| last.x + last.width);
     ColumnLayout {
@@ -115,7 +132,6 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::analysis::model::ExchangeField;
     use crate::tui::{Row, list::Columns};
 
     fn columns(list: &str) -> Columns {
@@ -131,10 +147,10 @@ mod tests {
     #[test]
     fn hidden_columns_are_reachable_by_scrolling() {
         let columns = columns("n:5,client:20,api:18,v:2,error:14");
-        let layout = fitted(columns.all(), 80);
+        let layout = fitted(columns.all(), 80, "");
         assert_eq!(shown(&layout), [(0, 5), (1, 20), (2, 18), (3, 2), (4, 14)]);
         assert!(!layout.has_more_right);
-        let layout = fitted(columns.all(), 50);
+        let layout = fitted(columns.all(), 50, "");
         assert_eq!(shown(&layout), [(0, 5), (2, 18), (3, 2), (4, 14)]);
         assert!(layout.has_more_right);
         let layout = scrolled(columns.all(), 0, 49);
@@ -157,7 +173,7 @@ mod tests {
             .with(ExchangeField::N, "1")
             .with(ExchangeField::Api, "Fetch")
             .with(ExchangeField::Errors, "CORRUPT_MESSAGE")]);
-        let topics = |available| shown(&fitted(columns.all(), available))[2].1;
+        let topics = |available| shown(&fitted(columns.all(), available, ""))[2].1;
         // The three fixed-width columns and three gaps.
         let others = 5 + 18 + 14 + 3 * GAP;
         assert_eq!(topics(others + 20), 20);
@@ -167,7 +183,7 @@ mod tests {
 
     #[test]
     fn gap_after_a_column_is_its_drag_handle() {
-        let layout = fitted(columns("n:5,api:10").all(), 80);
+        let layout = fitted(columns("n:5,api:10").all(), 80, "");
         assert_eq!(layout.at(4).map(|visible| visible.idx), Some(0));
         assert_eq!(layout.at(5), None);
         assert_eq!(layout.boundary_at(5).map(|visible| visible.idx), Some(0));

@@ -91,9 +91,9 @@ impl Columns {
         &self.all
     }
 
-    /// Lays the columns out in `width` cells.
-    pub(crate) fn layout(&self, width: usize) -> ColumnLayout {
-        ColumnLayout::new(&self.all, self.scroll, width)
+    /// Lays the columns out in `width` cells. The one named `sorted` is not hidden.
+    pub(crate) fn layout(&self, width: usize, sorted: &str) -> ColumnLayout {
+        ColumnLayout::new(&self.all, self.scroll, width, sorted)
     }
 
     /// The name of the column under the cursor.
@@ -102,7 +102,7 @@ impl Columns {
     }
 
     /// Moves the cursor and scrolls until its column is visible in `width` cells.
-    pub(crate) fn move_cursor(&mut self, by: isize, width: usize) {
+    pub(crate) fn move_cursor(&mut self, by: isize, width: usize, sorted: &str) {
         let last = self.all.len().saturating_sub(1);
         let cursor = self.cursor.saturating_add_signed(by).min(last);
         self.cursor = cursor;
@@ -113,14 +113,14 @@ impl Columns {
             self.scroll = None;
             return;
         }
-        if self.scroll.is_none() && self.layout(width).shows(cursor, natural_width) {
+        if self.scroll.is_none() && self.layout(width, sorted).shows(cursor, natural_width) {
             return;
         }
         // Scrolling stops once the column directly follows the pinned first column.
         let start = self.scroll.unwrap_or(0).min(cursor - 1);
         for scroll in start..cursor {
             self.scroll = Some(scroll);
-            if self.layout(width).shows(cursor, natural_width) {
+            if self.layout(width, sorted).shows(cursor, natural_width) {
                 break;
             }
         }
@@ -180,12 +180,14 @@ impl Columns {
         computed.texts.get(nth).map(String::as_str)
     }
 
-    /// Updates the automatic widths from the visible rows.
+    /// Widens the automatic widths for `rows`.
     pub(crate) fn observe_rows(&mut self, rows: &[Row]) {
         for column in &mut self.all {
-            column.is_empty = !rows.is_empty() && rows.iter().all(|it| column.text(it) == Some(""));
             for row in rows {
                 column.observe_cell(column.text(row).unwrap_or_default());
+                if column.is(F::Errors) {
+                    column.observe_cell(&row.tcp_analysis);
+                }
             }
         }
     }

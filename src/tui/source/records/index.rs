@@ -68,11 +68,12 @@ impl RecordIndex {
         Some(RecordId { idx: run.idx, nth })
     }
 
-    /// The row of a record or, if it is not listed, of the next one that is; in a sorted list, the
-    /// first row.
+    /// The row of a record or, if it is not listed, of the next one that is; in a sorted list, of
+    /// the first row that was captured after it.
     pub(crate) fn row_of(&self, id: RecordId) -> usize {
         if let Some(sorted) = &self.sorted {
-            return sorted.iter().position(|&it| it == id).unwrap_or(0);
+            let later = || sorted.iter().position(|&it| it > id);
+            return sorted.iter().position(|&it| it == id).or_else(later).unwrap_or(sorted.len());
         }
         let is_before =
             |(_, run): &(usize, Run)| (run.idx, run.positions().end) <= (id.idx, id.nth);

@@ -1,7 +1,15 @@
-//! What the records of a list have in common.
+//! What the records of a list have in common, and how wide their cells are.
 
-use super::{row::shown_time, sort::RecordColumn};
-use crate::source::record_scan::{Provenance, Record};
+use super::{
+    index::RecordId,
+    row::{RecordRow, shown_time},
+    sort::RecordColumn,
+};
+use crate::source::record_scan::{Outcome, Provenance, Record};
+use crate::tui::source::sampling::{Sampler, digits, widen};
+
+/// Records that are all measured. Few, because their keys and values have to be decoded.
+const MEASURED_RECORDS: usize = 200;
 
 /// The columns that can have one value for a whole list.
 const COMPARED: [RecordColumn; 4] =
@@ -16,11 +24,17 @@ pub(crate) struct Overview {
     pub earliest: Option<i64>,
     /// Whether a record was left out because it is routine.
     pub has_hidden_routine: bool,
+    /// The record with the highest id.
+    pub last: RecordId,
+    /// The widest cell of each column.
+    pub widest: RecordRow,
+    sampler: Sampler<9>,
     first: Option<Provenance>,
 }
 
 impl Overview {
-    pub(super) fn add(&mut self, record: &Record<'_>) {
+    pub(super) fn add(&mut self, id: RecordId, record: &Record<'_>) {
+        self.measure(id, record);
         self.earliest = self.earliest.into_iter().chain(shown_time(record)).min();
         let other = record.provenance;
         let Some(first) = &self.first else {
@@ -33,5 +47,54 @@ impl Overview {
             RecordColumn::Topic => first.topic == other.topic,
             _ => first.partition == other.partition,
         });
+    }
+
+    fn measure(&mut self, id: RecordId, record: &Record<'_>) {
+        self.last = self.last.max(id);
+        let provenance = record.provenance;
+        let magnitude = |bytes: Option<&[u8]>| bytes.map_or(0, |it| digits(it.len() as u64));
+        let sizes = [
+            provenance.client_id.as_deref().map_or(0, str::len),
+            provenance.topic.as_deref().map_or(0, str::len),
+            provenance.partition.map_or(0, |index| digits(index.unsigned_abs().into())),
+            record.offset.map_or(0, |offset| digits(offset.unsigned_abs())),
+            record.key.map_or(0, <[u8]>::len),
+            magnitude(record.value),
+            usize::from(record.headers.iter().next().is_some()),
+            record.marks.names().map(str::len).sum(),
+            record.outcome.map_or(0, |outcome| match outcome {
+                Outcome::Acknowledged => 1,
+                Outcome::Unacknowledged => 2,
+                Outcome::Unknown => 3,
+                Outcome::Failed(_) => 4,
+            }),
+        ];
+        if !self.sampler.picks(MEASURED_RECORDS, sizes) {
+            return;
+        }
+        let (row, widest) = (RecordRow::new(id, record), &mut self.widest);
+        widest.time = widest.time.max(row.time);
+        widest.partition = widest.partition.max(row.partition);
+        widest.offset = widest.offset.max(row.offset);
+        if row.direction.len() > widest.direction.len() {
+            widest.direction = row.direction;
+        }
+        for (widest, text) in [
+            (&mut widest.client_id, row.client_id.as_deref().unwrap_or_default()),
+            (&mut widest.topic, row.topic.as_deref().unwrap_or_default()),
+            (&mut widest.key, row.key.as_deref().unwrap_or("null")),
+            (&mut widest.value, row.value.as_deref().unwrap_or("null")),
+        ] {
+            widen(widest.get_or_insert_default(), text);
+        }
+        widen(&mut widest.headers, &row.headers);
+        widen(&mut widest.outcome, &row.outcome);
+        // Only a later exchange tells whether a produced record was aborted.
+        if record.outcome.is_some() {
+            widen(&mut widest.outcome, "aborted, ok");
+        }
+        for (widest, own) in widest.interpreted_widths.iter_mut().zip(row.interpreted_widths) {
+            *widest = own.max(*widest);
+        }
     }
 }

@@ -36,8 +36,10 @@ pub(crate) struct ScanState {
     /// The exchanges with records that cannot be read.
     damaged: BTreeSet<usize>,
     basis: Basis,
-    /// `None` for capture order.
+    /// `None` for the default order.
     sort: Option<RecordSort>,
+    /// Whether the default order is that of the input rather than of time.
+    is_in_input_order: bool,
     ranking: Ranking,
     hides_routine: bool,
     overview: Overview,
@@ -47,6 +49,26 @@ impl ScanState {
     /// The state before the first scan.
     pub(crate) fn new(sort: Option<RecordSort>, hides_routine: bool) -> ScanState {
         ScanState { sort, hides_routine, ..ScanState::default() }
+    }
+
+    /// Adds a record to the order. By default that is time, except for stored records, which keep
+    /// the order of their offsets, and for more records than can be sorted.
+    fn rank(&mut self, id: RecordId, record: &Record<'_>) {
+        if self.is_in_input_order {
+            return;
+        }
+        self.ranking.add(self.sort.unwrap_or(RecordSort::TIME), id, record);
+        let is_stored = record.provenance.time.is_none();
+        if self.sort.is_none() && (is_stored || self.ranking.has_overflowed()) {
+            (self.is_in_input_order, self.ranking) = (true, Ranking::default());
+        }
+    }
+
+    /// Adds the totals to `part`.
+    fn summarise(&self, part: &mut ScanPart, examined: usize) {
+        (part.examined, part.n_damaged) = (examined, self.damaged.len());
+        part.is_in_input_order = self.is_in_input_order;
+        part.overview = self.overview.clone();
     }
 }
 
@@ -71,6 +93,8 @@ pub(crate) struct ScanPart {
     pub runs: Vec<Run>,
     /// All rows of a sorted list, if they have changed.
     pub sorted: Option<Vec<RecordId>>,
+    /// Whether the list is not sorted, or no longer.
+    pub is_in_input_order: bool,
     /// Number of exchanges scanned.
     pub examined: usize,
     /// Number of exchanges with records that cannot be read.
@@ -136,10 +160,8 @@ pub(crate) fn scan(
                 *has_hidden = *has_hidden || is_selected(record);
             } else if is_selected(record) {
                 Run::push(&mut part.runs, id);
-                state.overview.add(record);
-                if let Some(sort) = state.sort {
-                    state.ranking.add(sort, id, record);
-                }
+                state.overview.add(id, record);
+                state.rank(id, record);
             }
             true
         });
@@ -149,18 +171,19 @@ pub(crate) fn scan(
         };
         part.replaced.extend((idx < n_seen).then_some(idx));
         if last_report.elapsed() > PROGRESS_INTERVAL {
-            (part.examined, part.n_damaged) = (idx + 1, state.damaged.len());
-            part.sorted = state.ranking.take_order();
-            part.overview = state.overview.clone();
+            state.summarise(&mut part, idx + 1);
+            // The old order stays on the screen until a repeated scan has caught up with it.
+            if idx + 1 >= n_seen {
+                part.sorted = state.ranking.take_order();
+            }
             send(mem::take(&mut part));
             last_report = Instant::now();
         }
     }
     reader.extend_history(len);
     state.examined = len;
-    (part.examined, part.n_damaged) = (len, state.damaged.len());
+    state.summarise(&mut part, len);
     part.sorted = state.ranking.take_order();
-    part.overview = state.overview.clone();
     part.state = Some(state);
     send(part);
 }

@@ -85,6 +85,13 @@ pub(crate) struct RecordSort {
     pub is_descending: bool,
 }
 
+impl RecordSort {
+    /// Oldest first. It differs from capture order, in which a long poll precedes the Produce that
+    /// it returns.
+    pub(crate) const TIME: RecordSort =
+        RecordSort { column: RecordColumn::Time, is_descending: false };
+}
+
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum SortValue {
     Position(RecordId),
@@ -127,6 +134,11 @@ impl Ranking {
         if self.kept.len() > limit {
             self.cutoff = self.kept.pop_last();
         }
+    }
+
+    /// Whether a record has been left out.
+    pub(super) fn has_overflowed(&self) -> bool {
+        self.cutoff.is_some()
     }
 
     /// Removes the records of `exchanges`, which is sorted.

@@ -42,7 +42,6 @@ const fn column(
 pub(crate) struct FindingsSummary {
     pub n_errors: usize,
     pub n_warnings: usize,
-    pub n_notes: usize,
     /// `None` if there is no incident, warning or error.
     pub worst: Option<WorstFinding>,
 }
@@ -63,7 +62,6 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
     FindingsSummary {
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
-        n_notes: count(Severity::Note),
         worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {
             severity: entry.severity(),
             kind: entry.kind(),

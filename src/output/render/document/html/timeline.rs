@@ -75,7 +75,8 @@ impl Figures<'_> {
         for lane in lanes.iter().take(MAX_LANES) {
             self.lane(timeline, lane)?;
         }
-        writeln!(self.out, "<p>Full height: {}</p>", wording::scale_text(timeline, &lanes))?;
+        let scales = wording::scale_texts(timeline, &lanes).join("; ");
+        writeln!(self.out, "<p>Full height: {scales}</p>")?;
         match lanes.len().saturating_sub(MAX_LANES) {
             0 => Ok(()),
             n_more => writeln!(self.out, "<p>{n_more} more lanes</p>"),

@@ -303,7 +303,7 @@ fn waits(ends: &EndCount) -> String {
     range.join(" to ")
 }
 
-/// How often the client came and went.
+/// How often the client came and went, and when it left unless that was a clean exit.
 fn presence(activity: &Activity) -> Option<Fact> {
     let visits = activity.connected.iter().filter(|period| period.start > i64::MIN);
     let n_visits = visits.clone().count() as u64;
@@ -322,7 +322,9 @@ fn presence(activity: &Activity) -> Option<Fact> {
     {
         parts.push(format!("reconnected at {}", clock(last.start, SECOND)));
     }
-    if left < i64::MAX {
+    let mut endings = activity.ends.iter().filter_map(|(&end, ends)| ending(activity, end, ends));
+    let is_clean = n_visits < MIN_REPEATS && endings.all(|(rank, _)| rank <= Rank::Common);
+    if left < i64::MAX && !is_clean {
         let api = activity.last_request?;
         parts.push(format!("disconnected at {} after {api}", clock(left, SECOND)));
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_text};
+use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
 use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
     report::stats::{cells::Tone, chart::Glyphs},
@@ -187,8 +187,8 @@ impl Chart<'_> {
         let readings = lanes.iter().flat_map(|lane| lane.readings(&self.axis));
         let marks = readings.filter_map(|reading| reading.mark.or(reading.ongoing));
         let kinds: BTreeSet<_> = marks.map(|mark| mark.kind).collect();
-        let scale = scale_text(self.timeline, lanes);
-        let mut parts = vec![format!("{} = {scale}", self.symbol('█', '8'))];
+        let scales = scale_texts(self.timeline, lanes).into_iter();
+        let mut parts = Vec::from_iter(scales.map(|it| format!("{} {it}", self.symbol('█', '8'))));
         let period = self.axis.period_of(0..self.axis.n_cells);
         if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
             parts.push(format!("{} {CAPTURE_GAP}", self.gap_symbol()));

@@ -15,15 +15,15 @@ pub(crate) fn lane_name(lane: &Lane) -> String {
     escape_unquoted(&lane.id.to_string())
 }
 
-/// What a full bar in `lanes` stands for, such as `5.62 s wait or 500 overdue records`.
-pub(crate) fn scale_text(timeline: &Timeline, lanes: &[Lane]) -> String {
+/// What a full bar in `lanes` stands for: a wait, and in the lane of a group a lag.
+pub(crate) fn scale_texts(timeline: &Timeline, lanes: &[Lane]) -> Vec<String> {
     let scale = |is_group| {
         let lane = lanes.iter().find(|lane| lane.id.is_group() == is_group)?;
         Some(timeline.scale(lane))
     };
-    let wait = scale(false).map(|nanos| format!("{} wait", duration(nanos)));
-    let lag = scale(true).map(|records| format!("{records} overdue records"));
-    wait.into_iter().chain(lag).collect::<Vec<_>>().join(" or ")
+    let wait = scale(false).map(|nanos| format!("request waited {}", duration(nanos)));
+    let lag = scale(true).map(|records| format!("group lag {records}"));
+    wait.into_iter().chain(lag).collect()
 }
 
 /// The symbol of a mark, its name in JSON, and its meaning.
