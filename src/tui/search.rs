@@ -16,6 +16,8 @@ const MAX_LIST_MARKS: usize = 4096;
 pub(super) struct Search {
     pub unit: Unit,
     pattern: Option<Pattern>,
+    /// The pattern of the search that was ended, which can be resumed.
+    ended: Option<Pattern>,
     /// The text that was not found, while `pattern` tries it as the name of a field.
     missing_text: Option<Pattern>,
     /// The most recent match in the capture.
@@ -57,6 +59,18 @@ impl Search {
         self.pattern = Some(pattern);
         self.missing_text = None;
         self.hit = None;
+    }
+
+    /// Withdraws the pattern and its marks.
+    pub(super) fn end(&mut self) {
+        self.restore_text();
+        self.ended = self.pattern.take().or(self.ended.take());
+        self.tally = None;
+    }
+
+    /// Undoes [`Self::end`].
+    pub(super) fn resume(&mut self) {
+        self.pattern = self.pattern.take().or(self.ended.take());
     }
 
     /// After a search without a match: switches from text to the field of that name and returns
@@ -262,7 +276,7 @@ impl Search {
 
     /// Describes the match under the cursor: `3 of 17 here, 214 in the capture`.
     pub(super) fn summary(&self, panes: &MessagePanes, total: usize) -> Option<String> {
-        let (hit, message) = (self.hit.as_ref()?, panes.message()?);
+        let (hit, message) = (self.pattern.as_ref().and(self.hit.as_ref())?, panes.message()?);
         let is_at_hit = panes.loaded() == Some((hit.idx, hit.side))
             && message.byte == hit.span.at
             && message.buffer() == hit.span.buffer;

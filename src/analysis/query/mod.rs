@@ -16,6 +16,7 @@ mod observed;
 mod path;
 mod record_column;
 mod selection;
+pub(crate) mod shorthand;
 mod sort;
 mod types;
 

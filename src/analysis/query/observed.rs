@@ -31,6 +31,15 @@ pub struct ObservedValues {
 }
 
 impl ObservedValues {
+    /// The values in all indexed exchanges.
+    pub(crate) fn of_capture(session: &Session) -> ObservedValues {
+        let (index, mut counter) = (session.index(), ValueCounter::default());
+        index.exchanges().for_each(|exchange| counter.add(&index, &exchange));
+        let mut values = counter.finish(session, &index);
+        values.add_fetches(session, &index, &|_| true);
+        values
+    }
+
     /// The values of a variable, or `None` if none were collected for it.
     pub fn of(&self, name: &str) -> Option<&[String]> {
         let found = self.values.iter().find(|(known, _)| *known == name);

@@ -2,12 +2,19 @@
 
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
-use crate::analysis::query::{conjunction, time_operand};
+use crate::analysis::query::{
+    conjunction,
+    shorthand::{Shorthand, provisional_filter},
+    time_operand,
+};
 
 /// The filter that the options amount to.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(in crate::cli) struct FilterArg {
     pub filter: Option<String>,
+    /// The bare word of `--filter`, and the part of `filter` that stands for it until the capture has
+    /// been read.
+    pub shorthand: Option<Shorthand>,
 }
 
 #[derive(Debug, Args)]
@@ -16,7 +23,8 @@ struct FilterFlags {
     ///
     /// The language is CEL: "orders" in topics, errors.size() > 0, response == null,
     /// body.TimeoutMs > 1000, time > "10:00:30". Names are those of the columns and of the --json
-    /// output. Message fields are under body, request.body and response.body.
+    /// output. Message fields are under body, request.body and response.body. A bare name of an
+    /// API, error, topic, group, transactional id or client id selects its exchanges.
     #[arg(long, value_name = "EXPR")]
     filter: Option<String>,
 
@@ -60,8 +68,10 @@ fn parse_time(text: &str) -> Result<String, &'static str> {
 impl FromArgMatches for FilterArg {
     fn from_arg_matches(matches: &ArgMatches) -> Result<FilterArg, clap::Error> {
         let FilterFlags { filter, period } = FilterFlags::from_arg_matches(matches)?;
-        let filter = period.restrict(filter, "time");
-        Ok(FilterArg { filter })
+        let expand = |word: String| Some(Shorthand { filter: provisional_filter(&word)?, word });
+        let shorthand = filter.clone().and_then(expand);
+        let filter = shorthand.as_ref().map(|it| it.filter.clone()).or(filter);
+        Ok(FilterArg { filter: period.restrict(filter, "time"), shorthand })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {

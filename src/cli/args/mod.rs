@@ -31,7 +31,11 @@ use std::path::{Path, PathBuf};
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-use crate::analysis::query::text_literal;
+use crate::analysis::query::{
+    ObservedValues,
+    shorthand::{is_plain_word, record_filter},
+    text_literal,
+};
 
 pub(super) use captures::{CheckArgs, ListArgs, ShowArgs};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
@@ -119,7 +123,9 @@ impl Args {
     /// record's timestamp.
     pub(super) fn restrict_records(&mut self) {
         if let Some(Command::Records(args)) = &mut self.command {
-            args.filter = args.period.restrict(args.filter.take(), "record_time");
+            let word = args.filter.as_deref().filter(|text| is_plain_word(text));
+            let expanded = word.and_then(|word| record_filter(word, &ObservedValues::default()));
+            args.filter = args.period.restrict(expanded.or(args.filter.take()), "record_time");
             if let Some(key) = &args.key {
                 filter::require(&mut args.filter, &format!("key == {}", text_literal(key)));
             }

@@ -35,7 +35,7 @@ pub(in crate::cli) struct RecordsArgs {
     ///
     /// The language is CEL, and the names are those of --columns: value.contains("error"),
     /// direction == "fetched" && !replica, outcome == "failed", header["trace-id"] == "a1",
-    /// value.amount > 100, timestamp > "10:00:30".
+    /// value.amount > 100, timestamp > "10:00:30". A bare word is a key or a topic.
     #[arg(long, value_name = "EXPR")]
     pub filter: Option<String>,
 

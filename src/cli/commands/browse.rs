@@ -17,7 +17,7 @@ use crate::analysis::query::conjunction;
 use crate::cli::{
     Outcome,
     args::{
-        Args, Command, DecodeArgs, ExchangeOptions, FilterArg, ListArgs,
+        Args, Command, DecodeArgs, ExchangeOptions, ListArgs,
         exchange_numbers::{self, NumberPolicy},
     },
     support::{
@@ -197,7 +197,7 @@ fn list_args(args: &Args, inputs: &[PathBuf]) -> ListArgs {
         follow: args.follow,
         live: args.live.clone(),
         window: args.window,
-        filter: FilterArg { filter: args.filter.filter.clone() },
+        filter: args.filter.clone(),
         ..ListArgs::default()
     }
 }
@@ -208,13 +208,13 @@ fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> 
         return Err(anyhow!("--follow with exchange numbers requires the TUI"));
     }
     let mut words: Vec<OsString> = vec!["kafscope".into(), "show".into()];
-    words.extend(args.filter.filter.iter().map(|it| format!("--filter={it}").into()));
     words.push("--".into());
     words.extend(args.inputs.iter().map(Into::into));
     let Some(Command::Show(mut show)) = Args::try_parse_from(words)?.command else {
         return Err(anyhow!("expected the arguments of show"));
     };
     show.input = args.input.clone();
+    show.filter = args.filter.clone();
     show::run(&show, output)
 }
 

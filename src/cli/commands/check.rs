@@ -14,7 +14,7 @@ use crate::cli::{
     args::CheckArgs,
     support::{
         capture_notes,
-        filter::{parse_filter, warn_unresolved},
+        filter::{parse_filter, resolve_word, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -55,8 +55,9 @@ fn run_on_capture(
     input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let filter = parse_filter(&args.filter, output)?;
+    let mut filter = parse_filter(&args.filter, output)?;
     let session = input.index(&args.inputs, &args.input, output)?;
+    resolve_word(&args.filter, &session, &mut filter)?;
     capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);

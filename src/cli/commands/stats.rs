@@ -25,7 +25,7 @@ use crate::cli::{
     support::{
         capture_notes,
         entity_selection::EntitySelection,
-        filter::{note_no_match, parse_filter, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -104,8 +104,9 @@ fn run_on_capture(
             "--sort and --buckets do not apply to waits, offsets, topic-clients or endings"
         ));
     }
-    let filter = parse_filter(&args.filter, output)?;
+    let mut filter = parse_filter(&args.filter, output)?;
     let session = input.index(&args.inputs, &args.input, output)?;
+    resolve_word(&args.filter, &session, &mut filter)?;
     capture_notes::print(&session, output);
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();

@@ -3,8 +3,9 @@
 use anyhow::Context;
 
 use super::output::Output;
+use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::timestamp;
-use crate::analysis::query::{Filter, Selection, Sort};
+use crate::analysis::query::{Filter, ObservedValues, Selection, Sort, shorthand::exchange_filter};
 use crate::cli::args::{FilterArg, RowArgs};
 use crate::source::session::{Index, Session};
 
@@ -20,6 +21,28 @@ pub(in crate::cli) fn parse_filter(
         output.underline(warning);
     }
     Ok(filter)
+}
+
+/// If `--filter` is a bare word, replaces `filter` with what the word names in the indexed capture.
+///
+/// # Errors
+/// The word is neither a name in the capture nor an expression.
+pub(in crate::cli) fn resolve_word(
+    arg: &FilterArg,
+    session: &Session,
+    filter: &mut Option<Filter>,
+) -> anyhow::Result<()> {
+    let Some((text, provisional)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) else {
+        return Ok(());
+    };
+    infer_topic_names(session);
+    let word = &provisional.word;
+    let resolved = match exchange_filter(word, &ObservedValues::of_capture(session)) {
+        Some(exact) => Filter::parse(&text.replacen(&provisional.filter, &exact, 1)),
+        None => Filter::parse(word),
+    };
+    *filter = Some(resolved.context("--filter")?);
+    Ok(())
 }
 
 /// Reports that the filter rejected all exchanges and, if it is about time, when they were.

@@ -212,10 +212,7 @@ impl App {
                 }
                 return Some(Effect::None);
             }
-            Action::Compare => {
-                self.compare_selection();
-                return Some(Effect::None);
-            }
+            Action::Compare => return Some(self.compare_selection()),
             Action::WireDiagram => Some(Page::WireDiagram),
             Action::Schema => Some(Page::Schema),
             Action::Notes => Some(Page::About),
@@ -311,18 +308,29 @@ impl App {
     }
 
     /// Marks the open message, or compares it with the marked one. In a comparison, shows the other.
-    fn compare_selection(&mut self) {
+    fn compare_selection(&mut self) -> Effect {
         if matches!(self.subject(), Some(Subject::Comparison(_))) {
-            return self.switch_side();
+            self.switch_side();
+            return Effect::None;
         }
         let Some(second) = self.operand().filter(|_| !self.screen().covers_panes()) else {
-            return self.notify("select a message to compare it with another");
+            self.notify("select a message to compare it with another");
+            return Effect::None;
         };
-        match self.marked.take() {
-            Some(first) if first.label == second.label => self.notify("comparison cancelled"),
-            Some(first) => self.open_comparison(Comparison::new([first, second])),
-            None => self.marked = Some(second),
+        let Some(first) = self.marked.take() else {
+            if second.layout.is_some_and(|id| id.changes(id).is_some()) {
+                let key = self.keymap.name_of(Action::Compare);
+                self.notify(format!("{key} again shows what this version changed"));
+            }
+            self.marked = Some(second);
+            return Effect::None;
+        };
+        match first.layout.zip(second.layout).and_then(|(first, second)| first.changes(second)) {
+            Some(changes) => return self.open_view(changes),
+            None if first.label == second.label => self.notify("comparison cancelled"),
+            None => self.open_comparison(Comparison::new([first, second])),
         }
+        Effect::None
     }
 
     /// The open message, for a comparison.
@@ -344,7 +352,11 @@ impl App {
         if !message?.is_unmodified() {
             label.push_str(" (edited)");
         }
-        Some(Operand::snapshot(label, message?))
+        let mut operand = Operand::snapshot(label, message?);
+        if let Some(&Subject::Layout(id, _)) = self.subject() {
+            operand.layout = (!id.is_example && message?.is_unmodified()).then_some(id);
+        }
+        Some(operand)
     }
 }
 
@@ -407,6 +419,7 @@ impl App {
         if self.layout.focus == Pane::Exchanges {
             return self.find_in_view(if step == Step::Forward { 1 } else { -1 });
         }
+        self.search.resume();
         let notice = match (self.search.pattern(), self.panes.message_mut()) {
             (Some(pattern), Some(message)) => match message.select_next_match(pattern, step) {
                 Some((nth, len)) => format!("{nth} of {len} here"),

@@ -6,8 +6,15 @@ use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{App, Screen, Subject, status_bar};
 use crate::tui::{
-    keys::Action, layout::Areas, list::ListWidget, message::draw_notes, pager::draw_pager,
-    pastes::PasteListWidget, prompt::draw_prompt, reference::draw_versions,
+    keys::Action,
+    layout::Areas,
+    list::ListWidget,
+    message::draw_notes,
+    pager::draw_pager,
+    pastes::PasteListWidget,
+    prompt::{PromptKind, draw_prompt},
+    reference::draw_versions,
+    tab::Tab,
 };
 
 /// Draws the state into `buffer`, without decoding or changing anything.
@@ -33,6 +40,10 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         overlay.draw(ui, buffer);
     }
     if let Some(prompt) = &app.prompt {
+        let mut ui = ui;
+        if let (PromptKind::Start, Some(field)) = (prompt.kind, app.paste_field()) {
+            ui.screen = field;
+        }
         draw_prompt(ui, prompt, buffer);
     }
 }
@@ -101,9 +112,8 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
             true => "reading batches ...".into(),
             false => "looking for Kafka messages ...".into(),
         }
-    } else if app.pastes.has_messages() {
-        "no capture: V returns to the pasted messages; A opens the API reference".into()
     } else {
-        "no capture: A opens the API reference; paste hex to decode it".into()
+        let key = app.keymap.name_of(Action::Tab(Tab::Reference));
+        format!("no capture: {key} opens the API reference; paste hex to decode it").into()
     }
 }

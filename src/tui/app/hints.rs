@@ -25,6 +25,9 @@ const COPY: Hint = (&[Action::Copy], "copy");
 const SAVE: Hint = (&[Action::Save], "save");
 const QUIT: Hint = (&[Action::Quit], "quit");
 
+const DURING_SEARCH: [Hint; 2] =
+    [(&[Action::NextHit, Action::PreviousHit], "match"), (&[Action::Back], "end search")];
+
 /// The keys that act on the rows of every screen.
 pub(super) const ROW_KEYS: [Hint; 3] = [(&[Action::Whole], "view"), COPY, SAVE];
 
@@ -78,7 +81,7 @@ impl App {
 pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
     let hints = current_hints(app).into_iter().filter_map(|(actions, label)| {
         let keys = actions.iter();
-        let keys = keys.filter_map(|&action| app.keymap.key_of(action));
+        let keys = keys.filter_map(|&it| app.search_key(it).or_else(|| app.keymap.key_of(it)));
         let keys: Vec<String> = keys.map(Key::name).collect();
         (!keys.is_empty()).then(|| (keys.join("/"), label))
     });
@@ -97,9 +100,24 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
 
 /// The hints for the current screen, most important first, with the exit key last.
 fn current_hints(app: &App) -> Vec<Hint> {
+    let mut hints = screen_hints(app);
+    if app.is_searching() && app.overlay.is_none() && !app.panes.is_editing() {
+        hints.retain(|(actions, _)| {
+            !actions.iter().any(|&it| it == Action::Back || app.is_displaced(it))
+        });
+        let after_help = usize::from(hints.first() == Some(&HELP));
+        hints.splice(after_help..after_help, DURING_SEARCH);
+    }
+    if let Some(quit) = hints.last_mut().filter(|hint| **hint == QUIT && app.is_stacked()) {
+        quit.1 = "back";
+    }
+    hints
+}
+
+fn screen_hints(app: &App) -> Vec<Hint> {
     match app.screen() {
         _ if app.overlay.is_some() => OVERLAY.to_vec(),
-        Screen::Pager if matches!(app.subject(), Some(Subject::Layout(..))) => in_detour(app),
+        Screen::Pager if shows_layout_page(app) => in_detour(app),
         Screen::Pager => in_pager(app),
         Screen::Table => app.table_hints(),
         Screen::Records => in_records(app),
@@ -112,6 +130,12 @@ fn current_hints(app: &App) -> Vec<Hint> {
     }
 }
 
+/// Whether the text view is a page of the open layout, and so has the keys of that layout.
+fn shows_layout_page(app: &App) -> bool {
+    let view = app.pagers.top().map(|pager| &pager.view);
+    matches!(app.subject(), Some(Subject::Layout(id, _)) if view == Some(&id.view()))
+}
+
 /// Puts the way back to a table first, so that it fits a narrow screen.
 fn with_way_back(app: &App, hints: Vec<Hint>) -> Vec<Hint> {
     app.resume_tables_hint().into_iter().chain(hints).collect()
@@ -122,8 +146,9 @@ fn in_detour(app: &App) -> Vec<Hint> {
     hints.extend(repair_hint(app));
     let other_side = |side: Side| -> Hint { (&[Action::OtherSide], side.other().name()) };
     match app.subject() {
-        Some(Subject::Layout(id, _)) => hints.extend::<[Hint; 8]>([
+        Some(Subject::Layout(id, _)) => hints.extend::<[Hint; 9]>([
             (NEXT_PREVIOUS, "version"),
+            (&[Action::Compare], "changes"),
             other_side(id.side),
             (&[Action::WireDiagram], "wire"),
             (&[Action::Schema], "schema"),

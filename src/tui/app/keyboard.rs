@@ -85,7 +85,7 @@ impl App {
             return Effect::None;
         }
         if let Some(action) = self.keymap.action(first, event, self.bound_pane()) {
-            return self.perform(action);
+            return self.perform_key(event, action);
         }
         if self.screen() == Screen::Records
             && self.keymap.action(first, event, Pane::Exchanges) == Some(Action::OrderByColumn)
@@ -122,6 +122,13 @@ impl App {
             let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
             let event = overlay.perform(ui, action);
             return self.on_overlay_event(event);
+        }
+        match action {
+            Action::NextHit | Action::PreviousHit if self.last_search().is_some() => {
+                self.activate_search();
+            }
+            Action::ClearFilter if self.is_searching() => self.end_search(),
+            _ => {}
         }
         self.perform_on_rows(action)
             .or_else(|| self.perform_for_detour(action))
@@ -181,6 +188,7 @@ impl App {
         match action {
             Action::Open | Action::Toggle => return Some(self.follow_link()),
             Action::Quit if !self.has_content_under_pager() => return Some(self.quit()),
+            Action::Back if !self.has_content_under_pager() => {}
             Action::Back | Action::Quit => drop(self.pagers.pop()),
             Action::NextExchange | Action::PreviousExchange => {
                 let by = if action == Action::NextExchange { 1 } else { -1 };
@@ -208,6 +216,7 @@ impl App {
         }
         let focus = self.layout.focus;
         Some(match action {
+            Action::Quit if self.is_stacked() => self.leave_input(),
             Action::Quit | Action::Exit => self.quit(),
             Action::Back => self.back(),
             Action::Up => self.move_cursor(focus, -1),
@@ -238,7 +247,8 @@ impl App {
                 self.notify("there is no capture to filter or sort");
             }
             Action::Filter => {
-                self.open_prompt(PromptKind::Filter, &self.list.query().filter.clone())
+                let filter = self.list.filter_label().to_owned();
+                self.open_prompt_with_default(PromptKind::Filter, &filter);
             }
             Action::FilterLikeThis => self.prompt_filter_from_selection(),
             Action::ClearFilter => return Some(self.set_query(self.list.cleared())),
@@ -331,7 +341,8 @@ impl App {
             (Action::Copy, Some(message)) => self.overlay = Some(Overlay::copy_menu(message)),
             (Action::Copy, None) => self.notify("cannot copy: no message is open"),
             (Action::DecodeAs, Some(message)) => {
-                self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));
+                let current = describe_interpretation(message);
+                self.open_prompt_with_default(PromptKind::DecodeAs, &current);
             }
             (Action::DecodeAs, None) => {}
             _ if action.is_within_message() => {

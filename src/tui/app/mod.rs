@@ -12,6 +12,7 @@ mod field_status;
 mod header;
 mod hints;
 mod keyboard;
+mod layers;
 mod live;
 mod mouse;
 mod navigation;
@@ -51,8 +52,10 @@ use super::{
     tables::Tables,
     widgets::DrawContext,
 };
+use crate::analysis::query::shorthand::Shorthand;
 use crate::message::tree::Tree;
 use detour::{Detour, Subject};
+use layers::Layers;
 use live::LiveState;
 use mouse::MouseState;
 use opening::OpenRequest;
@@ -101,6 +104,8 @@ pub struct App {
     stack: Stack,
     opening: Option<OpenRequest>,
     records: RecordsView,
+    /// The bare word that was last entered as the record filter.
+    record_shorthand: Shorthand,
     tables: Tables,
     /// Whether the caller performs tasks, without which there are no tables.
     has_tasks: bool,
@@ -113,6 +118,7 @@ pub struct App {
     prompt: Option<Prompt>,
     completer: Completer,
     search: Search,
+    layers: Layers,
     saver: Saver,
     live: LiveState,
     jumps: JumpList,
@@ -140,6 +146,7 @@ impl App {
             stack: Stack::default(),
             opening: None,
             records: RecordsView::default(),
+            record_shorthand: Shorthand::default(),
             tables: Tables::default(),
             has_tasks: false,
             pagers: PagerStack::default(),
@@ -150,6 +157,7 @@ impl App {
             prompt: None,
             completer: Completer::default(),
             search: Search::default(),
+            layers: Layers::default(),
             saver: Saver::default(),
             live: LiveState::default(),
             jumps: JumpList::default(),

@@ -5,11 +5,12 @@ use ratatui::{
     layout::{Position, Rect},
 };
 
-use super::{App, Notice, Screen, header::TimeDrag};
+use super::{App, Notice, Screen, Subject, header::TimeDrag};
 use crate::tui::{
     Effect, Pane,
     keys::Action,
     layout::{Divider, LIST_HEADER_ROWS},
+    reference::version_at,
     widgets::DrawContext,
 };
 
@@ -175,8 +176,10 @@ impl App {
 
     fn on_pane_mouse(&mut self, event: MouseEvent, pane: Pane, area: Rect) -> Effect {
         let at = Position::new(event.column, event.row);
-        if pane == Pane::Exchanges && self.screen() == Screen::Layout {
-            return Effect::None;
+        if let (Pane::Exchanges, Some(&Subject::Layout(id, _))) = (pane, self.subject()) {
+            let is_click = event.kind == MouseEventKind::Down(MouseButton::Left);
+            let chosen = version_at(id, area, at.x).filter(|_| is_click);
+            return chosen.map_or(Effect::None, |id| self.open_layout(id, None));
         }
         if let Some(by) = horizontal_scroll(event) {
             self.scroll_horizontally(pane, by);

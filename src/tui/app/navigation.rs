@@ -221,15 +221,18 @@ impl App {
         Effect::None
     }
 
-    /// Cancels background work or, if there is none, goes back one level.
-    pub(super) fn back(&mut self) -> Effect {
-        let cancel = self
-            .search
+    /// Cancels the background work that the user is waiting for, if there is any.
+    pub(super) fn cancel_work(&mut self) -> Option<Effect> {
+        self.search
             .cancel()
             .map(|stop| self.list.resume_query().unwrap_or(stop))
             .or_else(|| self.saver.progress().map(|_| Effect::Stop(Work::Saving)))
-            .or_else(|| self.search.cancel_count());
-        if let Some(effect) = cancel {
+            .or_else(|| self.search.cancel_count())
+    }
+
+    /// Cancels background work or, if there is none, goes back one level.
+    pub(super) fn back(&mut self) -> Effect {
+        if let Some(effect) = self.cancel_work() {
             return effect;
         }
         if self.layout.back() {
@@ -245,6 +248,9 @@ impl App {
             if !self.pastes.is_shown() {
                 self.pagers.resume(self.list.selected_exchange());
                 let is_in_list = self.layout.focus == Pane::Exchanges && !self.pagers.is_open();
+                if is_in_list && let Some(effect) = self.remove_list_layer() {
+                    return effect;
+                }
                 if is_in_list && self.is_stacked() {
                     return self.leave_input();
                 }

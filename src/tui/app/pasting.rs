@@ -5,7 +5,7 @@ use std::panic::AssertUnwindSafe;
 
 use ratatui::{
     buffer::Buffer,
-    crossterm::event::{KeyCode, MouseEventKind},
+    crossterm::event::{KeyEvent, KeyModifiers, MouseEventKind},
     layout::{Position, Rect},
     style::Modifier,
 };
@@ -15,8 +15,12 @@ use crate::analysis::model::escape_user_input;
 use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
-    Effect, Launch, Msg, TextLine, View, ViewText, keys::Action, prompt::PromptKind,
-    source::PastedInput, tab::Tab, widgets::text_at,
+    Effect, Launch, Msg, TextLine, View, ViewText,
+    keys::{Action, Key, bindings},
+    prompt::{Command, PromptKind, parse_command},
+    source::PastedInput,
+    tab::Tab,
+    widgets::text_at,
 };
 
 /// The input that the runtime is asked to browse on top of this one.
@@ -189,7 +193,7 @@ impl App {
 // The paste field.
 impl App {
     /// The row of the field, which replaces the summary while there is nothing to summarise.
-    fn paste_field(&self) -> Option<Rect> {
+    pub(super) fn paste_field(&self) -> Option<Rect> {
         self.summary_area().filter(|_| !self.has_capture() && !self.pastes.is_shown())
     }
 
@@ -199,19 +203,61 @@ impl App {
     }
 
     pub(super) fn prompt_for_paste(&mut self, typed: &str) {
-        self.open_prompt(PromptKind::Command, &format!("decode {typed}"));
+        self.open_prompt(PromptKind::Start, typed);
     }
 
-    /// Starts typing on a click, or on the `0` with which a size prefix begins.
+    /// Whether there is nothing but the field and the lists of the reference.
+    pub(super) fn is_on_start_screen(&self) -> bool {
+        self.paste_field().is_some() && self.screen() == Screen::Table
+    }
+
+    /// The command for text typed in the field. A part of a name narrows the table instead.
+    pub(super) fn submit_start_field(&mut self, text: String) -> Option<Command> {
+        let is_name = text.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+        if !is_name || text.chars().all(|c| c.is_ascii_hexdigit()) {
+            return (!text.is_empty()).then_some(Command::Decode(text));
+        }
+        let look_up = |command| parse_command(&format!("{command} {text}")).ok();
+        let found = look_up("layout").or_else(|| look_up("error"));
+        if found.is_none() {
+            if !self.is_on_start_screen() {
+                self.show_tab(Tab::Reference);
+            }
+            self.narrow_table(&text);
+        }
+        found
+    }
+
+    /// The letter or digit that `key` types in the field. Keys that the user has bound keep their
+    /// actions, and so do those that browse the reference.
+    fn typed_in_field(&self, key: KeyEvent) -> Option<char> {
+        use Action::{Bottom, Copy, Down, Example, Filter, Pasted, Quit, Save, Schema, Top, Up};
+        let is_plain = key.modifiers.difference(KeyModifiers::SHIFT).is_empty();
+        let c = key.code.as_char().filter(|c| is_plain && c.is_ascii_alphanumeric())?;
+        let Some(action) = self.keymap.in_any_scope(None, key).map(|row| row.binding.action) else {
+            return (c == '0' || self.is_on_start_screen()).then_some(c);
+        };
+        let is_kept = match action {
+            Quit | Up | Down | Top | Bottom | Filter | Pasted | Copy | Save | Schema | Example => {
+                true
+            }
+            Action::Whole | Action::WireDiagram | Action::Tab(Tab::Reference) => true,
+            Action::ClearFilter => self.tables.top().is_some_and(|it| !it.wanted().is_empty()),
+            _ if self.is_displaced(action) => true,
+            _ => !bindings().any(|it| it.action == action && it.keys.contains(&Key::Char(c))),
+        };
+        (!is_kept && self.is_on_start_screen()).then_some(c)
+    }
+
+    /// Starts typing on a click, a letter or a digit.
     fn on_paste_field(&mut self, msg: &Msg) -> Option<Effect> {
         let is_free = !self.takes_text() && self.overlay.is_none() && self.pending_key.is_none();
         let area = self.paste_field().filter(|_| is_free)?;
         match msg {
-            Msg::Key(key)
-                if key.code == KeyCode::Char('0')
-                    && self.keymap.in_any_scope(None, *key).is_none() =>
-            {
-                self.prompt_for_paste("0");
+            Msg::Key(key) if key.is_press() => {
+                let typed = self.typed_in_field(*key)?;
+                self.notice = None;
+                self.prompt_for_paste(&typed.to_string());
             }
             Msg::Mouse(mouse)
                 if matches!(mouse.kind, MouseEventKind::Down(_))
@@ -229,10 +275,10 @@ impl App {
             return;
         };
         let key = self.keymap.name_of(Action::Pasted);
-        let open = format!("or {}open a capture", self.keymap.name_of(Action::Command));
+        let open = format!("or {}open a file", self.keymap.name_of(Action::Command));
         let field = match self.pastes.has_messages() || self.stack.has_conversation {
             true => format!("> paste hex here, {open}; {key} returns to the last paste"),
-            false => format!("> paste hex, a dump or log lines here, {open}; {key} types"),
+            false => format!("> paste hex, a dump or log lines here, type a name, {open}"),
         };
         let x = text_at(buffer, area, 0, 0, " no capture  ", self.theme.dim());
         let width = usize::from(area.width.saturating_sub(x));

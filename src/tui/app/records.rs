@@ -102,8 +102,8 @@ impl App {
                 }
             }
             Action::Filter => {
-                let filter = self.records.filter().to_owned();
-                self.open_prompt(PromptKind::RecordFilter, &filter);
+                let filter = self.record_shorthand.abbreviate(self.records.filter()).to_owned();
+                self.open_prompt_with_default(PromptKind::RecordFilter, &filter);
             }
             Action::ClearFilter => self.records.set_filter(String::new()),
             Action::FilterLikeThis => {

@@ -32,7 +32,7 @@ impl App {
             Action::ClearFilter if self.filters_rows_by_text() => self.narrow_table(""),
             Action::Filter if self.filters_rows_by_text() => {
                 let wanted = self.tables.top()?.wanted().to_owned();
-                self.open_prompt(PromptKind::Filter, &wanted);
+                self.open_prompt_with_default(PromptKind::Filter, &wanted);
                 self.prompt.as_mut()?.usage = "text that a row must contain; empty shows all";
             }
             _ => return None,

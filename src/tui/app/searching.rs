@@ -6,6 +6,7 @@ use crate::tui::{Effect, Hit, Pane, PastedHit, Pattern, Step};
 impl App {
     /// Looks for the next match of the search pattern.
     pub(super) fn search_next(&mut self, step: Step) -> Effect {
+        self.search.resume();
         let Some(pattern) = self.search.pattern().cloned() else {
             self.notify("no search pattern; / starts a search");
             return Effect::None;

@@ -3,7 +3,9 @@
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
 use super::{App, Notice, Screen};
-use crate::analysis::query::{Column, Filter, QueryError, RecordFilter, Sort};
+use crate::analysis::query::{
+    Column, Filter, QueryError, RecordFilter, Sort, shorthand::Shorthand,
+};
 use crate::tui::{
     Effect, Pane, Pattern, Query, Step, Target,
     export::RowFormat,
@@ -41,6 +43,19 @@ impl App {
     pub(super) fn open_prompt(&mut self, kind: PromptKind, text: &str) {
         self.prompt = Some(Prompt::new(kind, text, self.history.get().lines(kind)));
         self.completer.start(kind);
+    }
+
+    /// Opens a prompt with text that typing replaces.
+    pub(super) fn open_prompt_with_default(&mut self, kind: PromptKind, text: &str) {
+        self.open_prompt(kind, text);
+        if let Some(prompt) = &mut self.prompt {
+            prompt.is_default = true;
+        }
+    }
+
+    /// The text that was last searched for, on any screen.
+    pub(super) fn last_search(&self) -> Option<String> {
+        self.history.get().lines(PromptKind::Search).pop()
     }
 
     pub(super) fn on_prompt_key(&mut self, event: KeyEvent) -> Effect {
@@ -123,6 +138,10 @@ impl App {
             PromptKind::Filter => Command::Filter(text),
             PromptKind::RecordFilter => Command::Records(Some(text)),
             PromptKind::Search | PromptKind::RecordSearch => Command::Search(line.to_owned()),
+            PromptKind::Start => match self.submit_start_field(text) {
+                Some(command) => command,
+                None => return Ok(Effect::None),
+            },
             PromptKind::Note => Command::Bookmark(line.to_owned()),
             PromptKind::SaveAs => Command::Save(text),
             PromptKind::SaveCapture => return Ok(self.save_capture(&text)?),
@@ -187,8 +206,13 @@ impl App {
                 Effect::None
             }
             Command::Records(filter) => {
-                let filter =
-                    filter.map(|text| self.completer.expand_record_name(&text).unwrap_or(text));
+                let filter = filter.map(|word| match self.completer.expand_record_name(&word) {
+                    Some(filter) => {
+                        self.record_shorthand = Shorthand { word, filter: filter.clone() };
+                        filter
+                    }
+                    None => word,
+                });
                 if let Some(filter) = filter.as_deref().filter(|filter| !filter.is_empty()) {
                     let filter = RecordFilter::parse(filter)?;
                     self.notice =
@@ -197,9 +221,14 @@ impl App {
                 self.show_records(filter);
                 Effect::None
             }
-            Command::Filter(filter) => {
-                let expanded = self.completer.expand_name(&filter);
-                self.apply_query(self.list.with_filter(expanded.unwrap_or(filter)))?
+            Command::Filter(word) => {
+                let filter = self.completer.expand_name(&word).unwrap_or_else(|| word.clone());
+                let effect = self.apply_query(self.list.with_filter(filter.clone()))?;
+                self.list.scope.shorthand = Shorthand { word, filter };
+                self.note_filter_place();
+                // The filter is now the latest layer.
+                self.end_search();
+                effect
             }
             Command::Sort(sort) => self.apply_query(self.list.with_sort(sort))?,
             Command::Search(text) => self.start_search(&text)?,
@@ -270,10 +299,14 @@ impl App {
         Ok(self.set_query(query))
     }
 
+    /// Searches for `text` or, if it is empty, repeats the last search.
     fn start_search(&mut self, text: &str) -> Result<Effect, InputError> {
+        let repeated = self.last_search().filter(|_| text.is_empty());
+        let text = repeated.as_deref().unwrap_or(text);
         let is_in_table = self.screen() == Screen::Linked && self.layout.focus == Pane::Exchanges;
         if is_in_table || matches!(self.screen(), Screen::Pager | Screen::Table) {
             self.history.edit().push(PromptKind::Search, text);
+            self.activate_search();
             self.find_in_view(1);
             return Ok(Effect::None);
         }
@@ -283,9 +316,15 @@ impl App {
                 true => Pattern::Text(text.to_owned()),
                 false => Pattern::parse(text)?,
             });
+            self.activate_search();
             return Ok(Effect::None);
         }
-        self.search.set_pattern(Pattern::parse(text)?);
+        let pattern = Pattern::parse(text)?;
+        self.activate_search();
+        self.search.resume();
+        if repeated.is_none() || self.search.pattern() != Some(&pattern) {
+            self.search.set_pattern(pattern);
+        }
         if self.detour.is_some() {
             self.find_in_detour(Step::Forward);
             return Ok(Effect::None);

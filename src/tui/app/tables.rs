@@ -8,7 +8,6 @@ use crate::analysis::query::conjunction;
 use crate::tui::{
     Effect, Pane, Task,
     keys::Action,
-    prompt::PromptKind,
     source::tables::{
         findings::FindingsSummary,
         model::{RowTarget, TableId},
@@ -103,6 +102,7 @@ impl App {
         match action {
             Action::Open => return Some(self.open_selection()),
             Action::Quit if !self.has_content_under_table() => return Some(self.quit()),
+            Action::Back | Action::Earlier if !self.has_content_under_table() => {}
             Action::Back | Action::Quit | Action::Earlier => self.tables.back(),
             Action::NextHit => self.find_in_view(1),
             Action::PreviousHit => self.find_in_view(-1),
@@ -170,7 +170,7 @@ impl App {
 
     /// Searches the pager or table for the most recent search text.
     pub(super) fn find_in_view(&mut self, direction: isize) {
-        let Some(wanted) = self.history.get().lines(PromptKind::Search).pop() else {
+        let Some(wanted) = self.last_search() else {
             return self.notify("no search pattern; / starts a search");
         };
         let wanted = wanted.to_lowercase();
@@ -286,7 +286,9 @@ impl App {
         if table.and_then(|it| it.selected()?.connection).is_some() {
             hints.push((&[Action::Segments], "segments"));
         }
-        hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
+        if !self.is_on_start_screen() {
+            hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
+        }
         hints.push((&[Action::Search], "search"));
         if self.tables.has_hidden_columns(self.pager_area()) {
             hints.push((&[Action::ColumnRight], "more columns"));

@@ -24,6 +24,9 @@ impl App {
     pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
         self.update_following();
         self.search.select_pending_field(&mut self.panes);
+        if self.search.pattern().is_none() {
+            self.panes.clear_matches();
+        }
         if self.layout.focus != Pane::Grid || self.panes.is_editing() {
             self.panes.clear_range();
         }

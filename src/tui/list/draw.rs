@@ -187,7 +187,7 @@ fn heading(list: &ExchangeList) -> String {
         text.push_str(&format!(" in {label}"));
     }
     if !query.filter.is_empty() {
-        text.push_str(&format!(", filter {}", escape_unquoted(&query.filter)));
+        text.push_str(&format!(", filter {}", escape_unquoted(list.filter_label())));
     }
     if !query.sort.is_empty() {
         text.push_str(&format!(", sorted by {}", query.sort));

@@ -3,7 +3,7 @@
 use std::{ops::RangeInclusive, sync::Arc};
 
 use super::ExchangeList;
-use crate::analysis::query::{conjunction, time_literal};
+use crate::analysis::query::{conjunction, shorthand::Shorthand, time_literal};
 use crate::output::render::time_of_day;
 use crate::protocol::event::DAY;
 use crate::tui::{Effect, Query};
@@ -13,6 +13,8 @@ use crate::tui::{Effect, Query};
 pub(crate) struct Scope {
     /// One end of a time range whose other end is still to be marked.
     pub time_mark: Option<i64>,
+    /// The bare word that was last entered as the filter.
+    pub shorthand: Shorthand,
     range: Option<TimeRange>,
     connection: Option<OnlyConnection>,
 }
@@ -33,6 +35,11 @@ struct OnlyConnection {
 }
 
 impl ExchangeList {
+    /// The filter as it was typed.
+    pub(crate) fn filter_label(&self) -> &str {
+        self.scope.shorthand.abbreviate(&self.query().filter)
+    }
+
     /// The times that a drag or two marks have restricted the list to.
     pub(crate) fn time_range(&self) -> Option<RangeInclusive<i64>> {
         self.active_range().map(|range| range.times.clone())

@@ -441,7 +441,16 @@ impl OpenMessage {
     /// The bytes that the grid highlights. A whole message would hide the colours of its sections.
     pub(super) fn highlighted_span(&self) -> Option<Span> {
         let is_whole = self.is_at_start || self.selected() == NodeId::ROOT;
-        (!is_whole && !self.selects_missing()).then(|| self.span())
+        let field = (!is_whole && !self.selects_missing()).then(|| self.span())?;
+        Some(self.match_at_cursor().unwrap_or(field))
+    }
+
+    /// The text or bytes that a search matched at the cursor, if a leaf is selected.
+    fn match_at_cursor(&self) -> Option<Span> {
+        let (_, spans) = self.matches.as_ref().filter(|(pattern, _)| !pattern.is_field())?;
+        let found =
+            spans.binary_search_by_key(&(self.buffer(), self.byte), |it| (it.buffer, it.at));
+        spans.get(found.ok()?).copied().filter(|_| !self.has_children(self.selected()))
     }
 }
 

@@ -75,6 +75,14 @@ impl MessagePanes {
         }
     }
 
+    /// Removes the marks of a search.
+    pub(crate) fn clear_matches(&mut self) {
+        let other = self.other.as_mut().and_then(|(_, message)| message.as_mut());
+        for message in self.active.as_mut().into_iter().chain(other) {
+            message.matches = None;
+        }
+    }
+
     /// The captured messages on the screen, active one first.
     pub(crate) fn visible(
         &self,

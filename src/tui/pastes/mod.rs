@@ -132,8 +132,16 @@ impl Pastes {
         self.edits.values().any(|edit| edit.buffer.is_changed())
     }
 
-    /// Appends messages and returns the index of the first.
+    /// Appends messages, unless they are listed already, and returns the index of the first.
     pub(super) fn append(&mut self, messages: Vec<DecodedMessage>) -> usize {
+        let is_listed_at = |first: &usize| {
+            messages.iter().zip(*first..).all(|(new, nth)| {
+                matches!(self.current(nth), (false, Some(tree)) if is_same(tree, &new.tree))
+            })
+        };
+        if let Some(first) = (0..self.len()).find(is_listed_at) {
+            return first;
+        }
         let first = self.len();
         self.messages.extend(messages.into_iter().map(Arc::new));
         first
@@ -268,6 +276,12 @@ impl Pastes {
         let unknown = || tree.filter(|it| is_unrecognised(it)).map(|_| "not recognised".into());
         (is_edited, tree.and_then(worst_problem_text).or_else(unknown))
     }
+}
+
+/// Whether two trees decode the same bytes in the same way.
+fn is_same(a: &Tree, b: &Tree) -> bool {
+    let [a_frame, b_frame] = [a, b].map(|tree| tree.buffers().first().map(|it| &it.bytes));
+    a.len() == b.len() && a_frame == b_frame && a.nodes().all(|id| a.node(id) == b.node(id))
 }
 
 /// Whether `tree` only displays its bytes, some of which may be masked.

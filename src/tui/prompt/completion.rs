@@ -7,6 +7,7 @@ use super::{
     editor::{Prompt, PromptKind},
 };
 use crate::analysis::model::RecordField;
+use crate::analysis::query::shorthand;
 use crate::analysis::query::{ObservedValues, column_names, complete_path, filter_names};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Shape;
@@ -68,12 +69,12 @@ impl Completer {
 
     /// The filter that a bare name, such as `Produce`, stands for.
     pub(crate) fn expand_name(&self, word: &str) -> Option<String> {
-        super::shorthand::exchange_filter(word, &self.occurring)
+        shorthand::exchange_filter(word, &self.occurring)
     }
 
     /// The record filter that a bare word, such as a key, stands for.
     pub(crate) fn expand_record_name(&self, word: &str) -> Option<String> {
-        super::shorthand::record_filter(word, &self.occurring)
+        shorthand::record_filter(word, &self.occurring)
     }
 
     pub(crate) fn set_listing(&mut self, directory: String, names: Vec<String>) {

@@ -10,6 +10,8 @@ pub(crate) enum PromptKind {
     RecordFilter,
     RecordSearch,
     Command,
+    /// The field of the start screen: bytes, a path, or the name of an API or error.
+    Start,
     /// The note for a bookmark.
     Note,
     /// The file to save to.
@@ -34,6 +36,7 @@ impl PromptKind {
             PromptKind::RecordFilter => "record filter: ",
             PromptKind::Search | PromptKind::RecordSearch => "/",
             PromptKind::Command => ":",
+            PromptKind::Start => "> ",
             PromptKind::Note => "note: ",
             PromptKind::SaveAs | PromptKind::SaveCapture => "save as: ",
             PromptKind::OfferSave => "save the captured traffic before quitting? (y/n) ",
@@ -55,6 +58,7 @@ impl PromptKind {
             }
             PromptKind::RecordSearch => "text in a key or value, or 0x00 14 ?? for bytes",
             PromptKind::Command => "a command or an exchange number; Tab completes, help lists all",
+            PromptKind::Start => "hex, a path, or the name of an API or error",
             PromptKind::Note => "optional note for this bookmark",
             PromptKind::SaveAs => {
                 ".bin for raw bytes, .txt for tree and grid, .html for a web page"
@@ -98,7 +102,7 @@ pub(crate) struct Prompt {
     text: Vec<char>,
     /// Cursor position, as an index into `text`.
     cursor: usize,
-    /// Whether the text is a default, which typing replaces. Any other key keeps it for editing.
+    /// Whether the text is a default, which typing replaces. A space or any other key keeps it.
     pub is_default: bool,
     /// The lines of the error that rejected the input.
     pub error: Vec<String>,
@@ -122,7 +126,7 @@ impl Prompt {
         Prompt {
             kind,
             cursor: text.len(),
-            is_default: kind == PromptKind::DecodeAs,
+            is_default: false,
             text,
             error: Vec::new(),
             suggestion: None,
@@ -182,7 +186,7 @@ impl Prompt {
             };
             return PromptEvent::Entered(answer.to_owned());
         }
-        self.is_default &= matches!(event.code, KeyCode::Char(_)) && !ctrl && !alt;
+        self.is_default &= matches!(event.code, KeyCode::Char(c) if c != ' ') && !ctrl && !alt;
         match event.code {
             KeyCode::Enter => return PromptEvent::Entered(self.text()),
             KeyCode::Esc => return PromptEvent::Cancelled,

@@ -4,7 +4,6 @@ mod commands;
 mod completion;
 mod draw;
 mod editor;
-mod shorthand;
 
 pub(super) use commands::{Command, listed_commands, parse_command};
 pub(super) use completion::Completer;

@@ -18,7 +18,7 @@ use crate::protocol::encode::example_frame;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::tui::View;
 
-pub(super) use draw::draw_versions;
+pub(super) use draw::{draw_versions, version_at};
 
 /// Identifies a message of the reference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -62,6 +62,14 @@ impl LayoutId {
     pub(super) fn at_version(self, version: i16) -> Option<LayoutId> {
         let exists = self.versions().contains(&version);
         exists.then_some(LayoutId { version, ..self })
+    }
+
+    /// The changes between this version and `other`, if that is a layout of the same API and
+    /// direction. A version is compared with its predecessor in place of itself.
+    pub(super) fn changes(self, other: LayoutId) -> Option<View> {
+        let other = if other == self { self.at_version(self.version - 1)? } else { other };
+        let (from, to) = (self.version.min(other.version), self.version.max(other.version));
+        (self.api == other.api && self.side == other.side).then_some(View::Diff(self.api, from, to))
     }
 
     pub(super) fn kind(self) -> &'static str {

@@ -1,7 +1,9 @@
 //! Search patterns and their matches within a message.
 
 use super::{exchanges::Side, field_match::matches_field};
+use crate::analysis::model::scalar_text;
 use crate::message::tree::{NodeId, Tree};
+use crate::protocol::explain;
 use crate::protocol::value_format::Literal;
 use crate::protocol::wire::{BufferId, Span};
 
@@ -110,7 +112,28 @@ impl Pattern {
                 scan_buffers(tree, len, &mut matches, is_match);
             }
         }
+        if let Pattern::Text(text) = self {
+            let has_digit = text.contains(|c: char| c.is_ascii_digit());
+            let shown = tree.nodes().filter(|&id| self.is_in_shown_value(tree, id, has_digit));
+            matches.extend(shown.take(MAX_MATCHES).map(|id| tree.span(id)));
+            matches.sort_by_key(|span| (span.buffer, span.at));
+            matches.dedup_by_key(|span| (span.buffer, span.at));
+            drop_compressed_copies(tree, &mut matches);
+            matches.truncate(MAX_MATCHES);
+        }
         matches
+    }
+
+    /// Whether the pattern is in text that the tree derives from the bytes of node `id`: the name of
+    /// an error code or a topic id, say, or with `has_digit` a number.
+    fn is_in_shown_value(&self, tree: &Tree, id: NodeId, has_digit: bool) -> bool {
+        let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
+            return false;
+        };
+        let is_in = |text: &str| self.is_in(text.as_bytes());
+        let is_match = explain::meaning(node, &value, tree.cluster()).is_some_and(|it| is_in(&it))
+            || has_digit && scalar_text(value).is_some_and(|it| is_in(&it));
+        is_match && !tree.is_hidden(id) && !tree.is_syntax(id)
     }
 
     /// The nodes that a field pattern matches, in the order of [`Pattern::find_all`].
@@ -143,6 +166,15 @@ impl Pattern {
             Pattern::Text(_) | Pattern::Bytes(_) => self.find_all(&tree),
         }
     }
+}
+
+/// Removes the matches in compressed bytes whose decompressed form matches too. Codecs copy literal
+/// text, so those would only repeat the decoded fields. `matches` is sorted.
+fn drop_compressed_copies(tree: &Tree, matches: &mut Vec<Span>) {
+    let buffers = matches.chunk_by(|a, b| a.buffer == b.buffer).filter_map(<[Span]>::first);
+    let sources = buffers.filter_map(|span| tree.buffers().get(usize::from(span.buffer.0))?.source);
+    let sources: Vec<Span> = sources.collect();
+    matches.retain(|&span| !sources.iter().any(|source| source.covers(span)));
 }
 
 fn ignores_case(text: &str) -> bool {

@@ -1,9 +1,10 @@
-//! A bare word at a filter prompt stands for every kind of name that it is in the capture.
+//! A bare word at a filter prompt or in `--filter` stands for every kind of name that it is in the capture.
 
 use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    program::kafscope,
     random::Random,
     tui_shop::{fetch, orders, produce, shop},
     tui_tree::Tui,
@@ -27,6 +28,19 @@ fn listed(traffic: &Traffic, tab: &str, word: &str) -> Vec<usize> {
     rows.map_while(|row| row.split_whitespace().next()?.parse().ok()).collect()
 }
 
+/// Runs a command on `traffic`, which is read from a file.
+fn run(traffic: &Traffic, command: &str, args: &[&str]) -> crate::support::program::Run {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, traffic.file()).unwrap();
+    kafscope(&[&[command, file.path().to_str().unwrap()], args].concat(), "")
+}
+
+/// The numbers that `list --filter word` prints.
+fn printed(traffic: &Traffic, word: &str) -> Vec<usize> {
+    let stdout = run(traffic, "list", &["--filter", word, "--columns", "n"]).stdout;
+    stdout.lines().filter_map(|row| row.trim().parse().ok()).collect()
+}
+
 #[test]
 fn a_name_selects_its_topic_client_and_group_with_its_fetches() {
     const NAMES: [&str; 4] = ["orders", "billing", "a b", "42"];
@@ -47,6 +61,9 @@ fn a_name_selects_its_topic_client_and_group_with_its_fetches() {
             let named = (1..).zip(&exchanges).filter(|(_, (names, _))| names.contains(&word));
             let all: Vec<usize> = named.clone().map(|(n, _)| n).collect();
             assert_eq!(listed(&traffic, "1", word), all, "{word} in {exchanges:?}");
+            if !word.contains(' ') {
+                assert_eq!(printed(&traffic, word), all, "{word} in {exchanges:?}");
+            }
             let with_records = named.filter(|(_, (_, has_record))| *has_record);
             let with_records: Vec<usize> = with_records.map(|(n, _)| n).collect();
             assert_eq!(listed(&traffic, "2", word), with_records, "{word} in {exchanges:?}");
@@ -73,4 +90,31 @@ fn apis_errors_and_keys_are_names_too() {
     assert_eq!(listed(&traffic, "1", "not-leader-or-follower"), [5]);
     assert_eq!(listed(&traffic, "2", "NOT_LEADER_OR_FOLLOWER"), [5, 5]);
     assert_eq!(listed(&traffic, "2", "order-17"), [2, 3, 4]);
+}
+
+#[test]
+fn every_command_takes_a_bare_word() {
+    let traffic = shop();
+    let stdout = |command, filter| {
+        let run = run(&traffic, command, &["--filter", filter, "--since", "2001-01-01"]);
+        assert!(run.status < 2, "{command} {filter}: {}", run.stderr);
+        run.stdout
+    };
+    for command in ["list", "show", "stats", "check"] {
+        assert_eq!(stdout(command, "produce"), stdout(command, r#"api == "Produce""#));
+        let unknown = run(&traffic, command, &["--filter", "latncy"]);
+        assert_eq!(unknown.status, 2, "{command}: {}", unknown.stderr);
+    }
+    assert_eq!(stdout("records", "order-17"), stdout("records", r#"key == "order-17""#));
+}
+
+#[test]
+fn a_word_with_several_meanings_is_shown_as_typed() {
+    let (mut traffic, batch) = (Traffic::new(), orders(0, 0..1).bytes());
+    commit(&mut traffic, 1, "billing", "billing");
+    fetch(&mut traffic, 1, "billing", &batch);
+    let mut tui = Tui::open(&traffic, 200, 40);
+    tui.session.enter("f", "billing");
+    tui.find(", filter billing");
+    tui.press("f").find("filter: billing");
 }

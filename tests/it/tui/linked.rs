@@ -222,7 +222,7 @@ fn general_keys_work_on_the_start_screen() {
     assert_eq!(start().press("<ctrl-z>"), Effect::Suspend);
     for (key, expected) in [
         ("R", "cannot list records"),
-        ("V", ":decode"),
+        ("V", "hex, a path"),
         ("N", "no capture is open"),
         ("A", "ApiVersions"),
     ] {

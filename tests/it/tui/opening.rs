@@ -11,7 +11,7 @@ const CLUSTER: &str = "samples/cluster.pcap.zst";
 
 fn start() -> Terminal {
     let terminal = Terminal::start(&[], 80, 24);
-    terminal.wait_for("paste hex, a dump or log lines here, or :open a capture; V types");
+    terminal.wait_for("paste hex, a dump or log lines here, type a name, or :open a file");
     terminal
 }
 
@@ -107,9 +107,8 @@ fn a_path_opens_however_it_is_pasted() {
 #[test]
 fn bytes_after_the_name_of_a_file_are_decoded() {
     let mut terminal = open_topics();
-    let bytes = "00 00 00 0a 00 12 00 00 00 00 00 01 ff ff";
     for (label, n) in ["tests failed", "src/main.rs:12", "/tmp/client.log"].iter().zip(1..) {
-        paste(&mut terminal, &format!("{label}\n{bytes}"));
+        paste(&mut terminal, &format!("{label}\n00 00 00 0a 00 12 00 00 00 00 00 0{n} ff ff"));
         terminal.wait_for(&format!("{n} message"));
     }
     quit(terminal);
@@ -144,6 +143,10 @@ fn edits_wait_below_an_opened_capture() {
     paste(&mut terminal, CLUSTER);
     terminal.wait_for("exchange 1 of 74");
     terminal.send("q");
+    terminal.wait_for("6e 00 7f");
+    paste(&mut terminal, CLUSTER);
+    terminal.wait_for("exchange 1 of 74");
+    terminal.send(":q\r");
     assert!(terminal.wait_for("edits will be lost").contains("6e 00 7f"));
     terminal.send("y");
     assert!(terminal.end().success());

@@ -148,7 +148,8 @@ fn messages_from_a_file_are_numbered_separately() {
     let mut session = pasted(EmptySource);
     session.app.set_paste_file("dump.txt".to_owned(), 2);
     assert_eq!(heading(&session), "dump.txt: message 1 of 2");
-    session.send(Msg::Paste(TWO.to_owned()));
+    let others = "0000000a0012000000000007ffff 0000000a0012000000000008ffff";
+    session.send(Msg::Paste(others.to_owned()));
     assert_eq!(heading(&session), "pasted message 3 of 4");
     session.enter(":", "2");
     assert_eq!(heading(&session), "dump.txt: message 2 of 2");

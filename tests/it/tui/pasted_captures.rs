@@ -69,7 +69,7 @@ fn a_pasted_conversation_is_stacked_on_the_open_capture() {
     terminal.wait("the end of editing", |it| !it.contents().contains("redo"));
     terminal.send("V");
     terminal.wait_for("pasted capture");
-    terminal.send("q");
+    terminal.send(":q\r");
     terminal.wait_for("edits will be lost");
     terminal.send("y");
     assert!(terminal.end().success());
@@ -119,7 +119,7 @@ fn a_burst_of_data_is_a_paste() {
         sample("delete-topics-request.hex"),
         sample("wrong-size.txt").replace('\n', "\r\n"),
         "frame = b'\\0\\0\\0\\n\\0\\x12\\0\\0\\0\\0\\0\\1\\xff\\xff'".to_owned(),
-        "AAAACgASAAAAAAAB//8=\r".to_owned(),
+        "AAAACgASAAAAAAAC//8=\r".to_owned(),
     ];
     for (text, n) in texts.iter().zip(1..) {
         terminal.send(text);
@@ -151,7 +151,7 @@ fn a_burst_of_keys_is_not_a_paste() {
 fn hex_can_be_typed_on_the_start_screen() {
     let mut terminal = start();
     terminal.send("0");
-    terminal.wait_for(":decode 0");
+    terminal.wait_for("> 0");
     terminal.send("000000a0012000000000001ffff\r");
     terminal.wait_for("ApiVersionsRequest");
     quit(terminal);

@@ -94,8 +94,8 @@ fn text_in_the_bytes_is_not_taken_for_a_name() {
     let mut tui = produce(&capture);
     // zstd stores these letters as they are, and the value has a field of this name.
     tui.enter("/", "order");
-    let path = copied(&mut tui, "y p");
-    assert!(path.ends_with(".compressed"), "{path}");
+    let paths = [copied(&mut tui, "y p"), copied(&mut tui, "n y p")];
+    assert!(paths[0].ends_with(".TopicId") && paths[1].ends_with(".key"), "{paths:?}");
     tui.enter("/", ".order");
     let path = copied(&mut tui, "y p");
     assert!(path.ends_with(".value.order"), "{path}");

@@ -20,7 +20,7 @@ use crate::cli::{
     Outcome,
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
     support::{
-        filter::{note_no_match, selection, warn_unresolved},
+        filter::{note_no_match, resolve_word, selection, warn_unresolved},
         indexing,
         output::{self, Output},
     },
@@ -53,7 +53,7 @@ pub(super) fn run(
     format: ExportFormat,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let selection = selection(&args.filter, &args.rows, output)?;
+    let mut selection = selection(&args.filter, &args.rows, output)?;
     let list = args.columns.as_deref();
     // Parquet has its own default columns.
     let (table, columns) = match format {
@@ -63,6 +63,7 @@ pub(super) fn run(
     // Index everything: later messages may resolve the topic ids of earlier ones, and a pcap
     // excerpt searches the entire capture.
     let mut session = indexing::index(inputs, &args.input, output)?;
+    resolve_word(&args.filter, &session, &mut selection.filter)?;
     if selection.filter.as_ref().is_some_and(|filter| filter.uses_topics()) {
         infer_topic_names(&session);
     }

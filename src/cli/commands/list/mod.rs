@@ -13,7 +13,7 @@ use crate::cli::{
     args::ListArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, selection, warn_unresolved},
+        filter::{note_no_match, resolve_word, selection, warn_unresolved},
         indexing::{self, Reading},
         input_kind::Input,
         live_input::{self, LiveInput},
@@ -34,7 +34,7 @@ fn list(
     input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let selection = selection(&args.filter, &args.rows, output)?;
+    let mut selection = selection(&args.filter, &args.rows, output)?;
     let mut rows = RowWriter::new(args, &selection, output)?;
     let options = &args.exchange_options;
     match Input::resolve(&args.inputs, &args.input, options, &[], output)? {
@@ -62,6 +62,11 @@ fn list(
             false if selection.sort.is_some() => indexing::wait_for_end(&session, done),
             false => live::print_rows(&session, done, &mut rows, output),
         })?;
+    } else if args.filter.shorthand.is_some() {
+        indexing::run_to_end(&session);
+        drop(rows);
+        resolve_word(&args.filter, &session, &mut selection.filter)?;
+        rows = RowWriter::new(args, &selection, output)?;
     } else if let Some(limit) = selection.limit.filter(|_| !needs_end) {
         indexing::run_up_to_limit(&session, selection.filter.as_ref(), limit);
     } else {

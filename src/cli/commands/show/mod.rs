@@ -17,7 +17,7 @@ use crate::cli::{
         exchange_numbers::{self, ALL, NumberPolicy},
     },
     support::{
-        filter::{note_no_match, parse_filter, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
         index_input, indexing,
         input_kind::Input,
         output::Output,
@@ -26,7 +26,7 @@ use crate::cli::{
 };
 
 pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let filter = parse_filter(&args.filter, output)?;
+    let mut filter = parse_filter(&args.filter, output)?;
     let (inputs, numbers) = args.split()?;
     let options = &args.exchange_options;
     match Input::resolve(&inputs, &args.input, options, &[], output)? {
@@ -43,6 +43,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
         output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
+    resolve_word(&args.filter, &session, &mut filter)?;
     let mut outcome = Outcome::Success;
     let mut n_shown = 0;
     if filter.as_ref().is_some_and(|filter| filter.uses_topics()) {

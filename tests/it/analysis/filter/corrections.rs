@@ -51,7 +51,6 @@ key == 17                         -> key == "17"
 topics == orders and part = 1     -> topic == "orders" && part == 1
 fetched and not retry             -> direction == "fetched" && !retry
 value contains timeout            -> value.contains("timeout")
-order-17                          -> key == "order-17" || value.contains("order-17")
 timestamp > "2026-11-01"          -> record_time > timestamp("2026-11-01T00:00:00Z")
 "#;
 

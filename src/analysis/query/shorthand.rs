@@ -1,9 +1,23 @@
-//! Expands a bare word at a filter prompt into one condition for each kind of name that it is in the
-//! capture. A valid filter, such as `routine`, keeps its meaning.
+//! Expands a bare word into one filter condition for each kind of name that it is in the capture.
+//! A valid filter, such as `routine`, keeps its meaning.
 
-use crate::analysis::query::{Filter, ObservedValues, RecordFilter, text_literal};
+use super::{Column, Filter, ObservedValues, RecordFilter, text_literal};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
+
+/// A bare word and the filter that it was expanded to.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Shorthand {
+    pub word: String,
+    pub filter: String,
+}
+
+impl Shorthand {
+    /// The word in place of an expansion with several conditions; otherwise `filter` itself.
+    pub(crate) fn abbreviate<'a>(&'a self, filter: &'a str) -> &'a str {
+        if filter == self.filter && filter.contains(" || ") { &self.word } else { filter }
+    }
+}
 
 /// A name, and the variable of an exchange that can have it.
 struct Name {
@@ -12,7 +26,7 @@ struct Name {
 }
 
 /// The exchange filter for `word`, if it is a name in the capture or that of an API or an error.
-pub(super) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<String> {
+pub(crate) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<String> {
     if Filter::parse(word).is_ok() {
         return None;
     }
@@ -20,24 +34,48 @@ pub(super) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<S
     if names.is_empty() {
         names = protocol_names(word).collect();
     }
+    any_of(&names, fetches(word, observed))
+}
+
+/// Like [`exchange_filter`] for a capture that has not been read, in which `word` may be any name.
+pub(crate) fn provisional_filter(word: &str) -> Option<String> {
+    if !is_plain_word(word) || Filter::parse(word).is_ok() {
+        return None;
+    }
+    any_of(&Vec::from_iter(possible_names(word)), None)
+}
+
+/// Whether `text` has no CEL syntax and does not start with a variable.
+pub(crate) fn is_plain_word(text: &str) -> bool {
+    let root = text.split('.').next().unwrap_or_default();
+    let is_variable =
+        ["body", "request", "response"].contains(&root) || Column::named(root).is_ok();
+    !text.is_empty() && !has_syntax(text) && !is_variable
+}
+
+fn has_syntax(text: &str) -> bool {
+    text.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c))
+}
+
+fn any_of(names: &[Name], fetches: Option<String>) -> Option<String> {
     let conditions = names.iter().map(|Name { variable, literal }| match *variable {
         "topics" | "errors" => format!("{literal} in {variable}"),
         _ => format!("{variable} == {literal}"),
     });
-    let conditions: Vec<String> = conditions.chain(fetches(word, observed)).collect();
+    let conditions: Vec<String> = conditions.chain(fetches).collect();
     (!conditions.is_empty()).then(|| conditions.join(" || "))
 }
 
 /// The record filter for `word`, if it is a name in the capture or has no CEL syntax. Any word may
 /// be a key.
-pub(super) fn record_filter(word: &str, observed: &ObservedValues) -> Option<String> {
+pub(crate) fn record_filter(word: &str, observed: &ObservedValues) -> Option<String> {
     if word.is_empty() || RecordFilter::parse(word).is_ok() {
         return None;
     }
     let literal = text_literal(word);
     let mut names = names_in_capture(word, observed);
     if names.is_empty() {
-        if word.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c)) {
+        if has_syntax(word) {
             return None;
         }
         // The topics of log segments are not observed.
@@ -54,12 +92,16 @@ pub(super) fn record_filter(word: &str, observed: &ObservedValues) -> Option<Str
 }
 
 fn names_in_capture(word: &str, observed: &ObservedValues) -> Vec<Name> {
-    let variables = ["topics", "group", "transactional_id", "client_id"];
-    let names = variables.map(|variable| Name { variable, literal: text_literal(word) });
     let occurs = |name: &Name| {
         observed.of(name.variable).is_some_and(|values| values.contains(&name.literal))
     };
-    names.into_iter().chain(protocol_names(word)).filter(occurs).collect()
+    possible_names(word).filter(occurs).collect()
+}
+
+fn possible_names(word: &str) -> impl Iterator<Item = Name> {
+    let variables = ["topics", "group", "transactional_id", "client_id"];
+    let names = variables.map(|variable| Name { variable, literal: text_literal(word) });
+    names.into_iter().chain(protocol_names(word))
 }
 
 /// The API and the error that `word` names, in any of their spellings.
