@@ -152,6 +152,16 @@ impl Widths {
         }
     }
 
+    fn of(self, column: TreeColumn) -> usize {
+        match column {
+            TreeColumn::Name => self.name,
+            TreeColumn::Type => self.ty,
+            TreeColumn::Value => self.value,
+            TreeColumn::Place => self.place,
+            TreeColumn::Meaning => 0,
+        }
+    }
+
     /// The offset after the last column and its gap.
     fn end(self) -> usize {
         let widths = [self.name, self.ty, self.value, self.place];
@@ -177,30 +187,41 @@ impl TreeFormat {
         width: usize,
         needed: Option<NeededWidths>,
     ) -> TreeFormat {
+        let indentation = Indentation::for_width(width);
+        let needed = needed.map(|needed| needed.with(indentation));
+        if let Some(needed) =
+            needed.filter(|needed| needed.end() <= width.min(MAX_FIELDS_WIDTH) + GAP)
+        {
+            let others = wanted.iter().filter(|&&column| column != TreeColumn::Meaning);
+            let rest = width.saturating_sub(others.map(|&column| needed.of(column) + GAP).sum());
+            let meaning = if rest >= MIN_MEANING_WIDTH { rest } else { 0 };
+            return TreeFormat::of(wanted, needed, meaning, indentation);
+        }
         let mut columns = wanted.to_vec();
         columns.retain(|column| width >= column.min_tree_width());
-        let indentation = Indentation::for_width(width);
         let place = needed.map_or(PLACE_WIDTH, |needed| needed.place);
         let mut widths = Widths::caps(&columns, width, place);
-        let needed = needed.map(|needed| needed.with(indentation));
         if let Some(needed) = needed {
             widths.shrink_to(needed);
         }
         let rest = (width + GAP).saturating_sub(widths.end());
-        let has_meaning = columns.contains(&TreeColumn::Meaning) && rest >= GAP + MIN_MEANING_WIDTH;
+        let has_all_columns = columns.len() == wanted.len();
+        let has_meaning = has_all_columns
+            && columns.contains(&TreeColumn::Meaning)
+            && rest >= GAP + MIN_MEANING_WIDTH;
         if !has_meaning && widths.value > 0 {
             widths.value =
                 needed.map_or(usize::MAX, |needed| needed.value).min(widths.value + rest);
         }
         let meaning = if has_meaning { rest - GAP } else { 0 };
-        TreeFormat { cuts: true, ..TreeFormat::of(&columns, widths, meaning, indentation) }
+        TreeFormat::of(&columns, widths, meaning, indentation)
     }
 
     /// The documented format, in which nothing is cut.
     pub(super) fn uncut(needed: NeededWidths) -> TreeFormat {
         let indentation = Indentation::Documented;
         let widths = Widths { value: needed.aligned_value, ..needed.with(indentation) };
-        TreeFormat::of(&TreeColumn::ALL, widths, 1, indentation)
+        TreeFormat { cuts: false, ..TreeFormat::of(&TreeColumn::ALL, widths, 1, indentation) }
     }
 
     fn of(
@@ -212,19 +233,13 @@ impl TreeFormat {
         let mut placed = Vec::new();
         let mut x = 0;
         for &column in columns {
-            let width = match column {
-                TreeColumn::Name => widths.name,
-                TreeColumn::Type => widths.ty,
-                TreeColumn::Value => widths.value,
-                TreeColumn::Place => widths.place,
-                TreeColumn::Meaning => meaning,
-            };
+            let width = if column == TreeColumn::Meaning { meaning } else { widths.of(column) };
             if width > 0 {
                 placed.push((column, x..x + width));
                 x += width + GAP;
             }
         }
-        TreeFormat { columns: placed, indentation, cuts: false }
+        TreeFormat { columns: placed, indentation, cuts: true }
     }
 
     /// Lets the descriptions run past the right edge, for horizontal scrolling.
