@@ -238,7 +238,7 @@ fn invalid_arguments_start_no_program() {
         ("check -i lo --duration soon", "expected a positive time"),
         ("list -i lo --rotate-size 1M", "--write"),
         ("list -i lo --window 1M", "expected at least 4M"),
-        ("list -i lo --filter nonsense", "--filter"),
+        ("list -i lo --filter api==", "--filter"),
         ("-i lo apis", "--interface must come after the command"),
     ] {
         let run = programs.run(line);
@@ -319,7 +319,7 @@ fn the_tui_follows_shows_drops_and_offers_to_save() {
     let mut terminal = programs.terminal("-i lo");
     terminal.wait_for("exchange 24 of 24, following");
     terminal.wait_for("interface lo");
-    terminal.wait_for(" notes <3>");
+    terminal.wait_for("no known incident <3>");
     terminal.wait_for("7 packets dropped by the kernel");
     terminal.send("k");
     terminal.wait_for("exchange 23 of 24");
