@@ -1,5 +1,7 @@
 //! Finds the bytes of a decoded message that outputs must mask.
 
+use std::sync::Arc;
+
 use uuid::Uuid;
 
 use super::{NodeId, Tree};
@@ -11,7 +13,7 @@ use crate::protocol::schema::{
         secret_fields,
     },
 };
-use crate::protocol::wire::Span;
+use crate::protocol::wire::{BufferId, Span};
 
 const METADATA_TOPIC: &[u8] = b"__cluster_metadata";
 const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
@@ -45,6 +47,9 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             _ => {}
         }
     }
+    if tree.has_gaps() || is_malformed(tree, NodeId::ROOT) {
+        in_damaged_connect_records(tree, &mut spans);
+    }
     spans.extend(leaves.into_iter().map(|id| tree.value_span(id)));
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
@@ -53,8 +58,19 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             spans.extend(buffer.source);
         }
     }
+    disjoint(spans)
+}
+
+/// Sorts spans by buffer and offset, and merges those that overlap.
+fn disjoint(mut spans: Vec<Span>) -> Vec<Span> {
     spans.sort_unstable_by_key(|span| (span.buffer, span.at));
-    spans.dedup_by(|next, kept| kept.contains(next.buffer, next.end().saturating_sub(1)));
+    spans.dedup_by(|next, kept| {
+        let overlaps = kept.contains(next.buffer, next.at);
+        if overlaps {
+            *kept = Span::new(kept.buffer, kept.at, kept.end().max(next.end()));
+        }
+        overlaps
+    });
     spans
 }
 
@@ -67,6 +83,25 @@ fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
     for range in connect_secrets::secret_ranges(key, value) {
         let Span { buffer, at, .. } = tree.value_span(id);
         spans.push(Span::new(buffer, at + range.start, at + range.end));
+    }
+}
+
+/// After a gap or a wrong length, the rest of a Connect record is no longer beside its key. It can be
+/// in any undecoded piece of the buffer, and after a wrong length in any later field.
+fn in_damaged_connect_records(tree: &Tree, spans: &mut Vec<Span>) {
+    let is_misaligned = is_malformed(tree, NodeId::ROOT);
+    let is_undecoded =
+        |id: &NodeId| tree.node(*id).is_some_and(|node| node.role == Role::Undecoded);
+    for (buffer, data) in (0..).map(BufferId).zip(&tree.buffers) {
+        let pieces = || tree.nodes_in(buffer).filter(is_undecoded);
+        let start = connect_secrets::first_secret_value(&data.bytes);
+        let mut contents = pieces().filter_map(|id| tree.text_or_bytes(id));
+        if start.is_some() || contents.any(connect_secrets::is_config_fragment) {
+            spans.extend(pieces().map(|id| tree.value_span(id)));
+        }
+        if let Some(start) = start.filter(|_| is_misaligned) {
+            spans.push(Span::new(buffer, start, data.bytes.len()));
+        }
     }
 }
 
@@ -114,6 +149,15 @@ fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
 }
 
 impl Tree {
+    /// Also masks the secrets that another reading of the same frame found.
+    pub(crate) fn keep_secrets_of(&mut self, other: &Tree) {
+        let frame = |tree: &Tree| tree.buffers.first().map(|buffer| Arc::clone(&buffer.bytes));
+        if other.has_secrets() && frame(self) == frame(other) {
+            let known = other.secrets.iter().filter(|span| span.buffer == BufferId::FRAME);
+            self.secrets = disjoint(self.secrets.iter().chain(known).copied().collect());
+        }
+    }
+
     /// The name that belongs to the config value `id`.
     pub(crate) fn config_name(&self, id: NodeId) -> Option<&[u8]> {
         let config = self.parent(id)?;

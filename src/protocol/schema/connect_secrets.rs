@@ -5,10 +5,10 @@
 use std::{fmt, ops::Range};
 
 use memchr::memmem;
-use serde::de::{Deserializer, MapAccess, Visitor};
+use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::secrets::is_public_config;
+use super::secrets::{is_credential_config, is_public_config};
 
 /// The start of a record's key, and the first member of its value.
 const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
@@ -18,6 +18,9 @@ const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
 ];
 
 const SESSION_KEY: &[u8] = b"session-key";
+
+/// The longest name that is taken for a config in a fragment of JSON.
+const MAX_NAME_LEN: usize = 128;
 
 /// The configs that Connect defines for every connector. None has the type `PASSWORD`.
 const PUBLIC_CONFIGS: &[&str] = &[
@@ -56,18 +59,47 @@ pub(crate) fn secret_ranges(key: &[u8], value: &[u8]) -> Vec<Range<usize>> {
     let Some((_, opening)) = RECORD_TYPES.iter().find(|(prefix, _)| key.starts_with(prefix)) else {
         return Vec::new();
     };
-    match secret_members(key, value) {
-        Some(secrets) => secrets.iter().filter_map(|(_, json)| string_range(value, json)).collect(),
-        // The secrets of a malformed value cannot be located.
-        None => memmem::find(value, opening).map(|_| 0..value.len()).into_iter().collect(),
+    if let Some(secrets) = secret_members(key, value) {
+        return secrets.iter().filter_map(|(_, json)| string_range(value, json)).collect();
+    }
+    // The secrets of a malformed value cannot be located.
+    let is_config = memmem::find(value, opening).is_some() && !is_other_json(value);
+    is_config.then_some(0..value.len()).into_iter().collect()
+}
+
+/// Whether a value that is not a JSON object is valid JSON nonetheless, perhaps after the header of a
+/// Schema Registry. Connect writes neither form.
+fn is_other_json(value: &[u8]) -> bool {
+    match value {
+        [0, _, _, _, _, json @ ..] | json @ [b'[', ..] => {
+            serde_json::from_slice::<IgnoredAny>(json).is_ok()
+        }
+        _ => false,
     }
 }
 
 /// Whether bytes that are not split into records, such as a cut-off batch, seem to hold a record
 /// with secrets.
 pub(crate) fn may_contain_secrets(bytes: &[u8]) -> bool {
-    let contains = |part: &[u8]| memmem::find(bytes, part).is_some();
-    RECORD_TYPES.iter().any(|(prefix, opening)| contains(opening) && contains(prefix))
+    first_secret_value(bytes).is_some()
+}
+
+/// The offset of the first value with secrets in bytes that are not split into records.
+pub(crate) fn first_secret_value(bytes: &[u8]) -> Option<usize> {
+    let start = |(prefix, opening): &(&[u8], &[u8])| {
+        memmem::find(bytes, opening).filter(|_| memmem::find(bytes, prefix).is_some())
+    };
+    RECORD_TYPES.iter().filter_map(start).min()
+}
+
+/// Whether bytes seem to be a part of a config whose start is missing: they have a string member that
+/// every config has, or one that is named like a credential.
+pub(crate) fn is_config_fragment(bytes: &[u8]) -> bool {
+    memmem::find_iter(bytes, br#"":""#).any(|end| {
+        let before = bytes.get(end.saturating_sub(MAX_NAME_LEN)..end).unwrap_or_default();
+        let name = before.rsplit(|&byte| byte == b'"').next().unwrap_or_default();
+        matches!(name, b"connector.class" | b"task.class") || is_credential_config(name)
+    })
 }
 
 /// The members of a JSON object in order, including those whose name repeats.

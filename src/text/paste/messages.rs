@@ -379,7 +379,7 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
     is_weak && !tree.nodes().any(is_verified)
 }
 
-fn undecoded(
+pub(super) fn undecoded(
     label: &'static str,
     bytes: &[u8],
     secret_at: Option<usize>,

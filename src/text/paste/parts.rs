@@ -4,7 +4,7 @@ use super::{
     error::PasteError,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
-    messages::MessageDecoder,
+    messages::{self, MessageDecoder},
     options::{DecodeMode, PasteOptions},
     pairing::{LookAhead, Requests},
     salvage::salvage_batches,
@@ -12,7 +12,7 @@ use super::{
     structure::{decode_content, decode_records, decode_structure},
 };
 use crate::message::tree::Secrecy;
-use crate::protocol::schema::Catalogue;
+use crate::protocol::schema::{Catalogue, connect_secrets::is_config_fragment};
 use crate::text::hextext::Part;
 
 /// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
@@ -40,7 +40,11 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             catalogue,
             mode: options.mode,
             messages: MessageDecoder::new(catalogue, claim),
-            visitor: WithSecrecy { inner: visitor, show_secrets: options.show_secrets },
+            visitor: WithSecrecy {
+                inner: visitor,
+                show_secrets: options.show_secrets,
+                last_had_secrets: false,
+            },
         }
     }
 
@@ -87,8 +91,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         };
         let len = skipped.bytes.len();
         let source = SourceMap::new(skipped.places);
-        let undecoded =
-            |bytes: &[u8], at| PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at));
+        // A secret that the gap interrupts continues after it.
+        let is_secret = self.visitor.last_had_secrets || is_config_fragment(&skipped.bytes);
+        let undecoded = |bytes: &[u8], at| match is_secret {
+            true => messages::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at)),
+            false => PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at)),
+        };
         if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {
             return Ok(());
         }
@@ -134,12 +142,14 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
 struct WithSecrecy<'v, V> {
     inner: &'v mut V,
     show_secrets: bool,
+    last_had_secrets: bool,
 }
 
 impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
     type Error = V::Error;
 
     fn item(&mut self, mut item: PasteItem) -> Result<(), V::Error> {
+        self.last_had_secrets = item.tree.has_secrets();
         if self.show_secrets {
             item.tree.set_secrecy(Secrecy::Show);
         }

@@ -5,7 +5,7 @@ use crate::message::annotate::Interpretation;
 use crate::protocol::decode::DecodeAs;
 use crate::protocol::event::Role;
 use crate::protocol::schema::Direction;
-use crate::protocol::wire::BufferId;
+use crate::protocol::wire::{BufferId, Span};
 use crate::text::paste::{DecodeMode, flags::DecodeFlags};
 use crate::tui::{
     Side,
@@ -54,12 +54,12 @@ pub(super) fn decode_as(
             message.set_interpretation(interpretation);
             None
         }
-        Choice::Excerpt { flags, at } => Some(format!("{flags}\n{}", excerpt(message, at))),
+        Choice::Excerpt { flags, at } => Some(format!("{flags}\n{}", excerpt(message, at)?)),
     })
 }
 
 /// The bytes from `at` as text, up to the end of the records field there or else of the frame.
-fn excerpt(message: &OpenMessage, at: usize) -> String {
+fn excerpt(message: &OpenMessage, at: usize) -> Result<String, String> {
     let (tree, frame) = (&message.tree, message.frame());
     let end = tree
         .nodes_in(BufferId::FRAME)
@@ -67,9 +67,13 @@ fn excerpt(message: &OpenMessage, at: usize) -> String {
         .map(|id| tree.span(id))
         .find(|span| (span.at..span.end()).contains(&at))
         .map_or(frame.len(), |span| span.end().min(frame.len()));
+    // Without what precedes them, a new paste might not recognise the secrets.
+    if tree.hides_any(Span::new(BufferId::FRAME, at, end)) {
+        return Err("these bytes contain secrets; show secrets first".to_owned());
+    }
     let bytes = frame.get(at..end).unwrap_or_default().iter();
     let words: Vec<String> = bytes.map(|byte| format!("0x{byte:02x}")).collect();
-    words.join(" ")
+    Ok(words.join(" "))
 }
 
 /// Parses a decimal or `0x` hexadecimal offset.

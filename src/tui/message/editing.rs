@@ -172,6 +172,9 @@ impl OpenMessage {
         let was_in_frame = self.buffer() == BufferId::FRAME;
         let byte = self.byte;
         self.tree = tree;
+        if let Some(first) = &self.with_secrets {
+            Arc::make_mut(&mut self.tree).keep_secrets_of(first);
+        }
         self.set_secrecy(secrecy);
         self.matches = None;
         self.decoded = decoded;

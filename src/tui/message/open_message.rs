@@ -65,6 +65,8 @@ pub(crate) struct OpenMessage {
     pub(super) interpretation: Interpretation,
     /// What the message was first decoded as, which a pasted one stays however it is edited.
     pub(super) detected: Interpretation,
+    /// The first tree, if it has secrets, which another interpretation might not recognise.
+    pub(super) with_secrets: Option<Tree>,
     origins: Vec<Origin>,
     files: Vec<String>,
     /// The search pattern and its matches, once they are known.
@@ -90,6 +92,7 @@ impl OpenMessage {
             max_rows: tree.len(),
             is_at_start: true,
             detected: detected_interpretation(&tree, decoded.as_ref()),
+            with_secrets: tree.has_secrets().then(|| tree.clone()),
             tree: tree.into(),
             decoded,
             cursor: 0,

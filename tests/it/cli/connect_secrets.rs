@@ -1,9 +1,21 @@
 //! The credentials in Kafka Connect's config topic are masked, whatever the topic is called.
 
-use kafscope::records::Codec;
+use kafscope::{
+    encode::{body, request_frame},
+    records::Codec,
+    schema::{ApiKey, Catalogue, Direction},
+    tui::Msg,
+};
 use serde_json::{Value as Json, json};
 
-use crate::support::{batch_builder::Batch, capture_builder::Traffic, random::Random};
+use crate::support::{
+    batch_builder::Batch,
+    capture_builder::Traffic,
+    program::kafscope,
+    random::Random,
+    tui_session::Session,
+    tui_shop::{hex, source},
+};
 
 const SECRET: &str = "ZZZZZZZZZZZZ";
 
@@ -12,7 +24,7 @@ fn batch(key: &str, value: &str) -> Batch {
 }
 
 fn fetched(records: &[u8]) -> Traffic {
-    let hex: String = records.iter().map(|byte| format!("{byte:02x}")).collect();
+    let hex = hex(records);
     let response = json!({"Responses": [{"Topic": "any", "Partitions": [{"Records": hex}]}]});
     let mut traffic = Traffic::new();
     traffic.exchange(1, "worker", ("Fetch", 11), &json!({}), &response);
@@ -21,6 +33,26 @@ fn fetched(records: &[u8]) -> Traffic {
 
 fn config() -> String {
     json!({"properties": {"name": "cdc", "connection.url": SECRET}}).to_string()
+}
+
+/// A config of about 3 KB, with the password at a random place after its first kilobyte.
+fn large_config(random: &mut Random) -> String {
+    let before = 1_000 + random.below(1_500);
+    let configs = json!({
+        "connector.class": "PostgresConnector",
+        "table.include.list": "t".repeat(before),
+        "database.password": SECRET,
+        "column.exclude.list": "c".repeat(3_000 - before),
+    });
+    json!({"properties": configs}).to_string()
+}
+
+fn produce_request(records: &[u8]) -> Vec<u8> {
+    let catalogue = Catalogue::current();
+    let plan = catalogue.api_plan(ApiKey(0), Direction::Request, 7).unwrap();
+    let partitions = json!([{"Records": hex(records)}]);
+    let values = json!({"Acks": 1, "TopicData": [{"Name": "any", "PartitionData": partitions}]});
+    request_frame(catalogue, ApiKey(0), 7, 100, Some("worker"), &body(plan, &values).unwrap())
 }
 
 fn leaks(text: &str) -> bool {
@@ -94,4 +126,85 @@ fn any_plugin_config_is_masked_and_other_records_are_not() {
     let rows = fetched(&records).json(&["records", "--columns", "value_fields"]);
     let shown: Vec<Json> = rows.iter().map(|row| row["value_fields"].clone()).collect();
     assert_eq!(shown, expected);
+}
+
+#[test]
+fn no_lost_packet_or_omitted_part_reveals_them() {
+    let mut random = Random(65);
+    let mut n_revealed_on_request = 0;
+    for _ in 0..25 {
+        let frame = produce_request(&batch("connector-cdc", &large_config(&mut random)).bytes());
+        // The shortest loss may begin before the record's key; the longest is a snap length.
+        let start = 40 + [random.below(100), random.below(frame.len() - 40)][random.below(2)];
+        let end = frame.len().min(start + 1 + random.below(900));
+        let mut traffic = fetched(&[]);
+        traffic.send(1, Direction::Request, &frame[..start]);
+        traffic.lose(1, Direction::Request, (end - start) as u32);
+        traffic.send(1, Direction::Request, &frame[end..]);
+        traffic.exchange(1, "worker", ("ApiVersions", 0), &json!({}), &json!({}));
+        let paste = format!("{} ... {}", hex(&frame[..start]), hex(&frame[end..]));
+        for output in [
+            traffic.run(&["show", "--filter", "true", "--wide"]),
+            traffic.run(&["export", "--format", "json"]),
+            traffic.run(&["records", "--raw"]),
+            kafscope(&["decode", "--wide"], &paste),
+        ] {
+            assert!(!leaks(&output.stdout), "without {start}..{end}: {}", output.stdout);
+        }
+        let shown = traffic.run(&["show", "--filter", "true", "--wide", "--show-secrets"]);
+        n_revealed_on_request += usize::from(leaks(&shown.stdout));
+    }
+    assert!(n_revealed_on_request >= 15, "{n_revealed_on_request}");
+}
+
+#[test]
+fn no_wrong_length_reveals_them() {
+    let value = json!({"properties": {"a": "b".repeat(60), "connection.url": SECRET}}).to_string();
+    let records = batch("connector-cdc", &value).bytes();
+    let key_at = memchr::memmem::find(&records, b"connector-").unwrap();
+    // The lowest bytes of the lengths of the batch, the record, the key and the value.
+    for at in [11, 61, key_at - 1, key_at + "connector-cdc".len()] {
+        for change in [-60, -18, -4, -2, 2, 4, 18] {
+            let mut records = records.clone();
+            records[at] = records[at].wrapping_add_signed(change);
+            let crc = crc32c::crc32c(&records[21..]);
+            records[17..21].copy_from_slice(&crc.to_be_bytes());
+            let paste = hex(&produce_request(&records));
+            for command in
+                [&["decode", "--wide"][..], &["decode", "--json"], &["records", "--wide"]]
+            {
+                let output = kafscope(&[command, &["-"]].concat(), &paste).stdout;
+                assert!(!leaks(&output), "{change} at {at}: {output}");
+            }
+            assert!(leaks(&kafscope(&["decode", "--wide", "--show-secrets"], &paste).stdout));
+        }
+    }
+}
+
+#[test]
+fn values_that_only_contain_the_start_of_a_config_stay_visible() {
+    for value in
+        ["\0\0\0\0\x07{\"properties\":{\"a\":\"ZZZZ\"}}", r#"[{"properties":{"a":"ZZZZ"}}]"#]
+    {
+        let traffic = fetched(&batch("task-18", value).bytes());
+        assert!(leaks(&traffic.run(&["records", "--raw"]).stdout), "{value}");
+    }
+}
+
+#[test]
+fn decoding_as_something_else_reveals_nothing() {
+    let frame = produce_request(&batch("connector-cdc", &config()).bytes());
+    let value_at = memchr::memmem::find(&frame, b"{\"prop").unwrap();
+    for interpretation in [
+        format!("RecordBatch@{value_at}"),
+        format!("ApiVersionsRequest:0@{value_at}"),
+        "Metadata 1 request".to_owned(),
+    ] {
+        let mut session = Session::on(source(&fetched(&[])), 160, 120);
+        let effect = session.app.update(Msg::Paste(hex(&frame)));
+        session.carry(effect);
+        session.enter(":", &format!("as {interpretation}"));
+        let screen = session.screen(160, 120);
+        assert!(screen.contains("****") && !leaks(&screen), "{interpretation}: {screen}");
+    }
 }
