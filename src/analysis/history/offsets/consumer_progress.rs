@@ -237,7 +237,7 @@ fn stall(fetch_runs: &[FetchRun], attempted: Option<i64>) -> Option<Range<usize>
         let is_brief = |fetch_run: &FetchRun| fetch_run.duration() < AUTO_COMMIT_INTERVAL;
         let attempt_times = series
             .iter()
-            .filter(|fetch_run| fetch_run.delivery.is_some() && is_brief(fetch_run))
+            .filter(|fetch_run| fetch_run.has_records() && is_brief(fetch_run))
             .map(|fetch_run| fetch_run.start.time);
         let is_resolved =
             range.end < fetch_runs.len() || !is_brief(last) || attempted > Some(first.start.offset);

@@ -25,6 +25,8 @@ pub(crate) struct FetchRun {
     pub(crate) end: i64,
     /// The first response with records, and the offset after them.
     pub(crate) delivery: Option<Position>,
+    /// The size of a response with records during which the client reset the connection.
+    pub(crate) refused_size: Option<u32>,
     /// The log start offset and the high watermark in the first response.
     pub(crate) bounds: Option<(i64, i64)>,
     /// The responses that rejected `position` as out of range.
@@ -71,6 +73,7 @@ impl FetchRuns {
             position: at,
             end: at.offset,
             delivery: None,
+            refused_size: None,
             bounds: None,
             rejections: Vec::new(),
             answered: None,
@@ -104,9 +107,23 @@ impl FetchRuns {
             fetch_run.delivery.get_or_insert(Position { n, time, offset });
         }
     }
+
+    /// Notes that the client reset the connection during the last response, which has `size` bytes.
+    pub(super) fn refuse(&mut self, row: &PartitionRow, size: u32) {
+        if let Some(fetch_run) = self.0.last_mut()
+            && row.high_watermark > Some(fetch_run.position.offset)
+        {
+            fetch_run.refused_size = Some(size);
+        }
+    }
 }
 
 impl FetchRun {
+    /// Whether the broker sent records, even if the client did not take them all.
+    pub(super) fn has_records(&self) -> bool {
+        self.delivery.is_some() || self.refused_size.is_some()
+    }
+
     /// For how long the fetch offset kept advancing.
     pub(crate) fn duration(&self) -> i64 {
         self.position.time.saturating_sub(self.start.time)

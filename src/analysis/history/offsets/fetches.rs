@@ -12,7 +12,7 @@ use super::{
 };
 use crate::analysis::history::periods::Period;
 use crate::protocol::schema::Direction;
-use crate::source::session::{Exchange, Index, Partition};
+use crate::source::session::{Exchange, Index, Partition, Termination};
 
 /// A connection that sends Fetch requests.
 pub(crate) struct Fetcher<'a> {
@@ -166,6 +166,9 @@ impl<'a> Offsets<'a> {
                     reading.receive(exchange.connection, n, time, row, records);
                 } else {
                     reading.failures.push((time, n));
+                }
+                if response.ended == Some(Termination::Refused) {
+                    reading.fetch_runs.refuse(row, response.size);
                 }
             }
             let Some(high) = row.high_watermark.filter(|_| !row.has_error()) else {

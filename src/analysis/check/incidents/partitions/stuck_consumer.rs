@@ -129,7 +129,7 @@ fn incident(
     let last = fetch_runs.last()?.start;
     let period = last.time.saturating_sub(first.time);
     let mut summary = format!(
-        "is stuck at offset {} of {}: it received the records there {} times in {} and never got \
+        "is stuck at offset {} of {}: it fetched the records there {} times in {} and never got \
          past them",
         first.offset,
         offsets.reader.label(partition),
@@ -138,6 +138,16 @@ fn incident(
     );
     if stalls.len() > 1 {
         summary += &format!(" (likewise on {})", counted(stalls.len() - 1, "other partition"));
+    }
+    let refused_sizes = fetch_runs.iter().filter_map(|fetch_run| fetch_run.refused_size);
+    // A restart can also happen to interrupt a response, but not most of them.
+    let n_refused = refused_sizes.clone().count();
+    let refused_size = refused_sizes.min().filter(|_| n_refused * 2 >= fetch_runs.len());
+    if let Some(size) = refused_size {
+        summary += &format!(
+            "; it reset the connection during {n_refused} of the responses, which have at least \
+             {size} bytes"
+        );
     }
     let mut figures = vec![
         ("partitions", stalls.len() as i64),
@@ -152,7 +162,10 @@ fn incident(
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
         figures.push(("record_offset", *offset));
     }
-    let codec = match suspect.map(|suspect| suspect.suspicion) {
+    let first_step = match suspect.map(|suspect| suspect.suspicion) {
+        _ if refused_size.is_some() => {
+            "check that the consumer accepts responses of this size, and "
+        }
         Some(Suspicion::Compressed) => "check that the consumer supports this codec, and ",
         _ => "",
     };
@@ -161,7 +174,7 @@ fn incident(
     let mut incident = Incident {
         summary,
         advice: format!(
-            "{codec}look in the consumer's log for why it fails; then fix it, or let it set such \
+            "{first_step}look in the consumer's log for why it fails; then fix it, or let it set such \
              records aside; moving the offset past the record (kafka-consumer-groups.sh \
              --reset-offsets) loses that record"
         ),

@@ -40,16 +40,15 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let mut incidents = Vec::new();
     for owners in PartitionOwners::of_groups(&traffic.history, offsets, attribution) {
         let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
-        for wait in
-            UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends).waits()
-        {
+        let is_reported = |wait: &Wait| {
             let is_backing_off =
                 matches!(wait.obstacle, Obstacle::NotFetched | Obstacle::NotProcessed)
                     && wait.period.length().saturating_sub(backoffs.of(wait.partition.topic))
                         < MIN_WAIT;
-            if is_backing_off || has_unseen_ending(traffic, &owners, &wait) {
-                continue;
-            }
+            !is_backing_off && !has_unseen_ending(traffic, &owners, wait)
+        };
+        let search = UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends);
+        for wait in search.waits(is_reported) {
             by_obstacle.entry(wait.obstacle).or_default().push(wait);
         }
         let waits = by_obstacle.values();
@@ -178,7 +177,7 @@ fn state(
             format!("{they_are} assigned to {clients}, whose fetches {outcome} (exchange {n})")
         }
         Obstacle::NotProcessed => format!(
-            "{they_are} assigned to {clients}, which still fetches {them} but has stopped \
+            "{they_are} assigned to {clients}, which went on fetching {them} but has stopped \
              committing"
         ),
     }
@@ -243,7 +242,7 @@ fn advice(
         }
         Obstacle::NotProcessed => {
             "take a thread dump to see where the application is blocked, since \
-             its client goes on fetching in the background"
+             its client fetches in the background"
                 .to_owned()
         }
     }

@@ -8,7 +8,7 @@
 
 use std::{cell::OnceCell, collections::BTreeMap, net::IpAddr};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     activity::Activity,
@@ -44,7 +44,7 @@ pub(super) enum Obstacle {
     Rebalance,
     NotFetched,
     FailedFetches,
-    /// The client fetches ahead into a queue, from which the application takes nothing.
+    /// The client has fetched ahead into a queue, from which the application takes nothing.
     NotProcessed,
 }
 
@@ -105,16 +105,10 @@ impl<'s> UnreadSearch<'s> {
     }
 
     /// The periods, in all partitions of the group's topics, in which records lay unread long
-    /// enough to report.
-    pub(super) fn waits(&self) -> Vec<Wait> {
-        let mut waits = Vec::new();
-        for &partition in &self.owners.partitions {
-            let unfetched = self.unfetched(partition);
-            if unfetched.is_empty() {
-                waits.extend(self.unprocessed(partition));
-            }
-            waits.extend(unfetched);
-        }
+    /// enough to report, and that `is_reported` accepts.
+    pub(super) fn waits(&self, mut is_reported: impl FnMut(&Wait) -> bool) -> Vec<Wait> {
+        let partitions = self.owners.partitions.iter().copied();
+        let mut waits: Vec<_> = partitions.clone().flat_map(|at| self.unfetched(at)).collect();
         // A member that does not fetch may still be processing earlier records. Allow it half the
         // producers' speed: a member that holds 100 records is reported once 200 more have arrived.
         let mut balances: BTreeMap<usize, i64> = BTreeMap::new();
@@ -123,9 +117,14 @@ impl<'s> UnreadSearch<'s> {
             *balance = balance.saturating_add((wait.n_arrived / 2).saturating_sub(wait.n_held));
         }
         waits.retain(|wait| {
-            wait.obstacle != Obstacle::NotFetched
-                || balances.get(&wait.ownership.member) >= Some(&0)
+            let may_be_busy = wait.obstacle == Obstacle::NotFetched
+                && balances.get(&wait.ownership.member) < Some(&0);
+            !may_be_busy && is_reported(wait)
         });
+        // Only a wait that is reported displaces another of its partition.
+        let unfetched: HashSet<_> = waits.iter().map(|wait| wait.partition).collect();
+        let others = partitions.filter(|at| !unfetched.contains(at));
+        waits.extend(others.filter_map(|at| self.unprocessed(at)).filter(is_reported));
         waits
     }
 
@@ -246,8 +245,8 @@ impl<'s> UnreadSearch<'s> {
         })
     }
 
-    /// The period in which a member keeps receiving records although its regular commits have
-    /// stopped.
+    /// The period since a member's regular commits stopped, if it went on receiving records. The wait
+    /// continues when the client's queue is full and it fetches no more.
     fn unprocessed(&self, partition: Partition) -> Option<Wait> {
         let steps = advances(self.offsets.commits(self.group, partition));
         let &[_, .., (_, committed)] = steps.as_slice() else {
@@ -276,11 +275,15 @@ impl<'s> UnreadSearch<'s> {
         let is_owner = ownership.state == OwnershipState::Assigned
             && ownership.period.start <= first.time
             && ownership.period.end == i64::MAX;
+        let log_end = self.timeline(partition).and_then(|ends| ends.0.last().copied());
+        let last =
+            log_end.filter(|end| end.time > last.time && end.offset > last.offset).unwrap_or(last);
+        let n_records = last.offset.saturating_sub(committed.offset);
         (is_owner && self.busy_until(&ownership, i64::MAX) < first.time).then_some(Wait {
             partition,
             obstacle: Obstacle::NotProcessed,
             ownership,
-            period,
+            period: Period::new(first.time, last.time),
             observed_ends: [first, last],
             n_records,
             failure: None,
