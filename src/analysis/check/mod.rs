@@ -50,7 +50,7 @@ pub use crate::protocol::event::Severity;
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings, periods::Period};
 use crate::source::session::{Index, Session};
 
 /// Options for [`check`].
@@ -86,15 +86,17 @@ pub(crate) fn check_with_incidents(
     keep: ExchangeFilter<'_>,
     options: Options,
 ) -> Vec<Entry> {
-    check_with_history(session, index, &Endings::of(session, index), keep, options).0
+    check_with_history(session, index, &Endings::of(session, index), keep, None, options).0
 }
 
 /// Like [`check_with_incidents`], but also returns the history that the detectors have built.
+/// `window` is the period to which the filter behind `keep` is confined, if that is known.
 pub(crate) fn check_with_history<'a>(
     session: &'a Session,
     index: &'a Index,
     endings: &'a Endings<'a>,
     keep: ExchangeFilter<'_>,
+    window: Option<Period>,
     options: Options,
 ) -> (Vec<Entry>, History<'a>) {
     let mut findings = collector::Findings::with_symptoms(options.extent);
@@ -105,7 +107,7 @@ pub(crate) fn check_with_history<'a>(
         messages::check(session, index, keep, &mut findings);
         detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });
-    let incidents = incidents::rank(detected, index, keep);
+    let incidents = incidents::rank(detected, session, index, keep, window);
     findings.set_incidents(incidents::Causes::of(&incidents));
     findings.set_routine(routine::by_exchange(index, endings));
     collect(&history, keep, options.slow, &mut findings);

@@ -22,7 +22,7 @@ pub(crate) fn check_with_timeline(
     options: Options,
 ) -> (Vec<Entry>, Option<Timeline>) {
     let endings = Endings::of(session, index);
-    let (entries, history) = check_with_history(session, index, &endings, keep, options);
+    let (entries, history) = check_with_history(session, index, &endings, keep, None, options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
     (entries, timeline)
 }

@@ -14,7 +14,7 @@ use crate::cli::{
     args::CheckArgs,
     support::{
         capture_notes,
-        filter::{parse_filter, resolve_word, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -70,7 +70,11 @@ fn run_on_capture(
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     let endings = Endings::of(&session, &index);
-    let (entries, history) = check_with_history(&session, &index, &endings, &keep, options);
+    if !index.is_empty() && !index.exchanges().any(|exchange| keep(&exchange)) {
+        note_no_match(filter.as_ref(), &index, output);
+    }
+    let window = filter.as_ref().and_then(|filter| filter.window(&index));
+    let (entries, history) = check_with_history(&session, &index, &endings, &keep, window, options);
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
     print_entries(args, &entries, &places, output)?;
     if !args.json && (!entries.is_empty() || !index.is_empty()) {

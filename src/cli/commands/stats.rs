@@ -187,7 +187,7 @@ fn print_timeline(
     let (session, index, keep) = (scope.session, scope.index, scope.keep);
     let options = Options { extent: Extent::All, slow: None };
     let endings = Endings::of(session, index);
-    let (entries, history) = check_with_history(session, index, &endings, keep, options);
+    let (entries, history) = check_with_history(session, index, &endings, keep, None, options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
     match &timeline {
         None if index.is_empty() => output.note(&session.explain_no_exchanges()),

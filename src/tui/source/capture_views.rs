@@ -29,7 +29,7 @@ pub(crate) fn capture_view(
     }
     if let Some(id) = text::table_of(view) {
         let mut table =
-            |id| text::to_text(&build::of_capture(session, id, members, stop, progress).data);
+            |id| text::to_text(&build::of_capture(session, id, members, None, stop, progress).data);
         let mut parts = Vec::from_iter(id.siblings().into_iter().map(|(_, sibling)| sibling));
         // Text has no tables below a topic.
         parts.extend((*view == View::Stats).then_some(TableId::Stats(By::Partition)));

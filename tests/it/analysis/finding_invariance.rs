@@ -1,4 +1,4 @@
-//! The incidents of every recording must not depend on `--topic` or on unrelated healthy clients.
+//! The incidents of every recording must not depend on unrelated healthy clients.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,36 +16,8 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     capture_builder::lines,
     program::kafscope,
-    recording::{DIRECTORY, Recording, recordings},
+    recording::{DIRECTORY, Recording, incidents, recordings},
 };
-
-#[test]
-fn an_incident_is_the_same_with_each_of_its_topics() {
-    let mut failures = Vec::new();
-    let mut n_compared = 0;
-    for name in recordings().iter().filter(|name| !name.contains("healthy")) {
-        let path = format!("{DIRECTORY}/{name}");
-        for incident in incidents(&[&path]) {
-            for topic in incident["topics"].as_array().unwrap() {
-                n_compared += 1;
-                if !incidents(&[&path, "--topic", topic.as_str().unwrap()]).contains(&incident) {
-                    failures.push(format!("{name}: {} of {topic}", incident["kind"]));
-                }
-            }
-        }
-    }
-    assert!(n_compared > 50);
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-#[test]
-fn a_topic_selects_only_its_own_incidents_in_the_period() {
-    let count =
-        |flags: &[&str]| incidents(&[&["samples/slow-consumer.pcap.zst"], flags].concat()).len();
-    assert_eq!(count(&["--topic", "orders11", "--since", "12:05:15"]), 1);
-    assert_eq!(count(&["--topic", "orders11", "--until", "12:05:06"]), 0);
-    assert_eq!(count(&["--topic", "other"]), 0);
-}
 
 #[test]
 fn healthy_clients_change_no_incident() {
@@ -53,7 +25,7 @@ fn healthy_clients_change_no_incident() {
         let verdict = |incident: &Json| {
             format!("{} {} {}", incident["kind"], incident["subject"], incident["advice"])
         };
-        incidents(inputs).iter().map(verdict).collect()
+        incidents(inputs, "").iter().map(verdict).collect()
     };
     let mut failures = Vec::new();
     let mut n_compared = 0;
@@ -84,15 +56,9 @@ fn the_excerpt_of_a_lasting_fault_omits_healthy_clients() {
     let excerpt = excerpt.to_str().unwrap();
     let other = bystanders.path().to_str().unwrap();
     kafscope(&["export", &path, other, "--finding", "1", "-o", excerpt], "");
-    assert_eq!(incidents(&[excerpt])[0]["kind"], "unread-records");
+    assert_eq!(incidents(&[excerpt], "")[0]["kind"], "unread-records");
     assert!(kafscope(&["list", "--json", other], "").stdout.contains("bystander"));
     assert!(!kafscope(&["list", "--json", excerpt], "").stdout.contains("bystander"));
-}
-
-fn incidents(args: &[&str]) -> Vec<Json> {
-    let mut findings = lines(&kafscope(&[&["check", "--json"], args].concat(), ""));
-    findings.retain(|finding| finding["figures"].is_object());
-    findings
 }
 
 /// When each broker stored or returned records without an error, at most once a second.

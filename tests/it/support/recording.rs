@@ -1,10 +1,19 @@
 //! Rewrites and merges the recordings of `tests/data/incidents`, to test that a result does not
 //! depend on addresses, times or unrelated traffic. Checksums are not updated.
 
-use std::{collections::BTreeSet, fs, ops::Range, sync::LazyLock, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    ops::Range,
+    sync::{LazyLock, OnceLock},
+    time::Duration,
+};
 
 use memchr::memmem;
 use regex::bytes::Regex;
+use serde_json::Value as Json;
+
+use super::{capture_builder::lines, program::kafscope};
 
 pub(crate) const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 
@@ -23,6 +32,25 @@ pub(crate) fn recordings() -> Vec<String> {
         .collect();
     names.sort();
     names
+}
+
+/// The incidents that `check` reports with these arguments and `input` on standard input.
+pub(crate) fn incidents(args: &[&str], input: impl AsRef<[u8]>) -> Vec<Json> {
+    let mut findings = lines(&kafscope(&[&["check", "--json"], args].concat(), input));
+    findings.retain(|finding| finding["figures"].is_object());
+    findings
+}
+
+/// The findings of a recording, which is checked only once for all tests.
+pub(crate) fn findings_of(name: &str) -> &'static [Json] {
+    static FINDINGS: LazyLock<BTreeMap<String, OnceLock<Vec<Json>>>> =
+        LazyLock::new(|| recordings().into_iter().map(|name| (name, OnceLock::new())).collect());
+    FINDINGS[name]
+        .get_or_init(|| lines(&kafscope(&["check", "--json", &format!("{DIRECTORY}/{name}")], "")))
+}
+
+pub(crate) fn incidents_of(name: &str) -> impl Iterator<Item = &'static Json> + use<> {
+    findings_of(name).iter().filter(|finding| finding["figures"].is_object())
 }
 
 #[derive(Clone)]

@@ -36,7 +36,7 @@ pub(super) use nearby_errors::{Warning, nearby_errors};
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings, periods::Period};
 use crate::source::session::{Index, Session};
 use kind::Property;
 use traffic::Traffic;
@@ -96,12 +96,14 @@ fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
 /// Returns the root causes that `keep` selects, with their symptoms, worst first.
 pub(super) fn rank(
     mut incidents: Vec<Incident>,
+    session: &Session,
     index: &Index,
     keep: ExchangeFilter<'_>,
+    window: Option<Period>,
 ) -> Vec<Incident> {
     incidents.iter_mut().for_each(Incident::sort_evidence);
     let mut roots = causes::fold(incidents);
-    selection::retain(&mut roots, index, keep);
+    selection::retain(&mut roots, session, index, keep, window);
     ranking::sort(&mut roots, index);
     roots
 }

@@ -1,66 +1,134 @@
 //! Decides which incidents a filter of exchanges selects.
 //!
-//! An incident is selected by its exchanges, or by its topics. The latter matters because the
-//! evidence of a failing consumer is often a Heartbeat or LeaveGroup, which names no topic.
+//! An incident is selected by one of its exchanges, or by what it affects while it lasts. The latter
+//! matters because evidence is sparse: that of a failing consumer may be two Fetch responses to
+//! another client, which name neither its group nor the seconds in between.
 
-use foldhash::{HashMap, HashSet};
+use std::borrow::Cow;
+
+use foldhash::HashMap;
 
 use super::incident::Incident;
 use crate::analysis::history::{ExchangeFilter, periods::Period};
-use crate::source::session::{Exchange, Index};
+use crate::source::session::{Entity, Exchange, Index, Session};
 
-/// Keeps the incidents that `keep` selects, or of which it selects a symptom.
-pub(super) fn retain(incidents: &mut Vec<Incident>, index: &Index, keep: ExchangeFilter<'_>) {
+/// A set of exchanges that a filter can select as a whole.
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum Subject<'a> {
+    Capture,
+    Topic(&'a str),
+    Client(&'a str),
+    Id(Entity, Cow<'a, str>),
+}
+
+/// What a filter does with the exchanges of one subject.
+struct Coverage {
+    has_kept: bool,
+    /// The period around all kept exchanges in which none of the subject is rejected; `None` if the
+    /// filter rejects one between them.
+    period: Option<Period>,
+}
+
+/// Keeps the incidents that `keep` selects, or of which it selects a symptom. If it selects no
+/// exchange, the filter's `window` decides, because a stalled cluster may have none for a while.
+pub(super) fn retain(
+    incidents: &mut Vec<Incident>,
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    window: Option<Period>,
+) {
     let is_kept = |n: u32| index.exchange(n as usize).is_some_and(|exchange| keep(&exchange));
-    let mut topics = None;
-    let mut has_selected_topic = |incident: &Incident| {
-        let topics = topics.get_or_insert_with(|| selected_topics(index, keep));
-        let period = incident.period().unwrap_or(Period::ALWAYS);
-        let mut selected = incident.scope.topics.iter().filter_map(|name| topics.get(name));
-        selected.any(|selected| selected.overlaps(period))
-    };
-    incidents.retain(|root| {
+    let is_cited = |root: &Incident| {
         // A filter of exchanges cannot reject evidence that is only a TCP segment.
         root.evidence.iter().any(|piece| piece.n.is_none())
             || root.with_symptoms().flat_map(Incident::exchanges).any(is_kept)
-            || root.with_symptoms().any(&mut has_selected_topic)
-    });
+    };
+    if incidents.iter().all(is_cited) {
+        return;
+    }
+    let affected = incidents.iter().flat_map(Incident::with_symptoms).flat_map(subjects_of);
+    let selected = selected_periods(affected, session, index, keep)
+        .unwrap_or_else(|| window.map(|window| (Subject::Capture, window)).into_iter().collect());
+    let is_affected = |incident: &Incident| {
+        let period = incident.period().unwrap_or(Period::ALWAYS);
+        let mut periods = subjects_of(incident).filter_map(|subject| selected.get(&subject));
+        periods.any(|selected| selected.overlaps(period))
+    };
+    let is_selected = |root: &Incident| is_cited(root) || root.with_symptoms().any(is_affected);
+    let verdicts: Vec<bool> = incidents.iter().map(is_selected).collect();
+    let mut verdicts = verdicts.into_iter();
+    incidents.retain(|_| verdicts.next() == Some(true));
 }
 
-/// The topics that a filter selects as a whole, each with a period: during that period, the filter
-/// keeps exactly the exchanges that name the topic. `--topic` is such a filter, also with `--since`
-/// and `--until`.
-fn selected_topics(index: &Index, keep: ExchangeFilter<'_>) -> HashMap<String, Period> {
-    let mut kept = index.exchanges().filter(|exchange| keep(exchange));
-    let Some(first) = kept.next() else {
-        return HashMap::default();
-    };
-    let mut topics: HashMap<_, _> =
-        topic_names(index, &first).map(|name| (name.to_owned(), Period::ALWAYS)).collect();
-    let mut span = Period::at(first.time());
-    let mut topic_lists = HashSet::default();
-    for exchange in kept {
-        span = span.union(Period::at(exchange.time()));
-        if topic_lists.insert(exchange.topics) {
-            let named: HashSet<_> = topic_names(index, &exchange).collect();
-            topics.retain(|name, _| named.contains(name.as_str()));
-        }
-    }
-    for rejected in index.exchanges().filter(|exchange| !keep(exchange)) {
-        for name in topic_names(index, &rejected) {
-            match topics.get_mut(name) {
-                Some(period) if rejected.time() < span.start => period.start = span.start,
-                Some(period) if rejected.time() > span.end => period.end = span.end,
-                _ => {
-                    topics.remove(name);
-                }
+/// The subjects that a filter selects as a whole, each with the period in which it keeps all their
+/// exchanges; `None` if it keeps nothing. `--topic` selects a topic for ever, `--since` and `--until`
+/// select the capture for a period, and together they select the topic for that period.
+fn selected_periods<'a>(
+    subjects: impl Iterator<Item = Subject<'a>>,
+    session: &Session,
+    index: &'a Index,
+    keep: ExchangeFilter<'_>,
+) -> Option<HashMap<Subject<'a>, Period>> {
+    let kept = index.exchanges().filter(|exchange| keep(exchange));
+    let span = kept.map(|exchange| Period::at(exchange.time())).reduce(Period::union)?;
+    let unseen = |subject| (subject, Coverage { has_kept: false, period: Some(Period::ALWAYS) });
+    let mut coverage: HashMap<_, _> = subjects.map(unseen).collect();
+    // Ids are decoded on demand, so they are looked up only if an incident has one.
+    let entities = Entity::ALL.into_iter().filter(|&entity| {
+        coverage.keys().any(|subject| matches!(subject, Subject::Id(other, _) if *other == entity))
+    });
+    let entities: Vec<Entity> = entities.collect();
+    for exchange in index.exchanges() {
+        let is_kept = keep(&exchange);
+        for subject in subjects_in(&exchange, session, index, &entities) {
+            match coverage.get_mut(&subject) {
+                Some(coverage) if is_kept => coverage.has_kept = true,
+                Some(coverage) => coverage.reject(exchange.time(), span),
+                None => {}
             }
         }
     }
-    topics
+    let whole = coverage.into_iter().filter(|(_, coverage)| coverage.has_kept);
+    Some(whole.filter_map(|(subject, coverage)| Some((subject, coverage.period?))).collect())
 }
 
-/// The topics of an exchange, with inferred names in place of their ids, as incidents name them.
-fn topic_names<'a>(index: &'a Index, exchange: &'a Exchange) -> impl Iterator<Item = &'a str> {
-    index.topics(exchange).map(|topic| index.inferred_name(topic).unwrap_or(topic))
+impl Coverage {
+    /// Notes a rejected exchange. `span` reaches from the first to the last kept one.
+    fn reject(&mut self, time: i64, span: Period) {
+        match &mut self.period {
+            Some(period) if time < span.start => period.start = period.start.max(time + 1),
+            Some(period) if time > span.end => period.end = period.end.min(time - 1),
+            _ => self.period = None,
+        }
+    }
+}
+
+fn subjects_of(incident: &Incident) -> impl Iterator<Item = Subject<'_>> {
+    let scope = &incident.scope;
+    let ids = [(Entity::Group, &scope.groups), (Entity::TransactionalId, &scope.transactional_ids)];
+    let ids = ids
+        .into_iter()
+        .flat_map(|(entity, ids)| ids.iter().map(move |id| Subject::Id(entity, id.into())));
+    let topics = scope.topics.iter().map(|name| Subject::Topic(name));
+    let clients = scope.client_ids.iter().map(|id| Subject::Client(id));
+    [Subject::Capture].into_iter().chain(topics).chain(clients).chain(ids)
+}
+
+/// The subjects of an exchange. Inferred names stand in place of topic ids, as in incidents.
+fn subjects_in<'a>(
+    exchange: &Exchange,
+    session: &Session,
+    index: &'a Index,
+    entities: &[Entity],
+) -> Vec<Subject<'a>> {
+    let mut subjects = vec![Subject::Capture];
+    let topics = index.topics(exchange).map(|topic| index.inferred_name(topic).unwrap_or(topic));
+    subjects.extend(topics.map(Subject::Topic));
+    subjects.extend(exchange.client_id.map(|id| Subject::Client(index.name(id))));
+    for &entity in entities {
+        let ids = session.entity_ids(exchange, entity).into_iter();
+        subjects.extend(ids.map(|id| Subject::Id(entity, id.into())));
+    }
+    subjects
 }

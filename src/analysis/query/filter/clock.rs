@@ -40,6 +40,12 @@ impl TimeOfDay {
         let nanos = i64::try_from(nanos).ok()?;
         is_clock.then_some(TimeOfDay { nanos, precision })
     }
+
+    /// The occurrence within 12 hours of `time`. Both are in nanoseconds since the Unix epoch.
+    pub(super) fn nearest_to(self, time: i64) -> i64 {
+        let lead = (self.nanos - time.rem_euclid(DAY) + DAY / 2).rem_euclid(DAY) - DAY / 2;
+        time.saturating_add(lead)
+    }
 }
 
 /// Replaces each comparison of a timestamp with a time of day by a function that is added to

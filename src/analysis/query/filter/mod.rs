@@ -29,6 +29,7 @@ mod syntax;
 mod topic_names;
 mod typecheck;
 mod variables;
+mod window;
 
 pub(crate) use literal::time_operand;
 pub use literal::{conjunction, text_literal, time_literal};
@@ -50,8 +51,10 @@ use self::{
     syntax::syntax_error,
     typecheck::check,
     variables::{EvalState, Variables},
+    window::Window,
 };
 use super::error::QueryError;
+use crate::analysis::history::periods::Period;
 use crate::analysis::model::ExchangeFields;
 use crate::protocol::schema::Direction;
 use crate::source::session::{Entity, Exchange, Index, Session};
@@ -66,6 +69,7 @@ pub struct Filter {
     reads: Reads,
     /// Which of the variables `group` and `transactional_id` the filter uses.
     entities: Vec<Entity>,
+    window: Window,
     warnings: Vec<QueryError>,
 }
 
@@ -93,6 +97,7 @@ impl Filter {
         let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);
+        let window = Window::of(&expr);
         let reads = Reads::of(&mut expr);
         let env = Arc::new(env);
         let mut context = Context::with_env(Arc::clone(&env));
@@ -105,7 +110,7 @@ impl Filter {
                 depth += ADDED_DEPTH;
             }
         }
-        Ok(Filter { expr, depth, context, dependencies, reads, entities, warnings })
+        Ok(Filter { expr, depth, context, dependencies, reads, entities, window, warnings })
     }
 
     /// Warnings about conditions that no exchange can meet.
@@ -116,6 +121,12 @@ impl Filter {
     /// Whether the filter compares a timestamp.
     pub(crate) fn uses_time(&self) -> bool {
         self.dependencies.time
+    }
+
+    /// The period of a capture to which the filter confines `time`, if it has such a condition.
+    pub(crate) fn window(&self, index: &Index) -> Option<Period> {
+        let (start, end) = index.times()?;
+        self.window.period(start.midpoint(end))
     }
 
     /// Whether the filter uses `topics`.

@@ -17,7 +17,7 @@ const SHARE_KEY: i8 = 2;
 const GROUP_RESOURCE: i8 = 32;
 
 /// A kind of id that messages name, after the `entityType` of their definitions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Entity {
     Group,
     TransactionalId,

@@ -14,6 +14,7 @@ use crate::analysis::check::{
     Coverage, Entry, Extent, Options, check_logs, check_with_history, timeline::spans,
 };
 use crate::analysis::history::endings::Endings;
+use crate::analysis::query::Filter;
 use crate::analysis::stats::timeline::{Selection, Timeline};
 use crate::output::render::coverage_lines;
 use crate::source::log_segment::BatchIndex;
@@ -60,7 +61,8 @@ pub(crate) fn build(
     };
     let members = members.as_ref().map(Arc::as_ref);
     if let Some(session) = exchanges.session() {
-        return of_capture(session, id, members, stop, progress);
+        let filter = Filter::parse(filter).ok();
+        return of_capture(session, id, members, filter.as_ref(), stop, progress);
     }
     let mut built = None;
     exchanges.with_batches(&mut |batches| built = Some(of_logs(batches, id, stop, progress)));
@@ -104,11 +106,13 @@ fn matching(
     Ok(members)
 }
 
-/// Builds a table of the exchanges with the zero-based indexes in `members`, or of all.
+/// Builds a table of the exchanges with the zero-based indexes in `members`, or of all. `filter` is
+/// what selected them, if that is known.
 pub(crate) fn of_capture(
     session: &Session,
     id: &TableId,
     members: Option<&Vec<u32>>,
+    filter: Option<&Filter>,
     stop: &dyn Fn() -> bool,
     progress: &mut dyn FnMut(usize),
 ) -> BuiltTable {
@@ -121,8 +125,9 @@ pub(crate) fn of_capture(
         }
         let options = Options { extent: Extent::All, slow: None };
         let endings = Endings::of(session, input.index);
+        let window = filter.and_then(|filter| filter.window(input.index));
         let (entries, history) =
-            check_with_history(session, input.index, &endings, input.keep, options);
+            check_with_history(session, input.index, &endings, input.keep, window, options);
         let timeline = Timeline::of(&history, input.keep, spans(&entries));
         let mut built = of_entries(&entries, Some(input.index));
         built.timeline = timeline.map(|mut timeline| {

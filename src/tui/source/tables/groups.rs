@@ -40,7 +40,8 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     if !groups.is_empty() {
         let options = Options { extent: Extent::First(1), slow: None };
         let endings = Endings::of(session, index);
-        let (found, history) = check_with_history(session, index, &endings, input.keep, options);
+        let (found, history) =
+            check_with_history(session, index, &endings, input.keep, None, options);
         offsets = stats::group_offsets(&history);
         entries = found;
     }

@@ -1,0 +1,127 @@
+//! A warning survives a filter on what it affects, any window that overlaps it, and a later end of
+//! the capture.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde_json::Value as Json;
+
+use crate::support::{
+    capture_builder::lines,
+    program::kafscope,
+    random::Random,
+    recording::{DIRECTORY, Recording, incidents, incidents_of, recordings},
+    sweep,
+};
+
+const PAUSED: &str = "java-4.4.0-unread-records-paused.pcap.zst";
+
+fn warnings(name: &str) -> impl Iterator<Item = &'static Json> + use<> {
+    incidents_of(name).filter(|incident| incident["severity"] != "note")
+}
+
+fn period(incident: &Json) -> [Timestamp; 2] {
+    ["time", "end_time"].map(|member| incident[member].as_str().unwrap().parse().unwrap())
+}
+
+/// The flags that select each thing that `incident` affects, without and with a random window.
+fn narrowings(incident: &Json, random: &mut Random) -> Vec<Vec<String>> {
+    let mut subjects = vec![Vec::new()];
+    for (member, condition) in [
+        ("groups", "group == {}"),
+        ("client_ids", "client_id == {}"),
+        ("transactional_ids", "transactional_id == {}"),
+    ] {
+        for name in incident[member].as_array().unwrap() {
+            subjects.push(vec!["--filter".to_owned(), condition.replace("{}", &name.to_string())]);
+        }
+    }
+    for topic in incident["topics"].as_array().unwrap() {
+        subjects.push(vec!["--topic".to_owned(), topic.as_str().unwrap().to_owned()]);
+    }
+    let [start, end] = period(incident);
+    let mut narrowings = subjects[1..].to_vec();
+    for subject in subjects {
+        let inside = start + end.duration_since(start) * random.below(100) as i32 / 100;
+        let margin = Duration::from_millis([1, 300, 5_000][random.below(3)]);
+        let [since, until] = [inside - margin, inside + margin].map(|time| time.to_string());
+        narrowings.push([subject, vec!["--since".into(), since, "--until".into(), until]].concat());
+    }
+    narrowings
+}
+
+#[test]
+fn a_warning_survives_any_filter_on_what_it_affects_and_when() {
+    let mut random = Random(65);
+    let mut failures = Vec::new();
+    let mut n_compared = 0;
+    for name in recordings() {
+        let path = format!("{DIRECTORY}/{name}");
+        for warning in warnings(&name) {
+            for flags in sweep::sample(narrowings(warning, &mut random), 1, &mut random) {
+                n_compared += 1;
+                let args: Vec<&str> =
+                    [&path].into_iter().chain(&flags).map(String::as_str).collect();
+                if !incidents(&args, "").contains(warning) {
+                    failures.push(format!("{name}: {} with {flags:?}", warning["kind"]));
+                }
+            }
+        }
+    }
+    assert!(n_compared > 50);
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_filter_selects_only_its_own_incidents_in_the_period() {
+    let count = |path: &str, flags: &[&str]| incidents(&[&[path], flags].concat(), "").len();
+    let slow = "samples/slow-consumer.pcap.zst";
+    assert_eq!(count(slow, &["--topic", "orders11", "--since", "12:05:15"]), 1);
+    assert_eq!(count(slow, &["--topic", "orders11", "--until", "12:05:06"]), 0);
+    assert_eq!(count(slow, &["--topic", "other"]), 0);
+    let paused = &format!("{DIRECTORY}/{PAUSED}");
+    assert_eq!(count(paused, &["--filter", "group == 'retail-carts-service'"]), 1);
+    assert_eq!(count(paused, &["--since", "23:17:25", "--until", "23:17:35"]), 1);
+    assert_eq!(count(paused, &["--since", "23:17:25.0000001", "--until", "23:17:25.0000002"]), 1);
+    assert_eq!(count(paused, &["--since", "22:00", "--until", "22:01"]), 0);
+    assert_eq!(count(paused, &["--filter", "api == 'ApiVersions'"]), 0);
+}
+
+#[test]
+fn a_filter_that_matches_nothing_says_so() {
+    let run = kafscope(&["check", "--json", "samples/topics.pcap", "--filter", "group == 'x'"], "");
+    assert!(lines(&run).is_empty());
+    assert!(run.stderr.contains("no exchanges match"), "{}", run.stderr);
+}
+
+/// Only a fault that lasts until the end of a recording is known to have lasted at every cut.
+#[test]
+fn a_longer_capture_keeps_the_warning_about_a_lasting_fault() {
+    let mut random = Random(66);
+    let mut n_warned = 0;
+    let mut names = recordings();
+    names.retain(|name| name.contains("unread-records") || name.contains("stuck-consumer"));
+    for name in sweep::size(names, recordings()) {
+        let mut recording = Recording::read(&name);
+        let last = recording.packets.last().unwrap().time;
+        let since_epoch = |time: Timestamp| time.as_duration().unsigned_abs();
+        let is_lasting =
+            |warning: &&Json| since_epoch(period(warning)[1]).as_secs() + 2 >= last.as_secs();
+        let Some(warning) = warnings(&name).find(is_lasting) else {
+            continue;
+        };
+        let start = since_epoch(period(warning)[0]);
+        let n_cuts = sweep::size(3, 12);
+        let mut verdicts = Vec::new();
+        for nth in (0..n_cuts).rev() {
+            let percent = 50 + (nth * 50 + random.below(50)) / n_cuts;
+            let end = start + (last - start) * percent as u32 / 100;
+            recording.packets.retain(|packet| packet.time <= end);
+            let found = incidents(&["-"], recording.to_pcap());
+            verdicts.insert(0, found.iter().any(|incident| incident["severity"] != "note"));
+        }
+        assert!(verdicts.is_sorted(), "{name}: {verdicts:?}");
+        n_warned += usize::from(verdicts.contains(&true));
+    }
+    assert!(n_warned >= 3, "{n_warned}");
+}
