@@ -22,8 +22,10 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    RowLimit, clients::clients_text, coverage_json, coverage_lines, entries_summary, entries_text,
-    entry_json, fitted_width, reflowed,
+    RowLimit,
+    clients::{Length, clients_text},
+    coverage_json, coverage_lines, entries_summary, entries_text, entry_json, fitted_width,
+    reflowed,
 };
 use crate::protocol::event::counted;
 use crate::source::log_segment::Logs;
@@ -95,7 +97,9 @@ fn run_on_capture(
         output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}\n{coverage}")))?;
         let clients = Clients::of(&history, &keep);
         let palette = output.palette();
-        output.stream(|out| clients_text(out, &clients, palette, LISTED_CLIENTS, cut))?;
+        output.stream(|out| {
+            clients_text(out, &clients, Length::Brief, palette, LISTED_CLIENTS, cut)
+        })?;
     }
     if args.coverage {
         output.json(&coverage_json(&Coverage::of(&history)))?;

@@ -34,7 +34,7 @@ use crate::cli::{
 };
 use crate::output::render::{
     AccountBuilder, AccountTable, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
-    clients::{RowAccounts, clients_text},
+    clients::{Length, RowAccounts, clients_text},
     encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
     group_json, groups_text, offsets_table, table_json, table_text,
     timeline::{timeline_json, timeline_text},
@@ -389,14 +389,14 @@ fn print_clients(
     let endings = Endings::of(scope.session, scope.index);
     let clients = Clients::of(&History::new(scope.session, scope.index, &endings), scope.keep);
     if args.json {
-        let accounts = RowAccounts::new(&clients);
+        let mut accounts = RowAccounts::new(&clients);
         table.rows.iter().try_for_each(|row| output.json(&accounts.row_json(table, row)))?;
         return Ok(());
     }
     let palette = output.palette();
     let cut = screen::truncation(args.wide);
     output.line("")?;
-    output.stream(|out| clients_text(out, &clients, palette, extent(args), cut))
+    output.stream(|out| clients_text(out, &clients, Length::Full, palette, extent(args), cut))
 }
 
 /// Prints the connections that could not be decrypted.

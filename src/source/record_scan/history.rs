@@ -31,8 +31,8 @@ const MAX_RECENT_BATCHES: usize = 16;
 /// Bounds the history of live input to some tens of megabytes.
 const MAX_LIVE_FACTS: usize = 400_000;
 
-/// Reads only what the history needs.
-const HEADERS_ONLY: Scan<'static> = Scan { marks: None, secrecy: Secrecy::Show };
+/// A scan that does not depend on the history.
+const UNMARKED: Scan<'static> = Scan { marks: None, secrecy: Secrecy::Show };
 
 /// The retries and aborts among the exchanges or stored batches added so far.
 #[derive(Debug, Default)]
@@ -43,6 +43,8 @@ pub(crate) struct History {
     /// The exchange number and position of each batch that was sent before.
     retries: HashSet<(u32, usize)>,
     recent: HashMap<(PartitionKey, Sender), VecDeque<Attempt>>,
+    /// The batches of the exchange being added that may be retries with another CRC.
+    overlaps: Vec<Overlap>,
     transactions: Transactions,
     request_gaps: RequestGaps,
     fetch_sessions: FetchSessions,
@@ -66,11 +68,25 @@ enum Sender {
 /// A batch in a Produce request.
 #[derive(Debug)]
 struct Attempt {
+    exchange: u32,
     overview: Overview,
     crc: u32,
     connection: Option<u32>,
     outcome: Option<Outcome>,
     response_time: Option<i64>,
+}
+
+/// A batch with sequence numbers that earlier batches had, but with another CRC. It is a retry if
+/// it was split or given new timestamps, and not if the producer reused the numbers.
+#[derive(Debug)]
+struct Overlap {
+    provenance: Arc<Provenance>,
+    /// The position of the batch in its request.
+    at: usize,
+    /// The exchanges of the earlier batches.
+    earlier: Vec<u32>,
+    /// Whether timestamps suggest a retry. They decide if the records cannot be read.
+    has_old_timestamps: bool,
 }
 
 /// The transactions that are open in the consecutive batches that one consumer or segment has read.
@@ -129,7 +145,12 @@ impl History {
             Some(_) if exchange.is_complete() && exchange.records == 0 => {}
             _ => {
                 self.response_time = exchange.response.map(|response| response.time);
-                let _ = HEADERS_ONLY.exchange(session, index, exchange, self);
+                let _ = UNMARKED.exchange(session, index, exchange, self);
+                for overlap in mem::take(&mut self.overlaps) {
+                    if overlap.is_retry(session, index, exchange.n) {
+                        self.retries.insert((exchange.n, overlap.at));
+                    }
+                }
             }
         }
     }
@@ -166,7 +187,7 @@ impl History {
     pub(crate) fn add_batch(&mut self, provenance: &Arc<Provenance>, batch: &Batch, bytes: &[u8]) {
         let attributes = batch.overview.map(|overview| overview.attributes);
         if !self.readers.is_empty() || attributes.is_some_and(|bits| bits.is_transactional()) {
-            let _ = HEADERS_ONLY.batch(provenance, batch, bytes, self);
+            let _ = UNMARKED.batch(provenance, batch, bytes, self);
         }
     }
 
@@ -207,13 +228,21 @@ impl History {
         };
         let recent =
             self.recent.entry((PartitionKey::new(self.cluster, provenance), sender)).or_default();
-        let verdict = recent.iter().find_map(|attempt| attempt.is_repeated_by(start));
-        if verdict == Some(true) {
-            let n = provenance.exchange.unwrap_or_default();
+        let n = provenance.exchange.unwrap_or_default();
+        let overlapping = || recent.iter().filter(|attempt| attempt.overlaps(start));
+        if recent.iter().find_map(|attempt| attempt.is_repeated_by(start)) == Some(true) {
             self.retries.insert((n, start.at));
+        } else if let Some(latest) = overlapping().next() {
+            self.overlaps.push(Overlap {
+                provenance: Arc::clone(provenance),
+                at: start.at,
+                earlier: overlapping().map(|attempt| attempt.exchange).collect(),
+                has_old_timestamps: overview.max_timestamp <= latest.overview.max_timestamp,
+            });
         }
         recent.truncate(MAX_RECENT_BATCHES - 1);
         recent.push_front(Attempt {
+            exchange: n,
             overview,
             crc: start.crc,
             connection: provenance.connection,
@@ -224,10 +253,7 @@ impl History {
             && overview.attributes.is_transactional()
         {
             let produced = Produced {
-                sent: Moment {
-                    time: provenance.time.unwrap_or_default(),
-                    exchange: provenance.exchange.unwrap_or_default(),
-                },
+                sent: Moment { time: provenance.time.unwrap_or_default(), exchange: n },
                 epoch: batch.producer_epoch,
                 next_offset: offset.saturating_add(batch.records_count.max(1).into()),
             };
@@ -307,12 +333,7 @@ impl Attempt {
                         has_same_times && old_batch.records_count == new_batch.records_count;
                     return is_same.then_some(self.outcome != Some(Outcome::Acknowledged));
                 }
-                // A batch that was too large is split. After other failures, newer records may
-                // reuse its sequence numbers.
-                let distance = new_batch.base_sequence.wrapping_sub(old_batch.base_sequence);
-                let overlaps =
-                    new_batch.base_sequence >= 0 && distance & i32::MAX < old_batch.records_count;
-                overlaps.then_some(!has_failed || new.max_timestamp <= old.max_timestamp)
+                (self.overlaps(later) && self.crc == later.crc).then_some(true)
             }
             // Without sequence numbers, equal batches are distinct unless the first one failed.
             _ if self.crc != later.crc || !has_same_times => None,
@@ -322,6 +343,44 @@ impl Attempt {
                     && self.connection != later.provenance.connection,
             ),
         }
+    }
+
+    /// Whether `later` starts with one of the sequence numbers of this batch.
+    fn overlaps(&self, later: &BatchStart<'_>) -> bool {
+        self.overview.batch.zip(later.overview.batch).is_some_and(|(old, new)| {
+            let distance = new.base_sequence.wrapping_sub(old.base_sequence) & i32::MAX;
+            new.producer_id >= 0
+                && new.producer_epoch == old.producer_epoch
+                && new.base_sequence >= 0
+                && distance < old.records_count
+        })
+    }
+}
+
+impl Overlap {
+    /// Whether an earlier batch has the first record of this one, which is in exchange `n`.
+    fn is_retry(&self, session: &Session, index: &Index, n: u32) -> bool {
+        let own = &self.provenance;
+        let contents = |n: u32| {
+            let mut hashes = Vec::new();
+            if let Some(exchange) = index.exchange(n as usize) {
+                let _ = UNMARKED.exchange(session, index, &exchange, &mut |record: &Record<'_>| {
+                    let from = record.provenance;
+                    if from.partition == own.partition && from.topic == own.topic {
+                        hashes.push(record.content_hash());
+                    }
+                    ControlFlow::Continue(())
+                });
+            }
+            hashes
+        };
+        let Some(&first) = contents(n).first() else {
+            return self.has_old_timestamps;
+        };
+        self.earlier.iter().any(|&n| match contents(n).as_slice() {
+            [] => self.has_old_timestamps,
+            hashes => hashes.contains(&first),
+        })
     }
 }
 

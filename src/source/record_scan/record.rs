@@ -1,6 +1,8 @@
 //! A record with its provenance, outcome and marks.
 
-use std::{borrow::Cow, ops::Range, sync::Arc};
+use std::{borrow::Cow, hash::BuildHasher, ops::Range, sync::Arc};
+
+use foldhash::fast::FixedState;
 
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Role;
@@ -31,6 +33,13 @@ pub(crate) struct Record<'a> {
     /// How often a share group has been sent the record.
     pub(crate) delivery_count: Option<i16>,
     pub(crate) marks: Marks,
+}
+
+impl Record<'_> {
+    /// A hash of the key and value. It omits the timestamp, which some clients renew in a retry.
+    pub(crate) fn content_hash(&self) -> u64 {
+        FixedState::default().hash_one((self.key, self.value))
+    }
 }
 
 /// What the records of one partition in a message, or of one segment, have in common.

@@ -21,6 +21,7 @@ mod indexer;
 mod packet_scan;
 mod pipeline;
 mod position;
+mod record_counter;
 mod redaction;
 mod retrieve;
 mod stream_event;

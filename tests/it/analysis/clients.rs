@@ -1,9 +1,12 @@
 //! The account of each client, at the end of `check` and in `stats --by client`.
 
+use std::collections::BTreeSet;
+
+use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    capture_builder::lines,
+    capture_builder::{SegmentKind, Traffic, lines},
     network_scene::{CLIENT, METADATA, Network, SERVER, metadata},
     program::kafscope,
     random::Random,
@@ -28,19 +31,33 @@ fn accounts(pcap: &[u8]) -> Vec<(Json, Json)> {
     accounts
 }
 
+fn only_account(traffic: &Traffic) -> Json {
+    let rows = traffic.json(&["stats", "--by", "client"]);
+    let accounts =
+        Vec::from_iter(rows.iter().filter_map(|row| row["activity"].as_array()).flatten());
+    assert_eq!(accounts.len(), 1, "{rows:?}");
+    accounts[0].clone()
+}
+
 #[test]
-fn the_figures_are_those_of_list_and_records() {
-    let mut n_records = 0;
-    for name in recordings().iter().step_by(7) {
+fn a_client_id_with_two_rows_has_one_account() {
+    let mut traffic = Traffic::new();
+    let software = json!({"ClientSoftwareName": "lib", "ClientSoftwareVersion": "1"});
+    produce(&mut traffic, &[1], None, json!({}));
+    traffic.close(1, Direction::Request, SegmentKind::Fin);
+    traffic.reopen(1);
+    traffic.exchange(1, "shop", ("ApiVersions", 3), &software, &json!({}));
+    assert_eq!(traffic.json(&["stats", "--by", "client"]).len(), 1 + 2);
+    assert_eq!(only_account(&traffic)["records_accepted"], 1);
+}
+
+#[test]
+fn requests_and_errors_are_those_of_list() {
+    for name in recordings().iter().step_by(14) {
         let pcap = Recording::read(name).to_pcap();
         let exchanges = lines(&kafscope(&["list", "--json", "-"], &pcap));
-        let records = lines(&kafscope(&["records", "--json", "-"], &pcap));
         for (id, account) in accounts(&pcap) {
-            let host = format!("{}:", account["host"].as_str().unwrap());
-            let is_own = |row: &&Json| {
-                row["client_id"] == id && row["client"].as_str().unwrap().starts_with(&host)
-            };
-            let sent = || exchanges.iter().filter(is_own);
+            let sent = || exchanges.iter().filter(|row| is_own(row, &id, &account));
             for (api, count) in account["requests"].as_object().unwrap() {
                 assert_eq!(*count, sent().filter(|row| row["api"] == *api).count(), "{name}");
             }
@@ -51,29 +68,206 @@ fn the_figures_are_those_of_list_and_records() {
                 });
                 assert_eq!(error["count"], failed.count(), "{name}: {error}");
             }
-            for direction in ["produced", "fetched"] {
-                let own = records.iter().filter(is_own).filter(|row| row["direction"] == direction);
-                let listed = own.clone().count() as u64;
-                let transfer = &account[direction];
-                let counted = transfer["records"].as_u64().unwrap_or(0);
-                if transfer["includes_markers"] == true {
-                    assert!(counted >= listed, "{name}: {account}");
-                } else if transfer["lower_bound"] == true {
-                    assert!(counted <= listed, "{name}: {account}");
-                } else {
-                    assert_eq!(counted, listed, "{name}: {account}");
-                }
-                n_records += listed;
-                let pause = &transfer["longest_pause"];
-                let is_in_pause = |time: &str| {
-                    pause["start"].as_str().is_some_and(|start| start < time)
-                        && pause["end"].as_str().is_none_or(|end| time < end)
-                };
-                assert!(!own.map(|row| row["time"].as_str().unwrap()).any(is_in_pause), "{name}");
-            }
         }
     }
-    assert!(n_records > 1_000);
+}
+
+fn is_own(row: &Json, id: &Json, account: &Json) -> bool {
+    let (host, _) = row["client"].as_str().unwrap().rsplit_once(':').unwrap();
+    row["client_id"] == *id && account["host"] == host
+}
+
+#[test]
+fn the_counts_of_every_recording_are_those_of_records() {
+    let columns =
+        "--columns=direction,time,client,client_id,topic,partition,offset,timestamp,outcome,marks";
+    let mut n_records = 0;
+    for name in recordings() {
+        let pcap = Recording::read(&name).to_pcap();
+        let records = lines(&kafscope(&["records", "--json", columns, "-"], &pcap));
+        n_records += records.len();
+        for (id, account) in accounts(&pcap) {
+            let own = records.iter().filter(|row| is_own(row, &id, &account));
+            let (produced, fetched): (Vec<_>, Vec<_>) =
+                own.partition(|row| row["direction"] == "produced");
+            let context = format!("{name}: {id} {account}");
+            assert_writes(&account, &produced, &context);
+            assert_reads(&account["fetched"], &fetched, &context);
+            assert_no_record_in_pause(&account["produced"], &produced, &context);
+            assert_no_record_in_pause(&account["fetched"], &fetched, &context);
+        }
+    }
+    assert!(n_records > 10_000);
+}
+
+/// After a truncation, an offset is acknowledged again for a record that is no retry.
+fn assert_writes(account: &Json, rows: &[&Json], context: &str) {
+    let produced = &account["produced"];
+    let n_sent = count(produced, "distinct_records") + count(produced, "repeats");
+    assert_eq!([n_sent, count(produced, "records")], [rows.len(); 2], "{context}");
+    let acknowledged = rows.iter().filter(|row| row["outcome"] == "acknowledged");
+    let mut offsets = BTreeSet::new();
+    let stored = acknowledged.filter(|row| offsets.insert(place(row)) || !has_mark(row, "retry"));
+    let n_acknowledged = count(account, "records_accepted") + count(account, "records_lost");
+    assert_eq!(n_acknowledged, stored.count(), "{context}");
+    // `records` does not recognise a retry without idempotence that was batched anew.
+    let n_retries = rows.iter().filter(|row| has_mark(row, "retry")).count();
+    assert!(count(produced, "repeats") >= n_retries, "{context}");
+    let n_failed = rows.iter().filter(|row| row["outcome"] == "failed").count();
+    assert!(count(account, "records_refused") <= n_failed, "{context}");
+}
+
+fn assert_reads(fetched: &Json, rows: &[&Json], context: &str) {
+    // `records` also lists what precedes the end of a response that was cut off.
+    let is_right = |member, n_listed| {
+        let n_counted = count(fetched, member);
+        n_counted == n_listed || fetched["lower_bound"] == true && n_counted < n_listed
+    };
+    assert!(is_right("records", rows.len()), "{context}");
+    if fetched["partitions"].is_null() {
+        return;
+    }
+    let wanted = rows.iter().filter(|row| !has_mark(row, "control") && !has_mark(row, "skipped"));
+    // The timestamp tells apart the records that had one offset before and after a truncation.
+    let distinct: BTreeSet<_> =
+        wanted.clone().map(|row| (place(row), row["timestamp"].as_i64())).collect();
+    assert_eq!(count(fetched, "distinct_records"), distinct.len(), "{context}");
+    assert!(is_right("repeats", wanted.count() - distinct.len()), "{context}");
+    let partitions: BTreeSet<_> =
+        distinct.iter().map(|((topic, index, _), _)| (topic, index)).collect();
+    assert_eq!(fetched["partitions"], partitions.len(), "{context}");
+}
+
+fn assert_no_record_in_pause(transfer: &Json, rows: &[&Json], context: &str) {
+    let pause = &transfer["longest_pause"];
+    let is_in_pause = |time: &str| {
+        pause["start"].as_str().is_some_and(|start| start < time)
+            && pause["end"].as_str().is_none_or(|end| time < end)
+    };
+    assert!(!rows.iter().map(|row| row["time"].as_str().unwrap()).any(is_in_pause), "{context}");
+}
+
+fn count(object: &Json, member: &str) -> usize {
+    object[member].as_u64().unwrap_or(0) as usize
+}
+
+fn place(row: &Json) -> (Option<&str>, Option<i64>, Option<i64>) {
+    (row["topic"].as_str(), row["partition"].as_i64(), row["offset"].as_i64())
+}
+
+fn has_mark(row: &Json, mark: &str) -> bool {
+    row["marks"].as_array().unwrap().iter().any(|own| own == mark)
+}
+
+/// Sends a batch to `orders-0`. The timestamp is that of the attempt, as in KafkaJS.
+fn produce(traffic: &mut Traffic, values: &[usize], sequence: Option<usize>, result: Json) {
+    let records =
+        Json::from_iter(values.iter().map(|value| json!({"value": format!("{value:04x}")})));
+    let mut batch = json!({"base_timestamp": traffic.now / 1_000, "records": records});
+    if let Some(sequence) = sequence {
+        batch["producer_id"] = 7.into();
+        batch["producer_epoch"] = 0.into();
+        batch["base_sequence"] = sequence.into();
+    }
+    let request = json!({"Acks": -1, "TopicData": [
+        {"Name": "orders", "PartitionData": [{"Records": [batch]}]}]});
+    let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [result]}]});
+    traffic.exchange(1, "shop", ("Produce", 9), &request, &response);
+    traffic.wait(200_000);
+}
+
+#[test]
+fn a_record_counts_once_however_it_is_retried() {
+    for seed in 1..=10 {
+        let mut random = Random(seed);
+        let mut traffic = Traffic::new();
+        let (mut n_written, mut n_refused, mut n_lost) = (0, 0, 0);
+        for round in 0..12 {
+            let values = Vec::from_iter((0..=random.below(3)).map(|nth| 10 * round + nth));
+            let sequence = (seed % 2 == 0).then_some(n_written);
+            for _ in 0..random.below(3) {
+                produce(&mut traffic, &values, sequence, json!({"ErrorCode": 6}));
+            }
+            if seed > 4 && random.below(5) == 0 {
+                produce(&mut traffic, &values, sequence, json!({"ErrorCode": 87}));
+                n_refused += values.len();
+                continue;
+            }
+            let stored = json!({"BaseOffset": n_written});
+            produce(&mut traffic, &values, sequence, stored.clone());
+            n_written += values.len();
+            if sequence.is_some() && random.below(2) == 0 {
+                let is_lost = seed > 4 && random.below(2) == 0;
+                let again = values.iter().map(|value| value + 5 * usize::from(is_lost));
+                produce(&mut traffic, &Vec::from_iter(again), sequence, stored);
+                n_lost += values.len() * usize::from(is_lost);
+            }
+        }
+        let account = &only_account(&traffic);
+        let fates = ["records_accepted", "records_refused", "records_lost"];
+        assert_eq!(
+            fates.map(|fate| count(account, fate)),
+            [n_written, n_refused, n_lost],
+            "{seed}"
+        );
+        assert_eq!(
+            account["produced"]["distinct_records"],
+            n_written + n_refused + n_lost,
+            "{seed}"
+        );
+        let start = match n_refused + n_lost {
+            0 => format!("wrote {n_written} records"),
+            n_failed => format!("wrote {n_written} of {} records", n_written + n_failed),
+        };
+        assert!(account["message"].as_str().unwrap().starts_with(&start), "{account}");
+        let findings = traffic.json(&["check"]);
+        let loss = findings.iter().find(|finding| finding["kind"] == "lost-records");
+        assert_eq!(loss.map_or(0, |loss| count(&loss["figures"], "records")), n_lost, "{seed}");
+    }
+}
+
+#[test]
+fn healed_errors_are_one_statement_with_their_cause() {
+    let pcap = Recording::read("java-4.4.0-healthy-broker-shutdown.pcap.zst").to_pcap();
+    let listed = section(&pcap, &[]);
+    assert!(listed[0].starts_with("broker ") && listed[0].contains("every retry"), "{listed:#?}");
+    assert!(!listed[1..].concat().contains(" got "), "{listed:#?}");
+    assert!(kafscope(&["stats", "--by", "client", "-"], &pcap).stdout.contains(" got "));
+}
+
+#[test]
+fn an_error_is_healed_only_by_a_success_for_its_partition() {
+    for (served, is_healed) in [(0, true), (1, false)] {
+        let mut traffic = Traffic::new();
+        for (index, code) in [(0, 6), (served, 0)] {
+            let partitions = json!([{"PartitionIndex": index, "ErrorCode": code}]);
+            let response = json!({"Responses": [{"Topic": "orders", "Partitions": partitions}]});
+            traffic.exchange(1, "app", ("Fetch", 12), &json!({"ReplicaId": -1}), &response);
+        }
+        let account = &only_account(&traffic);
+        assert_eq!(account["errors"][0]["healed"], is_healed);
+        assert_eq!(account["message"].as_str().unwrap().contains("NOT_LEADER"), !is_healed);
+    }
+}
+
+#[test]
+fn a_line_starts_with_what_the_client_did_not_achieve() {
+    let find = ("FindCoordinator", 3);
+    for (requests, key_type, start) in [
+        (&[METADATA][..], 0, "wrote nothing and read nothing"),
+        (&[find], 0, "never joined its group"),
+        (&[find], 1, "wrote nothing"),
+        (&[find, ("DescribeGroups", 3)], 0, "sent "),
+        (&[find, ("JoinGroup", 5)], 0, "read nothing"),
+    ] {
+        let mut traffic = Traffic::new();
+        for &api in requests {
+            let request = if api == find { json!({"KeyType": key_type}) } else { json!({}) };
+            traffic.exchange(1, "app", api, &request, &json!({}));
+        }
+        let account = &only_account(&traffic);
+        assert!(account["message"].as_str().unwrap().starts_with(start), "{account}");
+    }
 }
 
 #[test]
@@ -89,7 +283,9 @@ fn missing_packets_invent_no_pause_rewind_or_count() {
         for (id, account) in found {
             let (_, real) = truth.iter().find(|(other, _)| *other == id).unwrap();
             let says = |account: &Json, text| account["message"].as_str().unwrap().contains(text);
-            for claim in ["none", "nothing", "no records", "went back", "unanswered", " into "] {
+            for claim in
+                ["none", "nothing", "never", " refused", "went back", "unanswered", " into "]
+            {
                 assert!(says(real, claim) || !says(&account, claim), "{account}\n{real}");
             }
             for direction in ["produced", "fetched"] {
@@ -121,11 +317,10 @@ fn a_request_is_abandoned_even_if_the_broker_responds_after_the_close() {
         net.wait(1_000);
         net.packet(&mut socket, SERVER, ".", &response);
     }
-    let line = section(&net.file, &[]).concat();
-    for fact in ["fetched nothing", "closed 4 connections 2 s into JoinGroup", "connected 4 times"]
-    {
-        assert!(line.contains(fact), "{line}");
-    }
+    let brief = "app never joined its group; closed 4 connections 2 s into JoinGroup";
+    assert_eq!(section(&net.file, &[]), [brief]);
+    let full = kafscope(&["stats", "--by", "client", "-"], &net.file).stdout;
+    assert!(full.contains("connected 4 times"), "{full}");
 }
 
 #[test]

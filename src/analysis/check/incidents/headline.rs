@@ -22,9 +22,9 @@ fn record_harm(incident: &Incident) -> Option<String> {
         return None;
     }
     let fate = incident.fate_of_records();
-    // Only a truncation gives an exact count of lost records. Refused `acks=0` writes are estimated.
-    let is_estimate =
-        incident.records == RecordHarm::Lost && incident.figure("to_offset").is_none();
+    // Only offsets give an exact count of lost records. Refused `acks=0` writes are estimated.
+    let is_exact = incident.figure("to_offset").or(incident.figure("batches")).is_some();
+    let is_estimate = incident.records == RecordHarm::Lost && !is_exact;
     let figure = incident.figure("records").filter(|_| !is_estimate);
     let records = figure.map_or_else(|| "records".to_owned(), |n| counted(n, "record"));
     let verb = if figure == Some(1) { "was" } else { "were" };

@@ -13,7 +13,7 @@ mod tls;
 pub(crate) use connection::TcpConnection;
 pub(crate) use mismatch::Mismatch;
 pub(crate) use reasons::{Reason, is_removed};
-pub(crate) use restarts::HANDOVER_ERRORS;
+pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
 use crate::analysis::history::periods::{Period, Periods};
@@ -81,6 +81,11 @@ impl<'a> Endings<'a> {
     /// Connection `n`, counting from 1.
     pub(crate) fn connection(&self, n: u32) -> Option<&TcpConnection<'a>> {
         self.connections.get(n.checked_sub(1)? as usize)
+    }
+
+    /// Whether leaders move at `time` because of a controlled restart.
+    pub(crate) fn is_restarting(&self, time: i64) -> bool {
+        self.restarts.contains(time)
     }
 
     /// Whether a controlled restart accounts for the missing response or the errors of an exchange.

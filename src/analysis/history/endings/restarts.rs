@@ -37,7 +37,7 @@ struct Stop {
 }
 
 /// Whether a controlled restart causes this error.
-pub(super) fn is_expected(code: i16) -> bool {
+pub(crate) fn is_expected(code: i16) -> bool {
     is_among(code, HANDOVER_ERRORS) || is_among(code, TAKEOVER_ERRORS)
 }
 

@@ -12,6 +12,7 @@ use super::{
     log::{Log, Position, Replica, Writes},
     names::InferredName,
     reading::Reading,
+    repeated_acks::RepeatedAck,
     truncations::Truncation,
 };
 use crate::analysis::history::{
@@ -43,6 +44,7 @@ pub(crate) struct Offsets<'a> {
     /// The records that were produced to each partition. Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
+    pub(crate) repeated_acks: Vec<RepeatedAck>,
     pub(crate) truncations: Vec<Truncation>,
     pub(crate) audit: FetchAudit,
     pub(crate) inferred: Vec<InferredName>,
@@ -74,6 +76,7 @@ impl<'a> Offsets<'a> {
             groups: BTreeMap::new(),
             writes: HashMap::default(),
             duplicates: Vec::new(),
+            repeated_acks: Vec::new(),
             truncations: Vec::new(),
             audit: FetchAudit::default(),
             inferred: Vec::new(),
@@ -145,6 +148,7 @@ impl<'a> Offsets<'a> {
 
         offsets.sort();
         offsets.find_truncations(session, index, topology, others());
+        offsets.find_repeated_acks(session, index);
         offsets.settle_breaches(index);
         offsets.duplicates = retries.stored(&offsets.writes, renumbered);
         offsets

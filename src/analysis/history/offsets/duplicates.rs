@@ -3,9 +3,9 @@
 //! Some clients give a retry new timestamps or batch it differently, so records are compared by
 //! their contents. They are decoded only around requests that a client may have taken for failed.
 
-use std::{collections::VecDeque, hash::BuildHasher};
+use std::collections::VecDeque;
 
-use foldhash::{HashMap, HashSet, fast::FixedState};
+use foldhash::{HashMap, HashSet};
 
 use super::{
     batches::{batches, count_records, partition_of, visit_records},
@@ -281,7 +281,7 @@ impl Pending {
     /// Remembers a produced record if its request may be retried, and counts the record as repeated
     /// in each earlier attempt that has the same key and value.
     fn add(&mut self, all: &mut [Duplicate], exchange: &Exchange, record: &Record<'_>) {
-        let content = FixedState::default().hash_one((record.key, record.value));
+        let content = record.content_hash();
         let bytes = || [record.key, record.value].into_iter().flatten().flatten();
         let is_masked = bytes().next().is_some() && bytes().all(|&byte| byte == b'*');
         for (at, contents) in &mut self.attempts {

@@ -1,12 +1,12 @@
 //! What one consumer connection asked of one partition, and what it received.
 
 use super::{
-    batches::{batches, marker_type},
+    batches::{batches, count_records, marker_type},
     fetch_run::FetchRuns,
     log::Position,
 };
 use crate::analysis::history::periods::Period;
-use crate::protocol::records::ControlType;
+use crate::protocol::records::{ControlType, Overview};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::PartitionRow;
 
@@ -21,6 +21,8 @@ const MAX_OPEN_TRANSACTIONS: usize = 256;
 pub(crate) struct Reading {
     pub(crate) fetch_runs: FetchRuns,
     pub(crate) deliveries: Vec<Delivery>,
+    /// The records that the consumer asked for and received, each range with its response.
+    pub(crate) records: Vec<(Position, RecordRange)>,
     /// The responses that had an error or never reached the client, with their times.
     pub(crate) failures: Vec<(i64, u32)>,
     /// The responses with an abort marker, and how many records of its transaction were received.
@@ -41,6 +43,36 @@ pub(crate) struct Delivery {
     /// The offset of the last record that is not a transaction marker.
     pub(crate) last_record: Option<i64>,
     pub(crate) bytes: u64,
+}
+
+/// Consecutive offsets without transaction markers. Compaction leaves fewer records than offsets.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RecordRange {
+    pub(crate) start: i64,
+    /// Exclusive.
+    pub(crate) end: i64,
+    pub(crate) n_records: u64,
+}
+
+impl RecordRange {
+    /// The range of a batch, which consists of `bytes`.
+    pub(crate) fn of(batch: &Overview, bytes: &[u8]) -> RecordRange {
+        let n_records = match batch.count() {
+            Some(count) if !batch.attributes.is_control() => count.max(0).into(),
+            _ => count_records(bytes),
+        };
+        let end = batch.last_offset.saturating_add(1);
+        let start = batch.base_offset.unwrap_or(end.saturating_sub(n_records));
+        RecordRange { start, end, n_records: n_records.unsigned_abs() }
+    }
+
+    /// The part from `start` up to, but excluding, `end`; `None` if it has no records.
+    pub(crate) fn within(self, start: i64, end: i64) -> Option<RecordRange> {
+        let start = self.start.max(start);
+        let end = self.end.min(end);
+        let n_records = self.n_records.min(end.abs_diff(start));
+        (start < end && n_records > 0).then_some(RecordRange { start, end, n_records })
+    }
 }
 
 /// Consecutive fetches that include the partition.
@@ -126,6 +158,16 @@ impl Reading {
             last = Some(batch.last_offset);
             if !batch.attributes.is_control() {
                 last_record = last;
+            }
+            let range = RecordRange::of(&batch, bytes).within(wanted.unwrap_or(0), i64::MAX);
+            match (self.records.last_mut(), range) {
+                (Some((at, last)), Some(range)) if (at.n, last.end) == (n, range.start) => {
+                    last.end = range.end;
+                    last.n_records += range.n_records;
+                }
+                _ => self
+                    .records
+                    .extend(range.map(|range| (Position { n, time, offset: range.start }, range))),
             }
             let Some(header) = batch.batch.filter(|_| batch.attributes.is_transactional()) else {
                 continue;

@@ -5,18 +5,21 @@ use std::{collections::BTreeMap, net::IpAddr};
 use foldhash::{HashMap, HashSet};
 
 use super::{
-    Activity, ClientAccount, Clients, ErrorCount, connections, count_requests,
+    Activity, ClientAccount, Clients, Recovery, connections, count_requests,
+    errors::ErrorLog,
+    is_preliminary,
     transfer::{TransferDraft, TransferReader},
+    writes::WriteLedger,
 };
 use crate::analysis::history::{
     ExchangeFilter, History,
-    endings::TcpConnection,
+    endings::{TcpConnection, is_expected_in_restart},
     offsets::{ClientKey, JumpCause},
     periods::{Period, Periods},
 };
-use crate::analysis::stats::{partitions::PartitionCounter, tally::failures};
+use crate::protocol::event::{Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Exchange, Index, NameId};
+use crate::source::session::{Exchange, Index, NameId, PartitionReader, PartitionRules, Session};
 
 impl<'a> Clients<'a> {
     pub(crate) fn of(history: &History<'a>, keep: ExchangeFilter<'_>) -> Clients<'a> {
@@ -54,15 +57,29 @@ struct Draft {
     requests: Vec<(i64, ApiKey)>,
     produced: Option<TransferDraft>,
     fetched: Option<TransferDraft>,
-    /// For each API whose last response had an error, its code and time.
-    last_errors: BTreeMap<ApiKey, (i16, i64)>,
+    ledger: WriteLedger,
+    errors: ErrorLog,
+    membership: Membership,
     connected: Vec<Period>,
+}
+
+/// How far a client got with a group.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Membership {
+    #[default]
+    None,
+    SoughtCoordinator,
+    AskedToJoin,
+    /// It was a member, or used the coordinator without being one.
+    Served,
 }
 
 impl<'a> Builder<'_, 'a> {
     fn add_exchanges(&mut self, keep: ExchangeFilter<'_>) {
-        let index = self.history.index;
-        let mut counter = PartitionCounter::new(self.history.session);
+        let history = self.history;
+        let index = history.index;
+        let mut reader = PartitionReader::new(history.session, PartitionRules::default())
+            .distinguishing(&history.topology.instances);
         for exchange in index.exchanges_by_time() {
             let is_kept = keep(&exchange);
             self.is_filtered |= !is_kept;
@@ -70,11 +87,14 @@ impl<'a> Builder<'_, 'a> {
                 continue;
             };
             draft.is_selected |= is_kept;
-            draft.add_request(index, &exchange);
+            draft.requests.push((exchange.time(), exchange.api_key()));
+            draft.errors.add(index, &mut reader, &exchange);
             match exchange.api_key() {
-                ApiKey::PRODUCE => draft.add_produce(index, &exchange, &mut counter),
-                ApiKey::FETCH | ApiKey::SHARE_FETCH => draft.add_fetch(index, &exchange),
-                _ => {}
+                ApiKey::PRODUCE => draft.add_produce(history, &exchange),
+                ApiKey::FETCH | ApiKey::SHARE_FETCH => {
+                    draft.add_fetch(index, &mut reader, &exchange)
+                }
+                _ => draft.add_membership(history, &exchange),
             }
         }
     }
@@ -125,7 +145,23 @@ impl<'a> Builder<'_, 'a> {
                 }
             }
         }
+        for ack in &offsets.repeated_acks {
+            if let Some(draft) = self.sender_of(ack.at.n) {
+                draft.ledger.add_repeated_ack(ack);
+            }
+        }
         for (key @ &(connection, partition), reading) in &offsets.readings {
+            let truncations = offsets.truncations.iter().filter(|cut| cut.partition == partition);
+            let resumed: Vec<_> = truncations.map(|cut| cut.resumed).collect();
+            for &(at, range) in &reading.records {
+                let cuts =
+                    resumed.iter().filter(|cut| cut.time <= at.time && cut.offset < range.end);
+                let n_cuts = cuts.count();
+                if let Some(Draft { fetched: Some(fetched), .. }) = self.sender_of(at.n) {
+                    fetched.is_traced = true;
+                    fetched.received.entry(partition).or_default().push((n_cuts, range));
+                }
+            }
             let fetcher = offsets.fetchers.get(&connection);
             let Some(Draft { fetched: Some(fetched), activity, .. }) =
                 fetcher.and_then(|fetcher| self.draft(fetcher.client))
@@ -134,6 +170,7 @@ impl<'a> Builder<'_, 'a> {
             };
             fetched.requested.insert(partition);
             if !reading.deliveries.is_empty() {
+                fetched.is_traced = true;
                 fetched.partitions.insert(partition);
             }
             fetched.has_markers |= reading
@@ -176,36 +213,25 @@ impl<'a> Builder<'_, 'a> {
                 && let Some(draft) = self.sender_of(jump.to.n)
             {
                 draft.activity.n_rewinds += 1;
+                draft.activity.n_rewound =
+                    draft.activity.n_rewound.saturating_add(jump.distance().unsigned_abs());
             }
         }
     }
 
     fn finish(mut self) -> Clients<'a> {
         let mut reader = TransferReader::new(self.history);
+        let lacks_brokers = lacks_brokers(self.history);
         let mut accounts = Vec::new();
         for (client, idx) in self.by_client {
             let draft = self.drafts.get_mut(idx).filter(|draft| draft.is_selected);
-            let Some(draft) = draft.map(std::mem::take) else {
-                continue;
-            };
-            let mut finish =
-                |transfer, direction| reader.finish(transfer, direction, client, &draft.requests);
-            let connected: Periods = draft.connected.into_iter().collect();
-            let activity = Activity {
-                produced: draft.produced.map(|sent| finish(sent, Direction::Request)),
-                fetched: draft.fetched.map(|received| finish(received, Direction::Response)),
-                requests: count_requests(draft.requests.iter().map(|&(_, api)| api)),
-                last_request: draft.requests.last().map(|&(_, api)| api),
-                connected: connected.within(Period::ALWAYS).collect(),
-                ..draft.activity
-            };
-            accounts.push(ClientAccount { client, activity });
+            if let Some(draft) = draft.map(std::mem::take) {
+                let activity = draft.finish(&mut reader, client, lacks_brokers);
+                accounts.push(ClientAccount { client, activity });
+            }
         }
-        Clients {
-            accounts,
-            is_filtered: self.is_filtered,
-            lacks_brokers: lacks_brokers(self.history),
-        }
+        let recovery = Recovery::of(self.history, &mut accounts);
+        Clients { accounts, recovery, is_filtered: self.is_filtered, lacks_brokers }
     }
 
     fn sender_of(&mut self, n: u32) -> Option<&mut Draft> {
@@ -262,56 +288,101 @@ fn host(connection: &TcpConnection<'_>) -> IpAddr {
 }
 
 impl Draft {
-    fn add_request(&mut self, index: &Index, exchange: &Exchange) {
-        let api = exchange.api_key();
-        let time = exchange.time();
-        self.requests.push((time, api));
-        if let Some((code, failed)) = self.last_errors.remove(&api)
-            && let Some(errors) = self.activity.errors.get_mut(&(api, code))
-        {
-            errors.delays.push(time.saturating_sub(failed).max(0));
-        }
-        let Some(response) = &exchange.response else {
-            return;
-        };
-        for code in failures(index, exchange) {
-            let none = ErrorCount { count: 0, first: response.time, delays: Vec::new() };
-            self.activity.errors.entry((api, code)).or_insert(none).count += 1;
-            self.last_errors.insert(api, (code, response.time));
-        }
-    }
-
-    fn add_produce(
-        &mut self,
-        index: &Index,
-        exchange: &Exchange,
-        counter: &mut PartitionCounter<'_>,
-    ) {
+    fn add_produce(&mut self, history: &History<'_>, exchange: &Exchange) {
         let activity = &mut self.activity;
         let produced = self.produced.get_or_insert_default();
         produced.add(exchange, Direction::Request);
+        self.ledger.add(history, exchange);
         activity.expects_acks |= exchange.answered;
-        let Some(response) = exchange.response.filter(|response| response.is_fully_captured())
-        else {
-            produced.add_topics(index, exchange);
-            return;
-        };
-        let wait = response.time.saturating_sub(exchange.time());
-        activity.slowest_produce = activity.slowest_produce.max(Some(wait));
-        if index.errors(exchange).is_empty() {
-            activity.n_acknowledged += u64::from(exchange.records);
-        } else {
-            produced.add_topics(index, exchange);
-            let accepted = counter.count(exchange).into_values().filter(|counts| !counts.has_error);
-            activity.n_acknowledged += accepted.map(|counts| counts.records).sum::<u64>();
+        if !exchange.is_accepted() {
+            produced.add_topics(history.index, exchange);
+        }
+        if let Some(response) = exchange.response.filter(|response| response.is_fully_captured()) {
+            let wait = response.time.saturating_sub(exchange.time());
+            activity.slowest_produce = activity.slowest_produce.max(Some(wait));
         }
     }
 
-    fn add_fetch(&mut self, index: &Index, exchange: &Exchange) {
+    fn add_fetch(&mut self, index: &Index, reader: &mut PartitionReader<'_>, exchange: &Exchange) {
         let fetched = self.fetched.get_or_insert_default();
         fetched.add(exchange, Direction::Response);
         if exchange.api_key() == ApiKey::SHARE_FETCH {
             fetched.add_topics(index, exchange);
+            if exchange.records > 0 {
+                fetched.add_acquired(reader, exchange);
+            }
         }
     }
+
+    fn add_membership(&mut self, history: &History<'_>, exchange: &Exchange) {
+        let is_admitted = || {
+            let close = history.endings.connection(exchange.connection)?.client_close();
+            let answered = exchange.response?.time;
+            Some(exchange.is_accepted() && close.is_none_or(|closed| answered <= closed))
+        };
+        let reached = match exchange.api_key() {
+            ApiKey::FIND_COORDINATOR
+                if self.membership == Membership::None
+                    && is_about_group(history.session, exchange) =>
+            {
+                Membership::SoughtCoordinator
+            }
+            ApiKey::JOIN_GROUP
+            | ApiKey::CONSUMER_GROUP_HEARTBEAT
+            | ApiKey::SHARE_GROUP_HEARTBEAT
+            | ApiKey::STREAMS_GROUP_HEARTBEAT => match is_admitted() {
+                Some(true) => Membership::Served,
+                _ => Membership::AskedToJoin,
+            },
+            ApiKey::HEARTBEAT | ApiKey::SYNC_GROUP | ApiKey::OFFSET_COMMIT => Membership::Served,
+            _ => Membership::None,
+        };
+        self.membership = self.membership.max(reached);
+    }
+
+    fn finish(
+        mut self,
+        reader: &mut TransferReader<'_, '_>,
+        client: ClientKey<'_>,
+        lacks_brokers: bool,
+    ) -> Activity {
+        let is_complete = !self.activity.is_incomplete;
+        let shows_retry = |code| is_complete && !(lacks_brokers && is_expected_in_restart(code));
+        let (fates, unhealed) = self.ledger.finish(reader.capture_end, shows_retry);
+        if let Some(produced) = &mut self.produced {
+            produced.n_distinct = Some(fates.total());
+        }
+        let requests = count_requests(self.requests.iter().map(|&(_, api)| api));
+        let has_failed_to_join = match self.membership {
+            // A tool also looks for the coordinator, but then sends it other requests.
+            Membership::SoughtCoordinator => {
+                !lacks_brokers && requests.keys().all(|&api| is_preliminary(api))
+            }
+            Membership::AskedToJoin => true,
+            Membership::None | Membership::Served => false,
+        };
+        let mut finish =
+            |transfer, direction| reader.finish(transfer, direction, client, &self.requests);
+        let connected: Periods = self.connected.into_iter().collect();
+        Activity {
+            produced: self.produced.map(|sent| finish(sent, Direction::Request)),
+            fetched: self.fetched.map(|received| finish(received, Direction::Response)),
+            fates,
+            errors: self.errors.finish(|code| !unhealed.contains(&code)),
+            has_failed_to_join: has_failed_to_join && is_complete,
+            requests,
+            last_request: self.requests.last().map(|&(_, api)| api),
+            connected: connected.within(Period::ALWAYS).collect(),
+            ..self.activity
+        }
+    }
+}
+
+/// Whether a FindCoordinator request names a group, and not a transactional id or share partition.
+fn is_about_group(session: &Session, exchange: &Exchange) -> bool {
+    let mut is_group = true;
+    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut |node, value, _| {
+        is_group &= !matches!((node.name, value), ("KeyType", Value::Int8(1..)));
+    });
+    is_group
 }

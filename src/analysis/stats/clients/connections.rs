@@ -6,7 +6,7 @@ use super::Activity;
 use crate::analysis::history::{
     History,
     defaults::OFFSETS_COMMIT_TIMEOUT,
-    endings::{Outcome, TcpConnection},
+    endings::{Outcome, Reason, TcpConnection},
     periods::Period,
     waits::allowed_wait,
 };
@@ -43,6 +43,8 @@ pub(crate) enum Stage {
 #[derive(Default)]
 pub(crate) struct EndCount {
     pub(crate) count: u64,
+    /// How many of them a broker's controlled shutdown explains.
+    pub(crate) n_in_shutdown: u64,
     pub(crate) servers: BTreeSet<Endpoint>,
     /// For how many nanoseconds the requests had been pending.
     pub(crate) waits: BTreeSet<i64>,
@@ -53,6 +55,7 @@ pub(crate) struct EndCount {
 impl EndCount {
     pub(super) fn add(&mut self, connection: &TcpConnection<'_>) {
         self.count += 1;
+        self.n_in_shutdown += u64::from(connection.ending.reason == Some(Reason::Shutdown));
         self.servers.insert(connection.info.server);
     }
 }

@@ -6,12 +6,18 @@
 
 mod build;
 mod connections;
+mod errors;
+mod recovery;
 mod transfer;
+mod writes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use connections::{ConnectionEnd, EndCount, Stage};
+pub(crate) use errors::{ErrorCounts, is_transient, retry_api};
+pub(crate) use recovery::{Cause, Recovery};
 pub(crate) use transfer::{Pause, Transfer};
+pub(crate) use writes::Fates;
 
 use crate::analysis::history::{offsets::ClientKey, periods::Period};
 use crate::protocol::schema::ApiKey;
@@ -19,6 +25,7 @@ use crate::protocol::schema::ApiKey;
 /// The accounts of the clients that have a selected exchange, sorted by client id and host.
 pub(crate) struct Clients<'a> {
     pub(crate) accounts: Vec<ClientAccount<'a>>,
+    pub(crate) recovery: Recovery,
     /// Whether the filter rejected any exchange.
     pub(crate) is_filtered: bool,
     /// Whether Metadata lists a broker without captured connections, which the clients may use too.
@@ -40,8 +47,7 @@ pub(crate) struct Activity {
     pub(crate) requests: RequestCounts,
     pub(crate) last_request: Option<ApiKey>,
     pub(crate) produced: Option<Transfer>,
-    /// The produced records that a broker acknowledged without an error.
-    pub(crate) n_acknowledged: u64,
+    pub(crate) fates: Fates,
     /// Whether any Produce request had `acks` other than 0.
     pub(crate) expects_acks: bool,
     /// The most nanoseconds from the first byte of a Produce request to its response.
@@ -49,12 +55,15 @@ pub(crate) struct Activity {
     pub(crate) fetched: Option<Transfer>,
     /// The groups for which the client fetched or sent heartbeats.
     pub(crate) groups: BTreeSet<String>,
+    /// Whether the client looked for a group's coordinator or asked to join, and was never a member.
+    pub(crate) has_failed_to_join: bool,
     /// How often the client fetched from before the offset that it or its group had reached.
     pub(crate) n_rewinds: u64,
+    /// By how many offsets in total.
+    pub(crate) n_rewound: u64,
     /// How many of its committed offsets were lower than the group's previous one.
     pub(crate) n_backward_commits: u64,
-    /// By API and error code.
-    pub(crate) errors: BTreeMap<(ApiKey, i16), ErrorCount>,
+    pub(crate) errors: ErrorCounts,
     /// The periods in which the client had at least one connection. The last ends at `i64::MAX` if
     /// a connection stayed open.
     pub(crate) connected: Vec<Period>,
@@ -63,19 +72,22 @@ pub(crate) struct Activity {
 
 pub(crate) type RequestCounts = BTreeMap<ApiKey, u64>;
 
-/// The responses of one API with one error code.
-pub(crate) struct ErrorCount {
-    pub(crate) count: u64,
-    pub(crate) first: i64,
-    /// The nanoseconds from each response to the client's next request of that API.
-    delays: Vec<i64>,
+/// Whether a request sets up a connection or reports metrics, and so says nothing about a client's
+/// work.
+pub(crate) fn is_overhead(api: ApiKey) -> bool {
+    matches!(
+        api,
+        ApiKey::API_VERSIONS
+            | ApiKey::SASL_HANDSHAKE
+            | ApiKey::SASL_AUTHENTICATE
+            | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS
+            | ApiKey::PUSH_TELEMETRY
+    )
 }
 
-impl ErrorCount {
-    /// The median time until the client's next request of the same API.
-    pub(crate) fn delay(&self) -> Option<i64> {
-        median(self.delays.clone())
-    }
+/// Whether a request only leads a client to the broker that does its work.
+pub(crate) fn is_preliminary(api: ApiKey) -> bool {
+    matches!(api, ApiKey::METADATA | ApiKey::FIND_COORDINATOR) || is_overhead(api)
 }
 
 fn median(mut values: Vec<i64>) -> Option<i64> {

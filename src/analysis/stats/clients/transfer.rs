@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use super::{RequestCounts, count_requests, median};
 use crate::analysis::history::{
     Absence, History,
-    offsets::{ClientKey, batches},
+    offsets::{ClientKey, RecordRange, batches},
     periods::{Period, Periods},
     topology::Topic,
 };
@@ -18,17 +18,22 @@ use crate::source::session::{Exchange, Index, Partition, PartitionReader, Partit
 
 /// The records that went one way between a client and the brokers.
 pub(crate) struct Transfer {
-    /// Includes retries and records that were fetched again.
+    /// The records of all whole batches, with repeats and those that a consumer discards.
+    pub(crate) n_sent: u64,
+    /// The distinct records. For a follower, and a consumer that no response reached, `n_sent`.
     pub(crate) n_records: u64,
+    /// How many more times records were sent: in retries, or because they were fetched again.
+    pub(crate) n_repeats: u64,
     /// Whether some records are not counted: those of an incomplete or malformed message, or of a
     /// compressed message set, which counts as one.
     pub(crate) is_lower_bound: bool,
-    /// Whether `n_records` is known to include transaction markers.
+    /// Whether `n_sent` is known to include transaction markers.
     pub(crate) has_markers: bool,
     /// The topics of the records or, if there were none, those that the client asked for.
     pub(crate) topics: BTreeSet<String>,
-    /// The partitions that acknowledged or returned records.
-    pub(crate) n_partitions: usize,
+    /// The partitions that acknowledged or delivered records; `None` if those of fetched records
+    /// are not known.
+    pub(crate) n_partitions: Option<usize>,
     /// How many partitions their topics have, if Metadata shows it.
     pub(crate) n_topic_partitions: Option<usize>,
     /// The age in milliseconds of the newest record in the last message, by the capture's clock.
@@ -49,9 +54,16 @@ pub(crate) struct Pause {
 
 #[derive(Default)]
 pub(super) struct TransferDraft {
-    n_records: u64,
-    is_lower_bound: bool,
+    n_sent: u64,
     pub(super) has_markers: bool,
+    /// The distinct records of a producer.
+    pub(super) n_distinct: Option<u64>,
+    /// The records that a consumer received. Each range comes with the number of truncations that
+    /// had given its offsets to other records.
+    pub(super) received: HashMap<Partition, Vec<(usize, RecordRange)>>,
+    /// Whether `received` covers the responses that the client got.
+    pub(super) is_traced: bool,
+    is_lower_bound: bool,
     /// The topics of the exchanges whose partitions the history does not have.
     topics: BTreeSet<String>,
     pub(super) partitions: HashSet<Partition>,
@@ -73,9 +85,49 @@ impl TransferDraft {
             self.messages.push(Period::new(message.time, message.last_time.max(message.time)));
         }
         if exchange.records > 0 && !is_partial {
-            self.n_records += u64::from(exchange.records);
+            self.n_sent += u64::from(exchange.records);
             self.last = self.last.max(Some((message.time, exchange.n)));
         }
+    }
+
+    /// Adds the records that a share consumer acquired.
+    pub(super) fn add_acquired(&mut self, reader: &mut PartitionReader<'_>, exchange: &Exchange) {
+        self.is_traced = true;
+        reader.read(exchange, Direction::Response);
+        for row in &reader.body.rows {
+            for (batch, bytes) in batches(reader.records(row)) {
+                let range = RecordRange::of(&batch, bytes);
+                let parts = row
+                    .acquired
+                    .iter()
+                    .filter_map(|&(first, last, _)| range.within(first, last.saturating_add(1)));
+                parts.for_each(|part| {
+                    self.received.entry(row.partition).or_default().push((0, part))
+                });
+            }
+        }
+    }
+
+    /// The number of distinct records, and of their repeats.
+    fn count(&mut self) -> (u64, u64) {
+        if !self.is_traced {
+            let n_distinct = self.n_distinct.unwrap_or(self.n_sent);
+            return (n_distinct, self.n_sent.saturating_sub(n_distinct));
+        }
+        let mut n_distinct = 0;
+        let mut n_received = 0;
+        for ranges in self.received.values_mut() {
+            ranges.sort_unstable();
+            for same_log in ranges.chunk_by(|a, b| a.0 == b.0) {
+                let mut covered = i64::MIN;
+                for (_, range) in same_log {
+                    n_received += range.n_records;
+                    n_distinct += range.within(covered, i64::MAX).map_or(0, |new| new.n_records);
+                    covered = covered.max(range.end);
+                }
+            }
+        }
+        (n_distinct, n_received - n_distinct)
     }
 
     pub(super) fn add_topics(&mut self, index: &Index, exchange: &Exchange) {
@@ -92,7 +144,7 @@ pub(super) struct TransferReader<'h, 'a> {
     history: &'h History<'a>,
     reader: PartitionReader<'a>,
     partition_counts: HashMap<&'h Topic, usize>,
-    capture_end: i64,
+    pub(super) capture_end: i64,
 }
 
 impl<'h, 'a> TransferReader<'h, 'a> {
@@ -132,14 +184,23 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             .filter_map(|batch| batch.max_timestamp)
             .filter(|&timestamp| timestamp >= 0)
             .max();
+        let (n_records, n_repeats) = draft.count();
+        let has_wrapper = last_batches.iter().any(|batch| batch.count().is_none());
+        let n_partitions = match direction {
+            Direction::Request => Some(draft.partitions.len()),
+            Direction::Response => {
+                (draft.is_traced || n_records == 0).then(|| draft.received.len())
+            }
+        };
         Transfer {
-            n_records: draft.n_records,
-            is_lower_bound: draft.is_lower_bound
-                || last_batches.iter().any(|batch| batch.count().is_none()),
+            n_sent: draft.n_sent,
+            n_records,
+            n_repeats,
+            is_lower_bound: draft.is_lower_bound || has_wrapper,
             has_markers: draft.has_markers
                 || last_batches.iter().any(|batch| batch.attributes.is_control()),
             topics: draft.topics,
-            n_partitions: draft.partitions.len(),
+            n_partitions,
             n_topic_partitions: n_topic_partitions.filter(|&n| n > 0),
             last_age_ms: draft
                 .last

@@ -13,7 +13,7 @@ use crate::protocol::event::{
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
-use crate::source::session::{Endpoint, Exchange, Kind, Session};
+use crate::source::session::{Endpoint, Exchange, Kind, Session, record_counter::RecordCounter};
 
 /// The rules in which the users of a [`PartitionReader`] differ.
 #[derive(Clone, Copy, Debug, Default)]
@@ -75,7 +75,7 @@ pub(crate) struct PartitionRow {
     pub(crate) leader: Option<i64>,
     /// The leader epoch that a response reports, or that a request expects.
     pub(crate) leader_epoch: Option<i64>,
-    /// A compressed message set counts as one record, to avoid decompressing it.
+    /// See [`RecordCounter`].
     pub(crate) n_records: u64,
     /// The size of its batches on the wire.
     pub(crate) record_bytes: u64,
@@ -126,6 +126,7 @@ struct Position {
     is_damaged: bool,
     /// The depth and length of a `records` field, while it is open.
     records: Option<(usize, usize)>,
+    counter: RecordCounter,
 }
 
 impl<'s> PartitionReader<'s> {
@@ -329,6 +330,7 @@ impl<'s> PartitionReader<'s> {
 impl Sink for PartitionReader<'_> {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         self.position.depth += 1;
+        self.position.counter.enter(node.role);
         let is_wanted = match (node.role, node.shape) {
             (Role::Records, Shape::Content { len, .. }) => {
                 self.body.has_records |= len > 0;
@@ -338,13 +340,7 @@ impl Sink for PartitionReader<'_> {
                 }
                 self.rules.counts_records
             }
-            (Role::Batch, _) => true,
-            (Role::Message, _) => {
-                if let Some(row) = self.row() {
-                    row.n_records += 1;
-                }
-                false
-            }
+            (Role::Batch | Role::Message, _) => true,
             (_, Shape::Array { of: "int32", .. }) => self.rules.has_bare_indexes,
             (_, Shape::Array { of: "Record", .. }) => false,
             (_, Shape::Frame | Shape::Header { .. } | Shape::Content { .. }) => false,
@@ -358,6 +354,11 @@ impl Sink for PartitionReader<'_> {
 
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
         let follows_name = std::mem::take(&mut self.position.follows_name);
+        if let n_records @ 1.. = self.position.counter.value(node.role, value)
+            && let Some(row) = self.row()
+        {
+            row.n_records += u64::from(n_records);
+        }
         match (node.role, value) {
             _ if self.rules.stops_at_damage && self.position.is_damaged => {}
             (Role::NotCaptured | Role::Undecoded, _) => self.position.is_damaged = true,
@@ -388,11 +389,6 @@ impl Sink for PartitionReader<'_> {
                     row.error = Some(code);
                 }
             }
-            (Role::RecordsCount, Value::Int32(count)) => {
-                if let Some(row) = self.row() {
-                    row.n_records += u64::try_from(count).unwrap_or(0);
-                }
-            }
             (_, Value::Bytes([_, ..], _)) if node.name == "Records" => self.body.has_records = true,
             (_, Value::String([_, ..], _)) if node.name == "RackId" => self.body.has_rack = true,
             (_, Value::Int8(int)) => self.integer(node.name, int.into()),
@@ -421,6 +417,7 @@ impl Sink for PartitionReader<'_> {
     }
 
     fn problem(&mut self, problem: Problem) {
+        self.position.counter.problem(&problem);
         self.position.is_damaged |= problem.severity == Severity::Error;
     }
 

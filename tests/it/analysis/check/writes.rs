@@ -511,9 +511,29 @@ fn producers_must_agree_on_the_partition_of_a_key() {
     let found = only(&keyed_writes("6b", differing(3)), kind, "such as 'k0'");
     assert_eq!(found["figures"], json!({"keys": 3, "shared_keys": 6}));
     assert_none(&keyed_writes("6b", differing(2)), kind);
-    // Masked keys, and producers that do not partition by key.
+    // Masked keys.
     assert_none(&keyed_writes("2a", differing(6)), kind);
-    assert_none(&keyed_writes("6b", |producer, _, round| producer + round), kind);
+}
+
+#[test]
+fn one_producer_must_keep_a_key_in_one_partition() {
+    let kind = "partitioner-mismatch";
+    let spreading = |n_keys| move |_, key, round| if key < n_keys { round } else { 0 };
+    let found = only(&keyed_writes("6b", spreading(3)), kind, "it sent to partitions 0 and 1");
+    assert_eq!(found["figures"], json!({"keys": 3, "shared_keys": 6}));
+    assert_none(&keyed_writes("6b", spreading(2)), kind);
+}
+
+#[test]
+fn a_refused_sequence_number_is_the_producers_fault_unless_it_is_the_next() {
+    for (sequence, text) in [(5, "unclean"), (3, "although 5 follows"), (7, "although 5 follows")] {
+        let mut traffic = Traffic::new();
+        produce(&mut traffic, -1, idempotent(0), 100);
+        let request = produce_request(-1, idempotent(sequence));
+        let response = produce_response(json!({"ErrorCode": 45}));
+        traffic.exchange(1, "shop", ("Produce", 9), &request, &response);
+        only(&traffic, "produce-failures", text);
+    }
 }
 
 #[test]

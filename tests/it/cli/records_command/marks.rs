@@ -6,6 +6,7 @@ use super::{
     Batch, TIME, Traffic, batch, captured_cells, cells, fetch, hex, kafscope, partition, produce,
     produce_bodies,
 };
+use crate::support::capture_builder::lines;
 
 const TRANSACTIONAL: i16 = 0x10;
 const CONTROL: i16 = 0x20;
@@ -73,11 +74,31 @@ fn retries_are_told_from_equal_records() {
         (by(2, 0, 0, batch(0, &["a"])), &ok, false),
         (by(1, 1, 0, batch(0, &["a"])), &failed, false),
         (by(1, 1, 0, later), &ok, false),
+        // A sequence number with another record, and the same record with a new timestamp.
+        (by(1, 1, 0, batch(0, &["b"])), &ok, false),
+        (by(1, 1, 0, Batch::new(0, TIME + 2).record(0, None, None, &[])), &ok, true),
     ] {
         produce(&mut traffic, &records, result.clone());
         expected.push([is_retry]);
     }
     assert_eq!(captured_cells(&traffic, "retry"), json!(expected));
+}
+
+#[test]
+fn the_cut_last_batch_of_a_fetch_is_not_counted() {
+    let whole = batch(0, &["a", "b"]).bytes();
+    let next = batch(2, &["c", "d", "e"]).bytes();
+    for len in [5, 30, 61, next.len() - 1] {
+        let mut traffic = Traffic::new();
+        fetch(&mut traffic, -1, 0, &[&whole, &next[..len]].concat(), json!({}));
+        fetch(&mut traffic, -1, 2, &next[..len], json!({}));
+        let file = traffic.file();
+        let path = file.path().to_str().unwrap();
+        let listed = lines(&kafscope(&["list", "--json", path], ""));
+        assert_eq!([&listed[0]["records"], &listed[1]["records"]], [2, 0], "{len}");
+        let rows = lines(&kafscope(&["stats", "--by", "partition", "--json", path], ""));
+        assert_eq!(rows.last().unwrap()["records_fetched"], 2, "{rows:?}");
+    }
 }
 
 #[test]

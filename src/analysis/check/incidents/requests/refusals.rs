@@ -1,9 +1,9 @@
 //! Says why a broker refused a batch, from the batch and from what was declared about its topic.
 
 use super::{
-    outcomes::{Layout, Target},
+    outcomes::{Layout, Target, outcomes},
     streaks::Streak,
-    wording::timestamp_unit,
+    wording::{RENUMBERING_ADVICE, timestamp_unit},
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
@@ -21,6 +21,9 @@ use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::records::LOG_OVERHEAD;
 use crate::protocol::schema::error_codes::*;
 use crate::source::session::Exchange;
+
+/// How many earlier requests of a connection are searched for a partition's previous batch.
+const MAX_LOOKBACK: usize = 100;
 
 /// Why the broker refused a batch, as a clause for the summary, and how to fix it.
 #[derive(Default)]
@@ -57,6 +60,7 @@ pub(super) fn diagnose(
         MESSAGE_TOO_LARGE => refusal.size(),
         NOT_ENOUGH_REPLICAS | NOT_ENOUGH_REPLICAS_AFTER_APPEND => refusal.replicas(),
         REQUEST_TIMED_OUT => refusal.timeout(),
+        OUT_OF_ORDER_SEQUENCE_NUMBER => refusal.sequence(),
         INVALID_TIMESTAMP => refusal.timestamp(),
         INVALID_RECORD => refusal.missing_key(streak.message.as_deref()?),
         INVALID_REQUIRED_ACKS => Some(Diagnosis {
@@ -134,6 +138,42 @@ impl Refusal<'_, '_> {
                 duration(timeout)
             ),
             remedy: Some(remedy.to_owned()),
+            refused: None,
+        })
+    }
+
+    /// Blames the producer if the batch does not continue the previous one, which the same
+    /// connection acknowledged. Otherwise the broker may have lost the batches in between.
+    fn sequence(&self) -> Option<Diagnosis> {
+        let traffic = self.traffic;
+        let connection = traffic.endings.connection(self.exchange.connection)?;
+        let earlier = connection.exchanges().rev().skip_while(|other| other.n >= self.exchange.n);
+        let previous = earlier.take(MAX_LOOKBACK).find_map(|exchange| {
+            let batch = Refusal { request: traffic.request(&exchange)?, exchange, ..*self };
+            batch.batch_field("base_sequence").map(|_| batch)
+        })?;
+        let cluster = traffic.session.cluster();
+        let is_acknowledged = outcomes(traffic, &cluster, &previous.exchange, |code| code != NONE)
+            .iter()
+            .any(|outcome| outcome.target == *self.target && outcome.code == NONE);
+        let is_same = |name| previous.batch_field(name) == self.batch_field(name);
+        let next =
+            previous.batch_field("base_sequence")? + previous.batch_field("records_count")?;
+        let expected = next & i64::from(i32::MAX);
+        let found = self.batch_field("base_sequence")?;
+        let is_misnumbered = found != expected
+            && is_acknowledged
+            && is_same("producer_id")
+            && is_same("producer_epoch")
+            && connection.info.counts.a.lost == 0;
+        is_misnumbered.then(|| Diagnosis {
+            cause: format!(
+                "a refused batch had sequence number {found}, although {expected} follows the \
+                 last acknowledged one"
+            ),
+            remedy: Some(format!(
+                "{RENUMBERING_ADVICE}; restart the producer and send the failed records again"
+            )),
             refused: None,
         })
     }

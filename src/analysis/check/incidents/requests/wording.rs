@@ -10,6 +10,10 @@ use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
+/// The advice for a producer that gives its batches wrong sequence numbers.
+pub(crate) const RENUMBERING_ADVICE: &str = "upgrade the producer's library, which assigns the \
+    sequence numbers, or let each send finish before the next starts";
+
 /// Names with their noun, e.g. `topic a` or `topics a and b`.
 pub(crate) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> String {
     let names: BTreeSet<&str> = names.into_iter().collect();

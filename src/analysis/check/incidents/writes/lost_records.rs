@@ -1,4 +1,5 @@
-//! `lost-records`: a log is truncated below offsets that had been acknowledged or read.
+//! `lost-records`: a log lacks records that had been acknowledged or read, because it was truncated
+//! or because the broker took them for a retry.
 //!
 //! One truncation is reported: an acknowledged offset is lower than an earlier one, and is not for
 //! a retry of the last 5 batches (`max.in.flight.requests.per.connection`); a high watermark grows
@@ -7,14 +8,21 @@
 
 use std::collections::BTreeMap;
 
-use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    partitions::evidence::{Citations, Shown},
-    settings::Setting,
-    traffic::Traffic,
+use crate::analysis::check::{
+    evidence::FieldRef,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        partitions::evidence::{Citations, Shown},
+        requests::wording::{RENUMBERING_ADVICE, clients},
+        settings::Setting,
+        traffic::Traffic,
+    },
 };
-use crate::analysis::history::{Subject, offsets::Truncation};
+use crate::analysis::history::{
+    Subject,
+    offsets::{RepeatedAck, Truncation},
+};
 use crate::protocol::event::counted;
 
 /// Reports one incident per topic. A truncation within a leader epoch is a broken guarantee.
@@ -24,10 +32,47 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     for truncation in truncations.filter(|truncation| !truncation.is_within_epoch) {
         topics.entry(truncation.partition.topic).or_default().push(truncation);
     }
-    topics.values().filter_map(|truncations| incident(traffic, truncations)).collect()
+    let mut discards: BTreeMap<usize, Vec<&RepeatedAck>> = BTreeMap::new();
+    for ack in traffic.history.offsets().repeated_acks.iter().filter(|ack| ack.n_lost > 0) {
+        discards.entry(ack.partition.topic).or_default().push(ack);
+    }
+    let truncated = topics.values().filter_map(|truncations| truncated(traffic, truncations));
+    truncated.chain(discards.values().filter_map(|acks| discarded(traffic, acks))).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incident> {
+fn discarded(traffic: &Traffic<'_>, acks: &[&RepeatedAck]) -> Option<Incident> {
+    let offsets = traffic.history.offsets();
+    let field = || Shown::Own(FieldRef::response(&["BaseOffset"]));
+    let describe = |ack: &RepeatedAck| {
+        format!("acknowledged with offset {}, which other records have", ack.at.offset)
+    };
+    let mut evidence = Citations::default();
+    for ack in acks {
+        evidence.add(ack.at.n, ack.partition, field(), describe(ack));
+    }
+    let first = acks.iter().min_by_key(|ack| ack.at.time)?;
+    let sequence = first.header.base_sequence;
+    let detail = format!("sequence number {sequence} is stored at offset {}", first.at.offset);
+    evidence.add(first.original.n, first.partition, field(), detail);
+    evidence.name(first.at.n, first.partition, field(), describe(first));
+    let subject = format!("topic {}", offsets.reader.topic(first.partition));
+    let mut incident =
+        evidence.incident(traffic, offsets, IncidentKind::LostRecords, subject, None);
+    let n_lost: usize = acks.iter().map(|ack| ack.n_lost).sum();
+    let exchanges = acks.iter().filter_map(|ack| traffic.index.exchange(ack.at.n as usize));
+    incident.summary = format!(
+        "lost {} that had been acknowledged: {} sent different records with the same sequence \
+         number, such as {sequence} in partition {}, and the broker discarded them as retries",
+        counted(n_lost, "record"),
+        clients(exchanges.map(|exchange| traffic.client(&exchange))),
+        first.partition.index,
+    );
+    incident.advice = format!("{RENUMBERING_ADVICE}; send the lost records again");
+    incident.figures = vec![("records", n_lost as i64), ("batches", acks.len() as i64)];
+    Some(incident)
+}
+
+fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incident> {
     let offsets = traffic.history.offsets();
     let mut evidence = Citations::default();
     let describe = |truncation: &Truncation| {

@@ -1,4 +1,4 @@
-//! `partitioner-mismatch`: producers put the same key in different partitions.
+//! `partitioner-mismatch`: one or several producers put the same key in different partitions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,17 +40,28 @@ struct Placement {
     /// The position of the record in its request.
     ordinal: u32,
     partition: i32,
-    /// How many records the producer sent with this key, to any partition.
+}
+
+/// How one producer used one key.
+struct KeyUse {
+    first: Placement,
+    /// The first record that went to another partition.
+    elsewhere: Option<Placement>,
     n_records: usize,
 }
+
+/// Two records with one key in different partitions, with their producers.
+type Split<'a> = [(ClientKey<'a>, Placement); 2];
+
+/// The keys that are in several partitions, and the number of keys that were compared.
+type Splits<'k, 'a> = (BTreeMap<&'k Vec<u8>, Split<'a>>, usize);
 
 /// The keys of one topic in the sample.
 #[derive(Default)]
 struct Keys<'a> {
-    /// For each record key, the partition to which each producer first sent the key.
-    placements: HashMap<Vec<u8>, BTreeMap<ClientKey<'a>, Placement>>,
+    uses: HashMap<Vec<u8>, BTreeMap<ClientKey<'a>, KeyUse>>,
     /// The producers that sent a key to several partitions, and so do not partition by key.
-    unkeyed_producers: HashSet<ClientKey<'a>>,
+    unkeyed_producers: BTreeSet<ClientKey<'a>>,
 }
 
 /// Reports one incident per topic.
@@ -74,8 +85,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     topics.iter().filter_map(|(topic, keys)| incident(traffic, topic, keys)).collect()
 }
 
-/// Samples the first Produce requests to topics with several producers, taking one request from
-/// each producer in turn.
+/// Samples the first Produce requests, taking one request from each producer in turn. Topics with
+/// several producers come first.
 fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
     let index = traffic.index;
     let mut by_connection: HashMap<_, Vec<u32>> = HashMap::default();
@@ -97,10 +108,12 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
         }
     }
     let mut turns = BTreeSet::new();
-    let shared = topics.into_values().filter(|producers| producers.len() > 1);
-    for mut numbers in shared.flat_map(HashMap::into_values) {
-        numbers.sort_unstable();
-        turns.extend(numbers.into_iter().take(MAX_REQUESTS).enumerate());
+    for producers in topics.into_values() {
+        let is_alone = producers.len() == 1;
+        for mut numbers in producers.into_values() {
+            numbers.sort_unstable();
+            turns.extend((0..MAX_REQUESTS).map(|turn| (is_alone, turn)).zip(numbers));
+        }
     }
     let mut taken = HashSet::default();
     let mut bytes = 0;
@@ -117,34 +130,48 @@ fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
 
 impl<'a> Keys<'a> {
     fn add(&mut self, key: &[u8], client: ClientKey<'a>, n: u32, ordinal: u32, partition: i32) {
-        let producers = self.placements.entry(key.to_vec()).or_default();
-        let first =
-            producers.entry(client).or_insert(Placement { n, ordinal, partition, n_records: 0 });
-        first.n_records += 1;
-        if first.partition != partition {
+        let placement = Placement { n, ordinal, partition };
+        let unused = KeyUse { first: placement, elsewhere: None, n_records: 0 };
+        let usage = self.uses.entry(key.to_vec()).or_default().entry(client).or_insert(unused);
+        usage.n_records += 1;
+        if usage.first.partition != partition {
+            usage.elsewhere.get_or_insert(placement);
             self.unkeyed_producers.insert(client);
         }
     }
 
-    /// Finds two producers that sent one key to different partitions. The first of them always
+    /// The shared keys that two producers sent to different partitions. The first of them always
     /// sends equal keys to the same partition.
-    fn disagreement(
-        &self,
-        producers: &BTreeMap<ClientKey<'a>, Placement>,
-    ) -> Option<[(ClientKey<'a>, Placement); 2]> {
-        let all = || producers.iter().map(|(&client, &placement)| (client, placement));
-        let keyed = all().find(|(client, _)| !self.unkeyed_producers.contains(client))?;
-        let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
-        Some([keyed, other])
+    fn between_producers(&self) -> Option<Splits<'_, 'a>> {
+        let shared = self.uses.iter().filter(|(_, producers)| producers.len() > 1);
+        let split = shared.clone().filter_map(|(key, producers)| {
+            let all = || producers.iter().map(|(&client, usage)| (client, usage.first));
+            let keyed = all().find(|(client, _)| !self.unkeyed_producers.contains(client))?;
+            let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
+            Some((key, [keyed, other]))
+        });
+        let split: BTreeMap<_, _> = split.collect();
+        (split.len() >= MIN_KEYS).then(|| (split, shared.count()))
+    }
+
+    /// The keys that one producer sent to several partitions, if that is true of at least half of
+    /// those that it repeats. Round robin over two partitions splits that many.
+    fn within_producer(&self, client: ClientKey<'a>) -> Option<Splits<'_, 'a>> {
+        let own = self.uses.iter().filter_map(|(key, all)| Some((key, all.get(&client)?)));
+        let n_repeated = own.clone().filter(|(_, usage)| usage.n_records > 1).count();
+        let split = own.filter_map(|(key, usage)| {
+            Some((key, [(client, usage.first), (client, usage.elsewhere?)]))
+        });
+        let split: BTreeMap<_, _> = split.collect();
+        (split.len() >= MIN_KEYS && 2 * split.len() >= n_repeated).then_some((split, n_repeated))
     }
 }
 
 fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Incident> {
-    let shared = keys.placements.iter().filter(|(_, producers)| producers.len() > 1);
-    let n_shared = shared.clone().count();
-    let split: BTreeMap<_, _> =
-        shared.filter_map(|(key, producers)| Some((key, keys.disagreement(producers)?))).collect();
-    if split.len() < MIN_KEYS || traffic.history.changes().has_grown(topic) {
+    let (split, n_compared) = keys.between_producers().or_else(|| {
+        keys.unkeyed_producers.iter().find_map(|&client| keys.within_producer(client))
+    })?;
+    if traffic.history.changes().has_grown(topic) {
         return None;
     }
     let placements = split.values().flatten();
@@ -168,15 +195,22 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     let period = exchanges().map(|exchange| Period::at(exchange.time())).reduce(Period::union)?;
     incident.periods = vec![period];
     incident.end = Some(period.end);
+    let (compared, example, remedy) = if first == second {
+        let example = format!("it sent to partitions {} and {}", here.partition, there.partition);
+        ("it repeats", example, "if their order matters, use a partitioner that hashes keys")
+    } else {
+        let example = format!(
+            "{first} sent to partition {} and {second} to {}",
+            here.partition, there.partition
+        );
+        ("they share", example, "give all producers one partitioner")
+    };
     incident.summary = format!(
         "{} put the same keys in different partitions, so the records of a key are not in order: \
-         {} of the {n_shared} keys that they share in a sample, such as {}, which {first} sent to \
-         partition {} and {second} to {}",
+         {} of the {n_compared} keys that {compared} in a sample, such as {}, which {example}",
         clients(exchanges().map(|exchange| traffic.client(exchange))),
         split.len(),
         quoted_key(Some(key))?,
-        here.partition,
-        there.partition,
     );
     let settings = exchanges().filter_map(|exchange| {
         let library = Some(traffic.library([exchange.connection]))
@@ -189,19 +223,18 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         names => format!(", with {names}"),
     };
     incident.advice = format!(
-        "give all producers one partitioner, such as Java's murmur2 hash{settings}; this moves \
-         their keys, so let consumers catch up first"
+        "{remedy}, such as Java's murmur2 hash{settings}; this moves their keys, so let consumers catch up first"
     );
     incident.scope = traffic.scope_without_topics(exchanges());
     incident.scope.topics.insert(topic.name.to_string());
     let mut n_records = 0;
     let mut n_affected = 0;
-    for (key, producers) in &keys.placements {
-        let n_with_key: usize = producers.values().map(|placement| placement.n_records).sum();
+    for (key, producers) in &keys.uses {
+        let n_with_key: usize = producers.values().map(|usage| usage.n_records).sum();
         n_records += n_with_key;
         n_affected += if split.contains_key(key) { n_with_key } else { 0 };
     }
     incident.share = n_affected as f64 / n_records as f64;
-    incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_shared as i64)];
+    incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_compared as i64)];
     Some(incident.naming_exchange(there.n))
 }

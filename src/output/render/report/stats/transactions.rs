@@ -279,7 +279,7 @@ pub(crate) fn fault_text(fault: &Fault) -> String {
              sent or not captured"
         ),
         FaultKind::Again { first, last } => {
-            format!("{partition}: sequence {first} to {last} is resent")
+            format!("{partition}: sequence {first} to {last} is used again")
         }
         FaultKind::Refused { code } => format!("{partition}: {}", ErrorCode(code)),
     }

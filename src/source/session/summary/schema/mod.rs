@@ -24,6 +24,7 @@ use crate::protocol::event::{
 use crate::protocol::explain::{Cluster, ClusterFact, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Surveyor};
 use crate::protocol::wire::{BufferId, Pieces, Span};
+use crate::source::session::record_counter::RecordCounter;
 use crate::traffic::kafka::RequestHeader;
 use body::{BodyLocator, CORRELATION_ID_END, is_complete_frame, is_size_of};
 pub(crate) use metadata_log::metadata_log_facts;
@@ -81,6 +82,7 @@ impl SchemaSummariser {
             cluster: &self.cluster,
             listener: &mut self.listener,
             is_metadata_log: false,
+            counter: RecordCounter::default(),
         }
     }
 
@@ -270,6 +272,7 @@ struct FactSink<'d> {
     listener: &'d mut FactCollector,
     /// Whether the most recent topic is `__cluster_metadata`.
     is_metadata_log: bool,
+    counter: RecordCounter,
 }
 
 /// Collects the same facts on the fast path.
@@ -390,14 +393,9 @@ impl FactSink<'_> {
 impl Sink for FactSink<'_> {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         self.listener.boundary();
-        match node.role {
-            Role::Records | Role::Batch => return Descend::Into,
-            // A compressed message set counts as one record, to avoid decompressing it.
-            Role::Message => {
-                self.facts.records = self.facts.records.saturating_add(1);
-                return Descend::Into;
-            }
-            _ => {}
+        self.counter.enter(node.role);
+        if matches!(node.role, Role::Records | Role::Batch | Role::Message) {
+            return Descend::Into;
         }
         match node.shape {
             Shape::Array { of: "Record", .. } => Descend::Skip,
@@ -409,6 +407,8 @@ impl Sink for FactSink<'_> {
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
+        let n_records = self.counter.value(node.role, value);
+        self.facts.records = self.facts.records.saturating_add(n_records);
         match (node.role, value) {
             (Role::TopicName, Value::String(name, _)) => {
                 self.topic(&String::from_utf8_lossy(name));
@@ -420,10 +420,6 @@ impl Sink for FactSink<'_> {
             (Role::Port, Value::Uint16(port)) => self.port(port.into()),
             (Role::ErrorCode, Value::Int16(code)) => self.facts.error(code),
             (Role::Throttle, Value::Int32(ms)) => self.facts.throttle_ms = ms,
-            (Role::RecordsCount, Value::Int32(count)) => {
-                let count = u32::try_from(count).unwrap_or(0);
-                self.facts.records = self.facts.records.saturating_add(count);
-            }
             _ => {}
         }
     }
@@ -438,6 +434,7 @@ impl Sink for FactSink<'_> {
     }
 
     fn problem(&mut self, problem: Problem) {
+        self.counter.problem(&problem);
         if problem.severity > Severity::Note {
             self.facts.problems += 1;
         }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::summary::Summary;
+use super::summary::{Length, Summary};
 use crate::analysis::stats::clients::{
     ClientAccount, ConnectionEnd, EndCount, RequestCounts, Stage, Transfer,
 };
@@ -16,7 +16,8 @@ pub(super) fn account_json(account: &ClientAccount<'_>) -> Json {
             "api": api.name(),
             "code": code,
             "name": ErrorCode(code).name(),
-            "count": errors.count,
+            "count": errors.count(),
+            "healed": errors.is_healed,
             "first": rfc3339(errors.first),
             "next_request_ms": errors.delay().map(ms),
         })
@@ -24,11 +25,13 @@ pub(super) fn account_json(account: &ClientAccount<'_>) -> Json {
     let ends = activity.ends.iter().map(|(&end, ends)| end_json(end, ends));
     json!({
         "host": account.client.address.map(|address| address.to_string()),
-        "message": Summary::of(activity).text,
+        "message": Summary::of(activity, Length::Brief).text,
         "incomplete": activity.is_incomplete,
         "requests": requests_json(&activity.requests),
         "produced": activity.produced.as_ref().map(transfer_json),
-        "records_accepted": activity.n_acknowledged,
+        "records_accepted": activity.fates.n_written,
+        "records_refused": activity.fates.n_refused,
+        "records_lost": activity.fates.n_lost,
         "slowest_produce_ms": activity.slowest_produce.map(ms),
         "fetched": activity.fetched.as_ref().map(transfer_json),
         "groups": activity.groups,
@@ -49,7 +52,9 @@ fn transfer_json(transfer: &Transfer) -> Json {
         })
     });
     json!({
-        "records": transfer.n_records,
+        "records": transfer.n_sent,
+        "distinct_records": transfer.n_records,
+        "repeats": transfer.n_repeats,
         "lower_bound": transfer.is_lower_bound,
         "includes_markers": transfer.has_markers,
         "topics": transfer.topics,

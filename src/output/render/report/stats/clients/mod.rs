@@ -1,6 +1,7 @@
 //! What each client did, for the end of `check`, for `stats --by client` and for the TUI.
 
 mod json;
+mod recovery;
 mod summary;
 
 use std::{
@@ -20,6 +21,7 @@ use crate::analysis::stats::{
 };
 use crate::output::render::text::{Palette, fitted_width, reflowed, wrap};
 use crate::protocol::event::counted;
+pub(crate) use summary::Length;
 use summary::Summary;
 
 /// A longer name shifts the rest of its own line only.
@@ -29,17 +31,19 @@ const MAX_NAME_WIDTH: usize = 30;
 pub(crate) fn clients_text(
     out: &mut impl Write,
     clients: &Clients<'_>,
+    length: Length,
     palette: Palette,
     row_limit: RowLimit,
     truncation: Truncation,
 ) -> fmt::Result {
     let width = fitted_width(truncation);
-    reflowed(out, truncation, |out| write_clients(out, clients, palette, row_limit, width))
+    reflowed(out, truncation, |out| write_clients(out, clients, length, palette, row_limit, width))
 }
 
 fn write_clients(
     out: &mut impl Write,
     clients: &Clients<'_>,
+    length: Length,
     palette: Palette,
     row_limit: RowLimit,
     width: Option<usize>,
@@ -55,7 +59,7 @@ fn write_clients(
                 (id, [_]) => id,
                 (id, _) => format!("{id} at {}", host(account)),
             };
-            lines.push((name, Summary::of(&account.activity)));
+            lines.push((name, Summary::of(&account.activity, length)));
         }
     }
     lines.sort_by_key(|(_, summary)| Reverse(summary.rank));
@@ -65,6 +69,10 @@ fn write_clients(
     let scope = if clients.is_filtered { " that match, over the whole capture" } else { "" };
     let brokers = if clients.lacks_brokers { ", at the captured brokers" } else { "" };
     writeln!(out, "{title}clients{title:#}{scope}{brokers}")?;
+    if let Some(statement) = recovery::statement(&clients.recovery) {
+        let width = width.map_or(usize::MAX, |width| width.saturating_sub(2));
+        wrap(&statement, width).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
+    }
     let widths = lines.iter().map(|(name, _)| name.width());
     let name_width = widths.filter(|&width| width <= MAX_NAME_WIDTH).max().unwrap_or(0);
     for (name, summary) in &lines {
@@ -117,28 +125,36 @@ impl<'c> RowAccounts<'c> {
         RowAccounts(by_id)
     }
 
-    /// The JSON line of a row, with its accounts as the member `activity`.
-    pub(crate) fn row_json(&self, table: &Table, row: &Row) -> Json {
+    /// The JSON line of a row, with its accounts as the member `activity`. A client id has a row
+    /// for each software name, and only the first gets them, so that counts add up.
+    pub(crate) fn row_json(&mut self, table: &Table, row: &Row) -> Json {
         let mut line = row_json(table, row);
+        let accounts = client_id(&row.key).and_then(|id| self.0.remove(id)).unwrap_or_default();
         if let Json::Object(members) = &mut line {
-            members.insert("activity".into(), self.of(&row.key).map(json::account_json).collect());
+            members
+                .insert("activity".into(), accounts.into_iter().map(json::account_json).collect());
         }
         line
     }
 
     /// Each host with its escaped summary, the unusual first.
     pub(crate) fn summaries(&self, key: &Key) -> Vec<(String, String)> {
-        let mut all: Vec<_> =
-            self.of(key).map(|account| (host(account), Summary::of(&account.activity))).collect();
+        let mut all: Vec<_> = self
+            .of(key)
+            .map(|account| (host(account), Summary::of(&account.activity, Length::Full)))
+            .collect();
         all.sort_by_key(|(_, summary)| Reverse(summary.rank));
         all.into_iter().map(|(host, summary)| (host, summary.text)).collect()
     }
 
     fn of(&self, key: &Key) -> impl Iterator<Item = &'c ClientAccount<'c>> {
-        let accounts = match key {
-            Key::Client { client_id, .. } => self.0.get(client_id.as_deref().unwrap_or_default()),
-            _ => None,
-        };
-        accounts.into_iter().flatten().copied()
+        client_id(key).and_then(|id| self.0.get(id)).into_iter().flatten().copied()
+    }
+}
+
+fn client_id(key: &Key) -> Option<&str> {
+    match key {
+        Key::Client { client_id, .. } => Some(client_id.as_deref().unwrap_or_default()),
+        _ => None,
     }
 }

@@ -1,18 +1,19 @@
-//! Sums up a client in one line: its records, then the few facts that are least ordinary.
+//! Sums up a client in one line: what it achieved, then the facts that are least ordinary.
 
 use std::cmp::Reverse;
 
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::clients::{
-    Activity, ConnectionEnd, EndCount, Pause, RequestCounts, Stage, Transfer,
+    Activity, ConnectionEnd, EndCount, Pause, RequestCounts, Stage, Transfer, is_overhead,
+    is_preliminary, is_transient, retry_api,
 };
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
-/// How many facts follow the records. JSON has them all.
-const MAX_FACTS: usize = 3;
+/// The characters of a brief summary, unless it needs more for its first fact.
+const BRIEF_LEN: usize = 120;
 /// From this count on, something is a pattern rather than part of starting or stopping.
 const MIN_REPEATS: u64 = 3;
 /// A client closes a connection to each broker when it stops, so only more closes are mentioned.
@@ -22,17 +23,18 @@ const MIN_PAUSE: i64 = 5 * SECOND;
 const PAUSE_FACTOR: i64 = 10;
 /// A smaller age may be batching, or the difference between two clocks.
 const MIN_AGE_MS: u64 = 5_000;
+/// A consumer that loses a partition drops the few records that it had prefetched.
+const MAX_PREFETCHED: u64 = 10;
 /// A shorter wait for a response, or time without a connection, is not worth a mention.
 const MIN_WAIT: i64 = SECOND;
 
-/// The requests that set up a connection or report metrics, which say nothing about a client's work.
-const OVERHEAD: [ApiKey; 5] = [
-    ApiKey::API_VERSIONS,
-    ApiKey::SASL_HANDSHAKE,
-    ApiKey::SASL_AUTHENTICATE,
-    ApiKey::GET_TELEMETRY_SUBSCRIPTIONS,
-    ApiKey::PUSH_TELEMETRY,
-];
+/// How much a summary says.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Length {
+    /// What fits a line, without the effects of routine changes in the cluster.
+    Brief,
+    Full,
+}
 
 pub(super) struct Summary {
     /// Escaped.
@@ -56,66 +58,107 @@ pub(super) enum Rank {
 type Fact = (Rank, String);
 
 impl Summary {
-    pub(super) fn of(activity: &Activity) -> Summary {
-        let mut clauses = Vec::new();
-        clauses.extend(activity.produced.as_ref().map(|produced| writes(activity, produced)));
-        clauses.extend(activity.fetched.as_ref().map(|fetched| reads(activity, fetched)));
-        if clauses.is_empty() && !activity.requests.is_empty() {
-            clauses.push(other_work(activity));
-        }
-        let mut facts = errors(activity);
-        facts.extend(backward_moves(activity));
+    pub(super) fn of(activity: &Activity, length: Length) -> Summary {
+        let mut facts = errors(activity, length);
+        facts.extend(backward_moves(activity, length));
+        facts.extend(repeats(activity, length));
         facts.extend(pauses(activity));
-        facts.extend(activity.ends.iter().filter_map(|(&end, ends)| ending(activity, end, ends)));
-        facts.extend(presence(activity));
+        facts.extend(endings(activity, length));
+        facts.extend(presence(activity, length));
         if let Some(wait @ MIN_WAIT..) = activity.slowest_produce {
             facts.push((Rank::Unusual, format!("Produce took up to {}", rounded(wait))));
         }
         facts.sort_by_key(|&(rank, _)| Reverse(rank));
-        clauses.extend(facts.into_iter().take(MAX_FACTS));
-        let (ranks, texts): (Vec<Rank>, Vec<String>) = clauses.into_iter().unzip();
+        let is_too_long = |clauses: &[Fact]| {
+            length == Length::Brief && joined(clauses).chars().count() > BRIEF_LEN
+        };
+        let mut clauses = [achievements(activity, Length::Full), facts.clone()].concat();
+        if is_too_long(&clauses) {
+            clauses = achievements(activity, Length::Brief);
+            for (fact_idx, fact) in facts.into_iter().enumerate() {
+                let is_needed = fact_idx == 0 && fact.0 > Rank::Common;
+                clauses.push(fact);
+                if !is_needed && is_too_long(&clauses) {
+                    clauses.pop();
+                    break;
+                }
+            }
+        }
         let caveat = if activity.is_incomplete { " (partly captured)" } else { "" };
         Summary {
-            text: texts.join("; ") + caveat,
-            rank: ranks.into_iter().max().unwrap_or(Rank::Steady),
+            text: joined(&clauses) + caveat,
+            rank: clauses.iter().map(|&(rank, _)| rank).max().unwrap_or(Rank::Steady),
         }
     }
 }
 
-fn writes(activity: &Activity, produced: &Transfer) -> Fact {
-    let records = records(activity, produced);
-    let n_acknowledged = activity.n_acknowledged;
-    let text = if n_acknowledged == produced.n_records && n_acknowledged > 0 {
-        format!("wrote {records}{}", topics(" to ", &share(activity, produced), produced))
-    } else {
-        let outcome = match n_acknowledged {
-            0 if !activity.expects_acks => " with acks=0".to_owned(),
-            _ if activity.is_incomplete => String::new(),
-            n => format!(", {n} acknowledged"),
-        };
-        format!("sent {records}{}{outcome}", topics(" to ", "", produced))
-    };
-    with_age(Rank::Steady, text, produced)
+fn joined(clauses: &[Fact]) -> String {
+    clauses.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("; ")
 }
 
-fn reads(activity: &Activity, fetched: &Transfer) -> Fact {
-    let records = records(activity, fetched);
+/// What the client wrote and read, or else what it did instead.
+fn achievements(activity: &Activity, length: Length) -> Vec<Fact> {
+    let mut clauses = Vec::new();
+    clauses.extend(activity.produced.as_ref().map(|produced| writes(activity, produced, length)));
+    clauses.extend(activity.fetched.as_ref().map(|fetched| reads(activity, fetched, length)));
+    if clauses.is_empty() && !activity.requests.is_empty() {
+        clauses.push(other_work(activity, length));
+    }
+    clauses
+}
+
+fn writes(activity: &Activity, produced: &Transfer, length: Length) -> Fact {
+    let fates = &activity.fates;
+    let destination = topics(" to ", "", produced, length);
+    let sent = records(activity, produced, produced.n_records);
+    let n_failed = fates.n_refused + fates.n_lost;
+    let (rank, mut text) = match fates.n_written {
+        0 if !activity.expects_acks => {
+            (Rank::Steady, format!("sent {sent}{destination} with acks=0"))
+        }
+        0 if activity.is_incomplete || produced.n_records == 0 => {
+            (Rank::Steady, format!("sent {sent}{destination}"))
+        }
+        0 if n_failed == 0 => {
+            (Rank::Unusual, format!("had no acknowledgement for {sent}{destination}"))
+        }
+        0 => {
+            let refused = counted(fates.n_refused, "record");
+            (Rank::Setback, format!("wrote nothing{destination}, {refused} refused"))
+        }
+        n if n_failed == 0 => {
+            let destination = topics(" to ", &share(activity, produced, length), produced, length);
+            (Rank::Steady, format!("wrote {}{destination}", records(activity, produced, n)))
+        }
+        n => {
+            let settled = records(activity, produced, n + n_failed);
+            (Rank::Setback, format!("wrote {n} of {settled}{destination}"))
+        }
+    };
+    if fates.n_lost > 0 {
+        text += &format!(", {} more acknowledged but lost", fates.n_lost);
+    }
+    with_age(rank, text, produced)
+}
+
+fn reads(activity: &Activity, fetched: &Transfer, length: Length) -> Fact {
+    let records = records(activity, fetched, fetched.n_records);
     if activity.is_follower {
         return (Rank::Replication, format!("replicated {records}"));
     }
-    let share = share(activity, fetched);
+    let share = share(activity, fetched, length);
     // The history has no partition for a response that never reached the client.
-    let uses_fetch = activity.requests.contains_key(&ApiKey::FETCH);
-    let is_undelivered = uses_fetch && fetched.n_records > 0 && fetched.n_partitions == 0;
-    let verb = if is_undelivered { "was sent" } else { "read" };
-    let mut text = format!("{verb} {records}{}", topics(" from ", &share, fetched));
+    let verb = if fetched.n_partitions.is_none() { "was sent" } else { "read" };
+    let mut text = format!("{verb} {records}{}", topics(" from ", &share, fetched, length));
     let mut rank = if fetched.n_records == 0 { Rank::Common } else { Rank::Steady };
     if !activity.groups.is_empty() {
-        text += &format!(" in {}", groups(activity));
-    } else if uses_fetch {
+        if length == Length::Full {
+            text += &format!(" in {}", groups(activity));
+        }
+    } else if activity.requests.contains_key(&ApiKey::FETCH) {
         // The coordinator may be a broker that was not captured.
         text += ", no group seen";
-        if Some(fetched.n_partitions) < fetched.n_topic_partitions {
+        if fetched.n_partitions < fetched.n_topic_partitions {
             rank = Rank::Unusual;
         }
     }
@@ -123,46 +166,56 @@ fn reads(activity: &Activity, fetched: &Transfer) -> Fact {
 }
 
 /// Describes a client that sent neither Produce nor Fetch.
-fn other_work(activity: &Activity) -> Fact {
-    let requests = commonest(&activity.requests, 4);
+fn other_work(activity: &Activity, length: Length) -> Fact {
+    let requests = commonest(&activity.requests, if length == Length::Full { 4 } else { 2 });
     let has_sent = |api| activity.requests.contains_key(&api);
-    let outcome = if activity.is_incomplete {
-        None
+    let (rank, outcome) = if activity.is_incomplete {
+        return (Rank::Steady, format!("sent {requests}"));
+    } else if activity.has_failed_to_join {
+        (Rank::Unusual, "never joined its group".to_owned())
     } else if !activity.groups.is_empty() {
-        Some(format!("fetched nothing in {}", groups(activity)))
+        (Rank::Unusual, format!("read nothing in {}", groups(activity)))
     } else if has_sent(ApiKey::JOIN_GROUP) {
-        Some("fetched nothing".to_owned())
+        (Rank::Unusual, "read nothing".to_owned())
+    } else if has_sent(ApiKey::INIT_PRODUCER_ID) {
+        (Rank::Unusual, "wrote nothing".to_owned())
+    } else if activity.requests.keys().all(|&api| is_preliminary(api)) {
+        (Rank::Common, "wrote nothing and read nothing".to_owned())
     } else {
-        has_sent(ApiKey::INIT_PRODUCER_ID).then(|| "wrote nothing".to_owned())
+        return (Rank::Steady, format!("sent {requests}"));
     };
-    match outcome {
-        Some(outcome) => (Rank::Unusual, format!("{outcome}; sent {requests}")),
-        None => (Rank::Steady, format!("sent {requests}")),
-    }
+    (rank, if length == Length::Full { format!("{outcome}; sent {requests}") } else { outcome })
 }
 
-fn records(activity: &Activity, transfer: &Transfer) -> String {
-    let markers = if transfer.has_markers { " or transaction markers" } else { "" };
-    match (transfer.n_records, activity.is_incomplete || transfer.is_lower_bound) {
+fn records(activity: &Activity, transfer: &Transfer, n: u64) -> String {
+    let counts_markers = transfer.has_markers && transfer.n_partitions.is_none();
+    let markers = if counts_markers { " or transaction markers" } else { "" };
+    match (n, activity.is_incomplete || transfer.is_lower_bound) {
         (0, true) => "an unknown number of records".to_owned(),
-        (0, false) => "no records".to_owned(),
+        (0, false) => "nothing".to_owned(),
         (n, true) => format!("at least {}{markers}", counted(n, "record")),
         (n, false) => format!("{}{markers}", counted(n, "record")),
     }
 }
 
 /// `1 of 3 partitions of `; empty if the records were in all partitions, or may have been.
-fn share(activity: &Activity, transfer: &Transfer) -> String {
+fn share(activity: &Activity, transfer: &Transfer, length: Length) -> String {
+    let is_crowded =
+        transfer.topics.len() > 1 || activity.produced.is_some() && activity.fetched.is_some();
     match (transfer.n_partitions, transfer.n_topic_partitions) {
         _ if activity.is_incomplete || transfer.is_lower_bound => String::new(),
-        (1, Some(1)) => "the only partition of ".to_owned(),
-        (n @ 1.., Some(total)) if n < total => format!("{n} of {total} partitions of "),
+        _ if is_crowded && length == Length::Brief => String::new(),
+        (Some(1), Some(1)) => "the only partition of ".to_owned(),
+        (Some(n @ 1..), Some(total)) if n < total => format!("{n} of {total} partitions of "),
         _ => String::new(),
     }
 }
 
-fn topics(preposition: &str, share: &str, transfer: &Transfer) -> String {
+fn topics(preposition: &str, share: &str, transfer: &Transfer, length: Length) -> String {
     match names(transfer.topics.iter(), "topic") {
+        _ if length == Length::Brief && transfer.topics.len() > 1 => {
+            format!("{preposition}{}", counted(transfer.topics.len(), "topic"))
+        }
         names if names.is_empty() => names,
         names => format!("{preposition}{share}{names}"),
     }
@@ -181,31 +234,72 @@ fn with_age(rank: Rank, text: String, transfer: &Transfer) -> Fact {
     };
     let age = rounded_ms(ms.unsigned_abs());
     let dated = if ms > 0 { format!("{age} old") } else { format!("dated {age} ahead") };
-    (Rank::Unusual, format!("{text}, the last {dated}"))
+    (rank.max(Rank::Unusual), format!("{text}, the last {dated}"))
 }
 
-/// The two commonest errors.
-fn errors(activity: &Activity) -> Vec<Fact> {
+/// The errors: those that cost records, those that no retry can heal, and then the commonest.
+fn errors(activity: &Activity, length: Length) -> Vec<Fact> {
     let mut all: Vec<_> = activity.errors.iter().collect();
-    all.sort_by_key(|(_, errors)| (Reverse(errors.count), errors.first));
-    let facts = all.into_iter().take(2).map(|(&(api, code), errors)| {
-        let mut text = format!("{api} got {} {}", ErrorCode(code), times(errors.count));
-        if errors.count < MIN_REPEATS {
-            return (Rank::Unusual, text);
-        }
-        // Produce and Fetch go to several brokers at once, so the next one need not be a retry.
-        let is_serial = !matches!(api, ApiKey::PRODUCE | ApiKey::FETCH) && !activity.is_incomplete;
-        text += &match errors.delay().filter(|&delay| is_serial && delay >= MILLISECOND) {
-            Some(delay) => format!(", the next sent about {} later", rounded(delay)),
-            None => format!(" from {}", clock(errors.first, SECOND)),
+    all.retain(|(_, errors)| length == Length::Full || !errors.is_routine);
+    let has_cost_records = |api| api == ApiKey::PRODUCE && activity.fates.n_refused > 0;
+    all.sort_by_key(|&(&(api, code), errors)| {
+        (!has_cost_records(api), is_transient(code), Reverse(errors.count()), errors.first)
+    });
+    let facts = all.into_iter().map(|(&(api, code), errors)| {
+        let mut text = format!("{api} got {} {}", ErrorCode(code), times(errors.count()));
+        let rank = match errors.count() {
+            _ if errors.is_routine => Rank::Common,
+            ..MIN_REPEATS if !has_cost_records(api) => Rank::Unusual,
+            _ => Rank::Setback,
         };
-        (Rank::Setback, text)
+        let retry = retry_api(api, code);
+        let delay = errors.delay().filter(|&delay| {
+            delay >= MILLISECOND
+                && is_transient(code)
+                && is_retried_at_once(retry)
+                && !activity.is_incomplete
+        });
+        match delay {
+            _ if errors.count() < MIN_REPEATS => {}
+            Some(delay) if retry != api => text += &format!(", {retry} {} later", rounded(delay)),
+            Some(delay) => text += &format!(", retried after {}", rounded(delay)),
+            None if length == Length::Brief => {}
+            None => text += &format!(" from {}", clock(errors.first, SECOND)),
+        }
+        (rank, text)
     });
     facts.collect()
 }
 
-fn backward_moves(activity: &Activity) -> impl Iterator<Item = Fact> {
-    [("committed", activity.n_backward_commits), ("fetch", activity.n_rewinds)]
+/// Whether the next request of an API after an error is its retry. The others are sent at intervals,
+/// or to several brokers at once.
+fn is_retried_at_once(api: ApiKey) -> bool {
+    !matches!(
+        api,
+        ApiKey::PRODUCE
+            | ApiKey::FETCH
+            | ApiKey::SHARE_FETCH
+            | ApiKey::HEARTBEAT
+            | ApiKey::OFFSET_COMMIT
+    )
+}
+
+/// The records that were sent more than once. That matters if they outnumber the others.
+fn repeats(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
+    let transfers = [("sent", &activity.produced), ("received", &activity.fetched)];
+    transfers.into_iter().filter_map(move |(verb, transfer)| {
+        let transfer = transfer.as_ref().filter(|transfer| transfer.n_repeats > 0)?;
+        let is_notable = transfer.n_repeats >= transfer.n_records.max(MIN_REPEATS);
+        let rank = if is_notable { Rank::Unusual } else { Rank::Common };
+        let text = format!("{verb} {}", counted(transfer.n_repeats, "repeat"));
+        (is_notable || length == Length::Full).then_some((rank, text))
+    })
+}
+
+fn backward_moves(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
+    let is_minor = activity.n_rewinds < MIN_REPEATS && activity.n_rewound <= MAX_PREFETCHED;
+    let n_rewinds = if is_minor && length == Length::Brief { 0 } else { activity.n_rewinds };
+    [("committed", activity.n_backward_commits), ("fetch", n_rewinds)]
         .into_iter()
         .filter(|&(_, n)| n > 0)
         .map(|(kind, n)| (Rank::Setback, format!("a {kind} offset went back {}", times(n))))
@@ -239,6 +333,13 @@ fn is_notable(activity: &Activity, pause: &Pause) -> bool {
     let is_irregular = pause.usual.is_none_or(|usual| length / PAUSE_FACTOR >= usual);
     let is_asking = pause.requests.get(&ApiKey::METADATA) >= Some(&MIN_REPEATS);
     length >= MIN_PAUSE && (is_irregular || is_asking) && !activity.is_follower
+}
+
+fn endings(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
+    let all = activity.ends.iter();
+    let shown =
+        all.filter(move |(_, ends)| length == Length::Full || ends.n_in_shutdown < ends.count);
+    shown.filter_map(|(&end, ends)| ending(activity, end, ends))
 }
 
 fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fact> {
@@ -283,8 +384,7 @@ fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fa
 
 /// Whether healthy clients abandon such a request when they stop or leave their bootstrap broker.
 fn is_dispensable(api: ApiKey) -> bool {
-    matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::METADATA | ApiKey::FIND_COORDINATOR)
-        || OVERHEAD.contains(&api)
+    matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) || is_preliminary(api)
 }
 
 /// `5 s into Fetch, which may wait 8 s`.
@@ -304,7 +404,7 @@ fn waits(ends: &EndCount) -> String {
 }
 
 /// How often the client came and went, and when it left unless that was a clean exit.
-fn presence(activity: &Activity) -> Option<Fact> {
+fn presence(activity: &Activity, length: Length) -> Option<Fact> {
     let visits = activity.connected.iter().filter(|period| period.start > i64::MIN);
     let n_visits = visits.clone().count() as u64;
     let left = activity.connected.last()?.end;
@@ -322,7 +422,7 @@ fn presence(activity: &Activity) -> Option<Fact> {
     {
         parts.push(format!("reconnected at {}", clock(last.start, SECOND)));
     }
-    let mut endings = activity.ends.iter().filter_map(|(&end, ends)| ending(activity, end, ends));
+    let mut endings = endings(activity, length);
     let is_clean = n_visits < MIN_REPEATS && endings.all(|(rank, _)| rank <= Rank::Common);
     if left < i64::MAX && !is_clean {
         let api = activity.last_request?;
@@ -335,8 +435,8 @@ fn presence(activity: &Activity) -> Option<Fact> {
 /// The counts of up to `limit` APIs, such as `12 Metadata, 3 Heartbeat`.
 fn commonest(requests: &RequestCounts, limit: usize) -> String {
     let mut counts: Vec<_> = requests.iter().map(|(&api, &count)| (api, count)).collect();
-    if counts.iter().any(|(api, _)| !OVERHEAD.contains(api)) {
-        counts.retain(|(api, _)| !OVERHEAD.contains(api));
+    if counts.iter().any(|&(api, _)| !is_overhead(api)) {
+        counts.retain(|&(api, _)| !is_overhead(api));
     }
     counts.sort_by_key(|&(_, count)| Reverse(count));
     counts.truncate(limit);
