@@ -14,7 +14,7 @@ use std::{
 };
 
 use super::source::{DecodedMessage, Exchanges, SegmentSource, SessionSource};
-use crate::analysis::history::infer_topic_names;
+use crate::analysis::history::{infer_broker, infer_topic_names};
 use crate::platform;
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
@@ -130,6 +130,10 @@ fn index_capture<T>(
                 // A user who quits must not wait for this.
                 if !session.was_stopped() {
                     infer_topic_names(session);
+                    let index = session.index();
+                    if let Some(connection) = index.connections().first() {
+                        infer_broker(session, &index, connection.server);
+                    }
                 }
             };
             if panic::catch_unwind(AssertUnwindSafe(index)).is_err() {

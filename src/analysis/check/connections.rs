@@ -1,4 +1,4 @@
-//! Reports non-Kafka connections to a broker's port.
+//! Reports non-Kafka connections to a broker's port, and recognises servers that are not brokers.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,7 +8,7 @@ use super::{
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
-use crate::source::session::{Endpoint, Index, Protocol};
+use crate::source::session::{Endpoint, Index, Note, Protocol, Subject};
 
 pub(super) fn check(index: &Index, findings: &mut Findings) {
     // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
@@ -72,6 +72,25 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
                 || format!("other connections to this port use Kafka{sizes}"),
             );
         }
+    }
+}
+
+/// Describes a server whose framing was lost because its first bytes are text. As the size prefix of
+/// a response, any text would be over 500 MB.
+pub(super) fn foreign_reply(index: &Index, note: &Note) -> Option<&'static str> {
+    let Subject::LostFraming { from } = &note.subject else {
+        return None;
+    };
+    let n = note.connection?;
+    let connection = index.connection(n).filter(|info| info.server.to_string() == *from)?;
+    match (*index.timeline(n)?.head.of(connection.client_end().other()))? {
+        [b'H', b'T', b'T'] => {
+            Some("this server answers in HTTP, so it is not a broker; check the address and port")
+        }
+        head if head.iter().all(u8::is_ascii_graphic) => {
+            Some("this server answers in text, so it is not a broker; check the address and port")
+        }
+        _ => None,
     }
 }
 

@@ -1,22 +1,20 @@
 //! What `check` could examine, so that a quiet result is not taken for more than it is.
 
-use std::{collections::BTreeSet, net::IpAddr};
-
 use super::{
     Severity,
     collector::{CitedOccurrence, Findings},
     findings::Kind,
 };
-use crate::analysis::history::{History, periods::Period, topology::canonical};
+use crate::analysis::history::{History, periods::Period};
 use crate::analysis::stats::encrypted;
 use crate::protocol::event::counted;
-use crate::source::session::{Connection, Endpoint, Index, Session, host_address};
+use crate::source::session::{Connection, Index, Session};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage {
     /// The times of the first and the last TCP segment, in nanoseconds since 1970.
     pub(crate) period: Option<Period>,
-    /// The number of brokers that Metadata and other responses name.
+    /// The number of brokers that Metadata lists or, without Metadata, that other responses name.
     pub(crate) n_listed_brokers: usize,
     /// The number of listed brokers that have traffic or, if no broker is listed, the number of
     /// servers.
@@ -87,9 +85,7 @@ impl Coverage {
     }
 
     pub(crate) fn of(history: &History<'_>) -> Coverage {
-        let History { session, index, topology, .. } = history;
-
-        let cluster = session.cluster();
+        let index = history.index;
         let encrypted = encrypted(index);
         let decoded = index.connections().iter().filter(|connection| connection.n_exchanges > 0);
         let counts =
@@ -98,51 +94,12 @@ impl Coverage {
         let n_encrypted_bytes =
             encrypted.iter().map(|tls| tls.client_bytes + tls.server_bytes).sum();
 
-        let encrypted_numbers: BTreeSet<_> = encrypted.iter().map(|tls| tls.connection).collect();
-        let mut with_traffic = BTreeSet::new();
-        let mut unidentified = BTreeSet::new();
-        for (connection, n) in index.numbered_connections() {
-            let server = connection.server;
-            let node = topology.broker_of(n, server, i64::MAX);
-            if connection.n_exchanges > 0 || encrypted_numbers.contains(&n) {
-                with_traffic.extend(node);
-            }
-            if connection.n_exchanges > 0 && node.is_none() {
-                unidentified.insert(Endpoint { addr: canonical(server.addr), ..server });
-            }
-        }
-        let listed = topology.brokers.addresses.keys();
-        let mut unseen_brokers: Vec<_> = listed
-            .clone()
-            .filter(|node| !with_traffic.contains(node))
-            .filter_map(|node| i32::try_from(node.id).ok())
-            .collect();
-        // Responses other than Metadata name brokers too.
-        let known: BTreeSet<_> = listed.chain(&with_traffic).map(|node| node.id).collect();
-        unseen_brokers.extend(cluster.node_ids().filter(|&id| !known.contains(&id.into())));
-        unseen_brokers.sort_unstable();
-        let n_listed_brokers = with_traffic.len() + unseen_brokers.len();
-        // A server without a node id may be any broker that advertises a host name or shares the
-        // server's address. Such brokers are counted, but not listed as lacking traffic.
-        let is_uncertain = |&id: &i32| {
-            cluster.addresses(id).iter().any(|address| {
-                let server =
-                    host_address(&address.host).map(|addr| Endpoint { addr, port: address.port });
-                address.host.parse::<IpAddr>().is_err()
-                    || server.is_some_and(|server| unidentified.contains(&server))
-            })
-        };
-        let n_uncertain = unseen_brokers.iter().filter(|id| is_uncertain(id)).count();
-        let n_seen_brokers = match n_listed_brokers {
-            0 => unidentified.len(),
-            _ => with_traffic.len() + unidentified.len().min(n_uncertain),
-        };
-        unseen_brokers.retain(|id| !is_uncertain(id));
+        let served = &history.reach().served;
         Coverage {
             period: examined_period(history),
-            n_listed_brokers,
-            n_seen_brokers,
-            unseen_brokers,
+            n_listed_brokers: served.n_listed,
+            n_seen_brokers: served.n_seen,
+            unseen_brokers: served.unseen.clone(),
             n_bytes: counts().map(|sent| sent.bytes).sum::<u64>()
                 + n_missing_bytes
                 + n_encrypted_bytes,

@@ -161,7 +161,9 @@ fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
     if has_gaps(index, note) {
         (Severity::Warning, "had to resynchronise on the next message after uncaptured bytes")
     } else {
-        (Severity::Error, "the data sent by this host stopped being valid Kafka messages")
+        let never_kafka = super::connections::foreign_reply(index, note);
+        let broken = "the data sent by this host stopped being valid Kafka messages";
+        (Severity::Error, never_kafka.unwrap_or(broken))
     }
 }
 

@@ -112,6 +112,12 @@ impl CaptureGaps {
         hidden.fold(0, i64::saturating_add) > self.period(absence).length() / 2
     }
 
+    /// Whether the capture was taken on `host`, so that it shows that host's connections to every
+    /// server. A capture of one client and one server may have been taken at either.
+    pub(crate) fn is_taken_on(&self, host: IpAddr) -> bool {
+        self.vantage_points == [host]
+    }
+
     /// Whether the capture dropped packets of any connection within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
         self.drops.within(period).next().is_some()

@@ -2,7 +2,7 @@
 //! partition.
 //!
 //! A Fetch request names no group. It belongs to the groups for which the same client id on the
-//! same host commits the partition or asks for its offset, or else to the groups in which that
+//! same host commits the partition or resumes from its offset, or else to the groups in which that
 //! client is a member. Among several such groups, only those count that the client was in when it
 //! began to fetch. Several consumers can share a client id, so membership alone does not count for a
 //! topic that the member evidently does not read.
@@ -45,7 +45,7 @@ type CandidateGroups<'o> = Vec<(Period, &'o String)>;
 /// The ways to match a fetch with a group, from the most reliable to the least.
 #[derive(PartialEq, Eq, Hash)]
 enum AttributionKey<'a> {
-    /// The fetching client commits the partition for the group, or asks for its committed offset.
+    /// The fetching client commits the partition for the group, or resumes from its offset.
     Partition(ClientKey<'a>, Partition),
     /// The client sends heartbeats for the group in the cluster with this number.
     Member(usize, ClientKey<'a>),
@@ -227,7 +227,17 @@ fn candidate_groups<'o, 'a>(
 ) -> HashMap<AttributionKey<'a>, CandidateGroups<'o>> {
     let mut candidate_groups: HashMap<AttributionKey<'a>, CandidateGroups<'o>> = HashMap::default();
     for (id, group) in &offsets.groups {
+        let members: HashSet<_> = group.members.keys().map(|&(_, client)| client).collect();
         for (&client, group_client) in &group.clients {
+            // Consoles and lag monitors ask for the offsets of any group. A client that neither
+            // joins nor commits may still resume from them, unless members do that work.
+            let takes_part = group_client.has_commits
+                || members.contains(&client)
+                || group.subscriptions.contains_key(&client);
+            let may_resume = members.is_empty() && !offsets.admin_clients.contains(&client);
+            if !takes_part && !may_resume {
+                continue;
+            }
             let keys = group_client.partitions.keys().map(|&at| {
                 if group_client.is_transactional {
                     AttributionKey::Transaction(client.address, at)

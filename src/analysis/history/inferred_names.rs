@@ -1,11 +1,12 @@
-//! Makes the topic names that [`Offsets`] infers available to lists and filters.
+//! Makes the topic names that [`Offsets`] infers, and the node ids that [`Topology`] infers,
+//! available to lists and filters.
 
 use super::{
     offsets::{Detail, Offsets},
     topology::Topology,
 };
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Session};
+use crate::source::session::{Endpoint, Exchange, Index, Session};
 
 /// Stores the inferred names in the index of a completely indexed session. Nothing is decoded unless
 /// a topic id lacks a name and offsets are committed.
@@ -25,4 +26,15 @@ pub(crate) fn infer_topic_names(session: &Session) {
     let names = offsets.inferred.iter();
     let names = names.map(|inferred| (inferred.id.clone(), offsets.topic(inferred.topic).name));
     index.set_inferred_names(names.collect());
+}
+
+/// The node id that the partitions served at `server` show, once indexing has finished. The first
+/// call reads all Metadata, and stores the ids of all servers in the index.
+pub(crate) fn infer_broker(session: &Session, index: &Index, server: Endpoint) -> Option<i32> {
+    if session.progress().finished && !session.was_abandoned() {
+        index.set_inferred_brokers(|| {
+            Topology::of(session, index).inferred_ids.into_iter().collect()
+        });
+    }
+    index.inferred_broker(server)
 }

@@ -15,6 +15,7 @@ mod inferred_names;
 pub(crate) mod offsets;
 mod partition_owners;
 pub(crate) mod periods;
+pub(crate) mod reach;
 pub(crate) mod retries;
 pub(crate) mod topology;
 pub(crate) mod transactions;
@@ -27,13 +28,14 @@ pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
 pub(crate) use fetch_attribution::FetchAttribution;
-pub(crate) use inferred_names::infer_topic_names;
+pub(crate) use inferred_names::{infer_broker, infer_topic_names};
 pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
 
 use self::{
     endings::Endings,
     groups::{Group, groups_in},
     offsets::{Detail, Offsets},
+    reach::Reach,
     topology::Topology,
     transactions::{Transactions, transactions_in},
 };
@@ -55,6 +57,7 @@ pub(crate) struct History<'a> {
     declarations: OnceLock<Declarations>,
     capture_gaps: OnceLock<CaptureGaps>,
     changes: OnceLock<Changes>,
+    reach: OnceLock<Reach<'a>>,
 }
 
 impl<'a> History<'a> {
@@ -71,6 +74,7 @@ impl<'a> History<'a> {
             declarations: OnceLock::new(),
             capture_gaps: OnceLock::new(),
             changes: OnceLock::new(),
+            reach: OnceLock::new(),
         }
     }
 
@@ -102,6 +106,11 @@ impl<'a> History<'a> {
 
     pub(crate) fn capture_gaps(&self) -> &CaptureGaps {
         self.capture_gaps.get_or_init(|| CaptureGaps::of(self.session, self.index, self.endings))
+    }
+
+    /// Which brokers the clients reached.
+    pub(crate) fn reach(&self) -> &Reach<'a> {
+        self.reach.get_or_init(|| Reach::of(self))
     }
 
     pub(crate) fn changes(&self) -> &Changes {

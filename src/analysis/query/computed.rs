@@ -5,7 +5,10 @@
 
 use std::borrow::Cow;
 
-use crate::analysis::history::waits::{Wait, WaitPart};
+use crate::analysis::history::{
+    infer_broker,
+    waits::{Wait, WaitPart},
+};
 use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
 use crate::source::session::Entity;
 
@@ -82,6 +85,7 @@ impl ComputedField {
 
 fn broker(row: ExchangeFields<'_>) -> FieldValue<'_> {
     let node = row.session.broker_of(row.index, row.exchange.connection);
+    let node = node.or_else(|| infer_broker(row.session, row.index, row.exchange.server()));
     node.map_or(FieldValue::Null, |node| FieldValue::Int(node.into()))
 }
 

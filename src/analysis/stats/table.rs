@@ -13,7 +13,7 @@ use super::{
     tally::{Records, has_error},
     time_buckets::Buckets,
 };
-use crate::analysis::history::{ExchangeFilter, waits::is_intended_wait};
+use crate::analysis::history::{ExchangeFilter, infer_broker, waits::is_intended_wait};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, NameId, Session};
 
@@ -343,7 +343,10 @@ impl TableBuilder<'_> {
         by_key
             .into_iter()
             .map(|(server, tally)| Row {
-                node: self.session.broker_at(self.index, server, None),
+                node: self
+                    .session
+                    .broker_at(self.index, server, None)
+                    .or_else(|| infer_broker(self.session, self.index, server)),
                 ..row(Key::Server(server), tally)
             })
             .collect()

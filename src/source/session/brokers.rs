@@ -3,7 +3,10 @@
 //! Invariant: an address that several nodes may have belongs to none. Ids are unique only within a
 //! cluster.
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::{
+    collections::HashMap,
+    net::{IpAddr, Ipv4Addr},
+};
 
 use super::{Endpoint, Index, Session};
 use crate::protocol::explain::Address;
@@ -50,6 +53,18 @@ impl Session {
     }
 }
 
+impl Index {
+    /// The node id that was inferred for a server which no advertised address identifies.
+    pub(crate) fn inferred_broker(&self, server: Endpoint) -> Option<i32> {
+        self.inferred_brokers.get()?.get(&canonical_server(server)).copied()
+    }
+
+    /// Stores the node ids that `infer` returns, unless that has been done.
+    pub(crate) fn set_inferred_brokers(&self, infer: impl FnOnce() -> HashMap<Endpoint, i32>) {
+        self.inferred_brokers.get_or_init(infer);
+    }
+}
+
 /// The [`canonical`] address of an advertised host; `None` for a host name.
 pub(crate) fn host_address(host: &str) -> Option<IpAddr> {
     match host {
@@ -66,4 +81,9 @@ pub(crate) fn canonical(address: IpAddr) -> IpAddr {
         IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),
         _ => address.to_canonical(),
     }
+}
+
+/// `server` with its [`canonical`] IP address.
+pub(crate) fn canonical_server(server: Endpoint) -> Endpoint {
+    Endpoint { addr: canonical(server.addr), ..server }
 }

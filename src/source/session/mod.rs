@@ -34,7 +34,7 @@ mod window;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use brokers::{canonical, host_address};
+pub(crate) use brokers::{canonical, canonical_server, host_address};
 pub use compat::*;
 pub use excerpt::{CarriedSecrets, Excerpt};
 pub(crate) use index::TcpTrouble;

@@ -69,6 +69,7 @@ fn n_settled(index: &Index, examined: usize) -> usize {
 pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) -> Row {
     let mut row = ExchangeRow::new(index, exchange);
     let broker = session.broker_of(index, exchange.connection);
+    let broker = broker.or_else(|| index.inferred_broker(exchange.server()));
     row.broker.extend(broker.map(|node| node.to_string()));
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");

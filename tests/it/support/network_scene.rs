@@ -79,7 +79,13 @@ impl Network {
     }
 
     pub(crate) fn connect(&mut self, broker: u8, port: u16) -> Socket {
+        self.connect_from(1, broker, port)
+    }
+
+    /// Opens a connection from the client host 10.0.0.`host`.
+    pub(crate) fn connect_from(&mut self, host: u8, broker: u8, port: u16) -> Socket {
         let mut socket = self.socket(broker, port);
+        socket.ends[CLIENT].0[3] = host;
         self.packet(&mut socket, CLIENT, "S", &[]);
         self.packet(&mut socket, SERVER, "S.", &[]);
         self.packet(&mut socket, CLIENT, ".", &[]);
@@ -102,10 +108,19 @@ impl Network {
     }
 
     /// A request with default values, and its response.
-    pub(crate) fn frames(&mut self, (api, version): (&str, i16), response: &Json) -> [Vec<u8>; 2] {
+    pub(crate) fn frames(&mut self, api: (&str, i16), response: &Json) -> [Vec<u8>; 2] {
+        self.encode(api, &json!({}), response)
+    }
+
+    fn encode(
+        &mut self,
+        (api, version): (&str, i16),
+        request: &Json,
+        response: &Json,
+    ) -> [Vec<u8>; 2] {
         let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
         let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
-        let request = body(plan(Direction::Request), &json!({})).unwrap();
+        let request = body(plan(Direction::Request), request).unwrap();
         let response = body(plan(Direction::Response), response).unwrap();
         self.correlation_id += 1;
         let id = self.correlation_id;
@@ -129,6 +144,19 @@ impl Network {
 
     pub(crate) fn exchange(&mut self, socket: &mut Socket, api: (&str, i16), response: &Json) {
         let response = self.ask(socket, api, response);
+        self.packet(socket, SERVER, ".", &response);
+    }
+
+    /// An exchange whose request has chosen values.
+    pub(crate) fn call(
+        &mut self,
+        socket: &mut Socket,
+        api: (&str, i16),
+        request: &Json,
+        response: &Json,
+    ) {
+        let [request, response] = self.encode(api, request, response);
+        self.packet(socket, CLIENT, ".", &request);
         self.packet(socket, SERVER, ".", &response);
     }
 

@@ -1,12 +1,13 @@
 //! A TCP connection with its exchanges, and how it ended.
 
-use std::sync::LazyLock;
+use std::{net::IpAddr, sync::LazyLock};
 
 use super::{Ending, MAX_REACTION, Outcome};
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
-    Close, Connection, Exchange, Handshake, Index, Protocol, Session, StallCause, Timeline,
+    Close, Connection, Endpoint, Exchange, Handshake, Index, Protocol, Session, StallCause,
+    Timeline, canonical, canonical_server,
 };
 
 /// How long data must stay unacknowledged for a connection to count as abandoned: two
@@ -149,6 +150,16 @@ impl<'a> TcpConnection<'a> {
 
     pub(crate) fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
         self.exchange_numbers.iter().filter_map(|&n| self.index.exchange(n as usize))
+    }
+
+    /// The client's [`canonical`] address.
+    pub(crate) fn host(&self) -> IpAddr {
+        canonical(self.info.client.addr)
+    }
+
+    /// The server, with its [`canonical`] address.
+    pub(crate) fn server(&self) -> Endpoint {
+        canonical_server(self.info.server)
     }
 
     pub(crate) fn is_established(&self) -> bool {

@@ -10,10 +10,12 @@ mod reasons;
 mod restarts;
 mod tls;
 
+use foldhash::HashSet;
+
 pub(crate) use connection::TcpConnection;
 pub(crate) use mismatch::Mismatch;
 pub(crate) use reasons::{Reason, is_removed};
-pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart};
+pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
 use crate::analysis::history::periods::{Period, Periods};
@@ -86,6 +88,27 @@ impl<'a> Endings<'a> {
     /// Whether leaders move at `time` because of a controlled restart.
     pub(crate) fn is_restarting(&self, time: i64) -> bool {
         self.restarts.contains(time)
+    }
+
+    /// The connections that show whether a client can reach a server, in the order in which they
+    /// were opened. This leaves out the failures that only kafscope's proxy had.
+    pub(crate) fn direct_connections(&self) -> Vec<&TcpConnection<'a>> {
+        let mut connections: Vec<_> = self.connections.iter().collect();
+        connections
+            .retain(|connection| connection.is_like_direct() || connection.last_heard().is_some());
+        // A client tries both the IPv4 and the IPv6 address of a name such as `localhost`. Failures
+        // in one address family are ignored if the broker listens only on the other.
+        let family = |connection: &TcpConnection<'_>| {
+            (connection.info.server.port, connection.info.server.addr.is_ipv6())
+        };
+        let established = connections.iter().filter(|connection| connection.is_established());
+        let reached: HashSet<_> = established.map(|connection| family(connection)).collect();
+        connections.retain(|connection| {
+            let (port, is_ipv6) = family(connection);
+            reached.contains(&(port, is_ipv6)) || !reached.contains(&(port, !is_ipv6))
+        });
+        connections.sort_by_key(|connection| connection.tcp.start);
+        connections
     }
 
     /// Whether a controlled restart accounts for the missing response or the errors of an exchange.

@@ -38,7 +38,11 @@ struct Stop {
 
 /// Whether a controlled restart causes this error.
 pub(crate) fn is_expected(code: i16) -> bool {
-    is_among(code, HANDOVER_ERRORS) || is_among(code, TAKEOVER_ERRORS)
+    is_handover(code) || is_among(code, TAKEOVER_ERRORS)
+}
+
+pub(crate) fn is_handover(code: i16) -> bool {
+    is_among(code, HANDOVER_ERRORS)
 }
 
 fn is_among(code: i16, names: &[&str]) -> bool {
@@ -58,7 +62,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
         for exchange in connection.exchanges() {
             let time = exchange.response.map(|response| response.time);
             let errors = connection.index.errors(&exchange);
-            if errors.iter().any(|&code| is_among(code, HANDOVER_ERRORS)) {
+            if errors.iter().any(|&code| is_handover(code)) {
                 handover_times.extend(time);
             } else if exchange.records > 0 {
                 record_times.extend(time);

@@ -1,10 +1,14 @@
 //! Builds [`Offsets`] from the Fetch and Produce exchanges and the requests to group coordinators.
 
-use std::{collections::BTreeMap, mem::take};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem::take,
+};
 
 use foldhash::HashMap;
 
 use super::{
+    client::ClientKey,
     commits::Coordination,
     duplicates::{Duplicate, Retries},
     fetches::Fetcher,
@@ -41,6 +45,8 @@ pub(crate) struct Offsets<'a> {
     /// share an entry, but no partitions.
     pub(crate) committed: BTreeMap<String, HashMap<Partition, Vec<Position>>>,
     pub(crate) groups: BTreeMap<String, Coordination<'a>>,
+    /// The clients that list or describe groups, which no consumer does.
+    pub(crate) admin_clients: BTreeSet<ClientKey<'a>>,
     /// The records that were produced to each partition. Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
@@ -74,6 +80,7 @@ impl<'a> Offsets<'a> {
             fetched: HashMap::default(),
             committed: BTreeMap::new(),
             groups: BTreeMap::new(),
+            admin_clients: BTreeSet::new(),
             writes: HashMap::default(),
             duplicates: Vec::new(),
             repeated_acks: Vec::new(),

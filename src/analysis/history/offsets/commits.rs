@@ -104,6 +104,9 @@ impl<'a> Offsets<'a> {
                 | ApiKey::CONSUMER_GROUP_HEARTBEAT
                 | ApiKey::STREAMS_GROUP_HEARTBEAT => self.heartbeat(index, cluster, &exchange),
                 ApiKey::JOIN_GROUP => self.join(session, index, &exchange),
+                ApiKey::LIST_GROUPS | ApiKey::DESCRIBE_GROUPS | ApiKey::CONSUMER_GROUP_DESCRIBE => {
+                    self.admin_clients.insert(ClientKey::of(index, &exchange));
+                }
                 ApiKey::OFFSET_FETCH => self.offset_fetch(index, &exchange),
                 ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
                     match self.commit(index, cluster, &exchange) {

@@ -54,6 +54,11 @@ impl Brokers {
         times.get(times.partition_point(|&omitted| omitted < time)).copied()
     }
 
+    /// The time of the last Metadata response that does not list broker `node`.
+    pub(crate) fn last_omission(&self, node: Node) -> Option<i64> {
+        self.omissions.get(&node)?.last().copied()
+    }
+
     pub(super) fn first_listing(&self, server: Endpoint) -> Option<usize> {
         let addresses = [Some(server.addr), None].map(|address| (address, server.port));
         let listings = addresses.iter().filter_map(|address| self.listings.get(address));

@@ -52,6 +52,7 @@ struct Body {
 }
 
 /// An advertised address.
+#[derive(Clone)]
 pub(crate) struct Listener {
     pub(crate) node: Node,
     pub(crate) host: String,
@@ -215,6 +216,10 @@ impl MetadataSnapshot {
         &self.body.listeners
     }
 
+    pub(crate) fn listener(&self, node: Node) -> Option<&Listener> {
+        self.listeners().iter().find(|listener| listener.node == node)
+    }
+
     pub(crate) fn topics(&self) -> &[TopicRow] {
         &self.body.topics
     }
@@ -222,10 +227,9 @@ impl MetadataSnapshot {
     /// Whether this Metadata response describes the cluster of `node` and does not list that
     /// broker.
     pub(crate) fn omits(&self, node: Node) -> bool {
-        let mut nodes = self.listeners().iter().map(|listener| listener.node);
         !self.listeners().is_empty()
             && self.cluster() == node.cluster
-            && nodes.all(|other| other != node)
+            && self.listener(node).is_none()
     }
 
     /// The advertised listeners that `server` may be: those with its IP address and port or, if

@@ -15,14 +15,14 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-pub(crate) use crate::source::session::canonical;
+pub(crate) use crate::source::session::{canonical, canonical_server};
 pub(crate) use admin::{AdminAction, AdminOperation};
 pub(crate) use brokers::Brokers;
 pub(crate) use metadata::{Listener, MetadataSnapshot, Node};
 pub(crate) use topics::{LeaderMove, PartitionState, Topic, TopicPartition};
 
 use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};
-use node_ids::{NodeIds, canonical_server};
+use node_ids::NodeIds;
 
 /// What Metadata responses and administrative requests say about the clusters.
 #[derive(Default)]
@@ -40,6 +40,8 @@ pub(crate) struct Topology {
     pub(crate) actions: Vec<AdminAction>,
     pub(crate) instances: Arc<TopicInstances>,
     node_ids: NodeIds,
+    /// The node ids that only the served partitions show, by [`canonical`] address.
+    pub(super) inferred_ids: HashMap<Endpoint, i32>,
 }
 
 impl Topology {
@@ -58,9 +60,10 @@ impl Topology {
             actions,
             instances: Arc::new(instances),
             node_ids: NodeIds::of(session, index),
+            inferred_ids: HashMap::default(),
         };
-        let inferred = served_partitions::node_ids(&topology, session, index);
-        topology.node_ids.add_servers(index, &inferred);
+        topology.inferred_ids = served_partitions::node_ids(&topology, session, index);
+        topology.node_ids.add_servers(index, &topology.inferred_ids);
         topology
     }
 

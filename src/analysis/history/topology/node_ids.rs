@@ -3,12 +3,12 @@
 
 use foldhash::HashMap;
 
-use crate::source::session::{Endpoint, Index, Session, canonical};
+use crate::source::session::{Endpoint, Index, Session, canonical_server};
 
 #[derive(Default)]
 pub(super) struct NodeIds {
     by_connection: HashMap<u32, i32>,
-    /// The node id at each [`canonical`] address. The value is `None` if connections to the address
+    /// The node id at each canonical address. The value is `None` if connections to the address
     /// reach different nodes, as behind a proxy that routes by the TLS server name.
     by_server: HashMap<Endpoint, Option<i32>>,
 }
@@ -58,8 +58,4 @@ impl NodeIds {
     pub(super) fn at(&self, server: Endpoint) -> Option<i32> {
         *self.by_server.get(&canonical_server(server))?
     }
-}
-
-pub(super) fn canonical_server(server: Endpoint) -> Endpoint {
-    Endpoint { addr: canonical(server.addr), ..server }
 }

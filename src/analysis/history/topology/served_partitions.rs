@@ -10,7 +10,7 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use foldhash::HashMap;
 
-use super::{Node, Topic, TopicPartition, Topology, node_ids::canonical_server};
+use super::{Node, Topic, TopicPartition, Topology, canonical_server};
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Endpoint, Exchange, Index, PartitionReader, PartitionRules, Session};

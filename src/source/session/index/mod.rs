@@ -75,6 +75,8 @@ pub struct Index {
     topics: TopicSets,
     /// The names inferred for unresolved topic ids, by id. They are set after indexing.
     inferred_names: OnceLock<HashMap<Arc<str>, Arc<str>>>,
+    /// The node ids inferred for servers, by canonical address. They are set after indexing.
+    pub(super) inferred_brokers: OnceLock<HashMap<Endpoint, i32>>,
     /// Maps the summary worker's topic set numbers to those of `topics`.
     topic_set_numbers: Vec<u32>,
     errors: Vec<Arc<[i16]>>,
@@ -303,7 +305,8 @@ impl Index {
 
     /// Changes whenever the index does.
     pub fn revision(&self) -> u64 {
-        self.revision + self.n_inferred_names() as u64
+        let n_inferred_brokers = self.inferred_brokers.get().map_or(0, HashMap::len);
+        self.revision + (self.n_inferred_names() + n_inferred_brokers) as u64
     }
 
     /// Empties the index. Exchange and connection numbers will be reused.

@@ -127,6 +127,22 @@ fn tls_to_a_plaintext_port_needs_no_kafka_exchange() {
 }
 
 #[test]
+fn a_server_that_answers_in_text_never_spoke_kafka() {
+    let http = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
+    for (n_answered, expected) in [(0, "answers in HTTP"), (1, "stopped being valid")] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9092);
+        for _ in 0..n_answered {
+            net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+        }
+        net.ask(&mut socket, METADATA, &json!({}));
+        net.packet(&mut socket, SERVER, ".", http);
+        net.close(&mut socket, SERVER);
+        assert_mentions(&net.findings()[0], expected);
+    }
+}
+
+#[test]
 fn a_tls_alert_in_reply_to_plaintext_is_a_mismatch() {
     let mut net = Network::new();
     let mut socket = net.connect(1, 9093);

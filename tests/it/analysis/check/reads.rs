@@ -625,3 +625,30 @@ fn more_consumers_are_advised_only_if_every_member_commits() {
         scene.only("consumer-lag", advice);
     }
 }
+
+#[test]
+fn a_console_that_asks_for_a_groups_offsets_does_not_rewind_it() {
+    const CONSOLE: u8 = 5;
+    for (client, has_member) in [("console", true), ("console", false), ("app", true)] {
+        let mut scene = Scene::new(1);
+        if has_member {
+            scene.read(8, &[0]);
+        } else {
+            scene.traffic.exchange(CONSOLE, client, ("ListGroups", 2), &json!({}), &json!({}));
+        }
+        let committed = scene.positions[0];
+        let connection = if client == "app" { MEMBER } else { CONSOLE };
+        let stored = json!({"Topics": [{"Name": "orders", "Partitions": [
+            {"PartitionIndex": 0, "CommittedOffset": committed}]}]});
+        let request = json!({"GroupId": scene.group});
+        scene.traffic.exchange(connection, client, ("OffsetFetch", 7), &request, &stored);
+        for from in [committed, committed - 10] {
+            scene.positions[0] = from;
+            let (request, response) = scene.fetch_messages(&[0]);
+            scene.traffic.exchange(connection, client, ("Fetch", 12), &request, &response);
+        }
+        let findings = scene.traffic.json(&["check"]);
+        let has_rewind = findings.iter().any(|finding| finding["kind"] == "offset-rewind");
+        assert_eq!(has_rewind, client == "app", "{findings:#?}");
+    }
+}

@@ -102,6 +102,21 @@ fn a_partition_is_offline_once_it_outlasts_a_failover() {
 }
 
 #[test]
+fn the_running_broker_of_an_offline_partition_need_not_be_started() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    let mut offline = layout(&[1, 2], &[2], 1);
+    offline["Topics"][0]["Partitions"][0]["LeaderId"] = json!(-1);
+    for _ in 0..11 {
+        net.exchange(&mut socket, METADATA, &offline);
+        net.wait(1_000);
+    }
+    let found = net.only("offline-partition");
+    assert!(found["message"].as_str().unwrap().contains("broker 2 is running"), "{found}");
+    assert!(found["advice"].as_str().unwrap().contains("disk"), "{found}");
+}
+
+#[test]
 fn a_shared_address_is_a_fault_only_if_requests_go_astray() {
     for error in [0, 6] {
         let mut net = Network::new();

@@ -1,19 +1,13 @@
-//! `advertised-listener`: Metadata names an address that the client tries and never reaches.
-//!
-//! The address must refuse connections or ignore a retransmitted SYN, while its broker stays in
-//! Metadata. A broker that leaves Metadata has died instead.
+//! `advertised-listener`: a client does not reach a broker at the address that Metadata gives it.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
-    net::IpAddr,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     blocked_paths::BlockedPath,
-    connections::{Connections, TcpConnection, canonical, outcome},
+    connections::{TcpConnection, broker_names, canonical, outcome},
 };
 use crate::analysis::check::{
-    evidence::FieldRef,
+    evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -23,177 +17,226 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     defaults::BROKER_SESSION_TIMEOUT,
-    topology::{Listener, MetadataSnapshot, Topology},
+    reach::{Miss, MissKind},
 };
 use crate::protocol::event::{MILLISECOND, counted};
-use crate::source::session::{Endpoint, Handshake};
+use crate::source::session::{Endpoint, Exchange};
 
-/// How many refused connections show that an address is unreachable. A single refusal can be a race
-/// with a shutdown, but a single timeout is enough because it includes a retransmitted SYN.
-const MIN_REFUSALS: usize = 2;
-
-/// The failed attempts of one host to reach one advertised address.
-struct Unreached<'c> {
-    /// The last Metadata that named the address before the first attempt.
-    snapshot: &'c MetadataSnapshot,
-    listeners: Vec<&'c Listener>,
-    attempts: Vec<&'c TcpConnection<'c>>,
-}
-
-pub(super) fn detect(
-    traffic: &Traffic<'_>,
-    connections: &Connections<'_>,
-    blocked: &[BlockedPath<'_>],
-) -> Vec<Incident> {
-    let topology = &traffic.history.topology;
-    if !connections.all().any(TcpConnection::has_failed) {
-        return Vec::new();
-    }
-    let mut reached: HashMap<(IpAddr, u16), HashSet<IpAddr>> = HashMap::new();
-    let mut failed: BTreeMap<(IpAddr, Endpoint), Vec<&TcpConnection<'_>>> = BTreeMap::new();
-    for (&server, connections) in &connections.by_server {
-        for connection in connections {
-            let client = canonical(connection.info.client.addr);
-            if connection.has_failed() {
-                failed.entry((client, server)).or_default().push(connection);
-            } else if connection.is_established() {
-                reached.entry((client, server.port)).or_default().insert(server.addr);
+pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<Incident> {
+    let mut incidents = Vec::new();
+    // The listeners of a cluster's brokers are usually configured alike, so the failures behind one
+    // bootstrap port are one incident.
+    let mut failed: BTreeMap<_, Vec<&Miss<'_>>> = BTreeMap::new();
+    for miss in &traffic.history.reach().misses {
+        match &miss.kind {
+            MissKind::Failed { attempts, .. } if is_blocked(traffic, blocked, attempts) => {}
+            MissKind::Failed { elsewhere, .. } => {
+                let port = miss.listing.server().port;
+                let key = (port, traffic.cluster(&miss.listing), elsewhere.is_empty());
+                failed.entry(key).or_default().push(miss);
             }
+            MissKind::SharedAddress { rejected } => {
+                incidents.push(shared_address(traffic, miss, rejected));
+            }
+            MissKind::ReachedAnother { rejected } => {
+                incidents.push(reached_another(traffic, miss, rejected));
+            }
+            MissKind::NeverTried { lookups } => incidents.push(never_tried(traffic, miss, lookups)),
         }
     }
-    // If other hosts reach the address, and this host reaches other advertised addresses, the
-    // listeners are right and the path is at fault.
-    let mut served_hosts = HashSet::new();
-    for (&(host, port), addresses) in &reached {
-        if addresses
-            .iter()
-            .any(|&addr| topology.broker_at(Endpoint { addr, port }, i64::MAX).is_some())
-        {
-            served_hosts.insert(host);
-        }
-    }
-    for path in blocked.iter().filter(|path| served_hosts.contains(&path.host)) {
-        failed.remove(&(path.host, path.server));
-    }
-    let mut snapshots: HashMap<IpAddr, Vec<&MetadataSnapshot>> = HashMap::new();
-    for snapshot in &topology.snapshots {
-        snapshots.entry(snapshot.client).or_default().push(snapshot);
-    }
-    // The listeners of a cluster's brokers are usually configured alike, so they are one incident.
-    let mut by_bootstrap_port: BTreeMap<(u16, usize), Vec<Unreached<'_>>> = BTreeMap::new();
-    for ((client, server), attempts) in failed {
-        let reached = reached.get(&(client, server.port));
-        if !reached.is_some_and(|reached| reached.contains(&server.addr))
-            && let Some(snapshots) = snapshots.get(&client)
-            && let Some(unreached) = Unreached::of(server, attempts, snapshots)
-            && unreached.is_misconfigured(topology, reached.map_or(0, HashSet::len))
-            && let Some(response) = unreached.snapshot.exchange.response
-        {
-            by_bootstrap_port
-                .entry((response.source.port, unreached.snapshot.cluster()))
-                .or_default()
-                .push(unreached);
-        }
-    }
-    by_bootstrap_port.values().map(|group| incident(traffic, group)).collect()
+    incidents.extend(failed.values().map(|misses| failed_attempts(traffic, misses)));
+    incidents
 }
 
-impl<'c> Unreached<'c> {
-    fn of(
-        server: Endpoint,
-        mut attempts: Vec<&'c TcpConnection<'c>>,
-        snapshots: &[&'c MetadataSnapshot],
-    ) -> Option<Self> {
-        let names_server = |snapshot: &&MetadataSnapshot| !snapshot.listeners_at(server).is_empty();
-        let first = snapshots.iter().copied().find(names_server)?;
-        let is_bootstrap_address = attempts.first()?.tcp.start < first.time;
-        attempts.retain(|connection| connection.tcp.start >= first.time);
-        let start = attempts.first()?.tcp.start;
-        let earlier = snapshots.iter().copied().take_while(|snapshot| snapshot.time <= start);
-        let snapshot = earlier.filter(names_server).last()?;
-        let listeners = snapshot.listeners_at(server);
-        // An IP address that the client tried before receiving Metadata is a bootstrap address, and
-        // need not belong to any advertised host name.
-        let is_identified =
-            !is_bootstrap_address || listeners.iter().all(|listener| listener.address.is_some());
-        let has_timeout =
-            attempts.iter().any(|connection| connection.tcp.handshake == Handshake::TimedOut);
-        let is_persistent = has_timeout || attempts.len() >= MIN_REFUSALS;
-        (is_identified && is_persistent).then_some(Unreached { snapshot, listeners, attempts })
-    }
-
-    /// Whether the attempts went to the very host that sent the Metadata, so that only the port
-    /// can be wrong.
-    fn is_host_reached(&self) -> bool {
-        let host = canonical(self.snapshot.exchange.server().addr);
-        self.attempts.iter().any(|attempt| canonical(attempt.info.server.addr) == host)
-    }
-
-    /// Whether the advertised address is at fault. It is not if its broker left Metadata, or if the
-    /// client reached enough addresses on that port (`n_reached`) to account for every host name.
-    fn is_misconfigured(&self, topology: &Topology, n_reached: usize) -> bool {
-        let has_left = |listener: &&Listener| {
-            topology.brokers.first_omission(listener.node, self.snapshot.time).is_some()
-        };
-        let is_resolved = self.listeners.iter().all(|listener| listener.address.is_some());
-        // One of the reached addresses may be a bootstrap address rather than an advertised host.
-        let may_be_unreached = is_resolved || n_reached <= self.listeners.len();
-        may_be_unreached && !self.listeners.iter().any(has_left)
-    }
+/// If other hosts reach the address, and this host reaches other advertised addresses, the listeners
+/// are right and the path is at fault.
+fn is_blocked(
+    traffic: &Traffic<'_>,
+    blocked: &[BlockedPath<'_>],
+    attempts: &[&TcpConnection<'_>],
+) -> bool {
+    let Some((host, server)) = attempts.first().map(|first| (first.host(), first.server())) else {
+        return false;
+    };
+    blocked.iter().any(|path| (path.host, path.server) == (host, server))
+        && traffic.endings.connections.iter().any(|other| {
+            other.host() == host
+                && other.is_established()
+                && traffic.history.topology.broker_at(other.server(), i64::MAX).is_some()
+        })
 }
 
-fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
-    let attempts: Vec<&TcpConnection<'_>> =
-        group.iter().flat_map(|unreached| unreached.attempts.clone()).collect();
-    let listeners = group.iter().flat_map(|unreached| &unreached.listeners);
-    let advertised: BTreeSet<_> = listeners.map(ToString::to_string).collect();
-    let snapshots: BTreeMap<u32, &MetadataSnapshot> =
-        group.iter().map(|unreached| (unreached.snapshot.exchange.n, unreached.snapshot)).collect();
-    let exchanges = || snapshots.values().map(|snapshot| &snapshot.exchange);
-    let clients: BTreeSet<String> =
-        exchanges().map(|exchange| traffic.client(exchange).to_string()).collect();
-    let mut scope = traffic.scope(exchanges());
+fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
+    let mut all_attempts: Vec<&TcpConnection<'_>> = Vec::new();
+    let mut other_addresses: BTreeSet<Endpoint> = BTreeSet::new();
+    let mut listings = BTreeMap::new();
+    for miss in misses {
+        let MissKind::Failed { attempts, elsewhere } = &miss.kind else { continue };
+        all_attempts.extend(attempts);
+        other_addresses.extend(elsewhere);
+        // If the attempts went to the very host that sent the Metadata, only the port can be wrong.
+        let host = canonical(miss.listing.server().addr);
+        let is_host_reached = attempts.iter().any(|attempt| attempt.server().addr == host);
+        let field: &[&str] = if is_host_reached { &["Port"] } else { &["Host"] };
+        listings.entry(miss.listing.n).or_insert_with(|| cite_listing(traffic, miss, field));
+    }
+    let attempts = all_attempts;
+    let listeners = || misses.iter().flat_map(|miss| &miss.listeners);
+    let advertised: BTreeSet<_> = listeners().map(ToString::to_string).collect();
+    let servers: BTreeSet<_> = attempts.iter().map(|attempt| attempt.server()).collect();
+    let clients: BTreeSet<_> =
+        misses.iter().map(|miss| traffic.client(&miss.listing).to_string()).collect();
+    let mut scope = traffic.scope(misses.iter().map(|miss| &miss.listing));
     let subject = format!("listener {}", list(&scope.brokers));
     scope.brokers.extend(advertised.iter().cloned());
 
     let start = attempts.iter().map(|connection| connection.attempt_start()).min();
     let end = attempts.iter().map(|connection| connection.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
-    let wrong_field: &[&str] =
-        if group.iter().any(Unreached::is_host_reached) { &["Port"] } else { &["Host"] };
-    let listings = group.iter().filter_map(|unreached| {
-        let n = unreached.snapshot.exchange.n;
-        let listener = unreached.listeners.first()?;
-        let field = FieldRef::response(wrong_field).beside_int(&["NodeId"], listener.node.id);
-        let detail = format!("Metadata advertises {listener} for broker {}", listener.node.id);
-        Some((n, traffic.cite_response(n, field, detail)?))
-    });
-    let listings: BTreeMap<_, _> = listings.rev().collect();
-    let evidence =
-        listings.into_values().chain(attempts.iter().map(|connection| connection.failed_attempt()));
+    let has_names = listeners().any(|listener| listener.address.is_none());
+    let mut summary = format!(
+        "{} cannot reach {}{}, which Metadata advertises: {}{} {} in {}",
+        list(&clients),
+        if servers.len() < advertised.len() { "at least one of " } else { "" },
+        list(&advertised),
+        counted(attempts.len(), "connection attempt"),
+        if has_names { format!(" to {}", list(&servers)) } else { String::new() },
+        outcome(&attempts),
+        duration(elapsed),
+    );
     let mut advice = "set advertised.listeners on the brokers to addresses that the client can \
                       reach, or open those ports to it"
         .to_owned();
-    if advertised.len() == 1 && elapsed < BROKER_SESSION_TIMEOUT {
+    if !other_addresses.is_empty() {
+        summary += &format!("; other clients use a different address, {}", list(other_addresses));
+        advice = "check how the client's host resolves that name: look for an old entry in its \
+                  hosts file or DNS cache, including the cache of the client's own process"
+            .to_owned();
+    } else if advertised.len() == 1 && elapsed < BROKER_SESSION_TIMEOUT {
         advice += "; also check that the broker is running, as Metadata lists a dead one for 9 s";
     }
+    let failures = attempts.iter().map(|connection| connection.failed_attempt());
+    let evidence = listings.into_values().flatten().chain(failures);
     Incident {
-        summary: format!(
-            "{} cannot reach {}, which Metadata advertises: {} {} in {}",
-            list(&clients),
-            list(&advertised),
-            counted(attempts.len(), "connection attempt"),
-            outcome(&attempts),
-            duration(elapsed),
-        ),
+        summary,
         advice,
         scope,
-        figures: vec![
-            ("addresses", advertised.len() as i64),
-            ("failed_attempts", attempts.len() as i64),
-            ("duration_ms", elapsed / MILLISECOND),
-        ],
+        figures: figures(advertised.len(), attempts.len(), elapsed),
         explained_connections: attempts.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::AdvertisedListener, subject, evidence.collect())
     }
+}
+
+fn shared_address(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange]) -> Incident {
+    let ids: BTreeSet<_> = miss.listeners.iter().map(|listener| listener.node.id).collect();
+    Incident {
+        subject: format!("listener {}", list(addresses(miss))),
+        summary: format!(
+            "brokers {} advertise the same address, so {} reached the wrong one in {}",
+            list(ids),
+            counted(rejected.len(), "request"),
+            duration(span(rejected)),
+        ),
+        advice: "give each broker its own host name or port in advertised.listeners, and route \
+                 that to this broker alone; a shared load balancer suits only bootstrap.servers"
+            .to_owned(),
+        ..of_exchanges(traffic, miss, rejected, rejection)
+    }
+}
+
+fn reached_another(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange]) -> Incident {
+    let servers = rejected.iter().map(Exchange::server).collect();
+    Incident {
+        summary: format!(
+            "{} meant for {} reached the wrong broker in {}: {} rejected them",
+            counted(rejected.len(), "request"),
+            list(addresses(miss)),
+            duration(span(rejected)),
+            broker_names(traffic, &servers, miss.listing.time()),
+        ),
+        advice: "make each broker's name resolve to that broker on the client's host: check its \
+                 hosts file, its DNS, and any port forwarding or proxy"
+            .to_owned(),
+        ..of_exchanges(traffic, miss, rejected, rejection)
+    }
+}
+
+fn never_tried(traffic: &Traffic<'_>, miss: &Miss<'_>, lookups: &[Exchange]) -> Incident {
+    let check = if miss.listeners.iter().any(|listener| listener.address.is_none()) {
+        "resolve those names"
+    } else {
+        "route to those addresses"
+    };
+    let lookup = |exchange: &Exchange| {
+        let field = FieldRef::response(&["Host"]);
+        Evidence::field(exchange, field, "no connection to the broker follows".to_owned())
+    };
+    let mut incident = of_exchanges(traffic, miss, lookups, lookup);
+    incident.summary = format!(
+        "looked up its brokers {} times in {}, but never connected to {}, and neither wrote nor \
+         read anything",
+        lookups.len(),
+        duration(span(lookups)),
+        list(addresses(miss)),
+    );
+    incident.advice = format!(
+        "check that the client's host can {check}; if it cannot, set advertised.listeners on the \
+         brokers to addresses that it can use"
+    );
+    incident.figures = figures(miss.listeners.len(), 0, span(lookups));
+    incident
+}
+
+/// An incident of one client, without its summary and advice, that cites `exchanges`.
+fn of_exchanges(
+    traffic: &Traffic<'_>,
+    miss: &Miss<'_>,
+    exchanges: &[Exchange],
+    cite: impl Fn(&Exchange) -> Evidence,
+) -> Incident {
+    let subject = traffic.client(&miss.listing).to_string();
+    let evidence = exchanges.iter().map(cite).collect();
+    let incident = Incident {
+        scope: traffic.scope(exchanges),
+        figures: figures(addresses(miss).len(), exchanges.len(), span(exchanges)),
+        ..Incident::new(IncidentKind::AdvertisedListener, subject, evidence)
+    };
+    match cite_listing(traffic, miss, &["Host"]) {
+        Some(listing) => incident.naming(listing),
+        None => incident,
+    }
+}
+
+fn cite_listing(
+    traffic: &Traffic<'_>,
+    miss: &Miss<'_>,
+    field: &'static [&'static str],
+) -> Option<Evidence> {
+    let listener = miss.listeners.first()?;
+    let field = FieldRef::response(field).beside_int(&["NodeId"], listener.node.id);
+    let detail = format!("Metadata advertises {listener} for broker {}", listener.node.id);
+    traffic.cite_response(miss.listing.n, field, detail)
+}
+
+fn rejection(exchange: &Exchange) -> Evidence {
+    let detail = "rejected by a broker that is not the leader or coordinator";
+    Evidence::field(exchange, FieldRef::error(None), detail.to_owned())
+}
+
+fn addresses(miss: &Miss<'_>) -> BTreeSet<String> {
+    miss.listeners.iter().map(ToString::to_string).collect()
+}
+
+/// The time from the first to the last of `exchanges`, which are in time order.
+fn span(exchanges: &[Exchange]) -> i64 {
+    let ends = exchanges.first().zip(exchanges.last());
+    ends.map_or(0, |(first, last)| last.time().saturating_sub(first.time()))
+}
+
+fn figures(n_addresses: usize, n_failed: usize, elapsed: i64) -> Vec<(&'static str, i64)> {
+    vec![
+        ("addresses", n_addresses as i64),
+        ("failed_attempts", n_failed as i64),
+        ("duration_ms", elapsed / MILLISECOND),
+    ]
 }

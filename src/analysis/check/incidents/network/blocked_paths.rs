@@ -6,7 +6,7 @@ use std::{
 };
 
 use super::connections::{
-    Connections, TcpConnection, client_host, cluster_of, is_broker, outcome, path_name, scope_of,
+    Connections, TcpConnection, cluster_of, is_broker, outcome, path_name, scope_of,
 };
 use crate::analysis::check::incidents::{
     incident::Incident,
@@ -39,7 +39,7 @@ pub(super) fn find<'c>(connections: &'c Connections<'c>) -> Vec<BlockedPath<'c>>
         }
         let mut by_host: BTreeMap<IpAddr, Vec<_>> = BTreeMap::new();
         for connection in connections {
-            by_host.entry(client_host(connection)).or_default().push(connection);
+            by_host.entry(connection.host()).or_default().push(connection);
         }
         let (failing, others): (BTreeMap<_, _>, BTreeMap<_, _>) = by_host
             .into_iter()

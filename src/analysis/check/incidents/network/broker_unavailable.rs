@@ -81,7 +81,8 @@ pub(super) fn detect(
     closed.sort_by_key(|&(time, _)| time);
     let mut incidents = Vec::new();
     let mut sole_hosts = BTreeMap::new();
-    for outage in outages {
+    for mut outage in outages {
+        outage.end_at_new_address(&traffic.history.reach().served);
         let failover = Failover::of(&outage, topology, &final_leaders);
         if !is_proven(&outage, &failover, topology)
             || has_left_cluster(&outage, &failover, topology)

@@ -1,7 +1,7 @@
 //! The TCP connections and connection attempts of a capture, by server.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet},
     net::IpAddr,
 };
 
@@ -21,29 +21,9 @@ pub(super) struct Connections<'a> {
 
 impl<'a> Connections<'a> {
     pub(super) fn of(traffic: &Traffic<'a>) -> Connections<'a> {
-        let mut connections = traffic.endings.connections.clone();
-        connections
-            .retain(|connection| connection.is_like_direct() || connection.last_heard().is_some());
-        // A client tries both the IPv4 and the IPv6 address of a name such as `localhost`. Failures
-        // in one address family are ignored if the broker listens only on the other.
-        let family = |connection: &TcpConnection<'_>| {
-            (connection.info.server.port, connection.info.server.addr.is_ipv6())
-        };
-        let reached: HashSet<(u16, bool)> = connections
-            .iter()
-            .filter(|connection| connection.is_established())
-            .map(family)
-            .collect();
-        connections.retain(|connection| {
-            let (port, is_ipv6) = family(connection);
-            reached.contains(&(port, is_ipv6)) || !reached.contains(&(port, !is_ipv6))
-        });
-        connections.sort_by_key(|connection| connection.tcp.start);
         let mut by_server: BTreeMap<Endpoint, Vec<TcpConnection<'a>>> = BTreeMap::new();
-        for connection in connections {
-            let mut server = connection.info.server;
-            server.addr = canonical(server.addr);
-            by_server.entry(server).or_default().push(connection);
+        for connection in traffic.endings.direct_connections() {
+            by_server.entry(connection.server()).or_default().push(connection.clone());
         }
         Connections { by_server }
     }
@@ -60,12 +40,8 @@ impl<'a> Connections<'a> {
                 self.by_server.get(&Endpoint { addr: canonical(server.addr), ..server })
             })
             .flatten()
-            .map(client_host)
+            .map(TcpConnection::host)
     }
-}
-
-pub(super) fn client_host(connection: &TcpConnection<'_>) -> IpAddr {
-    canonical(connection.info.client.addr)
 }
 
 /// The only distinct host among `hosts`.

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use foldhash::HashMap;
 
 use super::{
-    connections::{Connections, TcpConnection, client_host},
+    connections::{Connections, TcpConnection},
     outages::unanswered,
 };
 use crate::analysis::check::incidents::traffic::Traffic;
@@ -125,7 +125,7 @@ fn delay(
     }
     Some(Delay {
         exchange,
-        host: client_host(connection),
+        host: connection.host(),
         server: exchange.request?.destination,
         class: RequestClass::of(traffic.session, &exchange),
         wait,

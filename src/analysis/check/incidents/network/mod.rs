@@ -14,7 +14,6 @@ mod offline_partition;
 mod other_hosts;
 mod outages;
 mod security_mismatch;
-mod shared_address;
 mod slow_brokers;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
@@ -27,9 +26,8 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
     let blocked = blocked_paths::find(&connections);
     let mut incidents = security_mismatch::detect(traffic, &connections);
-    incidents.extend(advertised_listener::detect(traffic, &connections, &blocked));
+    incidents.extend(advertised_listener::detect(traffic, &blocked));
     incidents.extend(blocked_paths::detect(traffic, &blocked, &incidents));
-    incidents.extend(shared_address::detect(traffic, &connections));
     incidents.extend(offline_partition::detect(traffic));
     incidents.extend(broker_unavailable::detect(traffic, &connections, &blocked));
     slow_brokers::detect(traffic, &connections, &mut incidents);

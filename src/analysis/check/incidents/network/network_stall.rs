@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     black_hole,
     connections::{
-        Connections, TcpConnection, broker_names, client_host, cluster_of, is_broker, path_name,
-        scope_of, sole,
+        Connections, TcpConnection, broker_names, cluster_of, is_broker, path_name, scope_of, sole,
     },
 };
 use crate::analysis::check::{
@@ -251,7 +250,7 @@ fn incident(
                 .collect::<BTreeSet<_>>(),
         )
     } else if cause == StallCause::Retransmission
-        && let Some(host) = sole(connections.iter().copied().map(client_host))
+        && let Some(host) = sole(connections.iter().copied().map(TcpConnection::host))
     {
         path_name(traffic, &[host], &servers, onset)
     } else {

@@ -16,7 +16,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     defaults::BROKER_SESSION_TIMEOUT,
     periods::Period,
-    topology::{PartitionState, Topic, TopicPartition},
+    topology::{Node, PartitionState, Topic, TopicPartition},
 };
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
@@ -98,11 +98,13 @@ fn incident(
         Period::new(offline.first.time, offline.first.time.saturating_add(offline.nanos))
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
-    let (reason, advice) = explain(longest.first);
+    let (reason, advice) = explain_running(traffic, longest).unwrap_or(explain(longest.first));
     let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
     partitions.dedup();
     let verb = if periods.iter().all(|offline| offline.is_over) {
         "had no leader for"
+    } else if partitions.len() > 1 {
+        "have had no leader for at least"
     } else {
         "has had no leader for at least"
     };
@@ -122,6 +124,28 @@ fn incident(
         ..Incident::new(IncidentKind::OfflinePartition, format!("topic {}", topic.name), evidence)
     };
     Some(incident.naming(cite(longest, longest.first.n)?))
+}
+
+/// The reason and the advice if Metadata lists all the replicas' brokers throughout the period, so
+/// that none of them needs to be started.
+fn explain_running(traffic: &Traffic<'_>, offline: &Offline<'_>) -> Option<(String, &'static str)> {
+    let Offline { partition, first, nanos, .. } = offline;
+    let cluster = partition.topic.instance.cluster;
+    let replicas = &first.row.replicas;
+    let is_running = |&id: &i64| {
+        let brokers = &traffic.history.topology.brokers;
+        let omitted = brokers.first_omission(Node { cluster, id }, first.time);
+        brokers.addresses.contains_key(&Node { cluster, id })
+            && omitted.is_none_or(|time| time > first.time.saturating_add(*nanos))
+    };
+    let reason = match &**replicas {
+        [] => return None,
+        [only] => format!("its only replica is offline, although broker {only} is running"),
+        _ => format!("none of its replicas can lead, although brokers {replicas:?} are running"),
+    };
+    let advice = "look for a full or failed disk: kafka-log-dirs.sh shows offline log directories, \
+                  and a broker uses one again only after a restart";
+    replicas.iter().all(is_running).then_some((reason, advice))
 }
 
 /// Why no other broker can lead a partition in this state, and the advice.

@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::history::{
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::Period,
+    reach::Served,
     topology::{Node, Topology},
 };
 use crate::protocol::event::SECOND;
@@ -229,6 +230,21 @@ impl<'c> Outage<'c> {
     pub(super) fn end(&self) -> i64 {
         let attempts = self.attempts.iter().map(|connection| connection.tcp.end);
         self.recovered.or(attempts.max()).unwrap_or(self.start)
+    }
+
+    /// Ends the outage when its broker is back at another IP address. Later attempts at the old
+    /// address say nothing about the broker.
+    pub(super) fn end_at_new_address(&mut self, served: &Served<'_>) {
+        let Some(node) = self.node.filter(|_| self.recovered.is_none()) else {
+            return;
+        };
+        let moved =
+            self.servers.iter().flat_map(|&server| served.elsewhere(node, server, self.start));
+        let back = moved.map(|connection| connection.tcp.start).min();
+        if let Some(back) = back.filter(|&back| back > self.start) {
+            self.recovered = Some(back);
+            self.attempts.retain(|attempt| attempt.tcp.start < back);
+        }
     }
 
     /// Whether `later` is the same failure, seen on another port.

@@ -2,9 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use foldhash::HashMap;
-
-use super::RULES;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
@@ -16,42 +13,18 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     defaults::RETRY_BACKOFF,
-    topology::{Topic, TopicPartition, canonical},
+    reach::{LeaderHistory, LeaderUpdate},
+    topology::TopicPartition,
 };
 use crate::protocol::event::{MILLISECOND, counted};
-use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
-use crate::source::session::{Endpoint, Exchange, PartitionReader};
+use crate::source::session::Exchange;
 
-/// What a broker answers if it does not lead the partition.
-const REJECTIONS: [i16; 2] = [NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH];
 /// A request to the former leader is excused for `retry.backoff.ms` after the client learned of the
 /// new leader, since the request may have been queued already.
 const GRACE: i64 = RETRY_BACKOFF;
 /// How many requests on one connection must go to the former leader. One or two can race with the
 /// update of the client's metadata.
 const MIN_REQUESTS: usize = 3;
-
-/// For one client and partition: the requests that went to a broker which was not the leader, and
-/// the responses that named the leader.
-#[derive(Default)]
-struct LeaderHistory {
-    rejected: Vec<Exchange>,
-    updates: Vec<LeaderUpdate>,
-}
-
-/// A response that names the leader of a partition.
-#[derive(Clone, Copy)]
-struct LeaderUpdate {
-    n: u32,
-    time: i64,
-    /// The leader's node id; `None` if there is no leader, or the client has received conflicting
-    /// metadata.
-    leader: Option<i64>,
-    epoch: Option<i64>,
-    /// Whether the leader was named by `CurrentLeader` in an error response (KIP-951) rather than
-    /// by Metadata.
-    is_hint: bool,
-}
 
 /// The requests that one connection sent to a former leader after a response had named the new one.
 struct StaleRequests {
@@ -65,9 +38,9 @@ struct StaleRequests {
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<StaleRequests>> = BTreeMap::new();
-    for ((client, partition), history) in histories(traffic) {
-        let episodes = episodes(traffic, &partition, history);
-        by_client.entry(client).or_default().extend(episodes);
+    for ((client, partition), history) in &traffic.history.reach().rejections {
+        let episodes = episodes(traffic, partition, history);
+        by_client.entry(*client).or_default().extend(episodes);
     }
     by_client
         .into_iter()
@@ -75,108 +48,23 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         .collect()
 }
 
-/// Collects the rejected requests and the leader updates of each client and partition that has
-/// enough rejections to be reported.
-fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartition), LeaderHistory> {
-    let topology = &traffic.history.topology;
-    let mut reader =
-        PartitionReader::new(traffic.session, RULES).distinguishing(&topology.instances);
-    let mut histories: HashMap<_, LeaderHistory> = HashMap::default();
-    let apis = [ApiKey::PRODUCE, ApiKey::FETCH, ApiKey::LIST_OFFSETS].into_iter();
-    for exchange in apis.flat_map(|api| traffic.of_api(api)) {
-        let errors = traffic.index.errors(&exchange);
-        if !errors.iter().any(|code| REJECTIONS.contains(code))
-            || reader.read(&exchange, Direction::Request).replica_id.is_some()
-        {
-            continue;
-        }
-        let client = traffic.client(&exchange);
-        reader.read(&exchange, Direction::Response);
-        for row in reader
-            .body
-            .rows
-            .iter()
-            .filter(|row| row.error.is_some_and(|code| REJECTIONS.contains(&code)))
-        {
-            let topic = Topic {
-                name: reader.topic(row.partition).into(),
-                instance: reader.instance(row.partition.topic),
-            };
-            let index = row.partition.index;
-            let key = (client, TopicPartition { topic, index });
-            let history = histories.entry(key).or_default();
-            history.rejected.push(exchange);
-            let hint = LeaderUpdate::of(&exchange, row.leader, row.leader_epoch, true);
-            history.updates.extend(hint.filter(|hint| hint.leader.is_some()));
-        }
-    }
-    histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
-    let clients: BTreeSet<_> = histories.keys().map(|(client, _)| *client).collect();
-    for snapshot in &topology.snapshots {
-        let client = traffic.client(&snapshot.exchange);
-        for listed_topic in snapshot.topics().iter().filter(|_| clients.contains(&client)) {
-            let topic = snapshot.topic(listed_topic, &topology.instances);
-            for row in &listed_topic.partitions {
-                let topic = topic.clone();
-                let index = row.index;
-                if let Some(history) = histories.get_mut(&(client, TopicPartition { topic, index }))
-                {
-                    let leader = Some(row.leader).filter(|&id| id >= 0);
-                    history.updates.extend(LeaderUpdate::of(
-                        &snapshot.exchange,
-                        leader,
-                        row.epoch,
-                        false,
-                    ));
-                }
-            }
-        }
-    }
-    histories
-}
-
-impl LeaderUpdate {
-    fn of(
-        exchange: &Exchange,
-        leader: Option<i64>,
-        epoch: Option<i64>,
-        is_hint: bool,
-    ) -> Option<LeaderUpdate> {
-        Some(LeaderUpdate {
-            n: exchange.n,
-            time: exchange.response?.last_time,
-            leader,
-            epoch,
-            is_hint,
-        })
-    }
-}
-
 fn episodes(
     traffic: &Traffic<'_>,
     partition: &TopicPartition,
-    mut history: LeaderHistory,
+    history: &LeaderHistory,
 ) -> Vec<StaleRequests> {
-    let changes = changes(history.updates);
+    let changes = changes(history.updates.clone());
     let topology = &traffic.history.topology;
-    history.rejected.sort_by_key(|exchange| (exchange.connection, exchange.time()));
+    let mut all_rejected = history.rejected.clone();
+    all_rejected.sort_by_key(|exchange| (exchange.connection, exchange.time()));
     let mut episodes = Vec::new();
-    for rejected in history.rejected.chunk_by(|a, b| a.connection == b.connection) {
+    for rejected in all_rejected.chunk_by(|a, b| a.connection == b.connection) {
         let first = rejected.first().and_then(|exchange| exchange.request.zip(exchange.response));
         let Some((request, response)) = first else {
             continue;
         };
-        let addr = canonical(request.destination.addr);
-        let port = request.destination.port;
-        let server = Endpoint { addr, port };
-        // The client cannot choose among brokers that share an address.
-        if topology.shared_listeners(server).is_some() {
-            continue;
-        }
-        let listeners =
-            topology.first_listing(server).map(|snapshot| snapshot.listeners_at(server));
-        let listener = listeners.into_iter().flatten().find(|at| at.address.is_some());
-        let node = listener.map(|listener| listener.node.id);
+        let connection = rejected.first().map_or(0, |exchange| exchange.connection);
+        let node = topology.broker_of(connection, request.destination, request.time);
         let mut stale: BTreeMap<usize, (LeaderUpdate, Vec<Exchange>)> = BTreeMap::new();
         for exchange in rejected {
             let known = changes.partition_point(|update| update.time <= exchange.time());
@@ -184,9 +72,9 @@ fn episodes(
                 continue;
             };
             let is_elsewhere = update.leader.is_some_and(|leader| match node {
-                Some(node) => leader != node,
-                // Behind a host name or NAT the broker's id is unknown. The leader is taken to be
-                // another broker if it changed after this broker's first rejection.
+                Some(node) => leader != node.id,
+                // If the broker's id is unknown, the leader is taken to be another broker
+                // if it changed after this broker's first rejection.
                 None => update.time >= request.time && (known > 1 || update.is_hint),
             });
             // The grace period starts no earlier than this connection's first rejection, because
@@ -214,7 +102,6 @@ fn episodes(
 
 /// The leader updates that change which broker the client should use, in time order.
 fn changes(mut updates: Vec<LeaderUpdate>) -> Vec<LeaderUpdate> {
-    updates.sort_by_key(|update| update.time);
     let mut newest = None;
     updates.retain_mut(|update| {
         let is_outdated = update.epoch.is_some() && update.epoch < newest;

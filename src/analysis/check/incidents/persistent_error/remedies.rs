@@ -88,7 +88,8 @@ fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange) -> Option<Remedy> {
                 if is_written { "has no leader" } else { "is missing or has no leader" },
             ),
             advice: format!(
-                "describe {topic}, and start the brokers that hold its offline partitions"
+                "describe {topic}, and check that the brokers with its offline partitions are \
+                 running and that their disks work"
             ) + &if is_written {
                 String::new()
             } else {

@@ -1,0 +1,118 @@
+//! The brokers that served connections, and how many of the advertised brokers the capture shows.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
+
+use super::is_for_any_broker;
+use crate::analysis::history::{History, endings::TcpConnection, topology::Node};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Endpoint, host_address};
+
+pub(crate) struct Served<'a> {
+    by_broker: BTreeMap<Node, Vec<&'a TcpConnection<'a>>>,
+    /// The connections to servers that act as one broker, but whose node id is unknown. A bootstrap
+    /// address is not among them.
+    pub(super) unidentified: Vec<&'a TcpConnection<'a>>,
+    /// The number of brokers that Metadata lists or, without Metadata, that other responses name.
+    pub(crate) n_listed: usize,
+    /// The number of listed brokers that have traffic or, if no broker is listed, of servers.
+    pub(crate) n_seen: usize,
+    /// The node ids of the listed brokers that certainly have no traffic, in ascending order.
+    pub(crate) unseen: Vec<i32>,
+}
+
+impl<'a> Served<'a> {
+    pub(super) fn of(history: &History<'a>) -> Served<'a> {
+        let topology = &history.topology;
+        let mut by_broker: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut unidentified = Vec::new();
+        let mut servers = BTreeSet::new();
+        for connection in &history.endings.connections {
+            let is_decoded = connection.info.n_exchanges > 0;
+            if !is_decoded && !connection.is_kafka && !connection.has_tls_session() {
+                continue;
+            }
+            let server = connection.server();
+            servers.extend(is_decoded.then_some(server));
+            let is_advertised = || {
+                let mut addresses = topology.brokers.addresses.values();
+                addresses.any(|addresses| addresses.contains(&(Some(server.addr), server.port)))
+            };
+            let has_work = || {
+                let mut apis = connection.exchanges().map(|exchange| exchange.api_key());
+                apis.any(|api| !is_for_any_broker(api) && api != ApiKey::INIT_PRODUCER_ID)
+            };
+            match topology.broker_of(connection.n, connection.info.server, i64::MAX) {
+                Some(node) => by_broker.entry(node).or_default().push(connection),
+                None if is_decoded && (has_work() || is_advertised()) => {
+                    unidentified.push(connection);
+                }
+                None => {}
+            }
+        }
+        let mut served =
+            Served { by_broker, unidentified, n_listed: 0, n_seen: 0, unseen: Vec::new() };
+        served.count_brokers(history);
+        if served.n_listed == 0 {
+            served.n_seen = servers.len();
+        }
+        served
+    }
+
+    fn count_brokers(&mut self, history: &History<'_>) {
+        let cluster = history.session.cluster();
+        // Metadata lists every running broker. Other responses also name controllers.
+        let listed = &history.topology.brokers.addresses;
+        if listed.is_empty() {
+            self.unseen.extend(cluster.node_ids());
+            self.n_listed = self.unseen.len();
+        } else {
+            let unseen = listed.keys().filter(|node| !self.by_broker.contains_key(node));
+            self.unseen.extend(unseen.filter_map(|node| i32::try_from(node.id).ok()));
+            self.n_listed = listed.len();
+        }
+        self.unseen.sort_unstable();
+        // A server without a node id may be any broker that advertises a host name or shares the
+        // server's address. Such brokers are counted, but not listed as lacking traffic.
+        let servers: BTreeSet<_> =
+            self.unidentified.iter().map(|connection| connection.server()).collect();
+        let is_uncertain = |&id: &i32| {
+            cluster.addresses(id).iter().any(|address| {
+                let server =
+                    host_address(&address.host).map(|addr| Endpoint { addr, port: address.port });
+                address.host.parse::<IpAddr>().is_err()
+                    || server.is_some_and(|server| servers.contains(&server))
+            })
+        };
+        let n_uncertain = self.unseen.iter().filter(|id| is_uncertain(id)).count();
+        self.n_seen = self.n_listed - self.unseen.len() + servers.len().min(n_uncertain);
+        self.unseen.retain(|id| !is_uncertain(id));
+    }
+
+    /// The connections that a broker served, in the order of their numbers.
+    pub(crate) fn connections(&self, node: Node) -> &[&'a TcpConnection<'a>] {
+        self.by_broker.get(&node).map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether the capture shows traffic to a broker.
+    pub(super) fn is_captured(&self, node: Node) -> bool {
+        self.by_broker.contains_key(&node) || self.n_seen == self.n_listed
+    }
+
+    /// The connections that a broker served on the port of `server` at another IP address, and on
+    /// which it still responded at or after `time`.
+    pub(crate) fn elsewhere(
+        &self,
+        node: Node,
+        server: Endpoint,
+        time: i64,
+    ) -> impl Iterator<Item = &'a TcpConnection<'a>> {
+        self.connections(node).iter().copied().filter(move |connection| {
+            connection.server() != server
+                && connection.server().port == server.port
+                && connection.last_heard() >= Some(time)
+        })
+    }
+}
