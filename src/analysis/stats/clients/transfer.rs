@@ -189,7 +189,7 @@ impl<'h, 'a> TransferReader<'h, 'a> {
         let n_partitions = match direction {
             Direction::Request => Some(draft.partitions.len()),
             Direction::Response => {
-                (draft.is_traced || n_records == 0).then(|| draft.received.len())
+                (draft.is_traced || n_records == 0).then_some(draft.received.len())
             }
         };
         Transfer {
