@@ -13,7 +13,7 @@ use memchr::memmem;
 use regex::bytes::Regex;
 use serde_json::Value as Json;
 
-use super::{capture_builder::lines, program::kafscope};
+use super::{capture_builder::lines, program::kafscope, random::Random, sweep};
 
 pub(crate) const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 
@@ -51,6 +51,17 @@ pub(crate) fn findings_of(name: &str) -> &'static [Json] {
 
 pub(crate) fn incidents_of(name: &str) -> impl Iterator<Item = &'static Json> + use<> {
     findings_of(name).iter().filter(|finding| finding["figures"].is_object())
+}
+
+/// One recording of each kind of incident, and a healthy one; in a full sweep, all.
+pub(crate) fn recordings_of_every_kind(seed: u64) -> Vec<String> {
+    let mut by_kind: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for name in recordings() {
+        let kind = incidents_of(&name).next().map(|incident| incident["kind"].as_str());
+        by_kind.entry(kind).or_default().push(name);
+    }
+    let mut random = Random(seed);
+    by_kind.into_values().flat_map(|names| sweep::sample(names, 1, &mut random)).collect()
 }
 
 #[derive(Clone)]

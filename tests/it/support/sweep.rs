@@ -12,6 +12,11 @@ pub(crate) fn size<T>(sample: T, whole: T) -> T {
     if env::var_os(VARIABLE).is_some() { whole } else { sample }
 }
 
+/// The step at which to take items: `step`, or 1 in a full sweep.
+pub(crate) fn step(step: usize) -> usize {
+    size(step, 1)
+}
+
 /// Up to `n` of the items in their order, or all in a full sweep.
 pub(crate) fn sample<T>(mut items: Vec<T>, n: usize, random: &mut Random) -> Vec<T> {
     while items.len() > size(n, usize::MAX) {
