@@ -31,7 +31,7 @@ fn field(own: &Field) -> f64 {
             integer(value.unsigned_abs()) + if value < 0 { 4.0 } else { 0.0 }
         }
         &Content::Uint(value) => integer(value),
-        &Content::Float(value) => float(value),
+        &Content::Float(value) | &Content::JsonFloat(value, _) => float(value),
         Content::Decimal(digits) => digits.len() as f64 * 10_f64.log2(),
         Content::Text(text) => text.chars().map(character).sum(),
         Content::Bytes(bytes) => 8.0 * bytes.len() as f64,

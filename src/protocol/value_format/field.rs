@@ -2,7 +2,7 @@
 
 use std::{borrow::Cow, ops::Range};
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, civil};
 use serde_json::{Map, Value as Json};
 
 use crate::protocol::event::DAY;
@@ -45,6 +45,8 @@ pub(crate) enum Content {
     Int(i64),
     Uint(u64),
     Float(f64),
+    /// A JSON number with a fraction or an exponent: the nearest double, and the number as written.
+    JsonFloat(f64, String),
     /// The digits of a number that may not fit any of the above.
     Decimal(String),
     Time(i64, TimeUnit),
@@ -79,14 +81,15 @@ impl TimeUnit {
         };
         let nanos = i128::from(count) * i128::from(unit);
         let seconds = i64::try_from(nanos.div_euclid(1_000_000_000)).ok()?;
-        let time = Timestamp::new(seconds, nanos.rem_euclid(1_000_000_000) as i32).ok()?;
-        let civil = jiff::tz::Offset::UTC.to_datetime(time);
+        let elapsed = SignedDuration::new(seconds, nanos.rem_euclid(1_000_000_000) as i32);
+        // Unlike a `jiff::Timestamp`, a civil time reaches the end of the year 9999.
+        let civil = civil::datetime(1970, 1, 1, 0, 0, 0, 0).checked_add(elapsed).ok()?;
         match self {
             TimeUnit::Days => Some(civil.date().to_string()),
             TimeUnit::SinceMidnight(_) => {
                 (0..i128::from(DAY)).contains(&nanos).then(|| civil.time().to_string())
             }
-            TimeUnit::SinceEpoch(_) => Some(time.to_string()),
+            TimeUnit::SinceEpoch(_) => Some(format!("{civil}Z")),
             TimeUnit::Local(_) => Some(civil.to_string()),
         }
     }
@@ -96,6 +99,15 @@ impl Content {
     /// A single-precision number, widened to the double with the same shortest digits.
     pub(super) fn float(value: f32) -> Content {
         Content::Float(value.to_string().parse().unwrap_or(value.into()))
+    }
+
+    /// The digits of a JSON number, if the nearest double has other significant digits.
+    pub(crate) fn digits_if_rounded(&self) -> Option<&str> {
+        let Content::JsonFloat(value, digits) = self else {
+            return None;
+        };
+        let shortest = format!("{value:e}");
+        (!significant_digits(digits).eq(significant_digits(&shortest))).then_some(digits)
     }
 
     /// The member `name`; `None` unless it is one field that no other replaces or extends.
@@ -113,7 +125,11 @@ impl Content {
         if self.fields_named(name).next().is_some() {
             return None;
         }
-        let (_, default) = defaults.iter().find(|(own, _)| own == name)?;
+        Content::of_default(&defaults.iter().find(|(own, _)| own == name)?.1)
+    }
+
+    /// The default value of a Protobuf field; `None` for a map.
+    pub(super) fn of_default(default: &Json) -> Option<Content> {
         match default {
             Json::Bool(value) => Some(Content::Bool(*value)),
             Json::Number(number) if number.is_f64() => number.as_f64().map(Content::Float),
@@ -159,6 +175,7 @@ impl Content {
             Content::Bool(value) => value.into(),
             Content::Int(value) | Content::Time(value, _) => value.into(),
             Content::Uint(value) => value.into(),
+            Content::JsonFloat(value, _) => value.into(),
             Content::Float(value) if value.is_finite() => value.into(),
             // JSON cannot represent infinities or NaN.
             Content::Float(value) => value.to_string().into(),
@@ -259,15 +276,18 @@ fn decimal_json(digits: String) -> Json {
     if let Ok(integer) = digits.parse::<i64>() {
         return integer.into();
     }
-    let mantissa = digits.split('e').next().unwrap_or_default();
-    let significant = mantissa.trim_matches(['-', '0', '.']);
-    let n_digits = significant.bytes().filter(u8::is_ascii_digit).count();
+    let n_digits = significant_digits(&digits).count();
     match digits.parse::<f64>() {
         Ok(number) if n_digits == 0 || number.is_normal() && n_digits <= f64::DIGITS as usize => {
             number.into()
         }
         _ => digits.into(),
     }
+}
+
+fn significant_digits(number: &str) -> impl Iterator<Item = u8> {
+    let mantissa = number.split(['e', 'E']).next().unwrap_or_default();
+    mantissa.trim_matches(['-', '0', '.']).bytes().filter(u8::is_ascii_digit)
 }
 
 fn hex(bytes: &[u8]) -> String {

@@ -208,7 +208,9 @@ fn number(word: &[u8]) -> Option<Content> {
         (Some(value), _) => Content::Int(value),
         (_, Some(value)) => Content::Uint(value),
         // Unlike serde_json, the standard library always rounds correctly.
-        _ if text.contains(['.', 'e', 'E']) => Content::Float(text.parse().ok()?),
+        _ if text.contains(['.', 'e', 'E']) => {
+            Content::JsonFloat(text.parse().ok()?, text.to_owned())
+        }
         _ => Content::Decimal(text.to_owned()),
     })
 }

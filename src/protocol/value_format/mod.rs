@@ -12,7 +12,7 @@ mod field;
 mod framing;
 pub(crate) mod interpret;
 mod json;
-mod lazy_json;
+mod lazy;
 mod limits;
 mod literal;
 mod projection;
@@ -25,7 +25,7 @@ mod select;
 
 pub(crate) use field::{Content, Field, Slot};
 pub(crate) use framing::{Framing, FramingKind, SchemaId};
-pub(crate) use lazy_json::LazyJson;
+pub(crate) use lazy::LazyValue;
 pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
 pub(crate) use literal::Literal;
 pub(crate) use projection::{Projection, WHOLE};
@@ -35,6 +35,7 @@ pub(crate) use registry::{Registry, RegistryOptions};
 pub(crate) use schema::Format;
 pub(crate) use select::{Arguments, Sources};
 
+use self::reading::Subject;
 use crate::protocol::records::Payload;
 
 /// The key and value of a record header.
@@ -48,14 +49,8 @@ pub(crate) fn decode<'h>(
     headers: impl IntoIterator<Item = Header<'h>>,
     projection: &Projection,
 ) -> Option<Decoded> {
-    Sources::current().decode(reading::Subject {
-        topic,
-        payload,
-        bytes,
-        in_header: Framing::of_headers(payload, headers),
-        framing: None,
-        projection,
-    })
+    Sources::current()
+        .decode(Subject { projection, ..Subject::of_record(topic, payload, bytes, headers) })
 }
 
 /// Whether a string or member name of what [`decode`] returns can contain `literal`.
@@ -66,13 +61,6 @@ pub(crate) fn may_show<'h>(
     headers: impl IntoIterator<Item = Header<'h>>,
     literal: &Literal,
 ) -> bool {
-    let subject = reading::Subject {
-        topic,
-        payload,
-        bytes,
-        in_header: Framing::of_headers(payload, headers),
-        framing: None,
-        projection: WHOLE,
-    };
+    let subject = Subject::of_record(topic, payload, bytes, headers);
     literal.may_be_stored_in(bytes) || Sources::current().may_supply(subject, literal)
 }

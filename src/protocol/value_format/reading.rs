@@ -5,10 +5,11 @@ use std::{io::Read, sync::Arc};
 use flate2::bufread::ZlibDecoder;
 
 use super::{
+    Header,
     field::{Content, Field},
     framing::{Framing, FramingKind, Rest, SchemaId, indexed_protobuf},
     json, limits,
-    projection::Projection,
+    projection::{Projection, WHOLE},
     protobuf::{self, Selector},
     schema::{Format, Schema},
 };
@@ -94,6 +95,19 @@ pub(super) struct Subject<'a> {
     /// The framing, unless the user states one.
     pub framing: Option<FramingKind>,
     pub projection: &'a Projection,
+}
+
+impl<'a> Subject<'a> {
+    /// The whole key or value of a record.
+    pub(super) fn of_record<'h: 'a>(
+        topic: Option<&'a str>,
+        payload: Payload,
+        bytes: &'a [u8],
+        headers: impl IntoIterator<Item = Header<'h>>,
+    ) -> Subject<'a> {
+        let in_header = Framing::of_headers(payload, headers);
+        Subject { topic, payload, bytes, in_header, framing: None, projection: WHOLE }
+    }
 }
 
 /// A key or value, and the framing with which it is read.

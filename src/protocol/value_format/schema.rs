@@ -12,7 +12,7 @@ use super::{
     projection::Projection,
     protobuf::{self, Message, ProtoSchema, Selector},
 };
-use crate::protocol::wire::Cursor;
+use crate::protocol::wire::{BufferId, Cursor};
 
 /// A serialisation format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,6 +78,16 @@ impl Schema {
             Schema::Protobuf(schema, _) => literal.is_supplied_by(schema, ProtoSchema::may_supply),
             Schema::ProtobufWire => literal.may_be_undeclared && literal.is_like_hex(),
             Schema::Json => false,
+        }
+    }
+
+    /// Whether `bytes`, including what looks like a prefix, are data of this schema.
+    pub(super) fn matches_unframed(self, bytes: &[u8]) -> bool {
+        let (data, no_parts) = (Cursor::new(bytes, BufferId::FRAME), Projection::default());
+        match (self, bytes) {
+            // The tag of field 0, which no message has.
+            (Schema::Protobuf(..), [..8, ..]) => false,
+            _ => self.walk(None, &Selector::first(), &no_parts, data).is_ok(),
         }
     }
 

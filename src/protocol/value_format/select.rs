@@ -238,6 +238,33 @@ impl Sources {
             || self.has_registry() && registered().is_some_and(is_binary)
     }
 
+    /// The schema and framing with which [`Sources::decode`] succeeds, if it succeeds with a schema.
+    /// `None` if there is a choice.
+    pub(super) fn only_candidate<'a>(
+        &self,
+        subject: Subject<'a>,
+    ) -> Option<(Schema, Option<Framing<'a>>)> {
+        let is_compressed = |prefix: Framing<'_>| prefix.is_compressed;
+        if !self.has_schemas() || Framing::of_prefix(subject.bytes).is_some_and(is_compressed) {
+            return None;
+        }
+        let rules = self.rules(subject.payload);
+        let scope = rules.scope(subject.topic);
+        let mut files = rules.files.iter().filter(|file| file.topic.as_deref() == scope);
+        let (framed, bare) = readings(subject, rules.framing(subject.topic)).ok()?;
+        let registered = framed.as_ref().and_then(|framed| self.registered(framed));
+        let schema = match (registered, files.next(), files.next()) {
+            (Some((schema, _)), None, _) => schema.ok()?,
+            (None, Some(file), None) => {
+                let has_both_readings = framed.is_some() && bare.is_some();
+                file.schema
+                    .filter(|it| !has_both_readings || !it.matches_unframed(subject.bytes))?
+            }
+            _ => return None,
+        };
+        Some((schema, framed.and_then(|framed| framed.framing)))
+    }
+
     /// Chooses between the outcomes with and without a prefix, because data can start like one.
     fn likelier(&self, framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
         let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {

@@ -1,6 +1,6 @@
-//! Rejects a record from the few bytes of its JSON key or value that decide a filter.
+//! Rejects a record from the few bytes of its key or value that decide a filter.
 //!
-//! Invariant: a record that matches is never rejected. The JSON need not be validated for that: in
+//! Invariant: a record that matches is never rejected. The data need not be validated for that: in
 //! a malformed value every path is an error, and an error cannot make a CEL expression true.
 
 use cel::{
@@ -21,7 +21,7 @@ use super::{
 };
 use crate::analysis::model::RecordRow;
 use crate::protocol::records::Payload;
-use crate::protocol::value_format::{Content, LazyJson};
+use crate::protocol::value_format::{Content, LazyValue};
 use crate::source::record_scan::{Mark, Record};
 
 /// A record filter, split at its logical operators.
@@ -81,36 +81,36 @@ fn may_combine_to(
     }
 }
 
-/// A record whose key or value is JSON that has not been decoded.
+/// A record whose key or value has not been decoded.
 pub(super) struct LazyRecord<'r> {
-    key: Option<LazyJson<'r>>,
-    value: Option<LazyJson<'r>>,
+    key: Option<LazyValue<'r>>,
+    value: Option<LazyValue<'r>>,
     paths: &'r RecordPaths,
     /// Resolves the variables that are not paths, such as `offset`.
     others: &'r dyn VariableResolver,
 }
 
 impl<'r> LazyRecord<'r> {
-    /// `None` unless one of `paths` leads into JSON.
+    /// `None` unless one of `paths` leads into a key or value that can be read lazily.
     pub(super) fn of(
         row: &RecordRow<'r>,
         paths: &'r RecordPaths,
         others: &'r dyn VariableResolver,
     ) -> Option<LazyRecord<'r>> {
         let Record { provenance, headers, marks, .. } = row.record;
-        let json = |payload| {
+        let lazy = |payload| {
             if !paths.leads_into(payload) || marks.has(Mark::Control) || row.is_internal() {
                 return None;
             }
             let topic = provenance.topic.as_deref();
-            LazyJson::of_payload(topic, payload, row.bytes(payload)?, headers.iter())
+            LazyValue::of_payload(topic, payload, row.bytes(payload)?, headers.iter())
         };
-        let key = json(Payload::Key);
-        let value = json(Payload::Value);
+        let key = lazy(Payload::Key);
+        let value = lazy(Payload::Value);
         (key.is_some() || value.is_some()).then_some(LazyRecord { key, value, paths, others })
     }
 
-    fn root(&self, payload: Payload) -> Option<LazyJson<'r>> {
+    fn root(&self, payload: Payload) -> Option<LazyValue<'r>> {
         match payload {
             Payload::Key => self.key,
             Payload::Value => self.value,
@@ -141,7 +141,7 @@ impl VariableResolver for LazyRecord<'_> {
 #[derive(Clone, Copy)]
 enum Scope<'r> {
     Record(&'r LazyRecord<'r>),
-    Element(LazyJson<'r>),
+    Element(LazyValue<'r>),
 }
 
 /// Why a condition has no result.
@@ -189,7 +189,7 @@ impl<'r> Scope<'r> {
         self.find(path)?.scalar().ok_or(Unresolved::Unknown)
     }
 
-    fn find(self, path: &Operand) -> Result<LazyJson<'r>, Unresolved> {
+    fn find(self, path: &Operand) -> Result<LazyValue<'r>, Unresolved> {
         match (path, self) {
             (Operand::Member(owner, name), _) => {
                 self.find(owner)?.member(name).ok_or(Unresolved::Missing)

@@ -248,7 +248,7 @@ pub(super) fn compare(left: &Content, right: &Content) -> Option<Ordering> {
         _ => None,
     };
     let float = |content: &Content| match *content {
-        Content::Float(float) => float.is_finite().then_some(float),
+        Content::Float(float) | Content::JsonFloat(float, _) => float.is_finite().then_some(float),
         _ => i32::try_from(integer(content)?).ok().map(f64::from),
     };
     match (left, right, integer(left).zip(integer(right))) {

@@ -239,11 +239,11 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
                 let decoded = value_format::decode(topic, payload, bytes, headers, kept);
                 let may_interpret = may_interpret && interpret::is_enabled(topic, payload);
                 if may_interpret
-                    && let Some((field, remark)) =
-                        interpret::guess(payload, bytes, decoded.as_ref())
+                    && let Some(guess) = interpret::Guess::of(payload, bytes, decoded.as_ref())
                 {
-                    n_fields += field.n_fields();
-                    found.push((id, Expansion::Interpreted(field, remark)));
+                    let remark = guess.remark();
+                    n_fields += guess.field.n_fields();
+                    found.push((id, Expansion::Interpreted(guess.field, remark)));
                     continue;
                 }
                 let Some(mut decoded) = decoded else {

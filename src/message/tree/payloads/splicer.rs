@@ -266,7 +266,10 @@ impl Splicer {
                 Ok(value) => Stored::Inline(Value::Int64(value)),
                 Err(_) => text(&value.to_string()),
             },
-            &Content::Float(value) => Stored::Inline(Value::Float64(value)),
+            &Content::Float(value) | &Content::JsonFloat(value, _) => field
+                .content
+                .digits_if_rounded()
+                .map_or(Stored::Inline(Value::Float64(value)), text),
             Content::Decimal(value) | Content::Text(value) => text(value),
             &Content::Time(value, unit) => {
                 detail.remark = unit.format(value).map(String::into_boxed_str);

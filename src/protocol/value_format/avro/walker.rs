@@ -23,11 +23,8 @@ pub(in crate::protocol::value_format) fn walk(
     projection: &Projection,
     mut cursor: Cursor<'_>,
 ) -> Result<Field, WalkError> {
-    let mut walker = AvroWalker {
-        schema,
-        budget: Budget::new(&cursor),
-        is_raw: has_raw_bytes && schema.get(schema.root).is_some_and(|ty| ty.base == "bytes"),
-    };
+    let is_raw = has_raw_bytes && schema.get(schema.root).is_some_and(|ty| ty.base == "bytes");
+    let mut walker = AvroWalker { is_raw, ..AvroWalker::new(schema, &cursor) };
     let field = walker.datum(schema.root, 0, projection, &mut cursor)?;
     match cursor.left() {
         0 => Ok(field),
@@ -35,7 +32,7 @@ pub(in crate::protocol::value_format) fn walk(
     }
 }
 
-struct AvroWalker {
+pub(super) struct AvroWalker {
     schema: &'static AvroSchema,
     budget: Budget,
     /// Whether the whole datum is bytes without a length.
@@ -43,7 +40,11 @@ struct AvroWalker {
 }
 
 impl AvroWalker {
-    fn datum(
+    pub(super) fn new(schema: &'static AvroSchema, data: &Cursor<'_>) -> AvroWalker {
+        AvroWalker { schema, budget: Budget::new(data), is_raw: false }
+    }
+
+    pub(super) fn datum(
         &mut self,
         idx: usize,
         depth: u32,
@@ -149,7 +150,7 @@ impl AvroWalker {
         self.datum(idx, depth + 1, kept, cursor).map(Some)
     }
 
-    fn skip(&mut self, idx: usize, depth: u32, cursor: &mut Cursor<'_>) -> Option<()> {
+    pub(super) fn skip(&mut self, idx: usize, depth: u32, cursor: &mut Cursor<'_>) -> Option<()> {
         let no_parts = Projection::default;
         let mut size = || usize::try_from(cursor.varlong().ok()?).ok();
         match &self.schema.get(idx)?.kind {
@@ -184,14 +185,11 @@ fn blocks<'a>(
 ) -> Result<Vec<Field>, WalkError> {
     let (mut items, mut idx) = (Vec::new(), 0);
     loop {
-        let count = read(cursor, "block count", Cursor::varlong)?;
-        match count {
-            0 => return Ok(items),
-            // The block's size follows, for readers that skip it.
-            ..0 => _ = read(cursor, "block size", Cursor::varlong)?,
-            1.. => {}
+        let len = block_len(cursor)?;
+        if len == 0 {
+            return Ok(items);
         }
-        for _ in 0..count.unsigned_abs() {
+        for _ in 0..len {
             match item(idx, cursor) {
                 Ok(None) => {}
                 read => items.extend(read?),
@@ -201,8 +199,22 @@ fn blocks<'a>(
     }
 }
 
+/// Reads the header of a block, and returns the number of its items.
+pub(super) fn block_len(cursor: &mut Cursor<'_>) -> Result<u64, WalkError> {
+    let count = read(cursor, "block count", Cursor::varlong)?;
+    if count < 0 {
+        // For readers that skip the block.
+        read(cursor, "block size", Cursor::varlong)?;
+    }
+    Ok(count.unsigned_abs())
+}
+
 /// Reads an index into `options`.
-fn choose<'t, T>(cursor: &mut Cursor<'_>, ty: &str, options: &'t [T]) -> Result<&'t T, WalkError> {
+pub(super) fn choose<'t, T>(
+    cursor: &mut Cursor<'_>,
+    ty: &str,
+    options: &'t [T],
+) -> Result<&'t T, WalkError> {
     let at = cursor.at();
     let idx = read(cursor, ty, Cursor::varlong)?;
     let option = usize::try_from(idx).ok().and_then(|idx| options.get(idx));

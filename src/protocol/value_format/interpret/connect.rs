@@ -5,7 +5,6 @@
 use std::collections::HashMap;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use serde_json::Value as Json;
 
 use super::{MICROS, MILLIS};
 use crate::protocol::value_format::{
@@ -39,9 +38,8 @@ pub(super) fn starts_envelope(bytes: &[u8]) -> bool {
     members.starts_with(b"\"schema\"") || members.starts_with(b"\"payload\"")
 }
 
-/// The payload with its logical values; `None` unless `root` is an envelope.
-pub(super) fn payload(root: Field) -> Option<Json> {
-    let mut values = logical_values(&root)?;
+/// The payload of the envelope `root`, with the `values` of its logical types.
+pub(super) fn payload(root: Field, mut values: LogicalValues) -> Option<Content> {
     let name = text(root.content.member("schema")?, "name");
     let is_change_event = name.is_some_and(|name| name.ends_with(".Envelope"));
     let Content::Object(members) = root.content else {
@@ -58,7 +56,7 @@ pub(super) fn payload(root: Field) -> Option<Json> {
             _ => 3,
         });
     }
-    Some(payload.into_json())
+    Some(payload.content)
 }
 
 /// The values of the fields that have a logical type; `None` unless `root` is an envelope.

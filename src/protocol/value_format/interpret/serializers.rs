@@ -8,7 +8,7 @@ use uuid::{Uuid, Variant};
 
 use super::{as_text, integer, scalar_text, timestamp};
 use crate::protocol::records::Payload;
-use crate::protocol::value_format::{Content, Field, is_plausible_protobuf};
+use crate::protocol::value_format::{Content, Field, Framing, is_plausible_protobuf};
 
 pub(super) const UUID: &str = "uuid";
 
@@ -18,12 +18,25 @@ const WINDOW_TIMES: Range<i64> = 946_684_800_000..4_102_444_800_000;
 /// The magnitudes at which eight bytes are a Double. As a Long, they would exceed 4 * 10^18.
 const DOUBLE_MAGNITUDES: Range<f64> = 1e-12..1e18;
 
+/// The magnitudes at which four bytes may be a Float. As an Integer, they would exceed 8 * 10^8.
+const FLOAT_MAGNITUDES: Range<f32> = 1e-9..1e12;
+
 /// The fields that `bytes` probably hold; `None` for text.
 pub(super) fn guess(payload: Payload, bytes: &[u8]) -> Option<Field> {
     match payload {
         Payload::Key => windowed(bytes).or_else(|| scalar(bytes)),
         Payload::Value => scalar(bytes),
     }
+}
+
+/// What else `bytes` could well be: a Float, or data after a schema id. For example, the Avro long
+/// 10001 with schema 7 has the bytes of the Long 128097281.
+pub(super) fn rival(bytes: &[u8]) -> Option<String> {
+    if let Ok(float) = bytes.try_into().map(f32::from_be_bytes) {
+        return FLOAT_MAGNITUDES.contains(&float.abs()).then(|| format!("the float32 {float:?}"));
+    }
+    let id = Framing::of_prefix(bytes)?.id;
+    id.is_plausible().then(|| format!("schema {id}"))
 }
 
 /// A guess on one line. A windowed key is `key@start`, `key@start/end` or `key@start #sequence`.
@@ -75,7 +88,8 @@ fn split_time(bytes: &[u8]) -> Option<(&[u8], i64)> {
 }
 
 fn inner_key(bytes: &[u8]) -> Field {
-    let field = scalar(bytes).unwrap_or_else(|| match as_text(bytes) {
+    let guess = scalar(bytes).filter(|_| rival(bytes).is_none());
+    let field = guess.unwrap_or_else(|| match as_text(bytes) {
         Some(text) => Field::new("string", 0..bytes.len(), Content::Text(text.to_owned())),
         None => Field::new("bytes", 0..bytes.len(), Content::Bytes(bytes.to_vec())),
     });

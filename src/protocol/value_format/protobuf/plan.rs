@@ -50,13 +50,13 @@ pub(in crate::protocol::value_format) struct Message {
 }
 
 #[derive(Debug)]
-pub(super) struct FieldPlan {
+pub(in crate::protocol::value_format) struct FieldPlan {
     pub number: u32,
     pub name: String,
     pub ty: Type,
     pub type_name: String,
     pub about: String,
-    pub cardinality: Cardinality,
+    pub(super) cardinality: Cardinality,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub(super) enum Cardinality {
 }
 
 #[derive(Debug)]
-pub(super) enum Type {
+pub(in crate::protocol::value_format) enum Type {
     Int32,
     Int64,
     Uint32,

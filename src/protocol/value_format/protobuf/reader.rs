@@ -10,17 +10,18 @@ pub(crate) enum WireValue<'a> {
     I64(u64),
     /// A string, bytes or message; the cursor covers its content.
     Len(Cursor<'a>),
-    I32,
+    I32(u64),
 }
 
 /// Reads a field's number and value; `None` if it is malformed or a group.
+#[inline]
 pub(crate) fn next_field<'a>(cursor: &mut Cursor<'a>) -> Option<(u32, WireValue<'a>)> {
     let (field_number, wire_type) = tag(cursor).ok()?;
     let value = match wire_type {
         WireType::Varint => number(cursor, wire_type).map(WireValue::Varint),
         WireType::I64 => number(cursor, wire_type).map(WireValue::I64),
         WireType::Len => delimited(cursor, "len").map(WireValue::Len),
-        WireType::I32 => number(cursor, wire_type).map(|_| WireValue::I32),
+        WireType::I32 => number(cursor, wire_type).map(WireValue::I32),
         WireType::Group | WireType::EndGroup => return None,
     };
     Some((field_number, value.ok()?))

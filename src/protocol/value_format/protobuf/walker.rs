@@ -280,7 +280,7 @@ fn wire_type_of(ty: &Type) -> WireType {
 }
 
 /// Interprets the bits of a numeric field. As in C++, 32-bit types drop any higher bits.
-fn scalar(ty: &Type, bits: u64) -> Content {
+pub(super) fn scalar(ty: &Type, bits: u64) -> Content {
     let zigzag = |bits: u64| (bits >> 1).cast_signed() ^ -(bits & 1).cast_signed();
     let low = bits as u32;
     match ty {

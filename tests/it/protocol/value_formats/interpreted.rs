@@ -14,6 +14,8 @@ use crate::support::{
 
 const START: [u8; 8] = 1_700_000_000_000_i64.to_be_bytes();
 const END: [u8; 8] = 1_700_000_060_000_i64.to_be_bytes();
+/// The end of the year 9999, which databases use for "no end".
+const LAST_MILLISECOND: i64 = 253_402_300_799_999;
 const AS_BYTES: [&str; 2] = ["--value-schema", "bytes"];
 
 fn records(batch: &[u8], flags: &[&str]) -> String {
@@ -58,6 +60,10 @@ fn logical_types_are_converted_at_any_depth() {
         (time("io.debezium.time.MicroTimestamp"), json!(-1), "1969-12-31T23:59:59.999999"),
         (time("io.debezium.time.NanoTime"), json!(7), "00:00:00.000000007"),
         (time("io.debezium.time.Time"), json!(-7), "-7"),
+        (date.clone(), json!(2_932_896), "9999-12-31"),
+        (date.clone(), json!(2_932_897), "2932897"),
+        (time("io.debezium.time.Timestamp"), json!(LAST_MILLISECOND), "9999-12-31T23:59:59.999"),
+        (decimal(), json!("BOI="), "12.50"),
         (variable, json!({"scale": 3, "value": "BNI="}), "1.234"),
         (map.clone(), json!([[1, "/w=="]]), r#"[["1970-01-02",-0.01]]"#),
         (map, json!({"a": "BNI="}), r#"{"a":12.34}"#),
@@ -70,6 +76,49 @@ fn logical_types_are_converted_at_any_depth() {
     ] {
         assert_has(&records(&envelope(&schema, &payload), &[]), &format!(" {expected}\n"));
     }
+}
+
+#[test]
+fn a_number_keeps_the_digits_that_were_sent() {
+    let mut random = Random(8);
+    let mut digits = |max: usize| {
+        let len = 1 + random.below(max);
+        String::from_iter((0..len).map(|_| random.below(10).to_string()))
+    };
+    let numbers = Vec::from_iter((0..60).map(|_| format!("1{}.{}", digits(18), digits(20))));
+    let array = format!("[{}]", numbers.join(","));
+    let schema = json!({"type": "array", "items": decimal()});
+    let in_envelope = batch_with(format!(r#"{{"schema":{schema},"payload":{array}}}"#).as_bytes());
+    assert_has(&records(&in_envelope, &["--wide"]), &format!(" {array}\n"));
+    assert_has(&records(&batch_with(array.as_bytes()), &["--wide", "--value-schema=json"]), &array);
+
+    let line = decoded(&batch_with(br#"{"long":1.234567890123456789,"short":0.10}"#), &[]);
+    assert_eq!(node(&line["tree"], "long").unwrap()["value"], "1.234567890123456789");
+    assert_eq!(node(&line["tree"], "short").unwrap()["value"], 0.1);
+    assert!(embedded(&line, "value")[0]["long"].is_f64(), "filters compare the nearest double");
+}
+
+#[test]
+fn a_guess_that_has_a_rival_stays_bytes() {
+    let mut random = Random(7);
+    let mut keys = Vec::new();
+    for _ in 0..100 {
+        let schema_id = 1 + random.below(200_000) as u32;
+        keys.push([&[0], &schema_id.to_be_bytes()[..], &random.bytes(3)].concat());
+        keys.push((random.below(1_000_000) as f32 / 100.0 + 0.01).to_be_bytes().to_vec());
+    }
+    let table = |suffix: &[u8]| {
+        let add =
+            |batch: Batch, key: &Vec<u8>| batch.record(0, Some(&[key, suffix].concat()), None, &[]);
+        records(&keys.iter().fold(Batch::new(0, 0), add).bytes(), &["--wide"])
+    };
+    assert!(!table(b"").contains("guess"), "{}", table(b""));
+    let windowed = table(&START);
+    for key in keys.iter().filter(|key| str::from_utf8(key).is_err()) {
+        assert_has(&windowed, &format!("(guess) 0x{}@2023", hex(key)));
+    }
+    let line = decoded(&batch_with(&10_f32.to_be_bytes()), &[]);
+    assert_has(&line["tree"].to_string(), "int32, or else the float32 10.0");
 }
 
 #[test]

@@ -3,11 +3,14 @@
 use std::{fs, io::Write};
 
 use flate2::{Compression, write::ZlibEncoder};
-use proptest::{collection::vec, option, prelude::*, sample::select};
+use proptest::{
+    collection::vec, option, prelude::*, sample::select, strategy::ValueTree,
+    test_runner::TestRunner,
+};
 use serde_json::{Value as Json, json};
 
 use super::schema_file;
-use crate::support::{batch_builder::Batch, program::kafscope, random::Random};
+use crate::support::{batch_builder::Batch, program::kafscope, random::Random, sweep};
 
 const AVRO: (&str, &str) = (
     "node.avsc",
@@ -208,7 +211,7 @@ fn query() -> impl Strategy<Value = Query> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 12, max_shrink_iters: 0, failure_persistence: None, ..Default::default()
+        cases: sweep::size(12, 200), max_shrink_iters: 0, failure_persistence: None, ..Default::default()
     })]
 
     #[test]
@@ -224,6 +227,32 @@ proptest! {
     #[test]
     fn protobuf_agrees_with_a_full_read(values in values(protobuf(2), b"\0\0\0\0\x01\0"), query in query()) {
         check(Some(PROTO), &values, &query);
+    }
+}
+
+/// These conditions are simple enough to reject a record before the rest of it is read.
+#[test]
+fn early_rejection_selects_the_same_records() {
+    let mut runner = TestRunner::deterministic();
+    for (schema, valid, prefix) in
+        [(AVRO, avro(2), &b"\0\0\0\0\x01"[..]), (PROTO, protobuf(2), b"\0\0\0\0\x01\0")]
+    {
+        let values =
+            vec(values(valid, prefix), 5).new_tree(&mut runner).unwrap().current().concat();
+        for filter in [
+            "$.n == 1",
+            "$.n == 0 && $.s != 'a'",
+            "$.next.n >= 1 || $.next == 1",
+            "$.next == null || $.b == 'ff'",
+            "$.e == 'b' || $.e.n == 0 || $.f > 0.5",
+            "$.m.a == 2 || $.ns[1] == 1 || $['10'] == 1",
+            "$.xs[1].n > 0",
+            "$.xs.all(x, x.n > 0)",
+            "!$.xs.exists(x, x.next.n < 1 || x.xs.all(y, y.s == 'a'))",
+        ] {
+            let rows = select_records(Some(schema), ("value", &values), filter, &[]);
+            assert!((1..values.len()).contains(&rows.lines().count()), "{} {filter}", schema.0);
+        }
     }
 }
 

@@ -1,34 +1,22 @@
-//! Finds parts of JSON text on demand, without validating it.
-//!
-//! Invariant: in valid JSON, each part equals that of the full walk. In malformed JSON, the results
-//! are arbitrary.
+//! Finds parts of JSON text without validating it.
 
 use std::iter;
 
 use memchr::{memchr, memchr2, memmem};
 
-use super::{
-    Header, field::Content, framing::Framing, json, projection::WHOLE, reading::Subject,
-    select::Sources,
-};
-use crate::protocol::records::Payload;
+use crate::protocol::value_format::{Content, Framing, Sources, json, reading::Subject};
 
 /// Fewer bytes than this are quicker to skip than to search.
 const MIN_SEARCHED_BYTES: usize = 64;
 
 /// Text that starts with a JSON value, and may continue after it.
 #[derive(Clone, Copy)]
-pub(crate) struct LazyJson<'a>(&'a [u8]);
+pub(super) struct LazyJson<'a>(&'a [u8]);
 
 impl<'a> LazyJson<'a> {
     /// The object or array in a key or value, provided that no other format can decode it.
-    pub(crate) fn of_payload<'h>(
-        topic: Option<&str>,
-        payload: Payload,
-        bytes: &'a [u8],
-        headers: impl IntoIterator<Item = Header<'h>>,
-    ) -> Option<LazyJson<'a>> {
-        let in_header = Framing::of_headers(payload, headers);
+    pub(super) fn of(subject: Subject<'a>) -> Option<LazyJson<'a>> {
+        let Subject { bytes, in_header, .. } = subject;
         let prefix = Framing::of_prefix(bytes);
         let data = match prefix {
             Some(prefix) if prefix.is_compressed || in_header.is_some() => return None,
@@ -40,14 +28,12 @@ impl<'a> LazyJson<'a> {
             true => data.starts_with(b"{\""),
             false => json::starts_container(data),
         };
-        let subject =
-            Subject { topic, payload, bytes, in_header, framing: None, projection: WHOLE };
         (is_json && !Sources::current().has_binary_schema(subject))
             .then(|| LazyJson(data.trim_ascii_start()))
     }
 
     /// The last member called `name`; `None` if there is none, or if this is not an object.
-    pub(crate) fn member(self, name: &str) -> Option<LazyJson<'a>> {
+    pub(super) fn member(self, name: &str) -> Option<LazyJson<'a>> {
         let mut rest = after_token(self.0, b'{')?;
         let mut found = None;
         loop {
@@ -68,7 +54,7 @@ impl<'a> LazyJson<'a> {
     }
 
     /// `None` if this is not an array.
-    pub(crate) fn elements(self) -> Option<impl Iterator<Item = LazyJson<'a>>> {
+    pub(super) fn elements(self) -> Option<impl Iterator<Item = LazyJson<'a>>> {
         let first = after_token(self.0, b'[')?;
         let mut next = (!first.starts_with(b"]")).then_some(first);
         Some(iter::from_fn(move || {
@@ -80,7 +66,7 @@ impl<'a> LazyJson<'a> {
     }
 
     /// `None` if this is an object or an array.
-    pub(crate) fn scalar(self) -> Option<Content> {
+    pub(super) fn scalar(self) -> Option<Content> {
         json::leading_scalar(self.0)
     }
 }
