@@ -1,5 +1,7 @@
 //! Structural rules that the compiler does not check: layering, import cycles and file headers.
 
+#[path = "architecture/field_names.rs"]
+mod field_names;
 #[path = "architecture/imports.rs"]
 mod imports;
 

@@ -4,10 +4,15 @@
 use std::sync::OnceLock;
 
 use super::{Catalogue, Entry};
-use crate::protocol::schema::Versions;
+use crate::protocol::schema::Kind;
 
-/// API keys that have gained versions since, each with its last version at the time, or -1.
-const LAST_VERSIONS: [(i16, i16); 6] = [(28, 5), (42, 2), (88, 0), (89, 0), (93, -1), (94, -1)];
+/// The last version of each API, by key. This table never changes. Key 93 is left out, because
+/// Kafka has since given it to another API.
+const LAST_VERSIONS: [i16; 93] = [
+    13, 18, 11, 13, 7, 4, 8, 3, 10, 10, 6, 9, 4, 5, 5, 6, 5, 1, 5, 7, 6, 2, 6, 4, 5, 4, 5, 2, 5, 3,
+    3, 3, 4, 2, 2, 5, 2, 3, 3, 2, 2, 3, 2, 2, 1, 1, 0, 0, 1, 1, 0, 0, 2, 1, 1, 2, 3, 2, 0, 1, 2, 0,
+    4, 2, 0, 0, 2, 0, 1, 1, 0, 0, 0, 0, 1, 0, 1, 1, 2, 2, 1, 0, 0, 0, 0, 1, 0, 1, 0, 0, 1, 0, 0,
+];
 
 impl Catalogue {
     /// This catalogue without the API versions that were embedded after release 0.1.0. A catalogue
@@ -27,10 +32,30 @@ impl Catalogue {
 
 fn drop_later_versions(entry: &mut Entry) {
     // The definition is parsed on first use.
-    let key = entry.definition().ok().and_then(|parsed| parsed.api_key);
-    let last = LAST_VERSIONS.iter().find(|&&(api, _)| Some(api) == key);
-    if let (Some(&(_, max)), Some(Ok(definition))) = (last, entry.definition.get_mut()) {
-        definition.ever = Versions { min: 0, max };
-        definition.valid = definition.ever;
+    let _ = entry.definition();
+    if let Some(Ok(definition)) = entry.definition.get_mut()
+        && matches!(definition.kind, Kind::Request | Kind::Response)
+    {
+        let last = definition.api_key.and_then(|key| LAST_VERSIONS.get(usize::try_from(key).ok()?));
+        let max = last.copied().unwrap_or(-1);
+        definition.ever.max = max;
+        definition.valid.max = definition.valid.max.min(max);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::schema::{ApiKey, Direction};
+
+    #[test]
+    fn later_versions_and_apis_are_unknown() {
+        let first = Catalogue::current().as_of_first_release();
+        let knows =
+            |key, version| first.api_plan(ApiKey(key), Direction::Request, version).is_some();
+        for (key, last) in (0..).zip(LAST_VERSIONS) {
+            assert!(knows(key, last) && !knows(key, last + 1), "API key {key}");
+        }
+        assert!(!knows(93, 0) && !knows(94, 0));
     }
 }
