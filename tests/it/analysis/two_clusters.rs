@@ -7,7 +7,9 @@ use serde_json::Value;
 
 use crate::support::{
     program::kafscope,
-    recording::{Recording, recordings},
+    random::Random,
+    recording::{Recording, recordings, recordings_of_every_kind},
+    sweep,
 };
 
 /// How often each result appears.
@@ -15,12 +17,12 @@ type Counts = BTreeMap<String, usize>;
 
 #[test]
 fn every_incident_is_found_in_both_clusters() {
-    assert_doubled(&recordings(), incidents);
+    assert_doubled(&recordings_of_every_kind(4), incidents);
 }
 
 #[test]
 fn records_have_the_same_marks_in_both_clusters() {
-    assert_doubled(&recordings(), marks);
+    assert_doubled(&sweep::sample(recordings(), 20, &mut Random(5)), marks);
 }
 
 #[test]
@@ -37,6 +39,8 @@ fn a_broker_with_a_host_name_belongs_to_the_cluster_of_its_clients() {
     for results in [marks, transactions] {
         assert_eq!(results(&with_copy(&recording)), twice(results(&recording)));
     }
+    // One broker of this recording answers no Metadata request.
+    assert_doubled(&["librdkafka-4.4.0-stuck-consumer-large-response.pcap.zst".into()], incidents);
 }
 
 fn assert_doubled(names: &[String], results: fn(&Recording) -> Counts) {

@@ -13,7 +13,7 @@ use crate::analysis::history::{
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
+    ClientClusters, Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
 };
 
 /// If a connection keeps receiving the same Metadata response, only one response per interval
@@ -109,7 +109,35 @@ pub(super) fn snapshots(
     let mut snapshots: Vec<_> =
         exchanges.filter_map(|exchange| reader.snapshot(exchange)).collect();
     snapshots.sort_by_key(|snapshot| snapshot.time);
+    if reader.cluster_ids.len() > 1 {
+        add_unlisted_servers(index, &snapshots, reader.instances);
+    }
     (reader.cluster_ids, snapshots)
+}
+
+/// A broker with a host name that answers no Metadata request belongs to the cluster of its
+/// clients, if they agree.
+fn add_unlisted_servers(
+    index: &Index,
+    snapshots: &[MetadataSnapshot],
+    instances: &mut TopicInstances,
+) {
+    const UNKNOWN: usize = TopicInstances::UNKNOWN_CLUSTER;
+    let mut clients = ClientClusters::default();
+    for snapshot in snapshots {
+        clients.add(&snapshot.exchange, snapshot.cluster());
+    }
+    let mut clusters = HashMap::default();
+    for exchange in index.exchanges().filter(|it| !instances.servers.contains_key(&it.server())) {
+        let cluster = clients.cluster_of(instances, &exchange);
+        if cluster != UNKNOWN {
+            let common = clusters.entry(exchange.server()).or_insert(cluster);
+            *common = if *common == cluster { cluster } else { UNKNOWN };
+        }
+    }
+    for (server, cluster) in clusters {
+        instances.add_server(server, i64::MIN, cluster);
+    }
 }
 
 struct Reader<'r> {
