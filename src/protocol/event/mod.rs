@@ -22,8 +22,8 @@ pub use problem::{Code, FieldRef, Problem, RejectedAt, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub use units::n_bytes;
 pub(crate) use units::{
-    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, listed, n_trailing_bytes,
-    only_n_remain,
+    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, duration, listed,
+    n_trailing_bytes, only_n_remain, times,
 };
 pub use value::{Prefix, Value};
 pub use walker::{Stop, Walker};

@@ -1,4 +1,4 @@
-//! Time units, and counts formatted with their nouns.
+//! Time units, and the wording of counts and durations in prose.
 
 use std::{borrow::Borrow, fmt::Display};
 
@@ -20,6 +20,32 @@ pub(crate) fn counted(n: impl Display, noun: &str) -> String {
         _ if noun.ends_with("tch") => format!("{n} {noun}es"),
         _ => format!("{n} {noun}s"),
     }
+}
+
+/// How often something happened: "once", "twice" or "3 times".
+pub(crate) fn times(n: impl Display) -> String {
+    match n.to_string().as_str() {
+        "1" => "once".to_owned(),
+        "2" => "twice".to_owned(),
+        n => format!("{n} times"),
+    }
+}
+
+/// Rounds nanoseconds to one unit: "40 ms", "7.2 s" or "15 min". The argument may exceed `i64`, as
+/// the age of a timestamp in the wrong unit does.
+pub(crate) fn duration(nanos: impl Into<i128>) -> String {
+    const YEAR: i64 = 365 * DAY + DAY / 4;
+    const LONG_UNITS: [(i64, &str); 4] =
+        [(YEAR, "years"), (DAY, "days"), (HOUR, "h"), (MINUTE, "min")];
+    let nanos = nanos.into();
+    let (unit, name) = match LONG_UNITS.into_iter().find(|&(unit, _)| nanos >= (2 * unit).into()) {
+        Some(long) => long,
+        None if nanos >= SECOND.into() => (SECOND, "s"),
+        None => (MILLISECOND, "ms"),
+    };
+    let amount = nanos as f64 / unit as f64;
+    let n_decimals = usize::from(amount < 10.0);
+    format!("{} {name}", format!("{amount:.n_decimals$}").trim_end_matches(".0"))
 }
 
 /// Joins items as in a sentence: "a, b and c".
@@ -61,5 +87,13 @@ mod tests {
         let plurals = ["exchange", "batch", "entry", "key"].map(|noun| counted(0, noun));
         assert_eq!(plurals, ["0 exchanges", "0 batches", "0 entries", "0 keys"]);
         assert_eq!(counted(2, "epoch"), "2 epochs");
+    }
+
+    #[test]
+    fn durations_have_two_significant_digits_and_one_unit() {
+        let short = [400_000, 40 * MILLISECOND, 7_240 * MILLISECOND, 119 * SECOND];
+        assert_eq!(short.map(duration), ["0.4 ms", "40 ms", "7.2 s", "119 s"]);
+        let long = [15 * MINUTE, 3 * HOUR, 60 * HOUR, 20_000 * DAY];
+        assert_eq!(long.map(duration), ["15 min", "3 h", "2.5 days", "55 years"]);
     }
 }

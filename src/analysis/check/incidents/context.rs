@@ -5,11 +5,11 @@ use foldhash::HashMap;
 
 use super::{
     incident::{Circumstance, Incident},
-    phrases::duration,
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::Evidence;
 use crate::analysis::history::Subject;
+use crate::protocol::event::duration;
 
 impl Incident {
     /// Records the last change to `subjects`, such as a leader move, before the harm

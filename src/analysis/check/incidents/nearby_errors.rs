@@ -8,7 +8,6 @@ use foldhash::HashMap;
 use super::{
     incident::{Circumstance, Incident, Scope},
     kind::{IncidentKind::*, Property},
-    phrases::duration,
 };
 use crate::analysis::check::routine::is_start_up;
 use crate::analysis::history::{
@@ -17,7 +16,7 @@ use crate::analysis::history::{
     offsets::ClientKey,
     periods::{Period, Periods},
 };
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::{Entity, Exchange, Index};

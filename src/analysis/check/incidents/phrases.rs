@@ -1,27 +1,14 @@
-//! The wording of durations and lists in incident summaries.
+//! The wording of repetitions and lists in incident summaries.
 
-use crate::protocol::event::{MILLISECOND, MINUTE, SECOND};
-
-/// A duration in nanoseconds, e.g. `40 ms`, `7.2 s` or `15 min`.
-pub(super) fn duration(nanos: i64) -> String {
-    let (amount, unit) = match nanos {
-        ..SECOND => (nanos as f64 / MILLISECOND as f64, "ms"),
-        _ if nanos < 120 * SECOND => (nanos as f64 / SECOND as f64, "s"),
-        _ => (nanos as f64 / MINUTE as f64, "min"),
-    };
-    let digits = usize::from(amount < 10.0);
-    let amount = format!("{amount:.digits$}");
-    format!("{} {unit}", amount.trim_end_matches(".0"))
-}
+use crate::protocol::event::{MILLISECOND, SECOND, duration, listed, times};
 
 /// How often and for how long, e.g. `once, for 7.2 s` or `twice, for about 6 s each`.
 pub(super) fn occasions(lengths: &[i64]) -> String {
     let longest = lengths.iter().copied().max().unwrap_or(0);
-    let how_often = match lengths.len() {
-        1 => return format!("once, for {}", duration(longest)),
-        2 => "twice".to_owned(),
-        n => format!("{n} times"),
-    };
+    let how_often = times(lengths.len());
+    if lengths.len() == 1 {
+        return format!("{how_often}, for {}", duration(longest));
+    }
     if lengths.iter().any(|&length| length < longest - longest / 4) {
         return format!("{how_often}, for up to {}", duration(longest));
     }
@@ -36,13 +23,12 @@ pub(super) fn occasions(lengths: &[i64]) -> String {
 pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     const MAX_LISTED: usize = 3;
     let mut names = names.into_iter();
-    let listed: Vec<String> =
-        names.by_ref().take(MAX_LISTED).map(|name| name.to_string()).collect();
-    match (listed.as_slice(), names.count()) {
-        ([first @ .., last], 0) if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        (_, 0) => listed.concat(),
-        (_, more) => format!("{} and {more} more", listed.join(", ")),
+    let mut items = Vec::from_iter(names.by_ref().take(MAX_LISTED).map(|name| name.to_string()));
+    match names.count() {
+        0 => {}
+        more => items.push(format!("{more} more")),
     }
+    listed(&items)
 }
 
 /// Joins the clauses that are not empty, e.g. `a, b, or c`.
@@ -57,12 +43,6 @@ pub(super) fn alternatives(clauses: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn durations_have_two_significant_digits_and_a_unit() {
-        let texts = [400_000, 40 * MILLISECOND, 7_240 * MILLISECOND, 900 * SECOND].map(duration);
-        assert_eq!(texts, ["0.4 ms", "40 ms", "7.2 s", "15 min"]);
-    }
 
     #[test]
     fn long_lists_are_abbreviated() {

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use super::{incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic};
+use super::{incident::Incident, kind::IncidentKind, traffic::Traffic};
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-use crate::protocol::event::{MILLISECOND, MINUTE, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, MINUTE, SECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 

@@ -2,12 +2,11 @@
 
 use serde_json::{Value as Json, json};
 
-use super::stats::wording::duration;
 use crate::analysis::check::Coverage;
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::timestamp;
 use crate::output::render::text::time_of_day;
-use crate::protocol::event::{MINUTE, counted};
+use crate::protocol::event::{MINUTE, counted, duration};
 
 /// The longest time that a detector needs: the default `transaction.timeout.ms`.
 const LONGEST_RULE: i64 = MINUTE;

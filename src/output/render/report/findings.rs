@@ -10,7 +10,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::model::{escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day};
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, times};
 
 /// Writes one line per finding, or one per occurrence with [`Extent::All`].
 pub fn findings_text(
@@ -108,8 +108,8 @@ pub(super) fn locations(occurrences: &[Occurrence], count: u64) -> String {
     match (count, location.is_empty()) {
         (1, true) => String::new(),
         (1, false) => format!(" ({location})"),
-        (n, true) => format!(" ({n} times)"),
-        (n, false) => format!(" ({n} times: {location})"),
+        (n, true) => format!(" ({})", times(n)),
+        (n, false) => format!(" ({}: {location})", times(n)),
     }
 }
 

@@ -308,7 +308,7 @@ fn the_failed_attempts_of_the_only_host_do_not_prove_a_crash() {
     assert_mentions(&finding, "was unreachable from 10.0.0.1");
     assert_mentions(&finding, "no other host's traffic");
     let report = kafscope(&["check", "-"], &net.file).stdout;
-    assert!(report.contains("(3.00 s); traffic to 1 of 2"), "{report}");
+    assert!(report.contains("(3 s); traffic to 1 of 2"), "{report}");
 
     let mut net = Network::new();
     let mut survivor = net.bootstrap(2, 9092);

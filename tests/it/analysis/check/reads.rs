@@ -466,7 +466,7 @@ fn commits_are_off_by_one_only_if_none_is_right() {
         });
         scene
     };
-    committing(|_| 1).only("commit-off-by-one", "8 of 8 times");
+    committing(|_| 1).only("commit-off-by-one", "8 of 8 commits");
     committing(|_| 0).assert_quiet();
     committing(|_| 2).assert_quiet();
     committing(|second| i64::from(second != 5)).assert_quiet();

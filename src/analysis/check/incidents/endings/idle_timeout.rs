@@ -7,17 +7,14 @@
 use super::{group, incident};
 use crate::analysis::check::{
     evidence::{SegmentRef, Sign},
-    incidents::{
-        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::history::{
     Absence,
     endings::{Outcome, Reason, TcpConnection},
     periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::protocol::schema::Direction;
 use crate::source::session::Close;
 

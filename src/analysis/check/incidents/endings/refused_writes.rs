@@ -6,15 +6,14 @@ use super::{group, incident};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef, SegmentRef},
     incidents::{
-        incident::Incident, kind::IncidentKind, phrases::list, requests::wording::times,
-        settings::Setting, traffic::Traffic,
+        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
     Subject,
     endings::{Reason, TcpConnection},
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, times};
 use crate::source::session::Exchange;
 
 /// Reports one incident per client.

@@ -5,11 +5,10 @@ use super::incident;
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
-    phrases::duration,
     traffic::Traffic,
 };
 use crate::analysis::history::endings::{Reason, TcpConnection};
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 
 /// Reports one incident for all clients, since the session lifetime is a setting of the listener.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Option<Incident> {

@@ -10,7 +10,6 @@ use crate::analysis::check::{
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
-        phrases::duration,
         traffic::{ClientKey, Traffic},
     },
 };
@@ -18,7 +17,7 @@ use crate::analysis::history::{
     defaults::AUTO_COMMIT_INTERVAL,
     offsets::{Offsets, Position},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Partition};
 

@@ -7,15 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::evidence::{MIN_SETTLED, REBALANCE_NOTICE, scope};
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind, Member};
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 
 /// The members of a group that have no partitions.
 struct IdleMembers<'g> {

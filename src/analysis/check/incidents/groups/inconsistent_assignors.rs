@@ -10,10 +10,11 @@ use crate::analysis::check::{
         incident::Incident,
         kind::IncidentKind,
         phrases::list,
-        requests::wording::{clients, quoted, times},
+        requests::wording::{clients, quoted},
         traffic::Traffic,
     },
 };
+use crate::protocol::event::times;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
 

@@ -8,14 +8,13 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
         requests::wording::clients,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
 };
 use crate::analysis::history::defaults::FETCH_MAX_WAIT;
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
 

@@ -6,8 +6,7 @@ use super::evidence::{REBALANCE_NOTICE, consequences, departure, leave, library,
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
-    phrases::{alternatives, duration, list},
-    requests::wording::times,
+    phrases::{alternatives, list},
     settings::Setting,
     traffic::Traffic,
 };
@@ -15,7 +14,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
     periods::Period,
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration, times};
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let group = analysis.group;

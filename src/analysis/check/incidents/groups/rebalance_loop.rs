@@ -7,20 +7,15 @@ use super::evidence::{
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        libraries::Library,
-        phrases::{alternatives, duration},
-        requests::wording::times,
-        settings::Setting,
-        traffic::Traffic,
+        incident::Incident, kind::IncidentKind, libraries::Library, phrases::alternatives,
+        settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
     groups::{GroupAnalysis, GroupKind, Rebalance, Trigger},
     periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
 /// How many of a rebalance loop's most frequent causes the summary names.

@@ -9,12 +9,8 @@ use super::evidence::{
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        libraries::Library,
-        phrases::{alternatives, duration},
-        settings::Setting,
-        traffic::Traffic,
+        incident::Incident, kind::IncidentKind, libraries::Library, phrases::alternatives,
+        settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
@@ -23,7 +19,7 @@ use crate::analysis::history::{
     periods::Period,
     waits::allowed_wait,
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Reports a group's longest wait for a member, and counts the other waits. Omits the waits that

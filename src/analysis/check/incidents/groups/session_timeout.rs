@@ -11,8 +11,7 @@ use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     libraries::Library,
-    phrases::{alternatives, duration, list},
-    requests::wording::times,
+    phrases::{alternatives, list},
     traffic::Traffic,
 };
 use crate::analysis::history::{
@@ -20,7 +19,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, GroupEventKind, Member},
     periods::Period,
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration, times};
 
 pub(super) struct Eviction<'g> {
     member: &'g Member,

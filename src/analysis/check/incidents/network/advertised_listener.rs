@@ -8,18 +8,13 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::{
     defaults::BROKER_SESSION_TIMEOUT,
     reach::{Miss, MissKind},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::source::session::{Endpoint, Exchange};
 
 pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<Incident> {
@@ -173,9 +168,9 @@ fn never_tried(traffic: &Traffic<'_>, miss: &Miss<'_>, lookups: &[Exchange]) -> 
     };
     let mut incident = of_exchanges(traffic, miss, lookups, lookup);
     incident.summary = format!(
-        "looked up its brokers {} times in {}, but never connected to {}, and neither wrote nor \
+        "looked up its brokers {} in {}, but never connected to {}, and neither wrote nor \
          read anything",
-        lookups.len(),
+        times(lookups.len()),
         duration(span(lookups)),
         list(addresses(miss)),
     );

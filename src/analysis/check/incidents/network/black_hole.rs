@@ -14,12 +14,12 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::{Impact, IncidentKind},
-        phrases::{duration, list},
+        phrases::list,
         traffic::Traffic,
     },
 };
 use crate::analysis::history::periods::Period;
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::source::session::{End, Handshake, Stall, StallCause};
 
 /// Only segments above the default MSS can be too large for an IPv4 path (RFC 9293 section 3.7.1).

@@ -11,14 +11,14 @@ use super::connections::{
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::{Impact, IncidentKind},
-    phrases::{duration, list},
+    phrases::list,
     traffic::Traffic,
 };
 use crate::analysis::history::{
     defaults::RECONNECT_BACKOFF_MAX,
     periods::{Period, Periods},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::source::session::{Endpoint, StallCause};
 
 /// The failures of one host to connect to one broker, while the broker served other hosts.

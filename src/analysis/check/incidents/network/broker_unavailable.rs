@@ -18,12 +18,7 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::{
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
@@ -31,7 +26,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{LeaderMove, Node, TopicPartition, Topology},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Close, Exchange, Handshake};

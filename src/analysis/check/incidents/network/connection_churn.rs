@@ -8,12 +8,11 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 
 /// A connection is short-lived if its client closes it within this time. Clients keep even an
 /// unused connection for 9 minutes (`connections.max.idle.ms`), and give up on a request only after

@@ -16,13 +16,13 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::{Impact, IncidentKind},
-        phrases::{duration, list, occasions},
+        phrases::{list, occasions},
         settings::Setting,
         traffic::Traffic,
     },
 };
 use crate::analysis::history::{defaults::CLASSIC_HEARTBEAT_INTERVAL, periods::Period};
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
 
 /// The shortest zero window that is a stall. A window that reopens before the first probe

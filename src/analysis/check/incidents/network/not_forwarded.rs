@@ -7,15 +7,10 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use super::connections::{TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::{defaults::RETRY_BACKOFF, endings::Reason, periods::Period};
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::source::session::{FailureKind, ResetCause};
 
 /// A client's wait for a failed connection is mentioned if it reaches `retry.backoff.ms`, the pause

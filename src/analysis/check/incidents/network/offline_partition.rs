@@ -9,7 +9,7 @@ use crate::analysis::check::{
     incidents::{
         incident::{Incident, Scope},
         kind::IncidentKind,
-        phrases::{duration, list},
+        phrases::list,
         traffic::Traffic,
     },
 };
@@ -18,7 +18,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{Node, PartitionState, Topic, TopicPartition},
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
 
 /// How long a partition must lack a leader to be reported. A cluster replaces a failed leader

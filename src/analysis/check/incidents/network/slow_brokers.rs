@@ -19,17 +19,12 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::Evidence,
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, occasions},
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, phrases::occasions, traffic::Traffic},
 };
 use crate::analysis::history::{
     Subject, defaults::OFFSETS_COMMIT_TIMEOUT, periods::Period, waits::WaitPart,
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 use IncidentKind::{BrokerUnavailable, LongWait, SlowBroker, SlowReplication};

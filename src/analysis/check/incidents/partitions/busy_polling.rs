@@ -8,13 +8,12 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
 };
 use crate::analysis::history::{defaults::FETCH_MAX_WAIT, offsets::Offsets};
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, duration};
 
 /// A connection is busy polling above this rate of empty fetches, which is ten times the rate of an
 /// idle consumer with the default `fetch.max.wait.ms`.

@@ -65,7 +65,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         Some(Incident {
             summary: format!(
                 "commits one too low, at the offset of the last record that it has read ({} of {} \
-                 times); {consequence}",
+                 commits); {consequence}",
                 tally.n_short, tally.n_commits,
             ),
             advice: "commit the offset of the next record, which is that of the last one plus one"

@@ -11,10 +11,7 @@ use super::backoffs::Backoffs;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        groups::idle_consumers,
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
+        groups::idle_consumers, incident::Incident, kind::IncidentKind, phrases::list,
         traffic::Traffic,
     },
 };
@@ -25,7 +22,7 @@ use crate::analysis::history::{
     offsets::{Consumer, Ends, Offsets, Position, Sample, Starts, latest},
     periods::{Period, Periods},
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::source::session::Partition;
 
 /// Lag is reported only if the consumer's next record has waited for `auto.commit.interval.ms`.

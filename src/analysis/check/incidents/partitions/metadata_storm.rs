@@ -5,11 +5,9 @@ use foldhash::{HashMap, HashSet};
 use super::bursts;
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{
-        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
-        traffic::Traffic,
-    },
+    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
+use crate::protocol::event::{duration, times};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Repeated Metadata requests above this rate are a storm. Clients refresh every 5 minutes
@@ -58,10 +56,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 format!("asks again, and gets {size} bytes")
             })?;
         incident.summary = format!(
-            "repeated a Metadata request{} {} times in {} ({} per second, {bytes} bytes of \
+            "repeated a Metadata request{} {} in {} ({} per second, {bytes} bytes of \
              responses)",
             if is_for_all_topics { " for all topics" } else { "" },
-            load.requests,
+            times(load.requests),
             duration(load.duration),
             load.per_second,
         );

@@ -8,7 +8,6 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
@@ -17,7 +16,7 @@ use crate::analysis::history::{
     defaults::FETCH_MAX_WAIT,
     offsets::{Delivery, Ends, Fetcher, Offsets, Position},
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::source::session::Partition;
 
 /// Records must be held back for twice the default `fetch.max.wait.ms` to be reported. A shorter

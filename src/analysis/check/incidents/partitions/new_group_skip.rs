@@ -95,14 +95,19 @@ impl<'o> Run<'o> {
     }
 
     /// Whether the application that read `before` has restarted under this new group id, past the
-    /// start of the log. Either its client id and host are both unchanged, or the group ids have a
-    /// common prefix and about the same length, like `app-17` and `app-42`.
+    /// start of the log. Either its client id and host are both unchanged, or the group ids are
+    /// similar.
     fn continues(&self, before: &Run<'_>) -> bool {
-        let pairs = self.group.bytes().zip(before.group.bytes());
-        let n_common = pairs.take_while(|(new, old)| new == old).count();
-        let has_similar_id = n_common > 0 && self.group.len().abs_diff(before.group.len()) <= 1;
-        self.has_started_late && (self.client == before.client || has_similar_id)
+        self.has_started_late
+            && (self.client == before.client || are_similar(self.group, before.group))
     }
+}
+
+/// Whether two group ids have the same first word and about the same length, like `app-17` and
+/// `app-42`.
+fn are_similar(one: &str, other: &str) -> bool {
+    let [word, other_word] = [one, other].map(|id| id.split(|c: char| !c.is_alphabetic()).next());
+    word != Some("") && word == other_word && one.len().abs_diff(other.len()) <= 1
 }
 
 fn incident(
@@ -148,4 +153,18 @@ fn incident(
         share: share(skipped, covered),
         ..incident
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::are_similar;
+
+    #[test]
+    fn similar_group_ids_share_a_whole_word() {
+        assert!(are_similar("app-17", "app-42") && are_similar("billing9", "billing10"));
+        assert!(!are_similar("order-fulfilment-reader-eu-01", "offline-fraud-scoring-batch-a"));
+        assert!(!are_similar("order-17", "orders-4"));
+        assert!(!are_similar("17-audit", "18-email"));
+        assert!(!are_similar("app-17", "app-reporting"));
+    }
 }

@@ -6,14 +6,13 @@ use super::evidence::{Citations, Shown, by_consumer, distances, n_offsets, nothi
 use crate::analysis::check::incidents::{
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
-    phrases::duration,
     traffic::Traffic,
 };
 use crate::analysis::history::{
     defaults::{AUTO_COMMIT_INTERVAL, CONNECT_OFFSET_FLUSH_INTERVAL},
     offsets::{FetchRun, JumpCause, Offsets},
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 
 /// A group that lost its position in a restart is reported if it read without committing for 1.5
 /// times `auto.commit.interval.ms`, so that an automatic commit was overdue.

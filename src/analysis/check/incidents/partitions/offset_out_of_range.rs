@@ -15,7 +15,7 @@ use crate::analysis::check::{
     incidents::{
         incident::{Incident, RecordHarm},
         kind::IncidentKind,
-        requests::wording::{clients, times},
+        requests::wording::clients,
         settings::Setting,
         traffic::Traffic,
     },
@@ -25,7 +25,7 @@ use crate::analysis::history::{
     offsets::{ConsumerProgress, Jump, JumpCause, Offsets, Position},
     retries::Resolution,
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, times};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
 

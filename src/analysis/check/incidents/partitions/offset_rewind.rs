@@ -6,13 +6,12 @@
 use std::collections::HashSet;
 
 use super::evidence::{Citations, Shown, by_consumer, n_offsets, share};
-use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, requests::wording::times, traffic::Traffic,
-};
+use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
 use crate::analysis::history::{
     Subject,
     offsets::{ConsumerProgress, JumpCause, Offsets, Position, latest},
 };
+use crate::protocol::event::times;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
 

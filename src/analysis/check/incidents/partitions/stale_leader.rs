@@ -7,7 +7,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{duration, list},
+        phrases::list,
         traffic::{ClientKey, Traffic},
     },
 };
@@ -16,7 +16,7 @@ use crate::analysis::history::{
     reach::{LeaderHistory, LeaderUpdate},
     topology::TopicPartition,
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::source::session::Exchange;
 
 /// A request to the former leader is excused for `retry.backoff.ms` after the client learned of the

@@ -7,13 +7,13 @@ use foldhash::HashMap;
 use super::evidence::{Citations, Shown, by_consumer, is_mask, nothing_between, quoted_key};
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic},
+    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::{
     groups::{Group, GroupAnalysis, GroupEventKind},
     offsets::{Consumer, FetchRun, Offsets, batches, partition_of, visit_records},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::payload::guess;
 use crate::protocol::records::Codec;
 use crate::protocol::schema::{
@@ -129,11 +129,11 @@ fn incident(
     let last = fetch_runs.last()?.start;
     let period = last.time.saturating_sub(first.time);
     let mut summary = format!(
-        "is stuck at offset {} of {}: it fetched the records there {} times in {} and never got \
+        "is stuck at offset {} of {}: it fetched the records there {} in {} and never got \
          past them",
         first.offset,
         offsets.reader.label(partition),
-        fetch_runs.len(),
+        times(fetch_runs.len()),
         duration(period),
     );
     if stalls.len() > 1 {

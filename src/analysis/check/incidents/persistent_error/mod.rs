@@ -11,13 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     incident::Incident,
     kind::IncidentKind,
-    phrases::duration,
     requests::{creations, wording::clients},
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::analysis::history::{Absence, Subject, periods::Period};
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 use remedies::{Remedy, remedy};

@@ -2,7 +2,6 @@
 
 use super::operations::group;
 use crate::analysis::check::incidents::{
-    phrases::duration,
     requests::wording::{general_advice, quoted},
     settings::Setting,
     traffic::Traffic,
@@ -11,7 +10,7 @@ use crate::analysis::history::{
     defaults::{MAX_SESSION_TIMEOUT, MIN_SESSION_TIMEOUT},
     fields::Fields,
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;

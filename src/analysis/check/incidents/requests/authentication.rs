@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use super::{
     outcomes::Target,
     streaks::{Failure, Streak, incident, persist, streaks},
-    wording::{clients, quoted, times},
+    wording::{clients, quoted},
 };
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
 };
+use crate::protocol::event::times;
 use crate::protocol::schema::{
     ApiKey,
     error_codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},

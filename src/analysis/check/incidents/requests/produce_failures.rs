@@ -13,11 +13,10 @@ use super::{
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, libraries::Library, phrases::duration,
-    settings::Setting, traffic::Traffic,
+    incident::Incident, kind::IncidentKind, libraries::Library, settings::Setting, traffic::Traffic,
 };
 use crate::analysis::history::defaults::MAX_IN_FLIGHT;
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 

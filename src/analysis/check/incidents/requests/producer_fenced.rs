@@ -14,7 +14,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::transactions::{Transactional, is_epoch_error};
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -97,7 +97,8 @@ fn report(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
                 ),
                 1 => format!("two producers share the id; {newer} fenced {older}, and {failed}"),
                 _ => format!(
-                    "producers that share the id fenced each other {n} times; {failed} for {older}"
+                    "producers that share the id fenced each other {}; {failed} for {older}",
+                    times(n)
                 ),
             },
             "give each running producer its own transactional id, and stop the old instance \

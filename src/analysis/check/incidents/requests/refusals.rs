@@ -7,17 +7,12 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{
-        libraries::Library,
-        phrases::{duration, list},
-        settings::Setting,
-        traffic::Traffic,
-    },
+    incidents::{libraries::Library, phrases::list, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::history::{
     TopicLimit, fields::Fields, offsets::visit_records, topology::TopicPartition,
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::protocol::records::LOG_OVERHEAD;
 use crate::protocol::schema::error_codes::*;
 use crate::source::session::Exchange;

@@ -8,7 +8,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{duration, list},
+        phrases::list,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
@@ -17,7 +17,7 @@ use crate::analysis::history::{
     defaults::QUOTA_WINDOW,
     periods::{Period, Periods},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 

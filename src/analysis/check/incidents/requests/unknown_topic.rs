@@ -13,14 +13,10 @@ use super::{
     wording::{clients, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::{duration, list},
-    settings::Setting,
-    traffic::Traffic,
+    incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
 };
 use crate::analysis::history::periods::Period;
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
     ApiKey,

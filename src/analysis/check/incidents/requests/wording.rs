@@ -31,14 +31,6 @@ pub(crate) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> S
     }
 }
 
-/// How often something happened, e.g. `once` or `3 times`.
-pub(crate) fn times(n: usize) -> String {
-    match n {
-        1 => "once".to_owned(),
-        _ => format!("{n} times"),
-    }
-}
-
 /// The name of an exchange's API; empty if it is unknown.
 pub(super) fn api_name(exchange: &Exchange) -> &'static str {
     let name = exchange.api.and_then(|(key, _)| ApiKey(key).name());

@@ -14,7 +14,7 @@ use crate::analysis::check::{
         kind::IncidentKind,
         libraries::Library,
         partitions::evidence::{Citations, Shown},
-        requests::wording::{clients, times},
+        requests::wording::clients,
         settings::Setting,
         traffic::Traffic,
     },
@@ -24,7 +24,7 @@ use crate::analysis::history::{
     offsets::{Duplicate, Offsets},
     periods::Period,
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
 

@@ -14,11 +14,7 @@ use foldhash::HashMap;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
-        settings::Setting,
-        traffic::Traffic,
+        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
@@ -27,7 +23,7 @@ use crate::analysis::history::{
     offsets::{Log, Offsets, Replica, Watermarks},
     transactions::{Outcome, Transaction, Transactional},
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::source::session::Exchange;
 
 /// How long a transaction that its producer has abandoned must block a partition: the interval at

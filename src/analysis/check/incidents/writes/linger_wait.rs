@@ -12,13 +12,12 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
         settings::Setting,
         traffic::{ClientKey, Traffic},
     },
 };
 use crate::analysis::history::offsets::visit_records;
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 

@@ -6,13 +6,12 @@ use crate::analysis::check::{
         incident::Incident,
         kind::IncidentKind,
         partitions::bursts::{self, Request},
-        phrases::duration,
         settings::Setting,
         traffic::Traffic,
     },
 };
 use crate::analysis::history::defaults::BATCH_SIZE;
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, duration};
 use crate::protocol::schema::ApiKey;
 
 /// Above 25 Produce requests a second, a `linger.ms` of 100 would put at least three records into

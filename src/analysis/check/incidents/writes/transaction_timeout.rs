@@ -11,11 +11,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::duration,
-        requests::{
-            TRANSACTIONAL_APIS,
-            wording::{clients, times},
-        },
+        requests::{TRANSACTIONAL_APIS, wording::clients},
         settings::Setting,
         traffic::Traffic,
     },
@@ -25,7 +21,7 @@ use crate::analysis::history::{
     failure::Failure,
     transactions::{Transaction, TransactionEventKind, Transactional},
 };
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;

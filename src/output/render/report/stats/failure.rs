@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::{rfc3339, time_of_day};
 use crate::analysis::history::failure::Failure;
+use crate::protocol::event::times;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -16,7 +17,7 @@ pub(super) fn failure(failure: &Failure) -> String {
     }
     let until = time_of_day(failure.last_time);
     let last = failure.last;
-    format!("{text}, {count} times until {until} (exchange {last})")
+    format!("{text}, {} until {until} (exchange {last})", times(count))
 }
 
 /// The JSON members of an error event.

@@ -16,7 +16,7 @@ use crate::analysis::check::incidents::{
     incident::Incident,
     kind::{Impact, IncidentKind},
     libraries::Library,
-    phrases::{duration, list},
+    phrases::list,
     settings::Setting,
     traffic::Traffic,
 };
@@ -27,7 +27,7 @@ use crate::analysis::history::{
     offsets::Offsets,
     periods::Period,
 };
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
 use waits::{MIN_WAIT, Obstacle, UnreadSearch, Wait};

@@ -8,7 +8,7 @@ use crate::analysis::stats::clients::{
     is_preliminary, is_transient, retry_api,
 };
 use crate::output::render::report::stats::timeline::wording::clock;
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -66,7 +66,7 @@ impl Summary {
         facts.extend(endings(activity, length));
         facts.extend(presence(activity, length));
         if let Some(wait @ MIN_WAIT..) = activity.slowest_produce {
-            facts.push((Rank::Unusual, format!("Produce took up to {}", rounded(wait))));
+            facts.push((Rank::Unusual, format!("Produce took up to {}", duration(wait))));
         }
         facts.sort_by_key(|&(rank, _)| Reverse(rank));
         let is_too_long = |clauses: &[Fact]| {
@@ -232,7 +232,7 @@ fn with_age(rank: Rank, text: String, transfer: &Transfer) -> Fact {
     let Some(ms) = transfer.last_age_ms.filter(|ms| ms.unsigned_abs() >= MIN_AGE_MS) else {
         return (rank, text);
     };
-    let age = rounded_ms(ms.unsigned_abs());
+    let age = duration(i128::from(ms).abs() * i128::from(MILLISECOND));
     let dated = if ms > 0 { format!("{age} old") } else { format!("dated {age} ahead") };
     (rank.max(Rank::Unusual), format!("{text}, the last {dated}"))
 }
@@ -261,8 +261,8 @@ fn errors(activity: &Activity, length: Length) -> Vec<Fact> {
         });
         match delay {
             _ if errors.count() < MIN_REPEATS => {}
-            Some(delay) if retry != api => text += &format!(", {retry} {} later", rounded(delay)),
-            Some(delay) => text += &format!(", retried after {}", rounded(delay)),
+            Some(delay) if retry != api => text += &format!(", {retry} {} later", duration(delay)),
+            Some(delay) => text += &format!(", retried after {}", duration(delay)),
             None if length == Length::Brief => {}
             None => text += &format!(" from {}", clock(errors.first, SECOND)),
         }
@@ -313,7 +313,7 @@ fn pauses(activity: &Activity) -> impl Iterator<Item = Fact> {
             return None;
         }
         let start = clock(pause.period.start, SECOND);
-        let length = rounded(pause.period.length());
+        let length = duration(pause.period.length());
         let mut text = match pause.is_final {
             true => format!("{verb} none after {start}"),
             false => format!("{verb} none in the {length} after {start}"),
@@ -391,14 +391,14 @@ fn is_dispensable(api: ApiKey) -> bool {
 fn into_request(api: ApiKey, ends: &EndCount) -> String {
     let text = format!("{} into {api}", waits(ends));
     match ends.allowed_waits.first().filter(|_| ends.allowed_waits.len() == 1) {
-        Some(&allowed) => format!("{text}, which may wait {}", rounded(allowed)),
+        Some(&allowed) => format!("{text}, which may wait {}", duration(allowed)),
         None => text,
     }
 }
 
 fn waits(ends: &EndCount) -> String {
     let mut range: Vec<_> =
-        ends.waits.first().into_iter().chain(ends.waits.last()).copied().map(rounded).collect();
+        ends.waits.first().into_iter().chain(ends.waits.last()).copied().map(duration).collect();
     range.dedup();
     range.join(" to ")
 }
@@ -413,7 +413,7 @@ fn presence(activity: &Activity, length: Length) -> Option<Fact> {
         let text = format!("connected {}", times(n_visits));
         parts.push(match visits.map(|period| period.length()).max() {
             Some(longest) if left < i64::MAX => {
-                format!("{text} for up to {}", rounded(longest.max(MILLISECOND)))
+                format!("{text} for up to {}", duration(longest.max(MILLISECOND)))
             }
             _ => text,
         });
@@ -450,31 +450,4 @@ fn names(names: impl ExactSizeIterator<Item = impl ToString>, noun: &str) -> Str
         return counted(names.len(), noun);
     }
     names.map(|name| escape_unquoted(&name.to_string())).collect::<Vec<_>>().join(" and ")
-}
-
-fn times(n: u64) -> String {
-    match n {
-        1 => "once".to_owned(),
-        2 => "twice".to_owned(),
-        n => format!("{n} times"),
-    }
-}
-
-fn rounded(nanos: i64) -> String {
-    rounded_ms((nanos / MILLISECOND).unsigned_abs())
-}
-
-/// A duration in one unit. It is in milliseconds because a timestamp in the wrong unit is off by
-/// more years than nanoseconds can hold.
-fn rounded_ms(ms: u64) -> String {
-    const UNITS: [(f64, &str); 4] =
-        [(31_557_600.0, "years"), (86_400.0, "days"), (3_600.0, "h"), (60.0, "min")];
-    let seconds = ms as f64 / 1e3;
-    match UNITS.into_iter().find(|(length, _)| seconds >= 2.0 * length) {
-        Some((length, unit)) => format!("{:.0} {unit}", seconds / length),
-        None if ms >= 10_000 => format!("{seconds:.0} s"),
-        None if ms >= 1_000 => format!("{} s", (seconds * 10.0).round() / 10.0),
-        None if ms > 0 => format!("{ms} ms"),
-        None => "<1 ms".to_owned(),
-    }
 }
