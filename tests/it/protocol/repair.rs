@@ -69,6 +69,22 @@ fn produce_without_transaction() -> (Vec<u8>, usize) {
 }
 
 #[test]
+fn a_string_that_has_lost_bytes_is_not_shortened() {
+    let (catalogue, api, mut random) = (Catalogue::current(), ApiKey(42), Random(3));
+    for version in [1, 2].repeat(10) {
+        let name = format!("orders-{}", random.word());
+        let plan = catalogue.api_plan(api, Direction::Request, version).unwrap();
+        let body = body(plan, &json!({"GroupsNames": [name, "audit"]})).unwrap();
+        let mut frame = request_frame(catalogue, api, version, 7, Some("shop"), &body);
+        let at = memchr::memmem::find(&frame, name.as_bytes()).unwrap() + random.below(5);
+        frame.drain(at..=at + random.below(3));
+        assert_refused("", &frame, "is not printed");
+    }
+    let without_s = unhex("0000001e002a000200000007000a6b616673636f70652d310002076f7264657200");
+    assert_refused("", &without_s, "data may have been lost");
+}
+
+#[test]
 fn a_legal_null_is_kept() {
     let (valid, name_at) = produce_without_transaction();
     // The name's length is n instead of n+1; then the counts around it are too.

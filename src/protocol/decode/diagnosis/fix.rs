@@ -125,6 +125,21 @@ impl Case<'_> {
         fix
     }
 
+    /// Whether `fix` lowers one number by as much as the size prefix exceeds the message. A length
+    /// and the size then agree on bytes that are not there.
+    pub(super) fn hides_lost_bytes(&self, fix: &Fix) -> bool {
+        let number =
+            |bytes: &[u8]| bytes.iter().fold(0, |high: i64, &low| high << 8 | i64::from(low));
+        let ([edit], Some(size)) = (fix.own_edits(), self.size()) else {
+            return false;
+        };
+        let n_lost = size - (self.bytes.len() as i64 - 4);
+        let old = self.bytes.get(edit.range.clone()).unwrap_or_default();
+        old.len() == edit.replacement.len()
+            && n_lost > 0
+            && number(old).checked_sub(number(&edit.replacement)) == Some(n_lost)
+    }
+
     /// The fix that gives a size prefix to the message that ends at `end`, before other messages.
     pub(super) fn separation(&self, end: usize, later: Option<Edit>) -> Fix {
         let size = size_edit(0..self.start, end.saturating_sub(self.start));

@@ -232,6 +232,11 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     let is_size_wrong = case.start == 4 && case.size().is_some() && !case.has_correct_size();
     for mistake in mistakes.iter_mut().filter(|_| is_size_wrong) {
         mistake.cost += cost::WRONG_SIZE_TOO;
+        if mistake.fixes.iter().any(|fix| case.hides_lost_bytes(fix)) {
+            mistake.message +=
+                "; the size prefix is too large by as much, so data may have been lost there";
+            mistake.fixes.clear();
+        }
     }
     repairs.append(&mut mistakes);
     for repair in &mut repairs {
