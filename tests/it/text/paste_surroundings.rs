@@ -4,7 +4,7 @@
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value as Json, json};
 
-use crate::support::program::kafscope;
+use crate::support::{program::kafscope, sweep};
 
 /// Log lines, in which `#` stands for a decimal digit and `%` for a hex digit.
 const LOG_LINES: [&str; 28] = [
@@ -77,7 +77,7 @@ fn log_lines_change_nothing() {
             let alone = notation(&random.heartbeat(size_error));
             let expected = decoded(&alone);
             assert_eq!(expected[0][0], "Heartbeat", "{alone}");
-            for _ in 0..4 {
+            for _ in 0..sweep::size(1, 4) {
                 let paste = format!("{}\n{alone}\n{}\n", random.log(), random.log());
                 assert_eq!(decoded(&paste), expected, "{paste}");
             }
@@ -86,9 +86,19 @@ fn log_lines_change_nothing() {
 }
 
 #[test]
+fn an_address_above_the_bytes_is_not_their_start() {
+    let mut random = Random(4);
+    for notation in NOTATIONS {
+        let alone = notation(&random.heartbeat(0));
+        let paste = format!("buffer at 0x00007f41{:08x}\n{alone}\n", random.below(1 << 31));
+        assert_eq!(decoded(&paste), decoded(&alone), "{paste}");
+    }
+}
+
+#[test]
 fn numbers_in_a_log_line_are_not_a_malformed_message() {
     let mut random = Random(12);
-    for _ in 0..20 {
+    for _ in 0..sweep::size(6, 20) {
         let alone = NOTATIONS[4](&random.heartbeat(0));
         let tasks = Vec::from_iter((0..6).map(|idx| format!("{}_{}", idx / 4, random.below(4))));
         let paste = format!("assigned active {{consumer=[{}]}}\n{alone}\n", tasks.join(", "));
@@ -103,7 +113,7 @@ fn splitting_changes_nothing() {
         for (size_error, start) in [(0, 0), (0, 4), (4, 0)] {
             let message = random.heartbeat(size_error).split_off(start);
             let expected = decoded(&hex(&message, " "));
-            for _ in 0..3 {
+            for _ in 0..sweep::size(1, 3) {
                 let pieces: Vec<String> =
                     message.chunks(2 + random.below(12)).map(notation).collect();
                 let paste = format!("{opening}{}{end}\n", pieces.join(separator));

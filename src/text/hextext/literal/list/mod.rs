@@ -377,6 +377,9 @@ impl ListParser<'_> {
         {
             self.flush();
         }
+        if self.follows_address(&number) {
+            self.flush();
+        }
         self.list.elements += 1;
         self.list.casts += usize::from(typed);
         self.list.years += usize::from(literal.years);
@@ -429,6 +432,18 @@ impl ListParser<'_> {
         let is_zero = slice(self.code, digits.clone()).iter().all(|b| *b == b'0');
         let are_zeros = list.part.bytes.iter().all(|byte| *byte == 0);
         !are_zeros || !is_wide && is_zero
+    }
+
+    /// Whether the list so far is one long hex number that ends its line, as in `buffer at
+    /// 0x7f41ff9ad3c3`, and `next` is not like it.
+    fn follows_address(&self, next: &Number) -> bool {
+        let list = &self.list;
+        let is_lone = list.elements == 1 && list.commas == 0 && list.open.is_none();
+        let is_alike = matches!(next, Number::Digits(digits) if digits.len() > 2);
+        is_lone
+            && list.wide == 1
+            && !is_alike
+            && slice(self.code, self.element_end..self.at).contains(&b'\n')
     }
 
     fn hex(&mut self, start: usize, digits: Range<usize>) {
