@@ -12,24 +12,24 @@ use kafscope::{
 use crate::layers;
 use crate::support::{
     batch_builder::{Batch, CODECS, captured, message},
+    sweep,
     vectors::{unhex, vectors},
 };
-
-/// Runs per target. Kept small because tests are not optimised like the fuzzer.
-const RUNS_PER_TARGET: usize = 400;
 
 /// Longer seeds would only slow the runs down.
 const MAX_SEED_BYTES: usize = 4096;
 
 #[test]
 fn mutated_seeds_break_no_layer() {
+    // Few, because tests are not optimised like the fuzzer.
+    let n_runs = sweep::size(60, 400);
     for (layer, _) in layers::LAYERS {
         let seeds = seeds(layer);
         assert!(!seeds.is_empty(), "{layer} has no seeds");
         let mut rng = Rng(1);
-        for n in 0..RUNS_PER_TARGET {
+        for n in 0..n_runs {
             // Spread the runs evenly over the seeds.
-            let seed = &seeds[n * seeds.len() / RUNS_PER_TARGET];
+            let seed = &seeds[n * seeds.len() / n_runs];
             let mut bytes = seed.clone();
             for _ in 0..n % 4 {
                 rng.mutate(&mut bytes);

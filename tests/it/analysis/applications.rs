@@ -9,6 +9,7 @@ use crate::support::{
     raised::raised,
     random::Random,
     recording::{Packet, Recording, recordings},
+    sweep,
 };
 
 const HEALTHY: [&str; 7] =
@@ -20,7 +21,7 @@ fn no_window_of_a_healthy_recording_warns() {
     for (name, recording) in healthy() {
         assert_no_warning(&recording, &name);
         let length = (recording.packets.last().unwrap().time - recording.packets[0].time).as_secs();
-        for _ in 0..length.saturating_sub(20).min(4) {
+        for _ in 0..length.saturating_sub(20).min(sweep::size(1, 4)) {
             let start = random.below(length as usize - 19) as u64;
             let end = start + 20 + random.below(26) as u64;
             assert_no_warning(&window(&recording, start, end), &format!("{name} {start}..{end}"));

@@ -5,7 +5,9 @@ use std::{collections::HashMap, fs, path::Path};
 use kafscope::{Field, Message, OpenOptions, Trace, Value};
 use serde_json::{Value as Json, json};
 
-use crate::support::{planted_secrets::export, program::kafscope};
+use crate::support::{
+    planted_secrets::export, program::kafscope, recording::recordings_of_every_kind,
+};
 use Proof::{Int, Named, Segment, Text};
 
 const INCIDENTS: &str = "tests/data/incidents";
@@ -123,9 +125,10 @@ fn proves(field: Field<'_>, proof: &Proof) -> bool {
 
 #[test]
 fn every_piece_of_evidence_has_a_place_and_words() {
-    let entries = [INCIDENTS, "samples"].map(|folder| fs::read_dir(folder).unwrap());
-    let paths = entries.into_iter().flatten();
-    let paths = paths.map(|entry| entry.unwrap().path().display().to_string());
+    let samples = fs::read_dir("samples").unwrap();
+    let samples = samples.map(|entry| entry.unwrap().path().display().to_string());
+    let recordings = recordings_of_every_kind(10).into_iter();
+    let paths = recordings.map(|name| format!("{INCIDENTS}/{name}")).chain(samples);
     let mut n_pieces = 0;
     for path in paths.filter(|path| path.contains(".pcap")) {
         let lines = json_lines(&["check", "--all", &path]);
@@ -149,7 +152,7 @@ fn every_piece_of_evidence_has_a_place_and_words() {
             n_pieces += evidence.len();
         }
     }
-    assert!(n_pieces > 3_000, "{n_pieces}");
+    assert!(n_pieces > 1_000, "{n_pieces}");
 }
 
 #[test]

@@ -2,9 +2,13 @@
 
 use std::fs;
 
-use crate::support::{planted_secrets::export, program::kafscope, raised::raised};
+use crate::support::{
+    planted_secrets::export,
+    program::kafscope,
+    raised::{raised, raised_in},
+    recording::{DIRECTORY, recordings_of_every_kind},
+};
 
-const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 const FIRST: [&str; 2] = ["--finding", "1"];
 const FIRST_REDACTED: [&str; 3] = ["--finding", "1", "--redact"];
 const POISON: &str = "kafkajs-4.4.0-stuck-consumer-poison.pcap.zst";
@@ -19,14 +23,13 @@ fn assert_kept(name: &str, flags: &[&str]) {
     let (excerpt, stderr) = export(&original, "pcap", flags);
     assert!(!stderr.contains("warning: the export"), "{name}: {stderr}");
     let shown = raised(&excerpt);
-    assert!(shown.contains(&raised(&original)[0]), "{name}: {shown:?}");
+    assert!(shown.contains(&raised_in(name)[0]), "{name}: {shown:?}");
 }
 
 #[test]
 fn the_redacted_excerpt_of_every_recording_keeps_its_finding() {
-    let names = fs::read_dir(DIRECTORY).unwrap();
-    for name in names.map(|entry| entry.unwrap().file_name().into_string().unwrap()) {
-        let others = ["README", "healthy", "partitioner-mismatch"];
+    for name in recordings_of_every_kind(1) {
+        let others = ["healthy", "partitioner-mismatch"];
         if !others.iter().any(|word| name.contains(word)) {
             assert_kept(&name, &FIRST_REDACTED);
         }

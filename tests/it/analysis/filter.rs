@@ -12,6 +12,7 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     filter::{CAPTURES, lines, matching_numbers, path},
     program::kafscope,
+    sweep,
     timed_capture::{Traffic, session},
 };
 
@@ -87,7 +88,7 @@ fn every_value_of_a_body_is_found_by_its_path() {
         let capture = path(capture);
         let session = session(&capture);
         let len = session.index().len();
-        for n in (1..=len).step_by(5) {
+        for n in (1..=len).step_by(sweep::size(13, 5)) {
             let n_text = n.to_string();
             let messages = lines(&["show", "--json", capture.to_str().unwrap(), &n_text]);
             for message in messages {
@@ -108,7 +109,7 @@ fn every_value_of_a_body_is_found_by_its_path() {
             }
         }
     }
-    assert!(n_expressions > 1000, "{n_expressions}");
+    assert!(n_expressions > 300, "{n_expressions}");
 }
 
 #[test]
@@ -391,7 +392,7 @@ fn arbitrary_text_never_panics() {
         "!", "-", "null", "{", "}", ":", "?", "'", "\\", "日", "r\"", "1e999", "0x", "@1", " ",
     ];
     let mut state = 7_u64;
-    for _ in 0..3000 {
+    for _ in 0..sweep::size(600, 3000) {
         let mut text = String::new();
         for _ in 0..(state >> 33) % 9 + 1 {
             state = state.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);

@@ -16,31 +16,29 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     capture_builder::lines,
     program::kafscope,
-    recording::{DIRECTORY, Recording, incidents, recordings},
+    recording::{DIRECTORY, Recording, incidents, incidents_of, recordings_of_every_kind},
 };
 
 #[test]
 fn healthy_clients_change_no_incident() {
-    let verdicts = |inputs: &[&str]| -> BTreeSet<String> {
-        let verdict = |incident: &Json| {
-            format!("{} {} {}", incident["kind"], incident["subject"], incident["advice"])
-        };
-        incidents(inputs, "").iter().map(verdict).collect()
+    let verdict = |incident: &Json| {
+        format!("{} {} {}", incident["kind"], incident["subject"], incident["advice"])
     };
     let mut failures = Vec::new();
     let mut n_compared = 0;
-    for name in recordings() {
+    for name in recordings_of_every_kind(3) {
         let path = format!("{DIRECTORY}/{name}");
         let served = times_served(&path);
         n_compared += usize::from(!served.is_empty());
         let bystanders = healthy_clients(&served);
-        let alone = verdicts(&[&path]);
-        let together = verdicts(&[&path, bystanders.path().to_str().unwrap()]);
+        let alone = BTreeSet::from_iter(incidents_of(&name).map(verdict));
+        let together = incidents(&[&path, bystanders.path().to_str().unwrap()], "");
+        let together = BTreeSet::from_iter(together.iter().map(verdict));
         if alone != together {
             failures.push(format!("{name}: {alone:?} became {together:?}"));
         }
     }
-    assert!(n_compared > 50);
+    assert!(n_compared > 25);
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 

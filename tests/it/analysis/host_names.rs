@@ -6,8 +6,8 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use regex::bytes::{Captures, Regex};
 
 use crate::support::{
-    raised::raised,
-    recording::{Recording, recordings},
+    raised::{raised, raised_in},
+    recording::{Recording, recordings_of_every_kind},
 };
 
 const PORT: u16 = 9092;
@@ -46,12 +46,13 @@ fn every_recording_has_the_same_findings_with_host_names() {
     let broker = regex::Regex::new(r"broker \d+").unwrap();
     let mut failures = Vec::new();
     let mut n_renamed = 0;
-    for name in recordings() {
-        let original = Recording::read(&name);
-        let Some(renamed) = with_host_names(original.clone(), &listener) else { continue };
+    let names = recordings_of_every_kind(6);
+    for name in &names {
+        let original = Recording::read(name);
+        let Some(renamed) = with_host_names(original, &listener) else { continue };
         n_renamed += 1;
-        let [mut expected, found] = [original, renamed].map(|recording| {
-            let findings = raised(&recording.to_pcap()).into_iter().map(|[_, kind, subject]| {
+        let [mut expected, found] = [raised_in(name), raised(&renamed.to_pcap())].map(|findings| {
+            let findings = findings.into_iter().map(|[_, kind, subject]| {
                 let ids: BTreeSet<_> = broker.find_iter(&subject).map(|id| id.as_str()).collect();
                 format!("{kind} {ids:?}")
             });
@@ -64,7 +65,7 @@ fn every_recording_has_the_same_findings_with_host_names() {
             failures.push(format!("{name}: expected {expected:?}, found {found:?}"));
         }
     }
-    assert!(n_renamed > recordings().len() / 2);
+    assert!(n_renamed > names.len() / 2);
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 

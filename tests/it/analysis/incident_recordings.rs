@@ -5,8 +5,8 @@ use std::{collections::BTreeSet, fs};
 
 use crate::support::{
     planted_secrets::export,
-    raised::raised,
-    recording::{DIRECTORY, recordings},
+    raised::{raised, raised_in},
+    recording::{DIRECTORY, recordings, recordings_of_every_kind},
 };
 
 /// Takes the place of the kind in the name of a control.
@@ -91,10 +91,12 @@ fn every_recording_names_a_kind() {
 #[test]
 fn redaction_keeps_the_findings_of_every_recording() {
     // Redaction masks the keys that this kind compares.
-    for name in recordings().iter().filter(|name| !stages(name, "partitioner-mismatch")) {
+    for name in
+        recordings_of_every_kind(2).iter().filter(|name| !stages(name, "partitioner-mismatch"))
+    {
         let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
         let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
-        assert_eq!(raised(&redacted), raised(&original), "{name}");
+        assert_eq!(raised(&redacted), raised_in(name), "{name}");
         assert!(!stderr.contains("warning"), "{name}: {stderr}");
     }
 }
@@ -139,6 +141,5 @@ fn stages(name: &str, kind: &str) -> bool {
 }
 
 fn raised_kinds(name: &str) -> Vec<String> {
-    let findings = raised(&fs::read(format!("{DIRECTORY}/{name}")).unwrap());
-    findings.into_iter().map(|[_, kind, _]| kind).collect()
+    raised_in(name).into_iter().map(|[_, kind, _]| kind).collect()
 }

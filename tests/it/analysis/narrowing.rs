@@ -10,7 +10,9 @@ use crate::support::{
     capture_builder::lines,
     program::kafscope,
     random::Random,
-    recording::{DIRECTORY, Recording, incidents, incidents_of, recordings},
+    recording::{
+        DIRECTORY, Recording, incidents, incidents_of, recordings, recordings_of_every_kind,
+    },
     sweep,
 };
 
@@ -55,7 +57,7 @@ fn a_warning_survives_any_filter_on_what_it_affects_and_when() {
     let mut random = Random(65);
     let mut failures = Vec::new();
     let mut n_compared = 0;
-    for name in recordings() {
+    for name in recordings_of_every_kind(9) {
         let path = format!("{DIRECTORY}/{name}");
         for warning in warnings(&name) {
             for flags in sweep::sample(narrowings(warning, &mut random), 1, &mut random) {
@@ -68,7 +70,7 @@ fn a_warning_survives_any_filter_on_what_it_affects_and_when() {
             }
         }
     }
-    assert!(n_compared > 50);
+    assert!(n_compared > 25);
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 

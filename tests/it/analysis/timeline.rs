@@ -7,6 +7,8 @@ use crate::support::{
     network_scene::{CLIENT, N_SECONDS, Network, SERVER, cluster, stall},
     program::kafscope,
     random::Random,
+    recording::{DIRECTORY, recordings},
+    sweep,
 };
 
 const LAG: &str = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
@@ -129,11 +131,8 @@ fn equal_waits_are_drawn_equally_high_on_a_stated_scale() {
 #[test]
 fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
     let mut n_compared = 0;
-    for entry in std::fs::read_dir("tests/data/incidents").unwrap() {
-        let path = entry.unwrap().path().display().to_string();
-        if !path.contains(".pcap") {
-            continue;
-        }
+    for name in sweep::sample(recordings(), 20, &mut Random(7)) {
+        let path = format!("{DIRECTORY}/{name}");
         let mut lanes = lines(&kafscope(&["stats", "--timeline", "--json", &path], ""));
         lanes.retain(|line| line["type"] == "lane");
         let has_lane = |kind: &str, id: &Json| {

@@ -13,6 +13,7 @@ use crate::support::{
     capture_builder::Traffic,
     program::kafscope,
     random::Random,
+    sweep,
     tui_session::Session,
     tui_shop::{hex, source},
 };
@@ -132,7 +133,8 @@ fn any_plugin_config_is_masked_and_other_records_are_not() {
 fn no_lost_packet_or_omitted_part_reveals_them() {
     let mut random = Random(65);
     let mut n_revealed_on_request = 0;
-    for _ in 0..25 {
+    let n_losses = sweep::size(12, 100);
+    for _ in 0..n_losses {
         let frame = produce_request(&batch("connector-cdc", &large_config(&mut random)).bytes());
         // The shortest loss may begin before the record's key; the longest is a snap length.
         let start = 40 + [random.below(100), random.below(frame.len() - 40)][random.below(2)];
@@ -154,7 +156,7 @@ fn no_lost_packet_or_omitted_part_reveals_them() {
         let shown = traffic.run(&["show", "--filter", "true", "--wide", "--show-secrets"]);
         n_revealed_on_request += usize::from(leaks(&shown.stdout));
     }
-    assert!(n_revealed_on_request >= 15, "{n_revealed_on_request}");
+    assert!(2 * n_revealed_on_request >= n_losses, "{n_revealed_on_request}");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::support::{
     planted_secrets::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
     program::kafscope,
     raised::raised,
+    sweep,
 };
 
 const DATA: Option<&[u8]> = Some(MARKER.as_bytes());
@@ -89,9 +90,10 @@ fn record_data_is_removed_from_every_format_and_codec() {
 #[test]
 fn no_corrupt_byte_exposes_record_data() {
     let frame = produce_frame();
-    for value in [0, 1, 0x20, 0x7e, 0xff] {
+    for (nth, value) in [0, 1, 0x20, 0x7e, 0xff].into_iter().enumerate() {
         let mut traffic = crate::support::capture_builder::Traffic::new();
-        for at in 4..frame.len() {
+        // Every byte gets at least one of the values.
+        for at in (4..frame.len()).filter(|at| (at + nth) % sweep::step(5) == 0) {
             let mut corrupt = frame.clone();
             corrupt[at] = value;
             let connection = u8::try_from(at).unwrap();

@@ -6,7 +6,11 @@ use kafscope::{
     schema::{ApiKey, Catalogue, Definition, Direction},
 };
 
-use crate::support::vectors::{unhex, vectors};
+use crate::support::{
+    random::Random,
+    sweep,
+    vectors::{unhex, vectors},
+};
 
 fn best_repair(subject: Subject, bytes: &[u8]) -> String {
     diagnose(Catalogue::current(), subject, bytes).first().map_or("nothing".to_owned(), |repair| {
@@ -375,11 +379,12 @@ fn mistake_before_a_truncation_is_diagnosed() {
 #[test]
 fn missing_or_extra_final_tagged_fields_byte_is_diagnosed() {
     let catalogue = Catalogue::current();
-    let mut unexplained = Vec::new();
+    let (mut random, mut unexplained) = (Random(1), Vec::new());
     for api in ApiKey::all() {
         for direction in [Direction::Request, Direction::Response] {
             let definition: &Definition = catalogue.api(api, direction).unwrap();
-            for version in definition.flexible.and(definition.ever).iter() {
+            let versions = Vec::from_iter(definition.flexible.and(definition.ever).iter());
+            for version in sweep::sample(versions, 1, &mut random) {
                 let body = smallest(catalogue.api_plan(api, direction, version).unwrap());
                 let frame = |body: &[u8]| match direction {
                     Direction::Request => {

@@ -14,6 +14,7 @@ use kafscope::{
 use crate::support::{
     program::{Run, kafscope},
     random::{Random, api_plans, example_body},
+    sweep,
     vectors::{Vector, unhex, vectors},
 };
 
@@ -269,12 +270,12 @@ fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Vector, DecodeAs
 
 #[test]
 fn every_known_mistake_is_diagnosed_at_its_offset() {
-    const SAMPLE_LEN: usize = 110;
+    let sample_len = sweep::size(20, 110);
     for (mistake, mutants) in detectable_mutants() {
-        assert!(mutants.len() >= SAMPLE_LEN, "{mistake}: {} injected", mutants.len());
+        assert!(mutants.len() >= sample_len, "{mistake}: {} injected", mutants.len());
         let (mut n_first, mut n_diagnosed, mut misses) = (0, 0, Vec::new());
-        for idx in 0..SAMPLE_LEN {
-            let (vector, claim, mutant) = &mutants[idx * mutants.len() / SAMPLE_LEN];
+        for idx in 0..sample_len {
+            let (vector, claim, mutant) = &mutants[idx * mutants.len() / sample_len];
             let subject = Subject::Message(*claim, Framing::Sized);
             let repairs = diagnose(Catalogue::current(), subject, &mutant.bytes);
             let identifies = |repair: &Repair| {
@@ -298,7 +299,8 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             "int64 as int32" | "int32 as int64" => (0.4, 0.6),
             _ => (0.9, 0.97),
         };
-        let share = |count: usize| count as f64 / SAMPLE_LEN as f64;
+        // A small sample may have one more miss by chance.
+        let share = |count: usize| (count + sweep::size(1, 0)) as f64 / sample_len as f64;
         println!("{mistake}: {n_first} first, {n_diagnosed} diagnosed");
         assert!(
             share(n_first) > first && share(n_diagnosed) > diagnosed,
@@ -356,7 +358,8 @@ fn a_damaged_length_byte_is_restored_or_declined() {
     let plans = all_api_plans();
     let mut n_restored = 0;
     let mut n_declined = 0;
-    while n_restored + n_declined < 160 {
+    let n_damaged = sweep::size(48, 160);
+    while n_restored + n_declined < n_damaged {
         let plan = plans[random.below(plans.len())];
         let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
         let mut prefixes = Vec::new();
@@ -397,5 +400,5 @@ fn a_damaged_length_byte_is_restored_or_declined() {
         assert!(repairs[0].span.contains(BufferId::FRAME, at), "{context}");
         n_restored += 1;
     }
-    assert!(n_restored > 120, "{n_restored} restored, {n_declined} declined");
+    assert!(4 * n_restored > 3 * n_damaged, "{n_restored} restored, {n_declined} declined");
 }

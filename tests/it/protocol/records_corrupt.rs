@@ -14,6 +14,7 @@ use kafscope::{
 use crate::support::{
     audit::Audit,
     batch_builder::{Batch, CODECS, captured, compress, message, number},
+    sweep,
 };
 
 fn audited(bytes: &[u8]) -> Vec<Problem> {
@@ -52,7 +53,9 @@ fn every_byte_is_covered_after_truncation_or_corruption() {
         let size = i32::from_be_bytes(*sample[8..].first_chunk().unwrap());
         let is_single = size as usize + 12 == sample.len();
         for at in 0..sample.len() {
-            for mask in [0x01, 0x80, 0xff] {
+            for mask in
+                [0x01, 0x80, 0xff].into_iter().skip(at % sweep::step(3)).step_by(sweep::step(3))
+            {
                 bytes[at] ^= mask;
                 let problems = audited(&bytes);
                 bytes[at] ^= mask;

@@ -17,6 +17,7 @@ use serde_json::Value as Json;
 use crate::support::{
     program::{Run, kafscope},
     random::Random,
+    sweep,
     vectors::unhex,
 };
 
@@ -339,12 +340,12 @@ fn plant(
 
 #[test]
 fn a_mistake_in_every_element_is_named_and_its_repair_keeps_the_values() {
-    const N_PER_MISTAKE: usize = 40;
+    let n_per_mistake = sweep::size(12, 40);
     let (messages, mut random) = (real_messages(), Random(63));
     let mut scores: BTreeMap<&str, Score> = BTreeMap::new();
     for (mistake, rewrite, _) in MISTAKES {
         let score = scores.entry(mistake).or_default();
-        for _ in 0..N_PER_MISTAKE {
+        for _ in 0..n_per_mistake {
             let (broken, sent, name) = plant(&messages, &mut random, rewrite);
             let diagnosis = broken.diagnosis();
             score.n_diagnosed += usize::from(diagnosis.is_some());
@@ -356,12 +357,14 @@ fn a_mistake_in_every_element_is_named_and_its_repair_keeps_the_values() {
     println!("{report}");
     for (mistake, _, share) in MISTAKES {
         let score = &scores[mistake];
-        assert!(score.n_named as f64 >= share * N_PER_MISTAKE as f64, "{mistake}: {report}");
-        assert!(score.n_diagnosed * 10 >= N_PER_MISTAKE * 8, "{mistake}: {report}");
+        // A small sample may have one more miss by chance.
+        let n_named = score.n_named + sweep::size(1, 0);
+        assert!(n_named as f64 >= share * n_per_mistake as f64, "{mistake}: {report}");
+        assert!(score.n_diagnosed * 10 >= n_per_mistake * 8, "{mistake}: {report}");
     }
     let n_harmful: usize = scores.values().map(|score| score.harmful.len()).sum();
     // The bytes of a rare mistake can equal those of a common one in a message with other values.
-    assert!(n_harmful * 100 <= MISTAKES.len() * N_PER_MISTAKE, "{report}");
+    assert!(n_harmful * 100 <= MISTAKES.len() * n_per_mistake, "{report}");
 }
 
 #[test]

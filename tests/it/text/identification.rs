@@ -12,6 +12,7 @@ use crate::support::{
     batch_builder::{Batch, compress},
     program::kafscope,
     random::{CODECS, Random, api_plans, example_body},
+    sweep,
 };
 
 const UNRECOGNISED: &str = "not recognised as Kafka";
@@ -212,7 +213,7 @@ fn names_the_api_of_example_responses_and_bodies() {
 
 #[test]
 fn requests_with_two_mistakes_stay_requests() {
-    for plan in api_plans(Direction::Request).step_by(3) {
+    for plan in api_plans(Direction::Request).step_by(sweep::size(9, 3)) {
         let mut frame = example_frame(Catalogue::current(), plan).unwrap();
         // The size includes itself, and the last byte is missing.
         frame[3] = frame[3].wrapping_add(4);
@@ -300,7 +301,8 @@ fn names_known_file_types() {
 fn at_most_one_percent_of_other_data_is_presented_as_kafka() {
     let mut random = Random(1);
     let mut presented = Vec::new();
-    for n in 0..1000 {
+    let n_pastes = sweep::size(300, 1000);
+    for n in 0..n_pastes {
         let max_len = [8, 32, 128, 2048][random.below(4)];
         let len = 1 + random.below(max_len);
         let bytes = random.non_kafka(n % 10, len);
@@ -312,7 +314,7 @@ fn at_most_one_percent_of_other_data_is_presented_as_kafka() {
             presented.push(format!("{n}: {start:02x?} {} {:?}", found["kind"], paste.notes));
         }
     }
-    assert!(presented.len() <= 10, "{}", presented.join("\n"));
+    assert!(100 * presented.len() <= n_pastes, "{}", presented.join("\n"));
 }
 
 #[test]
@@ -416,7 +418,7 @@ fn a_port_in_a_log_line_is_not_data() {
     ];
     // The frame is truncated, so its size prefix does not show where the data starts.
     let cut = "00 00 00 20 00 12 00 00 00 00 00 01 00 00 00";
-    for endpoint in endpoints {
+    for endpoint in sweep::sample(endpoints.to_vec(), 6, &mut Random(2)) {
         let log = format!("WARN {endpoint}: failed\nWARN {endpoint}: expected 1718773108 bytes\n");
         let run = kafscope(&["decode"], &log);
         assert!(run.stdout.contains("66 72 65 74"), "{log}{}{}", run.stdout, run.stderr);

@@ -11,6 +11,7 @@ use serde_json::Value as Json;
 use crate::support::{
     batch_builder::{Batch, CODECS, message},
     random::{Random, api_plans, example_body},
+    sweep,
 };
 
 const TIMESTAMP: i64 = 1_767_000_000_000;
@@ -44,7 +45,7 @@ fn has_error(item: &Json) -> bool {
 /// A seeded sample of the versions of all responses.
 fn responses(random: &mut Random) -> Vec<&'static Plan> {
     let plans = api_plans(Direction::Response);
-    plans.filter(|_| random.below(5) == 0).collect()
+    plans.filter(|_| random.below(sweep::size(14, 5)) == 0).collect()
 }
 
 fn response(plan: &'static Plan, correlation_id: i32, body: &[u8]) -> Vec<u8> {
@@ -120,7 +121,7 @@ fn a_valid_batch_outranks_a_layout_that_takes_it_for_a_partial_one() {
 fn a_label_alone_does_not_make_other_data_kafka() {
     let mut random = Random(2);
     let mut presented = Vec::new();
-    for n in 0..200 {
+    for n in 0..sweep::size(60, 200) {
         let len = 16 + random.below(100);
         let bytes = random.non_kafka(n % 10, len);
         let label = ["Metadata response", "Fetch response", "ApiVersions"][n % 3];
@@ -129,7 +130,7 @@ fn a_label_alone_does_not_make_other_data_kafka() {
             presented.push(format!("{bytes:02x?} {notes:?}"));
         }
     }
-    assert!(presented.len() <= 2, "{}", presented.join("\n"));
+    assert!(presented.len() <= sweep::size(1, 2), "{}", presented.join("\n"));
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::support::{
     payload::{encoded, hex, plan},
     program::kafscope,
     random::{Random, api_plans, example_body},
+    sweep,
 };
 
 /// The example request for the response `plan`.
@@ -111,7 +112,7 @@ fn requests_with_the_same_id_each_get_their_response() {
 fn a_wrong_size_prefix_does_not_cost_the_response() {
     let mut random = Random(3);
     let plans = Vec::from_iter(api_plans(Direction::Response));
-    for _ in 0..60 {
+    for _ in 0..sweep::size(18, 60) {
         let (plan, id) = (plans[random.below(plans.len())], random.below(8) as i32);
         let correct = [request(plan, id), response(plan, id)];
         let mut frames = correct.clone();

@@ -6,6 +6,7 @@ mod snapped;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::support::sweep;
 use kafscope::session::{Capture, Direction, Exchange, NoSummary, Options, Session, Status};
 
 const SYN: u8 = 2;
@@ -508,7 +509,7 @@ fn zookeeper() -> Connection {
 #[test]
 fn similar_protocols_are_not_detected_as_kafka() {
     let conn = zookeeper();
-    for from in 0..conn.packets.len() - 1 {
+    for from in (0..conn.packets.len() - 1).step_by(sweep::step(3)) {
         for side in [None, Some(true), Some(false)] {
             for snap in [65535, 54, 60] {
                 let kept = conn.packets[from..]

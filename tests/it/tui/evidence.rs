@@ -1,7 +1,5 @@
 //! From a finding to the bytes that prove it.
 
-use std::fs;
-
 use kafscope::{
     schema::Catalogue,
     session::{Input, Options, SchemaSummariser, Session as Capture},
@@ -10,7 +8,10 @@ use kafscope::{
 
 use serde_json::Value as Json;
 
-use crate::support::{program::kafscope, tui_tree::Tui};
+use crate::support::{
+    recording::{findings_of, recordings_of_every_kind},
+    tui_tree::Tui,
+};
 
 const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 
@@ -27,13 +28,11 @@ fn recording(name: &str) -> String {
 
 #[test]
 fn two_enters_select_what_check_names_as_most_telling() {
-    let paths = fs::read_dir(DIRECTORY).unwrap().map(|it| it.unwrap().path());
-    let paths = paths.map(|path| path.to_str().unwrap().to_owned());
-    let paths = Vec::from_iter(paths.filter(|it| it.ends_with(".zst") && !it.contains("healthy")));
-    assert!(paths.len() >= 50);
-    for path in paths {
-        let output = kafscope(&["check", "--json", &path], "").stdout;
-        let finding: Json = serde_json::from_str(output.lines().next().unwrap()).unwrap();
+    let mut names = recordings_of_every_kind(11);
+    names.retain(|name| !name.contains("healthy"));
+    assert!(names.len() >= 40);
+    for name in names {
+        let (path, finding) = (format!("{DIRECTORY}/{name}"), &findings_of(&name)[0]);
         let piece = &finding["evidence"][finding["most_telling"].as_u64().unwrap() as usize];
         let mut tui = open(&path, 200, 40);
         tui.press("3 <enter> <enter>");

@@ -9,7 +9,7 @@ use kafscope::{
 
 use crate::support::{
     capture_builder::Traffic,
-    timed_capture,
+    sweep, timed_capture,
     tui_session::Session,
     tui_shop::{orders, produce, source},
 };
@@ -104,7 +104,7 @@ fn the_sort_column_is_never_hidden() {
 fn a_wider_terminal_keeps_every_column_and_microseconds_come_last() {
     for mut tui in lists() {
         let mut before = Vec::new();
-        for width in 60..260 {
+        for width in (60..260).step_by(sweep::step(3)) {
             tui.send(Msg::Resize(width, HEIGHT));
             let (now, lines) = (titles(&tui, width), lines(&tui, width));
             assert!(before.iter().all(|it| now.contains(it)), "{width}: {before:?}, {now:?}");

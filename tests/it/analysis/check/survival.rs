@@ -11,6 +11,7 @@ use crate::support::{
     program::kafscope,
     raised::raised,
     random::Random,
+    sweep,
 };
 
 const RECORDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
@@ -84,7 +85,7 @@ fn no_part_of_a_healthy_recording_warns() {
     names.sort();
     assert!(!names.is_empty());
     let (mut random, mut warnings) = (Random(47), Vec::new());
-    for name in names {
+    for name in sweep::sample(names, 7, &mut random) {
         let whole = Recording::read(&name);
         let len = whole.records.len();
         let [server, (_, host)] = whole.ends(random.below(len));

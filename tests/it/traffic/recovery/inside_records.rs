@@ -5,6 +5,7 @@ use kafscope::schema::{ApiKey, Catalogue};
 use serde_json::{Value as Json, json};
 
 use super::*;
+use crate::support::{random::Random, sweep};
 
 /// Generates a record value from a pseudo-random source.
 type ValueGenerator = fn(&mut dyn FnMut() -> u32) -> Vec<u8>;
@@ -87,9 +88,10 @@ fn one_side<'p>(packets: &[&'p Packet], direction: Direction) -> Vec<&'p Packet>
 
 #[test]
 fn record_data_neither_creates_nor_hides_messages() {
+    let mut random = Random(1);
     for (name, values) in VALUES {
         let records = batch(values, 100);
-        for client_id in [Some("a-client"), None] {
+        for client_id in sweep::sample(vec![Some("a-client"), None], 1, &mut random) {
             for (conn, direction) in [
                 (producing(client_id, &records), Direction::Request),
                 (fetching(client_id, &records), Direction::Response),
