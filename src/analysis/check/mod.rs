@@ -99,11 +99,25 @@ pub(crate) fn check_with_history<'a>(
     window: Option<Period>,
     options: Options,
 ) -> (Vec<Entry>, History<'a>) {
+    check_beside(session, index, endings, keep, window, options, |_| {})
+}
+
+/// Like [`check_with_history`], but also calls `beside` with the history while the detectors run.
+/// The slowest of them leave a core idle.
+pub(crate) fn check_beside<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    endings: &'a Endings<'a>,
+    keep: ExchangeFilter<'_>,
+    window: Option<Period>,
+    options: Options,
+    beside: impl FnOnce(&History<'a>) + Send,
+) -> (Vec<Entry>, History<'a>) {
     let mut findings = collector::Findings::with_symptoms(options.extent);
     // The detectors and the check for malformed messages run in parallel: each decodes most of the
     // capture, and neither needs the other's result.
     let (detected, history) = thread::scope(|scope| {
-        let detection = scope.spawn(|| incidents::detect(session, index, endings));
+        let detection = scope.spawn(|| incidents::detect(session, index, endings, beside));
         messages::check(session, index, keep, &mut findings);
         detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });

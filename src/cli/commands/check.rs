@@ -3,8 +3,8 @@
 use std::fmt::Write;
 
 use crate::analysis::check::{
-    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, check_index_file, check_logs,
-    check_with_history,
+    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, check_beside,
+    check_index_file, check_logs,
 };
 use crate::analysis::history::endings::Endings;
 use crate::analysis::query::{Filter, Matches};
@@ -76,10 +76,14 @@ fn run_on_capture(
         note_no_match(filter.as_ref(), &index, output);
     }
     let window = filter.as_ref().and_then(|filter| filter.window(&index));
-    let (entries, history) = check_with_history(&session, &index, &endings, &keep, window, options);
+    let mut clients = None;
+    let (entries, history) =
+        check_beside(&session, &index, &endings, &keep, window, options, |history| {
+            clients = (!args.json).then(|| Clients::of(history, &keep));
+        });
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
     print_entries(args, &entries, &places, output)?;
-    if !args.json && (!entries.is_empty() || !index.is_empty()) {
+    if let Some(clients) = clients.filter(|_| !entries.is_empty() || !index.is_empty()) {
         let connections = index.connections();
         let n_silent = connections.iter().filter(|connection| connection.n_exchanges == 0).count();
         let others = match n_silent {
@@ -95,7 +99,6 @@ fn run_on_capture(
         let cut = screen::truncation(args.wide);
         let coverage = coverage_lines(&Coverage::of(&history)).join("\n");
         output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}\n{coverage}")))?;
-        let clients = Clients::of(&history, &keep);
         let palette = output.palette();
         output.stream(|out| {
             clients_text(out, &clients, Length::Brief, palette, LISTED_CLIENTS, cut)

@@ -44,11 +44,12 @@ use traffic::Traffic;
 type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
 
 /// Runs all detectors, each family on its own thread. They see the whole capture, because a filter
-/// could hide the retry that succeeded.
+/// could hide the retry that succeeded. `beside` runs meanwhile.
 pub(super) fn detect<'a>(
     session: &'a Session,
     index: &'a Index,
     endings: &'a Endings<'a>,
+    beside: impl FnOnce(&History<'a>),
 ) -> (Vec<Incident>, History<'a>) {
     let traffic = Traffic::new(session, index, endings);
     let families = [
@@ -65,6 +66,7 @@ pub(super) fn detect<'a>(
             let run = |detect: &Detector| detect(&traffic);
             scope.spawn(move || detectors.iter().flat_map(run).collect::<Vec<_>>())
         });
+        beside(&traffic.history);
         threads
             .into_iter()
             .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))

@@ -13,18 +13,22 @@ pub(crate) enum WireValue<'a> {
     I32(u64),
 }
 
-/// Reads a field's number and value; `None` if it is malformed or a group.
-#[inline]
+/// Reads a field's number and value; `None` if it is malformed or a group. Filters call this for
+/// every field of every record, so it builds no errors.
+#[inline(always)]
 pub(crate) fn next_field<'a>(cursor: &mut Cursor<'a>) -> Option<(u32, WireValue<'a>)> {
-    let (field_number, wire_type) = tag(cursor).ok()?;
-    let value = match wire_type {
-        WireType::Varint => number(cursor, wire_type).map(WireValue::Varint),
-        WireType::I64 => number(cursor, wire_type).map(WireValue::I64),
-        WireType::Len => delimited(cursor, "len").map(WireValue::Len),
-        WireType::I32 => number(cursor, wire_type).map(WireValue::I32),
-        WireType::Group | WireType::EndGroup => return None,
+    let tag = u32::try_from(cursor.uvarlong().ok()?).ok().filter(|tag| tag >> 3 > 0)?;
+    let value = match tag & 7 {
+        0 => WireValue::Varint(cursor.uvarlong().ok()?),
+        1 => WireValue::I64(u64::from_le_bytes(cursor.array().ok()?)),
+        2 => {
+            let len = usize::try_from(cursor.uvarlong().ok()?).ok()?;
+            WireValue::Len(cursor.window(len).ok()?)
+        }
+        5 => WireValue::I32(u32::from_le_bytes(cursor.array().ok()?).into()),
+        _ => return None,
     };
-    Some((field_number, value.ok()?))
+    Some((tag >> 3, value))
 }
 
 /// Whether `bytes` are a non-empty message with ordinary field numbers and no groups.
