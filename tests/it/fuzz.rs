@@ -22,7 +22,7 @@ const MAX_SEED_BYTES: usize = 4096;
 #[test]
 fn mutated_seeds_break_no_layer() {
     // Few, because tests are not optimised like the fuzzer.
-    let n_runs = sweep::size(60, 400);
+    let n_runs = sweep::size(40, 400);
     for (layer, _) in layers::LAYERS {
         let seeds = seeds(layer);
         assert!(!seeds.is_empty(), "{layer} has no seeds");

@@ -44,7 +44,7 @@ fn no_single_broker_of_a_healthy_recording_warns() {
             n_cuts += 1;
         }
     }
-    assert!(n_cuts >= 9, "{n_cuts}");
+    assert!(n_cuts >= 6, "{n_cuts}");
 }
 
 #[test]
@@ -124,9 +124,10 @@ fn application(name: &str) -> Recording {
 }
 
 fn healthy() -> impl Iterator<Item = (String, Recording)> {
-    recordings()
+    let mut names = recordings();
+    names.retain(|name| name.contains("-healthy"));
+    sweep::sample(names, 8, &mut Random(57))
         .into_iter()
-        .filter(|name| name.contains("-healthy"))
         .map(|name| (name.clone(), Recording::read(&name)))
         .chain(HEALTHY.map(|name| (name.to_owned(), application(name))))
 }

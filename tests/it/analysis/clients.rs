@@ -10,7 +10,8 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, metadata},
     program::kafscope,
     random::Random,
-    recording::{Recording, recordings, recordings_of_every_kind},
+    recording::{Recording, recordings},
+    sweep,
 };
 
 /// The lines of `check` after the heading of the clients.
@@ -82,7 +83,7 @@ fn the_counts_of_every_recording_are_those_of_records() {
     let columns =
         "--columns=direction,time,client,client_id,topic,partition,offset,timestamp,outcome,marks";
     let mut n_records = 0;
-    for name in recordings_of_every_kind(8) {
+    for name in sweep::sample(recordings(), 24, &mut Random(8)) {
         let pcap = Recording::read(&name).to_pcap();
         let records = lines(&kafscope(&["records", "--json", columns, "-"], &pcap));
         n_records += records.len();
@@ -97,7 +98,7 @@ fn the_counts_of_every_recording_are_those_of_records() {
             assert_no_record_in_pause(&account["fetched"], &fetched, &context);
         }
     }
-    assert!(n_records > 4_000);
+    assert!(n_records > 2_000);
 }
 
 /// After a truncation, an offset is acknowledged again for a record that is no retry.

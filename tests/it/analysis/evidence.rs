@@ -6,7 +6,9 @@ use kafscope::{Field, Message, OpenOptions, Trace, Value};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    planted_secrets::export, program::kafscope, recording::recordings_of_every_kind,
+    planted_secrets::export,
+    program::kafscope,
+    recording::{findings_of, recordings_of_every_kind},
 };
 use Proof::{Int, Named, Segment, Text};
 
@@ -89,7 +91,7 @@ fn the_most_telling_evidence_proves_the_first_finding() {
     let mut wrong = Vec::new();
     for (name, proof) in PROOFS {
         let path = format!("{INCIDENTS}/{name}.pcap.zst");
-        let first = json_lines(&["check", &path]).remove(0);
+        let first = &findings_of(&format!("{name}.pcap.zst"))[0];
         let piece = &first["evidence"][first["most_telling"].as_u64().unwrap() as usize];
         let (found, is_proof) = if let Segment(sender, text) = proof {
             let segment = segment(&path, piece);

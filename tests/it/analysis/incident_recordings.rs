@@ -6,7 +6,9 @@ use std::{collections::BTreeSet, fs};
 use crate::support::{
     planted_secrets::export,
     raised::{raised, raised_in},
-    recording::{DIRECTORY, recordings, recordings_of_every_kind},
+    random::Random,
+    recording::{DIRECTORY, recordings},
+    sweep,
 };
 
 /// Takes the place of the kind in the name of a control.
@@ -90,10 +92,9 @@ fn every_recording_names_a_kind() {
 
 #[test]
 fn redaction_keeps_the_findings_of_every_recording() {
-    // Redaction masks the keys that this kind compares.
-    for name in
-        recordings_of_every_kind(2).iter().filter(|name| !stages(name, "partitioner-mismatch"))
-    {
+    // The test of excerpts redacts every kind. Redaction masks the keys that one kind compares.
+    let names = sweep::sample(recordings(), 16, &mut Random(2));
+    for name in names.iter().filter(|name| !stages(name, "partitioner-mismatch")) {
         let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
         let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
         assert_eq!(raised(&redacted), raised_in(name), "{name}");

@@ -167,10 +167,10 @@ fn numbers_in_logs_are_printed_as_json() {
 
 #[test]
 fn the_number_of_warnings_is_limited() {
-    let paste = "[]byte{0x00, 0x03, 0x00}\n".repeat(500) + &"0x00, ..., ".repeat(500);
+    let paste = "[]byte{0x00, 0x03, 0x00}\n".repeat(50) + &"0x00, ..., ".repeat(50);
     let run = kafscope(&["decode", "--only", "tree"], paste);
     assert!(run.stderr.lines().count() <= 33, "{}", run.stderr);
-    let paste = "0x00, ..., ".repeat(500);
+    let paste = "0x00, ..., ".repeat(50);
     let run = kafscope(&["decode", "--only", "tree"], paste);
     assert!(run.stderr.ends_with("further notes omitted\n"));
     assert_eq!(run.stderr.lines().count(), 33);

@@ -286,7 +286,7 @@ fn a_wrong_batch_length_exposes_no_record_data_in_a_segment() {
     fs::create_dir(&partition).unwrap();
     let path = partition.join("00000000000000000000.log");
     let good = batch().bytes();
-    for deficit in (1..60).step_by(3) {
+    for deficit in (1..60).step_by(sweep::size(9, 3)) {
         let mut damaged = good.clone();
         damaged[8..12].copy_from_slice(&(good.len() as u32 - 12 - deficit).to_be_bytes());
         fs::write(&path, [&good[..], &damaged, &good].concat()).unwrap();

@@ -12,6 +12,7 @@ use crate::support::{
     batch_builder::Batch,
     program::{Run, kafscope},
     random::Random,
+    sweep,
     vectors::unhex,
 };
 
@@ -117,7 +118,7 @@ fn the_diagnosis_blames_the_wrong_byte_and_is_printed_last() {
 #[test]
 fn produced_records_that_are_not_a_batch_are_an_error() {
     let mut random = Random(4);
-    for version in 0..=13 {
+    for version in (0..=13).step_by(sweep::step(4)) {
         let batch = random_batch(&mut random);
         let mut contents = vec![batch[22..].to_vec(), br#"{"order":17,"amount":100}"#.to_vec()];
         let len = 1 + random.below(80);
@@ -176,7 +177,7 @@ fn a_batch_that_brokers_refuse_is_not_valid() {
 fn only_a_fetch_may_end_in_a_partial_batch() {
     let catalogue = Catalogue::current();
     let mut random = Random(6);
-    for version in 4..=17 {
+    for version in (4..=17).step_by(sweep::step(4)) {
         let plan = catalogue.api_plan(ApiKey::FETCH, Direction::Response, version).unwrap();
         let fetch = |records: &[u8]| {
             let mut value = example(plan);

@@ -146,7 +146,7 @@ fn sigterm_ends_a_report_on_a_pipe_but_kills_an_export() {
 /// Requires that the commands print for `input` what they print for the file `reference`.
 #[track_caller]
 fn assert_agrees(input: &[u8], reference: &[u8], accesses: &[Access]) {
-    for line in [LIST, RECORDS, CHECK] {
+    let compare = |line| {
         let expected = Process::start(line, reference, Access::File).rows();
         assert!(!expected.is_empty(), "{line}");
         for &access in accesses {
@@ -155,7 +155,13 @@ fn assert_agrees(input: &[u8], reference: &[u8], accesses: &[Access]) {
                 assert_eq!(found, expected, "{line}, {access:?}");
             }
         }
-    }
+    };
+    // A command that follows its input mostly waits.
+    thread::scope(|scope| {
+        for line in [LIST, RECORDS, CHECK] {
+            scope.spawn(move || compare(line));
+        }
+    });
 }
 
 /// Every sequence of distinct FINs and RSTs. The two that leave a connection half open come last.

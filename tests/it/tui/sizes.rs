@@ -20,7 +20,7 @@ const SMALLEST: (u16, u16) = (20, 6);
 const LARGEST: (u16, u16) = (220, 60);
 
 /// One in three of the small sizes and one in 24 of the larger ones, so that 24
-/// consecutive seeds visit every size. Outside a full sweep, only every seventh of those.
+/// consecutive seeds visit every size. Outside a full sweep, only every 17th of those.
 fn sizes(seed: usize) -> impl Iterator<Item = (u16, u16)> {
     let widths = SMALLEST.0..=LARGEST.0;
     let all = widths.flat_map(|width| (SMALLEST.1..=LARGEST.1).map(move |height| (width, height)));
@@ -29,7 +29,7 @@ fn sizes(seed: usize) -> impl Iterator<Item = (u16, u16)> {
         let period = if is_small { 3 } else { 24 };
         (usize::from(width) * 7 + usize::from(height) + seed).is_multiple_of(period)
     })
-    .step_by(sweep::step(7))
+    .step_by(sweep::step(17))
 }
 
 fn header_rows(height: u16) -> usize {

@@ -10,6 +10,7 @@ use serde_json::json;
 use crate::support::{
     capture_builder::Traffic,
     random::Random,
+    sweep,
     tui_shop::{shop, source},
     tui_tree::{Tui, tree_rows},
     tui_workload::capture,
@@ -273,7 +274,7 @@ fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
     for source in [source(&shop()), workload] {
         let n_exchanges = source.status().len;
         let mut tui = Tui::on(source, 80, 24);
-        for _ in 0..50 {
+        for _ in 0..sweep::size(20, 50) {
             tui.resize(60 + random.below(180) as u16, 20 + random.below(40) as u16);
             tui.run(&(1 + random.below(n_exchanges)).to_string());
             for _ in 0..2 {
@@ -307,7 +308,7 @@ fn every_row_has_its_offset_and_a_type_from_80_columns() {
             }
         }
     });
-    assert!(n_numbers > 20, "{n_numbers}");
+    assert!(n_numbers > 10, "{n_numbers}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use kafscope::query::{Filter, Sort, columns};
 
 use super::{matching_numbers, path};
-use crate::support::{program::kafscope, pty::Terminal, timed_capture::session};
+use crate::support::{program::kafscope, pty::Terminal, sweep, timed_capture::session};
 
 /// Start, repeated link and end of chains that are true for every exchange.
 const CHAINS: [[&str; 3]; 5] = [
@@ -28,7 +28,8 @@ fn long_chains_are_refused_briefly() {
         ["body.", "a", ""],
     ];
     for [start, link, end] in CHAINS.into_iter().chain(others) {
-        let filter = format!("{start}{}{end}", link.repeat(40_000 / link.len()));
+        let filter =
+            format!("{start}{}{end}", link.repeat(sweep::size(8_000, 40_000) / link.len()));
         let run = kafscope(&["list", "samples/topics.pcap", "--filter", &filter], "");
         assert_eq!(run.status, 2, "{start}{link}");
         assert!(run.stderr.len() < 600, "{start}{link}: {}", run.stderr);

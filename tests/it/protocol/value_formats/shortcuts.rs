@@ -1,7 +1,7 @@
 //! Filters that are decided without a full read, or without the CEL evaluator, select the same records.
 
 use super::projection::{delimited, select_records};
-use crate::support::random::Random;
+use crate::support::{random::Random, sweep};
 
 const N_VALUES: usize = 500;
 
@@ -89,7 +89,8 @@ fn early_rejection_of_json_agrees_with_a_full_read() {
         let values: Vec<_> = (0..N_VALUES).map(|_| value(&mut random)).collect();
         let root = word(&mut random, "key value value");
         let schema = (random.below(4) == 0).then_some(("any.json", r#"{"type": "object"}"#));
-        for filter in [condition.to_owned(), format!("!({condition})")] {
+        let filters = vec![condition.to_owned(), format!("!({condition})")];
+        for filter in sweep::sample(filters, 1, &mut random) {
             let n_selected = select_records(schema, (root, &values), &filter, &[]).lines().count();
             assert!((1..N_VALUES).contains(&n_selected), "{filter} selects {n_selected}");
         }
