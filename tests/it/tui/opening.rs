@@ -189,8 +189,12 @@ fn tab_completes_any_file() {
     let mut terminal = start();
     terminal.send(":open samples/clu");
     terminal.wait_for(":open samples/clu");
-    terminal.send("\t");
-    terminal.wait_for(":open samples/cluster.pcap.zst");
+    // The directory is listed in the background, and until then Tab completes nothing.
+    let is_completed = (0..200).any(|_| {
+        terminal.send("\t");
+        terminal.wait_for(":open samples/clu").contains(":open samples/cluster.pcap.zst")
+    });
+    assert!(is_completed);
     terminal.send("\r");
     terminal.wait_for("exchange 1 of 74");
     quit(terminal);
