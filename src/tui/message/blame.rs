@@ -92,6 +92,15 @@ impl OpenMessage {
         (blame.node == id && blame.span.len == 0).then_some(blame.span)
     }
 
+    /// Whether node `id` is a list whose count is absent, so that it was read from later bytes.
+    pub(super) fn lacks_count(&self, id: NodeId) -> bool {
+        let is_count = |role| matches!(role, Role::TaggedCount | Role::Length { .. });
+        self.tree.children(id).next().is_some_and(|first| {
+            self.missing_at(first).is_some()
+                && self.tree.node(first).is_some_and(|node| is_count(node.role))
+        })
+    }
+
     /// The path of the selected field.
     pub(crate) fn selected_path(&self) -> String {
         let missing = self.missing_row_after(self.selected()).filter(|_| self.is_on_missing_row);

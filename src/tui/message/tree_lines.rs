@@ -158,6 +158,8 @@ impl Row {
         let mut text = RowText::new(levels(message, id), text, value.text);
         if let Some(span) = message.missing_at(id) {
             (text.value, text.place) = missing_cells(span);
+        } else if message.lacks_count(id) {
+            text.value = ValueText::default();
         }
         Some(Row { id, text, has_error: value.has_error })
     }

@@ -72,6 +72,7 @@ fn a_missing_field_has_neither_the_value_nor_the_bytes_of_the_next() {
     assert!(row.contains("[0x0010, 0B]") && !row.contains('='), "{}", tui.text());
     assert!(tui.line("0010 ").starts_with("0010 ^02"), "{}", tui.text());
     assert_eq!(red_cells(&tui, "0010 "), [5]);
+    assert!(!tui.text().contains("2 fields"), "{}", tui.text());
 }
 
 #[test]
