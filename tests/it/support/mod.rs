@@ -5,6 +5,7 @@ pub(crate) mod batch_builder;
 pub(crate) mod capture_builder;
 pub(crate) mod chromium;
 pub(crate) mod corruptions;
+pub(crate) mod encoder_bugs;
 pub(crate) mod export;
 pub(crate) mod filter;
 pub(crate) mod html_checker;
