@@ -29,8 +29,8 @@
 #[doc(hidden)]
 pub use api::fuzzing;
 pub use api::{
-    DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions, Paste, Problem,
-    Severity, Trace, Value, decode_bytes, decode_text,
+    Confidence, DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions,
+    Paste, Problem, Severity, Trace, Value, decode_bytes, decode_text,
 };
 
 mod analysis;

@@ -6,7 +6,7 @@ use super::Field;
 use crate::analysis::model::{DecodedAs, Truncation, json_message};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::{self, Palette, Parts};
-use crate::protocol::decode::Decoded;
+use crate::protocol::decode::{self, Decoded};
 use crate::protocol::event;
 use crate::protocol::wire::{BufferId, Span};
 use crate::text::paste::ItemKind;
@@ -34,6 +34,18 @@ pub struct Problem {
     pub span: Option<Range<usize>>,
     /// A description for people. Its wording may change between releases.
     pub message: String,
+    /// How sure a `diagnosis` is; `None` for other codes.
+    pub confidence: Option<Confidence>,
+}
+
+/// How sure the diagnosis of a malformed message is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Confidence {
+    /// A guess: the bytes have another likely reading, or this one leaves implausible values.
+    Low,
+    /// No reading with other values comes close.
+    High,
 }
 
 /// How serious a [`Problem`] is.
@@ -115,6 +127,10 @@ impl Message {
             path: self.tree.problem_path(attached),
             span: (span.buffer == BufferId::FRAME).then(|| span.at..span.end()),
             message: problem.message.clone(),
+            confidence: self.tree.confidence_of(problem).map(|confidence| match confidence {
+                decode::Confidence::High => Confidence::High,
+                decode::Confidence::Low => Confidence::Low,
+            }),
         }
     }
 }

@@ -28,7 +28,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("protocol/encode", "schema records"),
     ("protocol/decode", "wire event schema records payload encode"),
     ("protocol/explain", "event schema"),
-    ("message/tree", "wire event schema records value_format explain"),
+    ("message/tree", "wire event schema records value_format decode explain"),
     ("message/redact", "wire event schema records payload decode encode tree"),
     ("message/compare", "wire event schema tree"),
     ("message/annotate", "wire event schema decode tree"),

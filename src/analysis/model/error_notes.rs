@@ -20,7 +20,9 @@ pub struct ErrorNote {
 /// The distinct known error codes in `tree`, in order of first appearance.
 pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
     let misread = MisreadRegion::of(tree);
-    let is_misread = |node| misread.as_ref().is_some_and(|found| found.covers(tree, node));
+    let is_misread = |node| {
+        misread.as_ref().is_some_and(|found| found.covers(tree, node)) || tree.is_guessed(node)
+    };
     let mut notes: Vec<ErrorNote> = Vec::new();
     for node in tree.nodes() {
         let is_error = tree.node(node).is_some_and(|node| node.role == Role::ErrorCode);
@@ -54,7 +56,7 @@ impl MisreadRegion {
     /// The part of a message that an encoding mistake makes unreliable; `None` if none was
     /// diagnosed.
     pub(crate) fn of(tree: &Tree) -> Option<MisreadRegion> {
-        let mut problems = tree.problems().iter();
+        let mut problems = tree.problems().iter().filter(|_| !tree.is_recovered());
         let mistake = problems.find(|found| found.problem.code == Code::Diagnosis)?;
         let mut misread = MisreadRegion {
             mistake: mistake.problem.span,

@@ -30,7 +30,9 @@ pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_positio
 pub(crate) use json::{HIDDEN, body_value, embedded_values};
 pub(crate) use json_item::ItemLine;
 pub use node_text::{NodeText, Truncation, Wording, node_text, range};
-pub(crate) use node_text::{full_meaning, is_quoted, length_note_of, scalar_text};
+pub(crate) use node_text::{
+    fault_note, full_meaning, is_quoted, length_note_of, scalar_text, value_label,
+};
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::timestamp;

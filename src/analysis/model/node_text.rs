@@ -80,11 +80,7 @@ pub fn node_text(
     Some(NodeText {
         name,
         ty: ty(node),
-        value: match tree.value(id) {
-            Some(_) if tree.is_hidden(id) => Some("*** (hidden)".to_owned()),
-            Some(value) => Some(leaf_value(node, value, tree.cluster(), wording, truncation)),
-            None => compound_value(node),
-        },
+        value: value_text(tree, id, wording, truncation),
         range: range(span),
         meaning: match truncation {
             // A remark on why a key or value was not decoded ends with the position of the error,
@@ -99,9 +95,53 @@ pub fn node_text(
     })
 }
 
+fn value_text(tree: &Tree, id: NodeId, wording: Wording, truncation: Truncation) -> Option<String> {
+    if let Some(label) = value_label(tree, id) {
+        return Some(label.to_owned());
+    }
+    let (node, note) = (tree.node(id)?, fault_note(tree, id));
+    let text = match tree.value(id) {
+        Some(_) if tree.is_hidden(id) => Some("*** (hidden)".to_owned()),
+        Some(value) => Some(leaf_value(node, value, tree.cluster(), wording, truncation)),
+        None => compound_value(node),
+    };
+    if note.is_empty() {
+        return text;
+    }
+    // The usual notes on an encoding would describe bytes that were not sent.
+    let is_length = matches!(node.role, Role::Length { .. } | Role::Size { .. });
+    let number = tree.value(id).filter(|_| is_length && !tree.is_hidden(id)).and_then(scalar_text);
+    let text = number.or(text).unwrap_or_else(|| "field".to_owned());
+    let (before, after) = text.rsplit_once(&length_note_of(tree, id)).unwrap_or((&text, ""));
+    Some(format!("{before}{after}{note}"))
+}
+
+/// The words that a recovered tree has in place of the value of node `id`.
+pub(crate) fn value_label(tree: &Tree, id: NodeId) -> Option<&'static str> {
+    match id {
+        NodeId::ROOT => tree.is_guess().then_some("low confidence"),
+        _ => tree.is_missing(id).then_some("missing"),
+    }
+}
+
+/// The end of the displayed value of a faulty node, such as ` (expected 200)`; otherwise empty.
+pub(crate) fn fault_note(tree: &Tree, id: NodeId) -> String {
+    match tree.fault(id).filter(|fault| !fault.note.is_empty()) {
+        Some(fault) if tree.hides_any(fault.span) => " (wrong)".to_owned(),
+        Some(fault) => format!(" ({})", fault.note),
+        None => String::new(),
+    }
+}
+
 /// The untruncated description of node `id`.
 pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
     let node = tree.node(id)?;
+    if let Some(fault) = tree.fault(id).filter(|fault| !tree.hides_any(fault.span)) {
+        return Some(fault.remark.clone());
+    }
+    if id == NodeId::ROOT && tree.is_guess() {
+        return Some("this reading is a guess".to_owned());
+    }
     let is_embedded = tree
         .parent(id)
         .and_then(|parent| tree.node(parent))

@@ -158,6 +158,10 @@ pub(in crate::cli) struct ShowArgs {
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<DecodePart>,
 
+    /// Show a malformed message as a receiver reads it, not as its diagnosis does
+    #[arg(long, conflicts_with = "json")]
+    pub strict: bool,
+
     /// Show which packet carried each byte, and the TCP segments around the message
     #[arg(long)]
     pub provenance: bool,

@@ -66,6 +66,10 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<DecodePart>,
 
+    /// Show a malformed message as a receiver reads it, not as its diagnosis does
+    #[arg(long, conflicts_with = "json")]
+    pub strict: bool,
+
     /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]
     pub wide: bool,

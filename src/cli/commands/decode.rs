@@ -35,7 +35,7 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
     } else if let Some(mut input) = PasteInput::read(&args.input, options, args.json, output)? {
         input.topic = segment_input::paste_topic(args);
         input.visit(&input.paste.best, output, &mut |mut item, output| {
-            item.tree.decode_payloads();
+            prepare(args, &mut item);
             print_item(args, &item, totals.n_items == 0, output)?;
             totals.add(&item);
             Ok(())
@@ -129,7 +129,7 @@ fn print_alternatives(
         }
         if alternative.is_exact() {
             input.visit(alternative, output, &mut |mut item, output| {
-                item.tree.decode_payloads();
+                prepare(args, &mut item);
                 print_item(args, &item, false, output)
             })?;
         }
@@ -158,6 +158,13 @@ fn alternative_json(
             "fit": best.fit.name(),
         },
     })
+}
+
+fn prepare(args: &DecodeArgs, item: &mut PasteItem) {
+    item.tree.decode_payloads();
+    if args.strict {
+        item.tree.show_strict();
+    }
 }
 
 fn print_item(

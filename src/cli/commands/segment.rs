@@ -89,6 +89,9 @@ fn print_batch(
 ) -> anyhow::Result<()> {
     let (batch, name) = (&stored.batch, name_of(&stored.file.path));
     let mut tree = stored.open().with_payloads();
+    if args.strict {
+        tree.show_strict();
+    }
     if args.show_secrets {
         tree.set_secrecy(Secrecy::Show);
     }

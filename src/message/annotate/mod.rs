@@ -6,9 +6,9 @@ mod repair;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
-    diagnose_records, group_type_of, repair_notes, request, request_as, response, response_given,
-    split_messages, structure, structure_from, topic_log,
+    Confidence, DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject,
+    diagnose_fully, diagnose_records, group_type_of, repair_notes, request, request_as, response,
+    response_given, split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -136,26 +136,20 @@ pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
 pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
     let (mut tree, repairs) = examine_records(topic, bytes);
     if !tree.problems().is_empty() {
-        attribute_errors(&mut tree, &repairs, |_, bytes| {
-            vec![Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink)).0]
-        });
-        tree.set_repair(repair::repair(&tree, &repairs, &|_, bytes| {
+        repair::apply(&mut tree, repairs, &|_, bytes| {
             let (tree, repairs) = examine_records(topic, bytes.to_vec());
             (vec![tree], repairs)
-        }));
+        });
     }
     tree
 }
 
 fn examine_records(topic: Option<&str>, bytes: Vec<u8>) -> (Tree, Vec<Repair>) {
-    let (mut tree, ()) = Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink));
+    let (tree, ()) = Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink));
     // A corrupt size can look like mere truncation, which is not an error.
     let frame = tree.buffers().first();
     let suspect = frame.filter(|_| !tree.problems().is_empty());
     let repair = suspect.and_then(|frame| diagnose_records(&frame.bytes));
-    if let Some(repair) = &repair {
-        tree.add_problem(repair.problem());
-    }
     (tree, Vec::from_iter(repair))
 }
 
@@ -197,19 +191,17 @@ pub(crate) fn add_diagnosis_given(
     tree: &mut Tree,
 ) -> bool {
     let found = diagnose_fully(catalogue, subject, premises, bytes);
-    for repairs in [&found.repairs, &found.content_repairs] {
-        for problem in repair_notes(repairs) {
-            tree.add_problem(problem);
-        }
-    }
+    let is_confident = found.repairs.first().is_some_and(Repair::is_confident);
+    let has_fix = found.repairs.first().is_some_and(|best| best.first_result(bytes).is_some());
     let context = group_context(tree);
-    attribute_errors(tree, &found.repairs, |fix, bytes| {
-        decode_repaired(catalogue, subject, premises, context, fix.is_several, &bytes).0
-    });
-    tree.set_repair(repair::repair(tree, &found.repairs, &|fix, bytes| {
+    repair::apply(tree, found.repairs, &|fix, bytes| {
         examine(catalogue, subject, premises, context, fix.is_several, bytes)
-    }));
-    found.repairs.first().is_some_and(Repair::is_confident)
+    });
+    for problem in repair_notes(&found.content_repairs).into_iter().filter(|_| !has_fix) {
+        tree.add_problem(problem);
+        tree.set_confidence(tree.confidence().unwrap_or(Confidence::Low), 0);
+    }
+    is_confident
 }
 
 /// The protocol type with which `tree` was decoded, which may have come from its request.
@@ -219,25 +211,6 @@ fn group_context(tree: &Tree) -> Context {
         _ => None,
     });
     Context { group: group.unwrap_or_default(), ..Context::default() }
-}
-
-/// Marks the problems that merely follow from the first of `repairs`, if it is confident. `decode`
-/// decodes the result of a fix.
-fn attribute_errors(
-    tree: &mut Tree,
-    repairs: &[Repair],
-    decode: impl FnOnce(&Fix, Vec<u8>) -> Vec<Tree>,
-) {
-    let Some((best, frame)) = repairs.first().zip(tree.buffers().first()) else {
-        return;
-    };
-    if !best.is_confident() {
-        return;
-    }
-    match best.first_result(&frame.bytes) {
-        Some((fix, bytes)) => tree.attribute_by_repair(&decode(fix, bytes)),
-        None => tree.attribute_by_position(best.span),
-    }
 }
 
 /// Decodes and diagnoses the bytes of `subject` after a repair.

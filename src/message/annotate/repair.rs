@@ -1,14 +1,20 @@
-//! Applies a diagnosis: repairs one mistake after another, and decodes the result each time.
+//! Applies a diagnosis one step after another, and decodes the result each time. That gives the
+//! faults of a message, its recovered tree and its repair.
 //!
 //! Invariant: repaired bytes decode without errors as what the original was supposed to be, and
 //! their records are ones that the receiver accepts.
 
-use crate::message::tree::{NoRepair, NodeId, RepairStep, Repaired, Tree};
-use crate::protocol::decode::{Choice, Doubt, Fix, Repair, choose_repair};
-use crate::protocol::event::{Role, Value};
-use crate::protocol::wire::{BufferId, Edit};
+use std::sync::Arc;
 
-/// Mistakes repaired in one message. Each faulty record batch counts as one.
+use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
+use crate::protocol::decode::{
+    Choice, Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, choose_repair,
+    diagnosis_notes,
+};
+use crate::protocol::event::{Role, Value};
+use crate::protocol::wire::{BufferId, Span};
+
+/// Steps for one message. Each faulty record batch takes one.
 const MAX_STEPS: usize = 256;
 
 /// Bytes decoded again for one message, beyond what [`MIN_STEPS`] need.
@@ -23,67 +29,173 @@ const WRONG_CHECKSUM: &str = "the CRC does not match the bytes that it covers; i
 /// Decodes and diagnoses the result of a fix: one tree for each message in it.
 pub(super) type Examine<'a> = &'a dyn Fn(&Fix, &[u8]) -> (Vec<Tree>, Vec<Repair>);
 
-/// Repairs the message of `tree`, whose diagnosis is `repairs`.
-pub(super) fn repair(
-    tree: &Tree,
-    repairs: &[Repair],
-    examine: Examine<'_>,
-) -> Result<Repaired, NoRepair> {
-    let mut repaired = Repaired { has_secrets: tree.has_secrets(), ..Repaired::default() };
-    let mut fix = step(tree, repairs, &mut repaired)?;
-    let max_steps = (MAX_DECODED_BYTES / repaired.bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
-    loop {
-        let (trees, repairs) = examine(&fix, &repaired.bytes);
-        repaired.has_secrets |= trees.iter().any(Tree::has_secrets);
-        let is_valid = |tree: &Tree| tree.unrepaired() == NoRepair::Valid;
-        fix = match trees.as_slice() {
-            _ if repairs.is_empty() && trees.iter().all(is_valid) => return Ok(repaired),
-            [next] if repaired.steps.len() < max_steps => step(next, &repairs, &mut repaired)?,
-            _ => return Err(tree.unrepaired()),
-        };
+/// One fix, and the diagnosis that proposed it. Checksums are corrected without a diagnosis.
+struct Step {
+    bytes: Arc<Vec<u8>>,
+    repairs: Vec<Repair>,
+    fix: Fix,
+    /// The decoded result, until a drawable step supersedes it.
+    trees: Vec<Tree>,
+    has_secrets: bool,
+}
+
+/// The steps that were taken for a message, and where they ended.
+struct Steps {
+    taken: Vec<Step>,
+    bytes: Arc<Vec<u8>>,
+    /// The diagnosis of `bytes`, which was not applied.
+    remaining: Vec<Repair>,
+}
+
+/// Adds the diagnosis `repairs` to `tree`, with all that follows from it.
+pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: Examine<'_>) {
+    let steps = Steps::take(tree, repairs, examine);
+    steps.report(tree);
+    tree.set_repair(steps.repair(tree));
+    if let Some(recovery) = steps.into_recovery() {
+        tree.set_recovery(recovery);
     }
 }
 
-/// Makes the most likely repair or, if nothing else is wrong, corrects the checksums.
-fn step(tree: &Tree, repairs: &[Repair], repaired: &mut Repaired) -> Result<Fix, NoRepair> {
-    let bytes = tree.buffers().first().map(|frame| frame.bytes.as_slice());
-    let bytes = bytes.unwrap_or_default();
-    let unknown = || match repairs.first() {
-        Some(best) => NoRepair::Unknown(best.message.clone()),
-        None => tree.unrepaired(),
-    };
-    let message = |repair: &Repair| repair.message.clone();
-    let (fix, result) = match choose_repair(repairs, bytes) {
-        Choice::Apply(fix, result) => (fix.clone(), result),
-        Choice::Ambiguous(tied) => return Err(NoRepair::Ambiguous(tied)),
-        Choice::Doubtful(doubt) => {
-            let candidates = repairs.iter().map(message).collect();
-            return Err(match doubt {
-                Doubt::Implausible => NoRepair::Implausible(candidates),
-                Doubt::RemovesData => NoRepair::RemovesData(candidates),
-            });
+impl Steps {
+    fn take(tree: &Tree, repairs: Vec<Repair>, examine: Examine<'_>) -> Steps {
+        let bytes =
+            tree.buffers().first().map(|frame| Arc::clone(&frame.bytes)).unwrap_or_default();
+        let max_steps = (MAX_DECODED_BYTES / bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
+        let mut steps = Steps { taken: Vec::new(), bytes, remaining: repairs };
+        while steps.taken.len() < max_steps
+            && let Some((fix, result)) = steps.next_fix(tree)
+            && result != *steps.bytes
+        {
+            let (trees, repairs) = examine(&fix, &result);
+            let step = Step {
+                has_secrets: trees.iter().any(Tree::has_secrets),
+                bytes: std::mem::replace(&mut steps.bytes, Arc::new(result)),
+                repairs: std::mem::replace(&mut steps.remaining, repairs),
+                fix,
+                trees,
+            };
+            if let Some(previous) = steps.taken.last_mut()
+                && previous.is_drawable()
+                && step.is_drawable()
+            {
+                previous.trees.clear();
+            }
+            steps.taken.push(step);
         }
-        Choice::Unknown if repairs.is_empty() => {
-            let edits = Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)));
-            let result = Edit::apply(&edits, bytes).ok_or_else(unknown)?;
-            (Fix::of(edits), result)
-        }
-        Choice::Unknown => return Err(unknown()),
-    };
-    if result == bytes {
-        return Err(unknown());
+        steps
     }
-    let changes = fix.edits.iter().filter_map(|edit| {
-        let old = bytes.get(edit.range.clone())?;
-        (old != edit.replacement).then(|| (edit.clone(), old.to_vec()))
-    });
-    repaired.steps.push(RepairStep {
-        reason: repairs.first().map_or(WRONG_CHECKSUM.to_owned(), message),
-        changes: changes.collect(),
-        alternatives: repairs.iter().skip(1).map(message).collect(),
-    });
-    repaired.bytes = result;
-    Ok(fix)
+
+    /// The most likely fix or, if nothing else is wrong, the one that corrects the checksums.
+    fn next_fix(&self, original: &Tree) -> Option<(Fix, Vec<u8>)> {
+        let [tree] = self.trees(original) else {
+            return None;
+        };
+        if let Some(best) = self.remaining.first() {
+            return best.first_result(&self.bytes).map(|(fix, result)| (fix.clone(), result));
+        }
+        let edits = Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)));
+        let result = Edit::apply(&edits, &self.bytes)?;
+        Some((Fix::of(edits), result))
+    }
+
+    /// The trees after the last step.
+    fn trees<'a>(&'a self, original: &'a Tree) -> &'a [Tree] {
+        self.taken.last().map_or(std::slice::from_ref(original), |step| &step.trees)
+    }
+
+    /// The leading steps whose result can be shown on the bytes that were sent.
+    fn drawable(&self) -> &[Step] {
+        self.taken.split_at(self.taken.iter().take_while(|step| step.is_drawable()).count()).0
+    }
+
+    /// Adds each fault at its offset in the original bytes, and marks the errors that it causes.
+    fn report(&self, tree: &mut Tree) {
+        let drawable = self.drawable();
+        let diagnoses = self.taken.iter().map(|step| (&step.repairs, &step.bytes));
+        let diagnoses = diagnoses.chain([(&self.remaining, &self.bytes)]).take(drawable.len() + 1);
+        let maps = Vec::from_iter(drawable.iter().map(|step| EditMap::new(&step.fix.edits)));
+        let mut notes: Vec<DiagnosisNote> = Vec::new();
+        let mut doubt_at = None;
+        for (n_earlier, (repairs, bytes)) in diagnoses.enumerate() {
+            let original = |span: Span| {
+                maps.iter().take(n_earlier).rev().fold(span, |span, map| map.span(span))
+            };
+            let Some(best) = repairs.first() else {
+                break;
+            };
+            if Confidence::of(repairs, bytes) == Confidence::Low {
+                doubt_at.get_or_insert(original(best.span).at);
+            }
+            let confidence = doubt_at.map_or(Confidence::High, |_| Confidence::Low);
+            tree.set_confidence(confidence, doubt_at.unwrap_or(0));
+            for mut note in diagnosis_notes(repairs, confidence) {
+                // The same mistake in many batches is reported once.
+                if notes.iter().all(|known| known.summary.message != note.summary.message) {
+                    for problem in note.faults.iter_mut().chain([&mut note.summary]) {
+                        problem.span = original(problem.span);
+                    }
+                    notes.push(note);
+                }
+            }
+        }
+        match (drawable.last().or(self.taken.first()), notes.first()) {
+            (Some(step), Some(_)) => tree.attribute_by_repair(&step.trees),
+            (None, Some(first)) => tree.attribute_by_position(first.summary.span),
+            (_, None) => {}
+        }
+        notes.into_iter().for_each(|note| tree.add_diagnosis(note));
+    }
+
+    fn repair(&self, original: &Tree) -> Result<Repaired, NoRepair> {
+        let steps = self.taken.iter().map(Step::approved).collect::<Result<Vec<_>, _>>()?;
+        if let Some(best) = self.remaining.first() {
+            return Err(NoRepair::Unknown(best.message.clone()));
+        }
+        let mut states = self.trees(original).iter().map(Tree::unrepaired);
+        if let Some(state) = states.find(|state| *state != NoRepair::Valid || steps.is_empty()) {
+            return Err(state);
+        }
+        let has_secrets = original.has_secrets() || self.taken.iter().any(|step| step.has_secrets);
+        Ok(Repaired { bytes: self.bytes.to_vec(), steps, has_secrets })
+    }
+
+    fn into_recovery(mut self) -> Option<Recovery> {
+        self.taken.truncate(self.drawable().len());
+        let edited = self.taken.last_mut()?.trees.pop()?;
+        let steps = self.taken.into_iter().map(|step| (step.fix.edits, step.bytes));
+        Some(Recovery { steps: steps.collect(), edited })
+    }
+}
+
+impl Step {
+    fn is_drawable(&self) -> bool {
+        !self.repairs.is_empty() && self.fix.is_drawable()
+    }
+
+    /// The report of this step, or why it may not be part of a repair.
+    fn approved(&self) -> Result<RepairStep, NoRepair> {
+        let mut messages = self.repairs.iter().map(|repair| repair.message.clone());
+        match choose_repair(&self.repairs, &self.bytes) {
+            Choice::Ambiguous(tied) => return Err(NoRepair::Ambiguous(tied)),
+            Choice::Doubtful(Doubt::Implausible) => {
+                return Err(NoRepair::Implausible(messages.collect()));
+            }
+            Choice::Doubtful(Doubt::RemovesData) => {
+                return Err(NoRepair::RemovesData(messages.collect()));
+            }
+            Choice::Apply | Choice::Unknown => {}
+        }
+        let changes = self.fix.edits.iter().filter_map(|edit| {
+            let old = self.bytes.get(edit.range.clone())?;
+            (old != edit.replacement).then(|| (edit.clone(), old.to_vec()))
+        });
+        Ok(RepairStep {
+            reason: messages.next().unwrap_or_else(|| WRONG_CHECKSUM.to_owned()),
+            changes: changes.collect(),
+            alternatives: messages.collect(),
+        })
+    }
 }
 
 /// The edit for node `id`, if it is a wrong checksum outside compressed data.

@@ -42,6 +42,7 @@ impl Builder {
                 capture_cluster: None,
                 payloads: Default::default(),
                 repair: None,
+                readings: Default::default(),
             },
             open: Vec::new(),
             body: ("", 0),
@@ -86,6 +87,11 @@ impl Builder {
         self.tree
     }
 
+    /// The id that the next node gets.
+    pub(super) fn next_id(&self) -> NodeId {
+        NodeId(self.tree.entries.len() as u32)
+    }
+
     /// Adds a note if the error code has a special meaning in this message version.
     fn note_version(&mut self, node: &Node, code: i16, span: Span) {
         let (name, version) = self.body;
@@ -101,7 +107,7 @@ impl Builder {
     }
 
     fn push(&mut self, node: Node, stored: Stored, span: Span) -> NodeId {
-        let id = NodeId(self.tree.entries.len() as u32);
+        let id = self.next_id();
         self.tree.entries.push(Entry {
             node,
             stored,

@@ -4,6 +4,7 @@
 use std::{cmp::Reverse, collections::HashSet};
 
 use super::{NodeProblem, Tree};
+use crate::protocol::decode::Confidence;
 use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::{BufferId, Span};
 
@@ -13,7 +14,17 @@ pub(super) struct Causes {
     /// The well-formed fields because of which a broker would reject the request.
     pub rejections: Vec<usize>,
     /// The problems that merely follow from the diagnosis.
-    consequences: Vec<usize>,
+    pub consequences: Vec<usize>,
+    /// Whether the broker is known to have accepted the request.
+    pub is_accepted: bool,
+}
+
+impl Causes {
+    /// Renumbers the problems after one has been inserted at `inserted_idx`.
+    pub(super) fn make_room_at(&mut self, inserted_idx: usize) {
+        let idxs = self.rejections.iter_mut().chain(&mut self.consequences);
+        idxs.filter(|idx| **idx >= inserted_idx).for_each(|idx| *idx += 1);
+    }
 }
 
 impl Tree {
@@ -29,6 +40,7 @@ impl Tree {
 
     /// Turns the rejections into notes, because the broker is known to have accepted the request.
     pub(crate) fn set_accepted(&mut self) {
+        self.causes.is_accepted = true;
         for idx in std::mem::take(&mut self.causes.rejections) {
             if let Some(found) = self.problems.get_mut(idx) {
                 found.problem.set_accepted();
@@ -38,15 +50,23 @@ impl Tree {
 
     /// The problems that do not merely follow from the diagnosis, with their indices.
     pub(crate) fn independent_problems(&self) -> impl Iterator<Item = (usize, &NodeProblem)> {
-        self.problems_except(&self.causes.consequences)
+        self.problems_except(self.folded())
+    }
+
+    /// The problems that outputs only sum up. A guess folds none away.
+    fn folded(&self) -> &[usize] {
+        match self.confidence() {
+            Some(Confidence::High) => &self.causes.consequences,
+            _ => &[],
+        }
     }
 
     /// Sums up the other problems, as in `error [short] and 6 more follow from the diagnosis`, and
     /// gives their highest severity.
     pub(crate) fn consequences(&self) -> Option<(Severity, String)> {
-        let problems = self.causes.consequences.iter().filter_map(|&idx| self.problems.get(idx));
+        let problems = self.folded().iter().filter_map(|&idx| self.problems.get(idx));
         let first = &problems.min_by_key(|found| Reverse(found.problem.severity))?.problem;
-        let rest = match self.causes.consequences.len() - 1 {
+        let rest = match self.folded().len() - 1 {
             0 => "follows".to_owned(),
             n_more => format!("and {n_more} more follow"),
         };

@@ -8,12 +8,17 @@ mod causes;
 mod compat;
 mod path;
 mod payloads;
+mod recovered;
 mod repair;
+mod row_fault;
 mod secrets;
+mod undo;
 
 pub use builder::Builder;
 pub use compat::*;
+pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
+pub(crate) use row_fault::RowFault;
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
@@ -80,6 +85,7 @@ pub struct Tree {
     payloads: payloads::Payloads,
     /// The result of applying the diagnosis, if there was one.
     repair: Option<Arc<Result<Repaired, NoRepair>>>,
+    readings: recovered::Readings,
 }
 
 /// Whether outputs show or mask credentials.
@@ -279,6 +285,7 @@ impl Tree {
     /// Sets whether secrets are shown. They are masked by default.
     pub fn set_secrecy(&mut self, secrecy: Secrecy) {
         self.secrecy = secrecy;
+        self.update_other_reading(|other| other.set_secrecy(secrecy));
     }
 
     /// Whether outputs mask secrets.
@@ -309,10 +316,15 @@ impl Tree {
 
     /// Whether any byte of `span` must be masked.
     pub(crate) fn hides_any(&self, span: Span) -> bool {
-        let hidden = self.hidden();
-        let idx = hidden
+        self.secrecy == Secrecy::Hide && self.has_secret_in(span)
+    }
+
+    /// Whether any byte of `span` is secret, shown or not.
+    fn has_secret_in(&self, span: Span) -> bool {
+        let secrets = &self.secrets;
+        let idx = secrets
             .partition_point(|secret| (secret.buffer, secret.end()) <= (span.buffer, span.at));
-        let next = hidden.get(idx).filter(|secret| secret.buffer == span.buffer);
+        let next = secrets.get(idx).filter(|secret| secret.buffer == span.buffer);
         span.len > 0 && next.is_some_and(|secret| secret.at < span.end())
     }
 
@@ -357,6 +369,7 @@ impl Tree {
     }
 
     pub(crate) fn add_note(&mut self, note: String) {
+        self.update_other_reading(|other| other.add_note(note.clone()));
         self.notes.push(note);
     }
 
@@ -393,6 +406,7 @@ impl Tree {
 
     /// Adds a problem that concerns the whole message.
     pub fn add_problem(&mut self, problem: Problem) {
+        self.update_other_reading(|other| other.add_problem(problem.clone()));
         self.problems.push(NodeProblem { problem, node: NodeId::ROOT });
     }
 
@@ -403,6 +417,7 @@ impl Tree {
             let idx =
                 self.problems.partition_point(|found| found.problem.span.at < problem.span.at);
             self.problems.insert(idx, NodeProblem { problem, node: entry.parent });
+            self.causes.make_room_at(idx);
         }
     }
 

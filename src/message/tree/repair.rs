@@ -3,8 +3,8 @@
 use std::fmt;
 
 use super::Tree;
+use crate::protocol::decode::{Edit, EditEffect};
 use crate::protocol::event::{Code, Problem, Severity, n_bytes};
-use crate::protocol::wire::{Edit, EditEffect};
 
 /// Bytes shown of each side of a change.
 const MAX_SHOWN_BYTES: usize = 16;
@@ -104,7 +104,7 @@ impl Repaired {
                 };
                 let remark = match &edit.effect {
                     EditEffect::Placeholder => " (a default; the intended value is unknown)".into(),
-                    EditEffect::RemovesField(field) if !is_hidden => format!(" ({field})"),
+                    EditEffect::RemovesField(_, field) if !is_hidden => format!(" ({field})"),
                     _ => String::new(),
                 };
                 lines.push(format!("at 0x{:04x}: {change}{remark}", edit.range.start));
@@ -116,7 +116,10 @@ impl Repaired {
     }
 }
 
-fn leading_hex(bytes: &[u8]) -> String {
+pub(super) fn leading_hex(bytes: &[u8]) -> String {
+    if bytes.is_empty() {
+        return "nothing".to_owned();
+    }
     let shown = bytes.iter().take(MAX_SHOWN_BYTES);
     let text = Vec::from_iter(shown.map(|byte| format!("{byte:02x}"))).join(" ");
     match bytes.len() > MAX_SHOWN_BYTES {

@@ -154,8 +154,22 @@ impl Tree {
         let frame = |tree: &Tree| tree.buffers.first().map(|buffer| Arc::clone(&buffer.bytes));
         if other.has_secrets() && frame(self) == frame(other) {
             let known = other.secrets.iter().filter(|span| span.buffer == BufferId::FRAME);
-            self.secrets = disjoint(self.secrets.iter().chain(known).copied().collect());
+            self.add_secrets(known.copied().collect());
         }
+    }
+
+    /// Masks the strings and bytes of which `other`, a reading of the same frame, masks any part.
+    pub(super) fn mask_content_like(&mut self, other: &Tree) {
+        let is_masked = |span: &Span| other.has_secret_in(*span);
+        let leaves = self.nodes().filter(|&id| self.text_or_bytes(id).is_some());
+        self.add_secrets(Vec::from_iter(leaves.map(|id| self.value_span(id)).filter(is_masked)));
+    }
+
+    pub(super) fn add_secrets(&mut self, mut spans: Vec<Span>) {
+        spans.retain(|span| span.len > 0);
+        self.secrets = disjoint([self.secrets.as_slice(), &spans].concat());
+        spans.retain(|span| span.buffer == BufferId::FRAME);
+        self.update_other_reading(|other| other.add_secrets(spans));
     }
 
     /// The name that belongs to the config value `id`.

@@ -7,6 +7,8 @@
 mod candidates;
 mod compat;
 mod diagnosis;
+mod edit;
+mod edit_map;
 mod framing;
 mod identify;
 mod limits;
@@ -19,9 +21,12 @@ pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans,
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
 pub(crate) use diagnosis::{
-    Choice, Doubt, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
+    Choice, Confidence, DiagnosisNote, Doubt, Fix, Premises, choose_repair, diagnose_fully,
+    diagnose_records, diagnosis_notes,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
+pub(crate) use edit::{Edit, EditEffect, EditSite};
+pub(crate) use edit_map::{EditMap, PlacedEdit};
 pub use framing::{DecodeAs, Framing};
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
@@ -32,5 +37,6 @@ pub use message::{
     structure, structure_from, undecoded, wrapped_request,
 };
 pub(crate) use message::{
-    control_value_format, has_response_context, response_context, response_given, topic_log,
+    control_value_format, has_response_context, other_field, response_context, response_given,
+    topic_log,
 };

@@ -6,7 +6,6 @@
 
 mod compat;
 mod cursor;
-mod edit;
 mod name;
 mod pieces;
 mod prefetch;
@@ -14,7 +13,6 @@ mod span;
 
 pub use compat::*;
 pub use cursor::{Cursor, Fault};
-pub(crate) use edit::{Edit, EditEffect};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
 pub use prefetch::{prefetch, prefetch_front};

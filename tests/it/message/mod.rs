@@ -1,6 +1,7 @@
-//! Redaction and the masking of secrets.
+//! Recovered trees, comparison, redaction and the masking of secrets.
 
 mod comparison;
+mod recovered;
 mod redaction;
 mod secret_leaks;
 mod secrets;

@@ -100,10 +100,13 @@ pub(crate) fn embedded_values(tree: &Tree) -> impl Serialize {
 
 impl Serialize for JsonLine<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let tree = self.tree;
+        let tree = self.tree.strict();
         let mut line = serializer.serialize_map(None)?;
         identity(&mut line, tree, self.head)?;
         line.serialize_entry("value", &value(tree, self.head))?;
+        if let Some(recovered) = tree.recovered() {
+            line.serialize_entry("recovered", &value(recovered, self.head))?;
+        }
         if embedded(tree).next().is_some() {
             line.serialize_entry("embedded", &EmbeddedList(tree))?;
         }
@@ -385,6 +388,13 @@ fn problem(tree: &Tree, found: &NodeProblem, places: Option<&[LineColumn]>) -> J
     if let Some(object) = json.as_object_mut() {
         if problem.span.buffer != BufferId::FRAME {
             object.insert("buffer".into(), problem.span.buffer.0.into());
+        }
+        if let Some(confidence) = tree.confidence_of(problem) {
+            object.insert("confidence".into(), confidence.name().into());
+            let faults = tree.faults_of(problem).iter().map(|fault| {
+                json!({"offset": fault.span.at, "size": fault.span.len, "message": fault.message})
+            });
+            object.insert("faults".into(), faults.collect());
         }
         if let Some(place) = problem_position(found, places) {
             object.insert("line".into(), place.line.into());

@@ -76,6 +76,10 @@ impl<'t> JsonObject<'t> {
                 (Role::NotCaptured, _) => {}
                 (Role::Undecoded, _) => members.add_undecoded(child),
                 (_, Shape::TaggedFields { .. }) => members.add_tagged(child),
+                (_, Shape::TaggedField { .. }) => {
+                    let content = tree.children(child).last();
+                    members.set(node.name, Member::Node(content.unwrap_or(child)));
+                }
                 _ if node.index.is_some() => match members.get(node.name) {
                     Some(Member::List(list)) => list.push(child),
                     Some(_) => {}
@@ -119,6 +123,9 @@ impl<'t> JsonObject<'t> {
 
     /// Adds a member, or replaces the one of that name.
     pub(super) fn set(&mut self, name: impl Into<Cow<'static, str>>, member: Member) {
+        if matches!(member, Member::Node(id) if self.tree.is_missing(id)) {
+            return;
+        }
         let name = name.into();
         match self.get(&name) {
             Some(known) => *known = member,

@@ -160,6 +160,9 @@ impl Printer<'_> {
             match self.session.open_message(catalogue, exchange, direction) {
                 Some(mut opened) => {
                     opened.tree.decode_payloads();
+                    if args.strict {
+                        opened.tree.show_strict();
+                    }
                     if args.show_secrets {
                         opened.tree.set_secrecy(Secrecy::Show);
                     }

@@ -76,6 +76,15 @@ impl Tree {
     /// Decodes the keys and values that have a known format. This renumbers the nodes.
     pub(crate) fn decode_payloads(&mut self) {
         self.expand_payloads(WHOLE, Purpose::Display);
+        self.update_other_reading(Tree::decode_payloads);
+    }
+
+    /// Decodes the keys and values if `other`, a reading of the same bytes, has done so.
+    pub(super) fn decode_payloads_like(&mut self, other: &Tree) {
+        self.payloads.topic = other.payloads.topic.clone();
+        if other.payloads.is_final {
+            self.decode_payloads();
+        }
     }
 
     /// The same for a filter: the fields that `kept` does not keep may be omitted.
@@ -184,6 +193,13 @@ impl Tree {
         for problem in &mut self.problems {
             problem.node = new_id(&moved, problem.node.idx());
         }
+        for (id, fault) in &mut self.readings.faults {
+            // A wrong length moves to the row that an expanded value has for it.
+            let [new, next] = [id.idx(), id.idx() + 1].map(|old| new_id(&moved, old));
+            let first_child = splicer.entries.get(new.idx() + 1).filter(|_| next.0 > new.0 + 1);
+            let is_in_length = first_child.is_some_and(|length| length.span == fault.span);
+            *id = NodeId(new.0 + u32::from(is_in_length));
+        }
         for buffer in &mut self.buffers {
             let [start, end] =
                 [buffer.nodes.start, buffer.nodes.end].map(|old| new_id(&moved, old as usize).0);
@@ -276,12 +292,7 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
 /// because the TUI can hide them again.
 fn is_fully_visible(tree: &Tree, id: NodeId) -> bool {
     let span = tree.span(id);
-    let secrets = &tree.secrets;
-    let idx =
-        secrets.partition_point(|secret| (secret.buffer, secret.end()) <= (span.buffer, span.at));
-    let has_secret =
-        secrets.get(idx).is_some_and(|next| next.buffer == span.buffer && next.at < span.end());
-    !has_secret && !tree.overlaps_gap(span)
+    !tree.has_secret_in(span) && !tree.overlaps_gap(span)
 }
 
 /// The key of the header whose value `id` is.

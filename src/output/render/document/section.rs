@@ -47,7 +47,7 @@ impl<'a> MessageSection<'a> {
     /// A section for a lone message, with a title and facts taken from its header.
     pub fn new(tree: &'a Tree, head: &DecodedAs<'_>, cut: Truncation) -> MessageSection<'a> {
         MessageSection {
-            tree,
+            tree: tree.shown(),
             title: title(head),
             facts: facts(tree, head),
             anchor: String::new(),

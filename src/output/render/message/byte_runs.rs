@@ -117,14 +117,15 @@ fn styles(tree: &Tree, buffer: BufferId, len: usize) -> Vec<ByteStyle> {
         // Children follow their parents, so the innermost node wins.
         run.fill(ByteStyle { node: Some(id), section: node.section, problem: None });
     }
-    for found in tree.problems() {
-        let span = found.problem.span;
+    let problems = tree.problems().iter().map(|found| (found.problem.span, found.problem.severity));
+    let faults = tree.faults().iter().map(|(_, fault)| (fault.span, Severity::Error));
+    for (span, severity) in problems.chain(faults) {
         if span.buffer != buffer || span.len == 0 || covers_buffer(tree, buffer, span.len) {
             continue;
         }
         let run = styles.get_mut(span.at.min(len)..span.end().min(len));
         for style in run.unwrap_or_default() {
-            style.problem = style.problem.max(Some(found.problem.severity));
+            style.problem = style.problem.max(Some(severity));
         }
     }
     styles

@@ -64,6 +64,10 @@ pub(super) fn grid_up_to(
     let width = label_width(bytes.len());
     let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
     let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
+    let style_of = |at, section| match tree.is_faulty_byte(buffer, at) {
+        true => palette.fault(),
+        false => palette.section(section),
+    };
     let dim = palette.dim();
     write!(out, "{dim}{:width$} ", "")?;
     for column in 0..BYTES_PER_ROW {
@@ -92,7 +96,7 @@ pub(super) fn grid_up_to(
         write!(out, "{dim}{at:0width$x}{dim:#} ")?;
         let is_uncaptured = |column: usize| tree.gap_at(buffer, at + column).is_some();
         for (column, (byte, section)) in chunk.iter().zip(styles).enumerate() {
-            let style = palette.section(*section);
+            let style = style_of(at + column, *section);
             if is_uncaptured(column) {
                 write!(out, " {dim}{UNCAPTURED_BYTE}{dim:#}")?;
             } else if tree.hides(buffer, at + column) {
@@ -110,7 +114,7 @@ pub(super) fn grid_up_to(
         }
         out.write_str("  |")?;
         for (column, (byte, section)) in chunk.iter().zip(styles).enumerate() {
-            let style = palette.section(*section);
+            let style = style_of(at + column, *section);
             let shown = match *byte {
                 _ if is_uncaptured(column) => ' ',
                 _ if tree.hides(buffer, at + column) => '*',

@@ -20,6 +20,7 @@ pub use legend::{LEGEND, legend};
 pub(crate) use log_number::number_line;
 pub use object_tree::object_tree;
 pub use problems::problems;
+pub(super) use problems::{problem_label, receiver_lines};
 pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
 pub(crate) use tree_row::{EQUALS, JOINT, RowText, ValueText};
 
@@ -50,7 +51,7 @@ const MAX_GRID_BYTES: usize = 64 << 10;
 const WIDE_BUDGET_BASE: usize = 4 << 20;
 const WIDE_BUDGET_PER_BYTE: usize = 4;
 
-/// Writes a message, with its diagnosis last so that it stays on the screen. `source` describes where
+/// Writes a message as its diagnosis reads it, with the diagnosis last so that it stays on the screen. `source` describes where
 /// a problem's first byte came from, if known.
 pub fn message(
     out: &mut impl Write,
@@ -60,6 +61,7 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
+    let tree = tree.shown();
     let (shown, consequences) = match truncation {
         Truncation::Wide => (Vec::from_iter(tree.problems()), None),
         _ => (tree.independent_problems().map(|(_, found)| found).collect(), tree.consequences()),
@@ -93,6 +95,9 @@ pub fn message(
         }
         if parts != Parts::Grid {
             problems::fitted_problems(out, tree, diagnosis, columns, palette, &source)?;
+            for line in receiver_lines(tree, truncation) {
+                writeln!(out, "{line}")?;
+            }
         }
         Ok(())
     })

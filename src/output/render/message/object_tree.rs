@@ -8,9 +8,10 @@ use super::{
     tree_format::{NeededWidths, TreeColumn, TreeFormat},
     tree_row::{JOINT, RowText, ValueText},
 };
-use crate::analysis::model::{Truncation, Wording, node_text};
+use crate::analysis::model::{MisreadRegion, Truncation, Wording, node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::{Palette, fitted_width};
+use crate::protocol::event::Severity;
 
 /// Rows shown without `--wide`. A megabyte of records yields a million nodes, and rows are buffered
 /// until the column widths are known. With `--wide`, the widths are measured on this many rows.
@@ -27,8 +28,16 @@ pub fn object_tree(
     if tree.is_empty() {
         return Ok(());
     }
-    let mut rows =
-        TreeWriter { tree, wording, truncation, palette, out, buffered: Vec::new(), format: None };
+    let mut rows = TreeWriter {
+        tree,
+        misread: MisreadRegion::of(tree),
+        wording,
+        truncation,
+        palette,
+        out,
+        buffered: Vec::new(),
+        format: None,
+    };
     rows.visit(NodeId::ROOT, &mut Vec::new())?;
     let shown = rows.buffered.len();
     match rows.format {
@@ -46,6 +55,7 @@ pub fn object_tree(
 /// Buffers the first rows to measure the columns, then streams the rest.
 struct TreeWriter<'t, 'o, W> {
     tree: &'t Tree,
+    misread: Option<MisreadRegion>,
     wording: Wording,
     truncation: Truncation,
     palette: Palette,
@@ -98,10 +108,21 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             return Ok(());
         };
         let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
-        let cells = format.row(&format.indentation.branch(&row.levels, JOINT), row);
+        let mut cells = format.row(&format.indentation.branch(&row.levels, JOINT), row);
+        let is_faulty = self.tree.fault(id).is_some();
+        let is_doubtful = self.tree.is_guessed(id)
+            || self.misread.as_ref().is_some_and(|region| region.covers(self.tree, id));
+        let room = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
+        let has_line_below = is_faulty && format.cuts && row.meaning.width() > room;
+        cells.retain(|cell| !has_line_below || cell.column != Some(TreeColumn::Meaning));
         let mut x = 0;
         for cell in cells.iter().filter(|cell| !cell.text.is_empty()) {
             let style = match cell.column {
+                Some(_) if is_faulty => self.palette.fault(),
+                Some(TreeColumn::Value) if id == NodeId::ROOT && self.tree.is_guess() => {
+                    self.palette.severity(Severity::Warning)
+                }
+                _ if is_doubtful => self.palette.dim(),
                 Some(TreeColumn::Name) => self.palette.section(section),
                 Some(TreeColumn::Type | TreeColumn::Value) => anstyle::Style::new(),
                 Some(TreeColumn::Place | TreeColumn::Meaning) | None => self.palette.dim(),
@@ -110,7 +131,14 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             write!(self.out, "{:n_spaces$}{style}{}{style:#}", "", cell.text)?;
             x = cell.x + cell.text.width();
         }
-        self.out.write_char('\n')
+        self.out.write_char('\n')?;
+        if has_line_below {
+            let has_children = self.tree.children(id).next().is_some();
+            let guides = format.indentation.guides(&[&row.levels[..], &[has_children]].concat());
+            let (dim, style) = (self.palette.dim(), self.palette.fault());
+            writeln!(self.out, "{dim}{guides}{dim:#}{style}{}{style:#}", row.meaning)?;
+        }
+        Ok(())
     }
 }
 

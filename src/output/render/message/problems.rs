@@ -3,10 +3,11 @@
 use std::fmt::{self, Write};
 
 use super::grid::UNCAPTURED_BYTE;
-use crate::analysis::model::{escape_str, range};
+use crate::analysis::model::{Truncation, escape_str, range};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::text::Palette;
-use crate::protocol::event::Code;
+use crate::protocol::decode::Confidence;
+use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::Span;
 
 /// Writes the problems in `tree`. `source` describes where a problem's first byte came from, if
@@ -31,27 +32,47 @@ pub(super) fn fitted_problems<'a>(
 ) -> fmt::Result {
     for found in selected {
         let problem = &found.problem;
-        let style = palette.severity(problem.severity);
+        let (label, severity) = problem_label(tree, problem);
+        let style = palette.severity(severity);
         let path = tree.problem_path(found);
-        write!(
-            out,
-            "{style}{}{style:#} [{}] {}",
-            problem.severity.name(),
-            problem.code,
-            range(problem.span),
-        )?;
+        write!(out, "{style}{label}{style:#} [{}] {}", problem.code, range(problem.span),)?;
         if let Some(source) = source(found) {
             write!(out, " ({source})")?;
         }
         if !path.is_empty() {
             write!(out, " {path}")?;
         }
-        writeln!(out, ": {}", escape_str(&problem.message))?;
+        let message = escape_str(&problem.message);
         if problem.code == Code::Diagnosis {
+            writeln!(out, ": {style}{message}{style:#}")?;
             caret(out, tree, problem.span, columns)?;
+        } else {
+            writeln!(out, ": {message}")?;
         }
     }
     Ok(())
+}
+
+/// The word that introduces a problem, and the severity whose colour it has.
+pub(in crate::output::render) fn problem_label(
+    tree: &Tree,
+    problem: &Problem,
+) -> (&'static str, Severity) {
+    match tree.confidence_of(problem) {
+        Some(Confidence::High) => ("fault", Severity::Error),
+        Some(Confidence::Low) => ("guess", Severity::Warning),
+        None => (problem.severity.name(), problem.severity),
+    }
+}
+
+/// The escaped lines that say where a receiver fails on a recovered tree. A guess omits none.
+pub(in crate::output::render) fn receiver_lines(
+    tree: &Tree,
+    truncation: Truncation,
+) -> impl Iterator<Item = String> {
+    let shows_all = truncation == Truncation::Wide || tree.is_guess();
+    let lines = tree.receiver_failures().take(if shows_all { usize::MAX } else { 1 });
+    lines.map(|line| escape_str(&line))
 }
 
 /// Bytes shown on each side of a diagnosed span.

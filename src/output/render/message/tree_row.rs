@@ -8,13 +8,16 @@ use std::borrow::Cow;
 use unicode_width::UnicodeWidthStr;
 
 use super::tree_format::{GAP, TreeColumn, TreeFormat};
-use crate::analysis::model::{NodeText, escape_str, length_note_of};
+use crate::analysis::model::{NodeText, escape_str, fault_note, length_note_of, value_label};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::cut_to_width;
 use crate::protocol::event::{Role, Value};
 
 /// The start of a value, as in `= 42`.
 pub(crate) const EQUALS: &str = "= ";
+
+/// Follows a faulty value if the note on its fault does not fit.
+const FAULT_MARK: &str = " (!)";
 
 /// The end of a branch.
 pub(crate) const JOINT: &str = "+-- ";
@@ -118,8 +121,17 @@ impl ValueText {
         let Some(printed) = printed else {
             return ValueText::default();
         };
+        if let Some(label) = value_label(tree, id) {
+            return ValueText { forms: vec![label.to_owned()], ..ValueText::default() };
+        }
         let mut text =
             ValueText { forms: vec![format!("{EQUALS}{printed}")], ..ValueText::default() };
+        let fault = fault_note(tree, id);
+        if let Some(value) = printed.strip_suffix(&fault).filter(|_| !fault.is_empty()) {
+            text.kept = FAULT_MARK.to_owned();
+            text.forms.push(format!("{EQUALS}{value}{FAULT_MARK}"));
+            return text;
+        }
         let note = length_note_of(tree, id);
         if let Some((before, after)) = printed.rsplit_once(&note).filter(|_| !note.is_empty()) {
             text.forms.push(format!("{EQUALS}{before}{after}"));

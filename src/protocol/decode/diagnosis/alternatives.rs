@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::{Case, Fix, Repair, Subject, cost, fix::size_edit};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::decode::{
     DecodeAs, FrameRange, Framing,
     candidates::version_list,
@@ -14,7 +15,7 @@ use crate::protocol::decode::{
 use crate::protocol::encode::smallest;
 use crate::protocol::event::{counted, n_bytes};
 use crate::protocol::schema::{ApiKey, Direction, Kind, Plan};
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 
 impl Case<'_> {
     /// Checks whether all or part of the size prefix, or the response header, is missing.

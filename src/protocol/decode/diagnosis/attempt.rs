@@ -5,7 +5,7 @@ use std::{
     mem::{Discriminant, discriminant},
 };
 
-use super::{Case, Repair, cost, versions};
+use super::{Case, Fault, Repair, cost, versions};
 use crate::protocol::decode::limits;
 use crate::protocol::decode::trial::{
     Outcome,
@@ -169,7 +169,20 @@ impl Case<'_> {
         let edits = explanation.edits.filter(|_| attempt.outcome.explains());
         let message = attempt.describe(expected.body, &explanation.texts);
         let fixes = edits.map(|edits| self.fix(edits));
-        Some(Repair::new(attempt.span(), message, attempt.cost()).with_fixes(fixes))
+        let repair = Repair::new(attempt.span(), message, attempt.cost()).with_fixes(fixes);
+        let fault = |idx: usize| {
+            let mut single = attempt.clone();
+            let others = single.outcome.applied.iter_mut().enumerate();
+            others.filter(|(other, _)| *other != idx).for_each(|(_, applied)| *applied = None);
+            Fault {
+                span: single.span(),
+                message: single.describe(expected.body, &explanation.texts),
+            }
+        };
+        let mut faults = Vec::from_iter((0..attempt.tolerances.len()).map(fault));
+        faults.sort_by_key(|fault| fault.span.at);
+        let is_split = faults.len() > 1 && attempt.outcome.explains();
+        Some(if is_split { Repair { faults, ..repair } } else { repair })
     }
 
     /// Converts the most likely attempts to repairs, merging those that differ only in position.

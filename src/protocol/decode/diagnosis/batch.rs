@@ -10,10 +10,11 @@ mod record_layout;
 use std::ops::Range;
 
 use super::{Fix, Repair, cost, fix::size_edit};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::records::{
     BATCH_HEADER_LEN, BatchHeader, Extent, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
 };
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 use record_layout::{Evidence, are_records};
 
 /// Number of leading entries that get the costly checks: decompression, pairs of mistakes, and an
@@ -30,7 +31,7 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
             let Mistake { range, message, fixes } = mistake;
             let span = Span::new(BufferId::FRAME, range.start, range.end);
             let repair = Repair::new(span, message, cost::RECORD_BATCH);
-            return Some(repair.with_fixes(fixes.into_iter().map(Fix::of)).shifted(at));
+            return Some(repair.with_fixes(fixes).shifted(at));
         }
         // After an impossible size, the bytes are more likely something else that contains a batch.
         let Extent::Whole(len) = Extent::of(rest) else {
@@ -46,13 +47,13 @@ struct Mistake {
     range: Range<usize>,
     message: String,
     /// The equally likely ways to correct it.
-    fixes: Vec<Vec<Edit>>,
+    fixes: Vec<Fix>,
 }
 
 impl Mistake {
     /// A mistake that is corrected by replacing its bytes.
     fn replacing(edit: Edit, message: String) -> Mistake {
-        Mistake { range: edit.range.clone(), message, fixes: vec![vec![edit]] }
+        Mistake { range: edit.range.clone(), message, fixes: vec![Fix::of([edit])] }
     }
 }
 
@@ -104,7 +105,7 @@ impl Batch<'_> {
             Some(found) => Some(Mistake {
                 range: BATCH_HEADER_LEN + found.range.start..BATCH_HEADER_LEN + found.range.end,
                 message: found.message,
-                fixes: found.results.iter().map(|new| replace_records(records, new)).collect(),
+                fixes: found.fixes.into_iter().map(|edits| edit_records(records, edits)).collect(),
             }),
             None => is_thorough.then(|| compression::diagnose(self.header, records, evidence))?,
         }
@@ -134,17 +135,12 @@ impl Batch<'_> {
     }
 }
 
-/// The edits that replace the `old` records of a batch.
-fn replace_records(old: &[u8], new: &[u8]) -> Vec<Edit> {
-    // A report of the edit should show what changed, not a large batch from its start.
-    let n_leading = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-    let from_end = old.iter().skip(n_leading).rev().zip(new.iter().skip(n_leading).rev());
-    let n_trailing = from_end.take_while(|(old, new)| old == new).count();
-    let changed = new.get(n_leading..new.len() - n_trailing).unwrap_or_default();
-    vec![
-        size_edit(LENGTH_AT..LOG_OVERHEAD, BATCH_HEADER_LEN - LOG_OVERHEAD + new.len()),
-        Edit::new(BATCH_HEADER_LEN + n_leading..BATCH_HEADER_LEN + old.len() - n_trailing, changed),
-    ]
+/// The fix that makes `edits` within the `records` of a batch.
+fn edit_records(records: &[u8], mut edits: Vec<Edit>) -> Fix {
+    let length = BATCH_HEADER_LEN - LOG_OVERHEAD + Edit::len_after(&edits, records.len());
+    edits.iter_mut().for_each(|edit| edit.shift(BATCH_HEADER_LEN));
+    edits.insert(0, size_edit(LENGTH_AT..LOG_OVERHEAD, length).consequence_if(true));
+    Fix::of(edits)
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,6 +1,7 @@
 //! Diagnoses the content of bytes and records fields.
 
 use super::{Budget, Case, Fix, Repair, Subject, cost, diagnose_records_field, diagnose_within};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
     trial::{correction, trace::EmbeddedContent, wording},
@@ -9,7 +10,7 @@ use crate::protocol::event::{Code, Descend, DynSink, Node, Problem, Severity, Sh
 use crate::protocol::payload::{group_data, group_structures};
 use crate::protocol::records::{looks_like_records, why_not_records};
 use crate::protocol::schema::{ApiKey, Direction, FieldContent, Plan, TypePlan};
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 
 /// Length of the version prefix of an embedded structure.
 const VERSION_LEN: usize = 2;
@@ -128,8 +129,12 @@ impl Case<'_> {
         let with_lengths = |fix: Fix| {
             let old = correction::length(content.plan, len as i64)?;
             let new = correction::length(content.plan, Edit::len_after(&fix.edits, len) as i64)?;
-            let length = Edit::new(at.checked_sub(old.len())?..at, new);
-            Some(Fix { doubt: fix.doubt, ..self.fix([vec![length], fix.edits].concat()) })
+            let length = Edit::new(at.checked_sub(old.len())?..at, new).consequence_if(true);
+            Some(Fix {
+                doubt: fix.doubt,
+                recompresses: fix.recompresses,
+                ..self.fix([vec![length], fix.edits].concat())
+            })
         };
         let mut repair = repair.shifted(at);
         repair.fixes = repair.fixes.into_iter().filter_map(with_lengths).collect();

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Case, Repair};
-use crate::protocol::wire::{Edit, EditEffect};
+use crate::protocol::decode::edit::{Edit, EditEffect};
 
 /// One way to make a repair.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -12,6 +12,8 @@ pub(crate) struct Fix {
     pub edits: Vec<Edit>,
     /// Whether the result is several size-prefixed messages.
     pub is_several: bool,
+    /// Whether it compresses records anew, so that their content is not what was sent.
+    pub(super) recompresses: bool,
     /// Whether the first edit only makes the size prefix agree with the others.
     pub(super) updates_size: bool,
     pub(super) doubt: Option<Doubt>,
@@ -31,6 +33,11 @@ impl Fix {
         let edits = edits.into();
         let removes_data = edits.iter().any(|edit| edit.effect == EditEffect::RemovesData);
         Fix { edits, doubt: removes_data.then_some(Doubt::RemovesData), ..Fix::default() }
+    }
+
+    /// Whether the decoded result can be shown on the bytes that were sent.
+    pub(crate) fn is_drawable(&self) -> bool {
+        !self.is_several && !self.recompresses
     }
 
     pub(super) fn apply(&self, bytes: &[u8]) -> Option<Vec<u8>> {
@@ -55,11 +62,42 @@ pub(super) fn size_edit(range: std::ops::Range<usize>, size: usize) -> Edit {
     Edit::new(range, (size as u32).to_be_bytes())
 }
 
+/// How sure a diagnosis is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Confidence {
+    /// No other reading with plausible values comes close.
+    High,
+    /// A guess.
+    Low,
+}
+
+impl Confidence {
+    pub(crate) fn of(repairs: &[Repair], bytes: &[u8]) -> Confidence {
+        match choose_repair(repairs, bytes) {
+            Choice::Apply => Confidence::High,
+            Choice::Doubtful(Doubt::RemovesData) | Choice::Unknown
+                if repairs.first().is_some_and(Repair::is_confident) =>
+            {
+                Confidence::High
+            }
+            _ => Confidence::Low,
+        }
+    }
+
+    /// The name in JSON.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Confidence::High => "high",
+            Confidence::Low => "low",
+        }
+    }
+}
+
 /// What a diagnosis says to do.
 #[derive(Debug)]
-pub(crate) enum Choice<'a> {
-    /// All of the most likely repairs give these bytes.
-    Apply(&'a Fix, Vec<u8>),
+pub(crate) enum Choice {
+    /// All of the most likely repairs give the same bytes.
+    Apply,
     /// Describes the repairs that are equally good, and have different results.
     Ambiguous(Vec<String>),
     /// The only good repair may change the data.
@@ -69,7 +107,7 @@ pub(crate) enum Choice<'a> {
 }
 
 /// Chooses among the `repairs` for `bytes`, which start with the most likely one.
-pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'a> {
+pub(crate) fn choose_repair(repairs: &[Repair], bytes: &[u8]) -> Choice {
     let Some(best) = repairs.first() else {
         return Choice::Unknown;
     };
@@ -81,7 +119,7 @@ pub(crate) fn choose_repair<'a>(repairs: &'a [Repair], bytes: &[u8]) -> Choice<'
     let agrees = |repair: &Repair| !repair.fixes.is_empty() && repair.fixes.iter().all(is_same);
     let descriptions = tied.clone().map(Repair::with_offsets);
     match (tied.all(agrees), fix.doubt) {
-        (true, None) => Choice::Apply(fix, result),
+        (true, None) => Choice::Apply,
         (true, Some(doubt)) => Choice::Doubtful(doubt),
         (false, _) => Choice::Ambiguous(descriptions.collect()),
     }
@@ -107,8 +145,9 @@ impl Repair {
     pub(super) fn shifted(mut self, by: usize) -> Repair {
         self.span.at += by;
         for edit in self.fixes.iter_mut().flat_map(|fix| &mut fix.edits) {
-            edit.range = edit.range.start + by..edit.range.end + by;
+            edit.shift(by);
         }
+        self.faults.iter_mut().for_each(|fault| fault.span.at += by);
         self
     }
 }
@@ -119,7 +158,7 @@ impl Case<'_> {
         let mut fix = Fix::of(edits);
         if self.start == 4 && self.size().is_some() {
             let size = Edit::len_after(&fix.edits, self.bytes.len() - 4);
-            fix.edits.insert(0, size_edit(0..4, size));
+            fix.edits.insert(0, size_edit(0..4, size).consequence_if(self.has_correct_size()));
             fix.updates_size = true;
         }
         fix

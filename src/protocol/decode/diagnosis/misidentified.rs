@@ -2,6 +2,7 @@
 //! integers, or a request decoded as a response and vice versa.
 
 use super::{Case, Fix, Repair, Subject, cost, fix::size_edit};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::decode::{
     DecodeAs, Framing,
     framing::{has_client_id, request_body},
@@ -13,7 +14,7 @@ use crate::protocol::decode::{
     },
 };
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 
 /// Maximum number of candidate responses to name.
 const MAX_NAMED: usize = 3;

@@ -24,7 +24,7 @@ mod text_mode;
 mod versions;
 
 use attempt::Attempt;
-pub(crate) use fix::{Choice, Doubt, Fix, choose_repair};
+pub(crate) use fix::{Choice, Confidence, Doubt, Fix, choose_repair};
 use search::{Budget, SearchResult, search};
 
 use super::{
@@ -43,6 +43,8 @@ pub struct Repair {
     pub span: Span,
     /// What was found and what was expected, in one sentence without a full stop.
     pub message: String,
+    /// The separate faults, if `message` describes several.
+    faults: Vec<Fault>,
     /// A lower cost means a more likely explanation.
     cost: u32,
     /// The equally likely ways to make the repair; empty if no edit of the bytes is known.
@@ -51,9 +53,30 @@ pub struct Repair {
     contradicts_size: bool,
 }
 
+/// One mistake of an encoder, at its first occurrence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Fault {
+    span: Span,
+    message: String,
+}
+
 impl Repair {
     fn new(span: Span, message: String, cost: u32) -> Repair {
-        Repair { span, message, cost, fixes: Vec::new(), contradicts_size: false }
+        Repair {
+            span,
+            message,
+            cost,
+            faults: Vec::new(),
+            fixes: Vec::new(),
+            contradicts_size: false,
+        }
+    }
+
+    fn faults(&self) -> Vec<Fault> {
+        match self.faults.as_slice() {
+            [] => vec![Fault { span: self.span, message: self.message.clone() }],
+            faults => faults.to_vec(),
+        }
     }
 
     fn with_fixes(self, fixes: impl IntoIterator<Item = Fix>) -> Repair {
@@ -103,6 +126,33 @@ pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
         });
     }
     problems
+}
+
+/// A note of a diagnosis, and the separate faults that it sums up.
+#[derive(Clone, Debug)]
+pub(crate) struct DiagnosisNote {
+    pub summary: Problem,
+    pub faults: Vec<Problem>,
+}
+
+/// The note for the most likely repair. A guess says so, and has a second note with the others.
+pub(crate) fn diagnosis_notes(repairs: &[Repair], confidence: Confidence) -> Vec<DiagnosisNote> {
+    let Some(best) = repairs.first() else {
+        return Vec::new();
+    };
+    let is_guess = confidence == Confidence::Low;
+    let note = |Fault { span, message }| {
+        let message = if is_guess { format!("possibly: {message}") } else { message };
+        Problem { span, message, ..best.problem() }
+    };
+    let summary = note(Fault { span: best.span, message: best.message.clone() });
+    let faults = best.faults().into_iter().map(note).collect();
+    let mut notes = vec![DiagnosisNote { summary, faults }];
+    if is_guess {
+        let others = repair_notes(repairs).into_iter().skip(1);
+        notes.extend(others.map(|summary| DiagnosisNote { summary, faults: Vec::new() }));
+    }
+    notes
 }
 
 /// What the bytes to be diagnosed are supposed to be.
@@ -256,7 +306,18 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
             closest.map(|closest| Repair { cost: closest.cost + cost::PARTIAL, ..closest }),
         );
     }
-    case.rank(repairs)
+    let mut repairs = case.rank(repairs);
+    if let Some((best, size)) = repairs.first_mut().zip(case.size())
+        && is_size_wrong
+        && best.fixes.first().is_some_and(|fix| fix.updates_size)
+    {
+        let message =
+            format!("the size prefix is {size}, but {} bytes follow", case.bytes.len() - 4);
+        best.faults = best.faults();
+        best.message += &format!("; and {message}");
+        best.faults.push(Fault { span: Span::new(BufferId::FRAME, 0, 4), message });
+    }
+    repairs
 }
 
 /// The bytes under diagnosis, with the API and version that they are supposed to have.

@@ -7,8 +7,8 @@
 use std::cmp::Ordering;
 
 use super::{Case, Fix, Repair, cost, fix::Doubt};
+use crate::protocol::decode::edit::EditEffect;
 use crate::protocol::decode::{limits, trial::UNUSUAL};
-use crate::protocol::wire::EditEffect;
 
 /// How good the result of a fix is.
 #[derive(Clone, Copy)]
@@ -84,6 +84,7 @@ impl Case<'_> {
         let Some(best) = repairs.first_mut().filter(|_| !others.is_empty()) else {
             return;
         };
+        best.faults.clear();
         best.message.insert_str(0, "either ");
         while let Some(mut other) = others.pop() {
             best.message += &format!("; or {}", other.message);

@@ -1,9 +1,10 @@
 //! Diagnoses bytes after the last field that belong to no field.
 
 use super::{Case, Repair, Subject, cost};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::decode::{limits, trial::Ending};
 use crate::protocol::event::n_bytes;
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 
 impl Case<'_> {
     /// Checks for a complete, plausible message followed by one more integer or by zeros.

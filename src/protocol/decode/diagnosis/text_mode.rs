@@ -2,9 +2,10 @@
 //! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
 
 use super::{Case, Fix, Repair, cost};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::event::counted;
 use crate::protocol::records::{Extent, has_valid_checksum};
-use crate::protocol::wire::{BufferId, Edit, Span};
+use crate::protocol::wire::{BufferId, Span};
 
 /// Larger messages are not copied and restored.
 const MAX_LEN: usize = 1 << 22;

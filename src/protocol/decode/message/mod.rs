@@ -8,12 +8,14 @@ mod embedded;
 mod field;
 mod gaps;
 mod header;
+mod other_field;
 mod records;
 mod sasl_token;
 mod structure;
 mod tagged;
 
 pub use embedded::{content, undecoded};
+pub(crate) use other_field::other_field;
 pub use records::{
     broker_rejects_records, count_records, count_records_in_pieces, log, metadata_log, record_set,
 };

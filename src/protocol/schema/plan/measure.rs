@@ -112,6 +112,11 @@ fn overrun_error(cursor: &Cursor<'_>, len: usize, n_missing: usize) -> MeasureEr
 }
 
 impl FieldPlan {
+    /// Advances `cursor` past the field, or returns `None` if there is no valid one.
+    pub(crate) fn measure(&self, cursor: &mut Cursor<'_>) -> Option<()> {
+        self.walk(cursor, 0).ok()
+    }
+
     fn walk(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), MeasureError> {
         let fixed = match &self.ty {
             TypePlan::Bool | TypePlan::Int8 => 1,

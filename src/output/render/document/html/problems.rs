@@ -5,7 +5,11 @@ use std::fmt;
 use super::{Ids, severity_class, tree::node_of};
 use crate::analysis::model::{ErrorNote, error_notes, range};
 use crate::message::tree::NodeId;
-use crate::output::render::{document::section::MessageSection, text::Markup};
+use crate::output::render::{
+    document::section::MessageSection,
+    message::{problem_label, receiver_lines},
+    text::Markup,
+};
 use crate::protocol::event::Severity;
 
 /// Problems listed per message. JSON output has all of them.
@@ -26,7 +30,7 @@ pub(super) fn problems(
     writeln!(out, "<ul class=\"problems\">")?;
     for found in tree.problems().iter().take(MAX_PROBLEMS) {
         let problem = &found.problem;
-        open_item(out, problem.severity, problem.code.name())?;
+        open_item(out, problem_label(tree, problem), problem.code.name())?;
         range_link(out, node_of(tree, found), &range(problem.span), n_rows, ids)?;
         let path = tree.problem_path(found);
         if !path.is_empty() {
@@ -38,12 +42,15 @@ pub(super) fn problems(
         }
         writeln!(out, "</li>")?;
     }
+    for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
+        writeln!(out, "<li class=\"has-note\">{}</li>", Markup(line))?;
+    }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
     if more > 0 {
         writeln!(out, "<li class=\"has-note\">{more} more problems</li>")?;
     }
     for ErrorNote { code, node, count } in notes {
-        open_item(out, Severity::Note, &format!("error {}", code.0))?;
+        open_item(out, (Severity::Note.name(), Severity::Note), &format!("error {}", code.0))?;
         range_link(out, node, &range(tree.span(node)), n_rows, ids)?;
         write!(out, "<code>{}</code> ", Markup(tree.path(node)))?;
         if count > 1 {
@@ -64,12 +71,16 @@ pub(super) fn problems(
     writeln!(out, "</ul>")
 }
 
-fn open_item(out: &mut dyn fmt::Write, severity: Severity, label: &str) -> fmt::Result {
+fn open_item(
+    out: &mut dyn fmt::Write,
+    (word, severity): (&str, Severity),
+    label: &str,
+) -> fmt::Result {
     write!(
         out,
         "<li class=\"{}\"><strong class=\"severity\">{}</strong> <span class=\"code\">{}</span> ",
         severity_class(severity),
-        severity.name(),
+        word,
         Markup(label)
     )
 }

@@ -115,6 +115,9 @@ impl TreeRow<'_> {
         if let Some(severity) = self.severity_mark {
             write!(out, " {}", severity_class(severity))?;
         }
+        if self.tree.is_guessed(self.id) {
+            write!(out, " doubtful")?;
+        }
         if self.is_compound() {
             write!(out, " c")?;
         }
@@ -162,7 +165,8 @@ impl TreeRow<'_> {
 
 /// The worst severity for each node that has problems.
 fn severities(tree: &Tree) -> HashMap<NodeId, Severity> {
-    let mut severities: HashMap<NodeId, Severity> = HashMap::new();
+    let faults = tree.faults().iter().map(|&(id, _)| (id, Severity::Error));
+    let mut severities: HashMap<NodeId, Severity> = faults.collect();
     for found in tree.problems() {
         let worst = severities.entry(node_of(tree, found)).or_insert(found.problem.severity);
         *worst = found.problem.severity.max(*worst);

@@ -5,7 +5,10 @@ use crate::analysis::model::{ErrorNote, error_notes, escape_str, range};
 use crate::message::tree::Tree;
 use crate::output::render::{
     document::{html::section_class, section::MessageSection},
-    message::{BYTES_PER_ROW, ByteRun, GridRow, grid_rows, label_width, legend_sections},
+    message::{
+        BYTES_PER_ROW, ByteRun, GridRow, grid_rows, label_width, legend_sections, problem_label,
+        receiver_lines,
+    },
 };
 use crate::protocol::event::Severity;
 use crate::protocol::wire::BufferId;
@@ -22,16 +25,19 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
     for found in tree.problems().iter().take(MAX_PROBLEMS) {
         let problem = &found.problem;
         let path = tree.problem_path(found);
+        let (label, severity) = problem_label(tree, problem);
         image.wrapped(
-            problem.severity.name(),
+            severity.name(),
             &format!(
-                "{} [{}] {} {path}: {}",
-                problem.severity.name(),
+                "{label} [{}] {} {path}: {}",
                 problem.code,
                 range(problem.span),
                 escape_str(&problem.message)
             ),
         );
+    }
+    for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
+        image.wrapped("ink", &line);
     }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
     if more > 0 {

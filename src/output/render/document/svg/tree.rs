@@ -7,9 +7,9 @@ use crate::analysis::model::node_text;
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     document::{html::section_class, section::MessageSection},
+    message::ValueText,
     text::cut_to_width,
 };
-use crate::protocol::event::Section;
 
 /// Maximum column widths; the name's includes its tree-drawing prefix.
 const MAX_NAME_WIDTH: usize = 44;
@@ -18,7 +18,8 @@ const MAX_VALUE_WIDTH: usize = 44;
 
 /// The cells of one line.
 struct TreeRow {
-    section: Section,
+    /// The CSS classes of the name and the value.
+    classes: (&'static str, &'static str),
     branch: String,
     name: String,
     ty: String,
@@ -41,9 +42,9 @@ pub(super) fn tree(image: &mut SvgImage, message_section: &MessageSection<'_>, m
         let value_pad = pad(row.value.width(), value_width);
         image.lines.push(vec![
             TextSpan::new("soft", row.branch),
-            TextSpan::new(section_class(row.section), row.name),
+            TextSpan::new(row.classes.0, row.name),
             TextSpan::new("soft", format!("{name_pad}{}{type_pad}", row.ty)),
-            TextSpan::new("ink", row.value),
+            TextSpan::new(row.classes.1, row.value),
             TextSpan::new("soft", format!("{value_pad}{}", row.range)),
         ]);
     }
@@ -60,13 +61,17 @@ fn rows(message_section: &MessageSection<'_>, max_rows: usize) -> Vec<TreeRow> {
         let columns = node_text(tree, id, message_section.wording, Truncation::Short)?;
         let branch = branch(tree, id, &mut open);
         let available = MAX_NAME_WIDTH.saturating_sub(branch.width());
-        let value = columns.value.map(|value| format!("= {value}"));
+        let value = ValueText::of_field(tree, id, columns.value.as_deref());
         Some(TreeRow {
-            section: tree.node(id).map(|node| node.section).unwrap_or_default(),
+            classes: match tree.fault(id) {
+                Some(_) => ("error", "error"),
+                None if tree.is_guessed(id) => ("soft", "soft"),
+                None => (section_class(tree.node(id)?.section), "ink"),
+            },
             name: cut_to_width(&columns.name, available),
             branch,
             ty: cut_to_width(&columns.ty, MAX_TYPE_WIDTH),
-            value: cut_to_width(&value.unwrap_or_default(), MAX_VALUE_WIDTH),
+            value: value.fitted(MAX_VALUE_WIDTH),
             range: columns.range,
         })
     };

@@ -1,14 +1,13 @@
 //! Finds out how records are really compressed, and diagnoses them after decompression.
 
 use super::{
-    Mistake,
+    Fix, Mistake, edit_records,
     record_layout::{self, Evidence, are_records},
-    replace_records,
 };
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::records::{
     ATTRIBUTES_AT, BATCH_HEADER_LEN, BatchHeader, Codec, Container, compress,
 };
-use crate::protocol::wire::Edit;
 
 /// Finds the mistake in `stored`, the bytes after `header`.
 pub(super) fn diagnose(
@@ -19,16 +18,15 @@ pub(super) fn diagnose(
     let attributes = header.attributes();
     let declared = attributes.codec();
     let range = BATCH_HEADER_LEN..BATCH_HEADER_LEN + stored.len();
-    let recompress = |content: &[u8]| match declared {
-        Some(codec) => Some(replace_records(stored, &compress(codec, content).ok()?)),
-        None => Some(replace_records(stored, content)),
-    };
-    if let Some(content) = Container::Kafka(declared).unpack(stored)
-        && declared.is_some()
-    {
+    if let Some((content, codec)) = Container::Kafka(declared).unpack(stored).zip(declared) {
         let found = record_layout::diagnose(header, &content, evidence)?;
         let message = format!("after decompression, {}", found.message);
-        let fixes = found.results.iter().filter_map(|result| recompress(result)).collect();
+        let recompress = |edits: &Vec<Edit>| {
+            let compressed = compress(codec, &Edit::apply(edits, &content)?).ok()?;
+            let fix = edit_records(stored, vec![Edit::new(0..stored.len(), compressed)]);
+            Some(Fix { recompresses: true, ..fix })
+        };
+        let fixes = found.fixes.iter().filter_map(recompress).collect();
         return Some(Mistake { range, message, fixes });
     }
     if attributes.codec_number() == 0 && are_records(header, stored) {

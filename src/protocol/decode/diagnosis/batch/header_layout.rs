@@ -1,12 +1,12 @@
 //! Finds bytes before a batch, or the field of its header that is missing or has another width.
 
-use super::{Mistake, record_layout::match_header};
+use super::{Fix, Mistake, record_layout::match_header};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::event::n_bytes;
 use crate::protocol::records::{
     BATCH_HEADER_LEN, BatchHeader, HEADER_FIELDS, HeaderField, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT,
     declared_len, displaced_magic,
 };
-use crate::protocol::wire::Edit;
 
 /// Finds the mistake in the header of the batch at the start of `bytes`.
 pub(super) fn diagnose(bytes: &[u8]) -> Option<Mistake> {
@@ -53,7 +53,7 @@ fn wrong_width(bytes: &[u8], fields: Vec<&HeaderField>) -> Option<Mistake> {
             let result = Edit::apply(&edits, bytes);
             if !results.contains(&result) {
                 results.push(result);
-                mistake.fixes.push(edits);
+                mistake.fixes.push(Fix::of(edits));
             }
         }
     }
@@ -90,9 +90,9 @@ fn resize(bytes: &[u8], field: &HeaderField, len: usize) -> Option<Vec<Edit>> {
     let length = i32::try_from(BATCH_HEADER_LEN - LOG_OVERHEAD + records.len()).ok()?;
     let length_edit = |at: usize, len: usize| Edit::new(at..at + len, length.to_be_bytes());
     Some(match field.at {
-        0 => vec![edit, length_edit(len, 4)],
+        0 => vec![edit, length_edit(len, 4).consequence_if(true)],
         LENGTH_AT => vec![length_edit(LENGTH_AT, len)],
-        _ => vec![length_edit(LENGTH_AT, 4), edit],
+        _ => vec![length_edit(LENGTH_AT, 4).consequence_if(true), edit],
     })
 }
 

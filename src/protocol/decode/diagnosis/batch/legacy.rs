@@ -1,11 +1,12 @@
 //! Diagnoses a message of magic 0 or 1: its magic, its size and its compression.
 
 use super::{Mistake, SizeField, compression, wrong_size};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::records::{
     Attributes, Container, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, Polynomial, declared_len,
     has_valid_checksum,
 };
-use crate::protocol::wire::{BufferId, Cursor, Edit};
+use crate::protocol::wire::{BufferId, Cursor};
 
 /// A message whose fields parse in the layout of one magic, whatever its size and magic say.
 struct Message<'a> {

@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use crate::protocol::decode::edit::{Edit, EditEffect};
 use crate::protocol::encode::Writer;
 use crate::protocol::records::BatchHeader;
 use crate::protocol::wire::{BufferId, Cursor};
@@ -23,8 +24,8 @@ pub(super) struct WrongLayout {
     /// The first field that deviates, within the records.
     pub range: Range<usize>,
     pub message: String,
-    /// The correctly encoded records; several if other deviations fit equally well.
-    pub results: Vec<Vec<u8>>,
+    /// The edits that correct the records; several sets if other deviations fit equally well.
+    pub fixes: Vec<Vec<Edit>>,
 }
 
 /// The integers of a record, in wire order.
@@ -39,6 +40,12 @@ enum Field {
     HeaderCount,
     HeaderKeyLength,
     HeaderValueLength,
+}
+
+impl Field {
+    fn is_length_of_bytes(&self) -> bool {
+        matches!(self, KeyLength | ValueLength | HeaderKeyLength | HeaderValueLength)
+    }
 }
 
 const N_FIELDS: usize = 9;
@@ -144,13 +151,12 @@ struct Agreement {
 
 const FULL_AGREEMENT: Agreement = Agreement { offsets: true, timestamps: true };
 
-/// The fields of a record. `None` is null.
-struct Record<'a> {
-    attributes: i8,
+/// The integers of a record.
+struct Record {
     timestamp_delta: i64,
     offset_delta: i64,
-    key_and_value: [Option<&'a [u8]>; 2],
-    headers: Vec<[Option<&'a [u8]>; 2]>,
+    /// Those after the length, each with its position and the value that was meant.
+    integers: Vec<(Field, Range<usize>, i64)>,
     /// The value and the position of its length.
     length: (i64, Range<usize>),
     /// The number of bytes after its length.
@@ -213,10 +219,8 @@ fn deviations() -> Vec<Deviation> {
         all.extend(groups.map(with(encoding)));
     }
     all.push(with(Encoding::Fixed(2))((&[Attributes], "the attributes of the records")));
-    let is_of_bytes = |field: &Field| {
-        matches!(field, KeyLength | ValueLength | HeaderKeyLength | HeaderValueLength)
-    };
-    let texts = GROUPS.into_iter().filter(|(fields, _)| fields.iter().all(is_of_bytes));
+    let texts =
+        GROUPS.into_iter().filter(|(fields, _)| fields.iter().all(Field::is_length_of_bytes));
     all.extend(texts.map(with(Encoding::Characters)));
     all.push(with(Encoding::Wrong)((&[Length], "the record lengths")));
     all
@@ -238,18 +242,16 @@ fn best_fit(
         if agreement < least {
             continue;
         }
-        let mut writer = Writer::default();
-        for record in &records {
-            writer.varint_bytes(Some(&record.encode()));
-        }
-        let result = writer.into_bytes();
+        let layout = Layout::of(&deviations);
+        let edits = Vec::from_iter(records.iter().flat_map(|record| record.edits(layout, bytes)));
         match &mut best {
             Some(best) if agreement == least => {
-                if !best.results.contains(&result) {
-                    best.results.push(result);
+                let result = Edit::apply(&edits, bytes);
+                if best.fixes.iter().all(|known| Edit::apply(known, bytes) != result) {
+                    best.fixes.push(edits);
                 }
             }
-            _ => best = Some(WrongLayout::new(&deviations, &records, bytes, result)),
+            _ => best = Some(WrongLayout::new(&deviations, &records, edits)),
         }
         least = agreement;
     }
@@ -257,26 +259,19 @@ fn best_fit(
 }
 
 impl WrongLayout {
-    fn new(
-        deviations: &[Deviation],
-        records: &[Record<'_>],
-        bytes: &[u8],
-        result: Vec<u8>,
-    ) -> WrongLayout {
-        let is_only_length = |deviation: &Deviation| deviation.encoding == Encoding::Wrong;
-        let first_wrong = records.iter().find(|record| record.excess() != 0);
-        let first_wrong = first_wrong.filter(|_| deviations.iter().all(is_only_length));
+    fn new(deviations: &[Deviation], records: &[Record], edits: Vec<Edit>) -> WrongLayout {
+        let first_wrong = edits.iter().find(|edit| edit.effect != EditEffect::Consequence);
         let descriptions = deviations.iter().map(|deviation| deviation.describe(records));
         WrongLayout {
-            range: first_wrong.map_or(0..bytes.len(), |record| record.length.1.clone()),
+            range: first_wrong.map_or(0..0, |edit| edit.range.clone()),
             message: Vec::from_iter(descriptions).join("; and "),
-            results: vec![result],
+            fixes: vec![edits],
         }
     }
 }
 
 impl Deviation {
-    fn describe(self, records: &[Record<'_>]) -> String {
+    fn describe(self, records: &[Record]) -> String {
         let name = self.name;
         match self.encoding {
             Encoding::Plain if self.fields == VARINTS => {
@@ -307,7 +302,7 @@ impl Deviation {
 }
 
 /// Describes the first wrong record length, and what the wrong ones have in common.
-fn describe_wrong_lengths(records: &[Record<'_>]) -> String {
+fn describe_wrong_lengths(records: &[Record]) -> String {
     let mut wrong = records.iter().enumerate().filter(|(_, record)| record.excess() != 0);
     let Some((idx, first)) = wrong.next() else {
         return "the record lengths are wrong".to_owned();
@@ -331,7 +326,7 @@ fn describe_wrong_lengths(records: &[Record<'_>]) -> String {
 }
 
 impl Agreement {
-    fn of(header: BatchHeader<'_>, records: &[Record<'_>]) -> Agreement {
+    fn of(header: BatchHeader<'_>, records: &[Record]) -> Agreement {
         let latest = records.iter().map(|record| record.timestamp_delta).max();
         Agreement {
             offsets: (0..).zip(records).all(|(idx, record)| record.offset_delta == idx),
@@ -362,27 +357,32 @@ impl Layout {
     }
 
     /// The records, if as many as `header` counts fill `bytes`.
-    fn parse<'a>(self, header: BatchHeader<'_>, bytes: &'a [u8]) -> Option<Vec<Record<'a>>> {
+    fn parse(self, header: BatchHeader<'_>, bytes: &[u8]) -> Option<Vec<Record>> {
         let mut cursor = Cursor::new(bytes, BufferId::FRAME);
         let records = (0..header.records_count()).map(|idx| self.record(idx, &mut cursor));
         let records: Vec<_> = records.collect::<Option<_>>()?;
         (cursor.left() == 0 && !records.is_empty()).then_some(records)
     }
 
-    fn record<'a>(self, idx: i32, cursor: &mut Cursor<'a>) -> Option<Record<'a>> {
+    fn record(self, idx: i32, cursor: &mut Cursor<'_>) -> Option<Record> {
         let from = cursor.at();
         let length = self.get(Length).read(cursor, 0)?;
         let start = cursor.at();
-        let attributes = i8::try_from(self.get(Attributes).read(cursor, 0)?).ok()?;
-        let timestamp_delta = self.get(TimestampDelta).read(cursor, 0)?;
-        let offset_delta = self.get(OffsetDelta).read(cursor, idx.into())?;
-        let key_and_value = [self.bytes(KeyLength, cursor)?, self.bytes(ValueLength, cursor)?];
-        let n_headers = self.get(HeaderCount).read(cursor, 0).filter(|&count| count >= 0)?;
-        let headers = (0..n_headers).map(|_| {
-            let key = self.bytes(HeaderKeyLength, cursor)??;
-            Some([Some(key), self.bytes(HeaderValueLength, cursor)?])
-        });
-        let headers = headers.collect::<Option<_>>()?;
+        let mut integers = Vec::new();
+        let mut read = |field: Field, default: i64| {
+            let (range, value) = self.field(field, default, cursor)?;
+            integers.push((field, range, value));
+            Some(value)
+        };
+        let attributes = i8::try_from(read(Attributes, 0)?).ok()?;
+        let timestamp_delta = read(TimestampDelta, 0)?;
+        let offset_delta = read(OffsetDelta, idx.into())?;
+        read(KeyLength, -1)?;
+        read(ValueLength, -1)?;
+        for _ in 0..read(HeaderCount, 0).filter(|&count| count >= 0)? {
+            read(HeaderKeyLength, -1).filter(|&len| len >= 0)?;
+            read(HeaderValueLength, -1)?;
+        }
         let len = cursor.at() - start;
         let has_length = match self.get(Length) {
             // Without a length, only the unused attributes show that a record starts here.
@@ -391,29 +391,35 @@ impl Layout {
             _ => length == len as i64,
         };
         has_length.then_some(Record {
-            attributes,
             timestamp_delta,
             offset_delta,
-            key_and_value,
-            headers,
+            integers,
             length: (length, from..start),
             len,
         })
     }
 
-    /// Reads the length `field` and its bytes. A length of -1 means null.
-    fn bytes<'a>(self, field: Field, cursor: &mut Cursor<'a>) -> Option<Option<&'a [u8]>> {
-        let encoding = self.get(field);
-        let mut len = match encoding.read(cursor, -1)? {
-            -1 => return Some(None),
-            length => usize::try_from(length).ok()?,
-        };
+    /// Reads an integer, and skips the bytes that it is the length of. Returns its position and value.
+    fn field(
+        self,
+        field: Field,
+        default: i64,
+        cursor: &mut Cursor<'_>,
+    ) -> Option<(Range<usize>, i64)> {
+        let (encoding, from) = (self.get(field), cursor.at());
+        let value = encoding.read(cursor, default)?;
+        let range = from..cursor.at();
+        if !field.is_length_of_bytes() || value == -1 {
+            return Some((range, value));
+        }
+        let mut len = usize::try_from(value).ok()?;
         if encoding == Encoding::Characters {
             let window = cursor.rest().get(..len.saturating_mul(4)).unwrap_or(cursor.rest());
             let text = window.utf8_chunks().next().map_or("", |chunk| chunk.valid());
             len = text.char_indices().map(|(at, _)| at).chain([text.len()]).nth(len)?;
         }
-        cursor.take(len).ok().map(Some)
+        cursor.take(len).ok()?;
+        Some((range, len as i64))
     }
 }
 
@@ -443,25 +449,27 @@ impl Encoding {
     }
 }
 
-impl Record<'_> {
+impl Record {
     /// By how much the stored length exceeds the actual one.
     fn excess(&self) -> i64 {
         self.length.0.saturating_sub(self.len as i64)
     }
 
-    /// The correct encoding, without the length.
-    fn encode(&self) -> Vec<u8> {
-        let mut writer = Writer::default();
-        writer.i8(self.attributes);
-        writer.varint(self.timestamp_delta);
-        writer.varint(self.offset_delta);
-        for part in self.key_and_value {
-            writer.varint_bytes(part);
-        }
-        writer.varint(self.headers.len() as i64);
-        for &part in self.headers.iter().flatten() {
-            writer.varint_bytes(part);
-        }
-        writer.into_bytes()
+    /// The edits that correct this record of `bytes`, which was written with `layout`.
+    fn edits(&self, layout: Layout, bytes: &[u8]) -> Vec<Edit> {
+        let edit = |(field, range, value): (Field, Range<usize>, i64)| {
+            let mut writer = Writer::default();
+            match field {
+                Attributes => writer.i8(value as i8),
+                _ => writer.varint(value),
+            }
+            let correct = writer.into_bytes();
+            (bytes.get(range.clone()) != Some(&correct)).then(|| Edit::new(range, correct))
+        };
+        let edits = Vec::from_iter(self.integers.iter().cloned().filter_map(edit));
+        let len = Edit::len_after(&edits, self.len);
+        let length = edit((Length, self.length.1.clone(), len as i64));
+        let was_right = layout.get(Length) == Encoding::ZigZag;
+        length.map(|edit| edit.consequence_if(was_right)).into_iter().chain(edits).collect()
     }
 }

@@ -14,8 +14,9 @@ use super::{
     scope::{Scope, Site, Tolerance},
     trace::{Checkpoint, Decision, Scores, Trace, TraceSummary},
 };
+use crate::protocol::decode::edit::{Edit, EditSite};
 use crate::protocol::schema::Plan;
-use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
+use crate::protocol::wire::{BufferId, Cursor, Span};
 
 pub(in crate::protocol::decode) use outcome::{AppliedMistake, Ending, Outcome};
 
@@ -235,7 +236,12 @@ impl<'a> TrialWalker<'a> {
             && let Some(edits) = &mut explanation.edits
         {
             match edit() {
-                Some(edit) => edits.push(edit),
+                Some(edit) if edit.site != EditSite::Unknown => edits.push(edit),
+                Some(edit) => edits.push(match self.site {
+                    Some(Site::Field(field)) => edit.at_site(field),
+                    Some(Site::End(owner)) => edit.at_site(EditSite::End(owner.name)),
+                    None => edit,
+                }),
                 None => explanation.edits = None,
             }
         }

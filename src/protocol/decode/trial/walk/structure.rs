@@ -1,6 +1,7 @@
 //! Reads the fields of a struct in a trial decode, which may be missing, added or moved.
 
 use super::{Stop, TrialWalker, Wrong};
+use crate::protocol::decode::edit::{Edit, EditEffect, EditSite};
 use crate::protocol::decode::trial::{
     mistake::Mistake,
     scope::{Scope, Site},
@@ -9,7 +10,6 @@ use crate::protocol::decode::trial::{
 };
 use crate::protocol::encode::default_bytes;
 use crate::protocol::schema::{FieldPlan, OtherField, OtherFieldKind, StructPlan, TypePlan};
-use crate::protocol::wire::{Edit, EditEffect};
 
 impl TrialWalker<'_> {
     pub(super) fn structure(&mut self, plan: &'static StructPlan) -> Result<(), Stop> {
@@ -75,9 +75,12 @@ impl TrialWalker<'_> {
                 OtherFieldKind::TaggedHere(_) if default_bytes(message, &other.plan)? != value => {
                     EditEffect::RemovesData
                 }
-                _ => EditEffect::RemovesField(wording::assignment(&other.plan, value)),
+                _ => EditEffect::RemovesField(other, wording::assignment(&other.plan, value)),
             };
-            Some(Edit { effect, ..Edit::new(from..span.end(), []) })
+            let next = other.owner.fields.get(other.n_before);
+            let next = next.filter(|_| !matches!(other.kind, OtherFieldKind::Tagged(_)));
+            let site = next.map_or(EditSite::End(other.owner.name), EditSite::from);
+            Some(Edit { effect, site, ..Edit::new(from..span.end(), []) })
         });
         Ok(())
     }
@@ -113,10 +116,11 @@ impl TrialWalker<'_> {
             true => wording::late(owner, delayed, advanced),
             false => wording::early(delayed, advanced),
         });
-        let both = self.cursor.since(from);
-        self.correct(both, || {
-            Some([rest.get(front.len..both.len)?, rest.get(..front.len)?].concat())
-        });
+        let moved = rest.get(span.at - from..span.end() - from).unwrap_or_default();
+        let to = if is_delayed { from } else { self.cursor.at() };
+        for edit in Edit::moving(moved, span.at, to) {
+            self.add_edit(|| Some(edit));
+        }
         Ok(fields.len())
     }
 
@@ -154,7 +158,9 @@ impl TrialWalker<'_> {
     fn missing(&mut self, idx: usize, plan: &'static FieldPlan, text: impl FnOnce() -> String) {
         let (span, message) = (self.here(0), self.message);
         self.record_use(idx, span, text);
-        self.add_edit(|| Some(Edit::placeholder(span.at, default_bytes(message, plan)?)));
+        self.add_edit(|| {
+            Some(Edit::placeholder(span.at, default_bytes(message, plan)?).at_site(plan))
+        });
     }
 
     /// Skips `len` unexpected bytes.

@@ -1,11 +1,11 @@
 //! Reads the tagged fields at the end of a struct in a trial decode.
 
 use super::{Stop, TrialWalker};
+use crate::protocol::decode::edit::Edit;
 use crate::protocol::decode::trial::{
     correction, implausibility, mistake::Mistake, scope::Site, wording,
 };
 use crate::protocol::schema::{FieldPlan, OtherField, StructPlan};
-use crate::protocol::wire::Edit;
 
 impl TrialWalker<'_> {
     /// Reads the end of a struct, applying any tolerated mistake.
@@ -78,7 +78,8 @@ impl TrialWalker<'_> {
             }
         }
         if n_removed > 0 {
-            self.correct(count_span, || Some(correction::uvarint((count - n_removed).into())));
+            let count = correction::uvarint((count - n_removed).into());
+            self.add_edit(|| Some(Edit::new(from..count_span.end(), count).consequence_if(true)));
         }
         Ok(())
     }
@@ -105,7 +106,8 @@ impl TrialWalker<'_> {
         let inside = self.edits_mut().and_then(|edits| edits.get(n_edits..));
         let correct = Edit::len_after(inside.unwrap_or_default(), taken);
         if size != Some(correct) {
-            self.correct(span, || Some(correction::uvarint(correct as u64)));
+            let edit = Edit::new(span.at..span.end(), correction::uvarint(correct as u64));
+            self.add_edit(|| Some(edit.consequence_if(size == Some(taken))));
         }
         match in_size {
             _ if size == Some(taken) => Ok(()),
