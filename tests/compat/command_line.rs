@@ -80,7 +80,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/cb30822/output.txt"),
         include_str!("fixtures/fd521c98/output.txt"),
         include_str!("fixtures/d0e166e7/output.txt"),
-        include_str!("fixtures/c4412642/output.txt")
+        include_str!("fixtures/c4412642/output.txt"),
+        include_str!("fixtures/0dcb9ccc/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {

@@ -4,6 +4,7 @@
 
 #[rustfmt::skip]
 mod api;
+mod api_0dcb9ccc;
 #[rustfmt::skip]
 mod api_cb30822;
 #[rustfmt::skip]
