@@ -30,7 +30,7 @@ pub(crate) use message::{
     EQUALS, JOINT, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid,
     number_line,
 };
-pub(crate) use reference::{Nesting, Prose, wire_text};
+pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
     framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,

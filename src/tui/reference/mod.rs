@@ -12,7 +12,7 @@ use super::{
 };
 use crate::analysis::model::Wording;
 use crate::output::render::{
-    Nesting, Palette, WireDiagram, framed_tree, notations, schema_text, smallest_frame, wire_text,
+    Nesting, Palette, WireDiagram, framed_tree, layout_tree, notations, schema_text, wire_text,
 };
 use crate::protocol::encode::example_frame;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -122,13 +122,14 @@ impl LayoutId {
 
     fn decode(self) -> Option<DecodedMessage> {
         let (catalogue, direction) = (Catalogue::current(), self.direction());
-        let frame = match self.is_example {
+        let (tree, decoded) = match self.is_example {
             true => {
-                example_frame(catalogue, catalogue.api_plan(self.api, direction, self.version)?)
+                let plan = catalogue.api_plan(self.api, direction, self.version)?;
+                let frame = example_frame(catalogue, plan)?;
+                framed_tree(catalogue, self.api, direction, self.version, frame)
             }
-            false => smallest_frame(catalogue, self.api, direction, self.version),
+            false => layout_tree(catalogue, self.api, direction, self.version)?,
         };
-        let (tree, decoded) = framed_tree(catalogue, self.api, direction, self.version, frame?);
         Some(DecodedMessage {
             tree,
             decoded: Some(decoded),

@@ -4,13 +4,13 @@ use kafscope::{
     decode::{Framing, request, response},
     encode::{example, example_frame},
     event::{Role, Severity},
-    render::{Palette, Truncation, Wording, object_tree},
+    render::{Palette, Truncation, Wording, object_tree, smallest_frame, smallest_tree},
     schema::{ApiKey, Catalogue, Direction, StructPlan, TypePlan},
     tree::{Builder, Tree},
 };
 use serde_json::Value as Json;
 
-use crate::support::program::kafscope;
+use crate::support::{payload::hex, program::kafscope, tui_shop::shop, tui_tree::Tui};
 
 /// Each example with its name.
 fn examples() -> impl Iterator<Item = (String, ApiKey, Direction, i16, Vec<u8>)> {
@@ -51,6 +51,34 @@ fn examples_decode_without_a_problem_and_their_values_have_names() {
             text.lines().find(|line| line.contains(" (unknown) ") && !line.contains("= -1 "));
         assert_eq!(unnamed, None, "{name}");
     }
+}
+
+/// `layout`, `diff`, the site and the TUI draw these trees.
+#[test]
+fn layouts_have_no_warning_or_error() {
+    let catalogue = Catalogue::current();
+    for name in catalogue.names() {
+        let directions = [Direction::Request, Direction::Response];
+        let direction = directions.into_iter().find(|it| name.ends_with(&format!("{it:?}")));
+        for version in catalogue.definition(name).unwrap().unwrap().ever.iter() {
+            let tree = smallest_tree(direction, catalogue.plan(name, version).unwrap()).unwrap();
+            for found in tree.problems() {
+                assert_eq!(found.problem.severity, Severity::Note, "{name} {version}: {found:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_empty_batch_of_the_produce_layout_is_an_error_only_when_it_is_sent() {
+    let rejection = "at least one record";
+    let mut tui = Tui::open(&shop(), 200, 60);
+    tui.run("layout Produce:9").find("records_count");
+    tui.press("e").lacks(rejection);
+    let printed = kafscope(&["layout", "Produce:9"], "").stdout;
+    assert!(printed.contains("records_count") && !printed.contains(rejection), "{printed}");
+    let frame = smallest_frame(Catalogue::current(), ApiKey(0), Direction::Request, 9).unwrap();
+    tui.paste(&hex(&frame)).press("e").find(rejection);
 }
 
 /// Exactly two headers deviate from what their version implies.

@@ -15,6 +15,7 @@ pub use api_facts::version_fact;
 pub use definition_text::definition_text;
 pub use layout::{layout, layout_facts, layout_intro, schema_text};
 pub use notation::{notations, schema_notation, value_notation};
+pub(crate) use sample::layout_tree;
 pub use sample::{framed_tree, smallest_frame, smallest_tree};
 pub use version_diff::{PlanPair, VersionDiff, VersionDiffPart};
 pub use wire_diagram::{WireDiagram, WireField, WireGroup};
