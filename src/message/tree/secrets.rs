@@ -7,10 +7,10 @@ use uuid::Uuid;
 use super::{NodeId, Tree};
 use crate::protocol::event::{Role, Section, Severity, Shape, Value};
 use crate::protocol::schema::{
-    connect_secrets,
+    config_secrets, connect_secrets,
     secrets::{
         Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
-        secret_fields,
+        secret_fields, secret_request_start,
     },
 };
 use crate::protocol::wire::{BufferId, Span};
@@ -43,13 +43,17 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             {
                 leaves.push(id);
             }
-            (_, Shape::Message { .. } | Shape::Body { .. }) => in_message(tree, id, &mut leaves),
+            (_, Shape::Message { .. } | Shape::Body { .. }) => {
+                in_message(tree, id, &mut leaves);
+                spans.extend(in_malformed_configs(tree, id));
+            }
             _ => {}
         }
     }
     if tree.has_gaps() || is_malformed(tree, NodeId::ROOT) {
         in_damaged_connect_records(tree, &mut spans);
     }
+    spans.extend(in_misidentified(tree));
     spans.extend(leaves.into_iter().map(|id| tree.value_span(id)));
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
@@ -119,14 +123,55 @@ fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
         };
         let is_secret = match node.role {
             Role::NotCaptured | Role::Encoding => false,
-            Role::Undecoded => carries_secrets,
-            _ if is_misaligned && node.section != Section::Header => true,
+            // The name of a config may be in the gap.
+            Role::Undecoded => carries_secrets || tree.has_gaps(),
+            _ if is_misaligned => node.section != Section::Header || !is_plain_text(tree, id),
             _ => fields.contains(&node.name) && applies(tree, id, sensitivity),
         };
         if is_secret {
             leaves.push(id);
         }
     }
+}
+
+/// Whether a string has no control characters. One that has swallowed later fields has some.
+fn is_plain_text(tree: &Tree, id: NodeId) -> bool {
+    matches!(tree.value(id), Some(Value::String(text, _)) if !text.iter().any(u8::is_ascii_control))
+}
+
+/// The rest of a malformed CreateTopics or DescribeConfigs message, from the first config that may be
+/// secret. Most have none, and stay readable.
+fn in_malformed_configs(tree: &Tree, message: NodeId) -> Option<Span> {
+    let node = tree.node(message)?;
+    let (_, sensitivity) = secret_fields(node.name)?;
+    if sensitivity != Sensitivity::IfSensitiveConfig || !is_malformed(tree, message) {
+        return None;
+    }
+    let span = tree.span(message);
+    let start = match node.name.ends_with("Request") {
+        true => config_secrets::first_credential(tree.bytes(span)),
+        false => config_secrets::first_sensitive(tree.bytes(span)),
+    };
+    Some(Span::new(span.buffer, span.at + start?, span.end()))
+}
+
+/// The rest of a frame that does not decode as its supposed type, if it looks like a message with
+/// secrets. Its type may be a wrong guess, or its version unknown.
+fn in_misidentified(tree: &Tree) -> Option<Span> {
+    let has_role = |roles: &[Role]| tree.entries.iter().any(|it| roles.contains(&it.node.role));
+    let is_decoded = !is_malformed(tree, NodeId::ROOT) && !has_role(&[Role::Undecoded]);
+    if is_decoded || has_role(&[Role::Records, Role::Batch, Role::Message]) {
+        return None;
+    }
+    let root = tree.node(NodeId::ROOT)?;
+    if root.name.ends_with("Request") && secret_fields(root.name).is_some() {
+        return None;
+    }
+    let frame = &tree.buffers.first()?.bytes;
+    let start = secret_request_start(frame).or_else(|| {
+        config_secrets::has_configs(frame).then(|| config_secrets::first_sensitive(frame))?
+    });
+    Some(Span::new(BufferId::FRAME, start?, frame.len()))
 }
 
 fn is_malformed(tree: &Tree, message: NodeId) -> bool {

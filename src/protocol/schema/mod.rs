@@ -7,6 +7,7 @@
 mod api;
 mod catalogue;
 mod compat;
+pub(crate) mod config_secrets;
 pub(crate) mod connect_secrets;
 mod definition;
 mod embedded;

@@ -54,6 +54,19 @@ pub(crate) fn carries_secrets(api: ApiKey, direction: Direction) -> bool {
     fields.is_some_and(|(_, sensitivity)| sensitivity != IfSensitiveConfig)
 }
 
+/// The offset after the correlation id, if a frame with or without its size starts like a request
+/// that carries credentials.
+pub(crate) fn secret_request_start(frame: &[u8]) -> Option<usize> {
+    [size_of::<i32>(), 0].into_iter().find_map(|at| {
+        let header @ &[0, key, 0, version, ..] = frame.get(at..)?.first_chunk::<8>()? else {
+            return None;
+        };
+        let (api, direction) = (ApiKey(key.into()), Direction::Request);
+        let exists = Catalogue::current().api(api, direction)?.ever.contains(version.into());
+        (exists && carries_secrets(api, direction)).then_some(at + header.len())
+    })
+}
+
 /// Whether Kafka defines a broker, topic, group or client-metrics config of this name whose type
 /// is not `PASSWORD`. Like Kafka, we treat an unknown name as sensitive: it may belong to a plugin.
 pub(crate) fn is_public_config(name: &[u8]) -> bool {

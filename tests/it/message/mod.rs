@@ -1,6 +1,7 @@
 //! Recovered trees, comparison, redaction and the masking of secrets.
 
 mod comparison;
+mod malformed_secrets;
 mod recovered;
 mod redaction;
 mod secret_leaks;

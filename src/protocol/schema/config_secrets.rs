@@ -1,0 +1,95 @@
+//! Finds secret configs in bytes whose fields cannot be located. It reads only the runs of text,
+//! because any length or count may be wrong.
+
+use std::ops::Range;
+
+use super::secrets::{is_credential_config, is_public_config};
+
+/// The most bytes between a config's name and its value: a length that was written as an int64.
+const MAX_PREFIX_LEN: usize = 8;
+
+/// From this length on, a compact length prefix is printable, so a name and its value are one run.
+const MIN_JOINED_LEN: usize = b' ' as usize;
+
+/// The offset of the first config that is named like a credential.
+pub(crate) fn first_credential(bytes: &[u8]) -> Option<usize> {
+    runs(bytes).find(Run::is_credential).map(|run| run.range.start)
+}
+
+/// The offset of the first config of a response that may be secret. Its name or its `IsSensitive`
+/// flag may be the malformed part, so either is enough.
+pub(crate) fn first_sensitive(bytes: &[u8]) -> Option<usize> {
+    let is_sensitive = |run: &Run<'_>| {
+        run.is_credential()
+            || run.is_flagged()
+            || run.is_dotted() && !run.is_public() && run.has_value()
+    };
+    runs(bytes).find(is_sensitive).map(|run| run.range.start)
+}
+
+/// Whether bytes of an uncertain type hold a config that Kafka defines, or a credential with its
+/// value.
+pub(crate) fn has_configs(bytes: &[u8]) -> bool {
+    runs(bytes)
+        .any(|run| run.is_dotted() && (run.is_public() || run.is_credential() && run.has_value()))
+}
+
+fn runs(bytes: &[u8]) -> impl Iterator<Item = Run<'_>> {
+    std::iter::successors(Run::find(bytes, 0), |run| Run::find(bytes, run.range.end))
+}
+
+/// Consecutive bytes of text. The first may be a length prefix that happens to be printable.
+struct Run<'a> {
+    bytes: &'a [u8],
+    range: Range<usize>,
+}
+
+impl<'a> Run<'a> {
+    fn find(bytes: &'a [u8], from: usize) -> Option<Run<'a>> {
+        let is_text = |byte: &u8| (b' '..0xff).contains(byte);
+        let start = from + bytes.get(from..)?.iter().position(is_text)?;
+        let len = bytes.get(start..)?.iter().take_while(|byte| is_text(byte)).count();
+        Some(Run { bytes, range: start..start + len })
+    }
+
+    fn text(&self) -> &'a [u8] {
+        self.bytes.get(self.range.clone()).unwrap_or_default()
+    }
+
+    fn is_public(&self) -> bool {
+        is_public_config(self.text()) || self.text().get(1..).is_some_and(is_public_config)
+    }
+
+    fn is_credential(&self) -> bool {
+        is_credential_config(self.text()) && !self.is_public()
+    }
+
+    /// Whether the first word has a dot before a letter, as config names do.
+    fn is_dotted(&self) -> bool {
+        let in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
+        let text = self.text().get(1..).unwrap_or_default();
+        let word = text.split(|byte| !in_name(byte)).next().unwrap_or_default();
+        word.windows(2).any(|pair| matches!(pair, [b'.', b'a'..=b'z']))
+    }
+
+    fn has_value(&self) -> bool {
+        self.range.len() >= MIN_JOINED_LEN || self.value().is_some()
+    }
+
+    /// The text that directly follows, unless it is the name of the next config.
+    fn value(&self) -> Option<Run<'a>> {
+        Run::find(self.bytes, self.range.end)
+            .filter(|next| next.range.start - self.range.end <= MAX_PREFIX_LEN && !next.is_public())
+    }
+
+    /// Whether this is a name whose value precedes ReadOnly, ConfigSource and a true IsSensitive.
+    fn is_flagged(&self) -> bool {
+        let precedes_flags = |run: &Run<'_>| {
+            matches!(self.bytes.get(run.range.end..), Some([0 | 1, ..b' ' | 0xff, 1, ..]))
+        };
+        let may_include_value = self.is_dotted() || self.range.len() >= MIN_JOINED_LEN;
+        let is_stray_byte = self.range.len() == 1;
+        may_include_value && !self.is_public() && precedes_flags(self)
+            || !is_stray_byte && self.value().as_ref().is_some_and(precedes_flags)
+    }
+}
