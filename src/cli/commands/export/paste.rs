@@ -139,7 +139,7 @@ impl PendingItem {
 
     fn sheet(&self, anchor: String, title: String, cut: Truncation) -> MessageSection<'_> {
         MessageSection {
-            tree: &self.item.tree,
+            tree: self.item.tree.shown(),
             title,
             facts: self.facts.clone(),
             anchor,
