@@ -10,6 +10,7 @@ use super::{
     deadlines::Deadlines,
     evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
+    messages::Diagnoser,
 };
 use crate::analysis::history::{
     ExchangeFilter, History,
@@ -30,6 +31,7 @@ pub(super) fn check(
 ) {
     let History { session, index, endings, .. } = *history;
     let activity = Activity::of(history);
+    let mut diagnoser = Diagnoser::new(session);
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -37,7 +39,7 @@ pub(super) fn check(
         if !keep(&exchange) {
             continue;
         }
-        check_api_known(&exchange, findings);
+        check_api_known(&exchange, &mut diagnoser, findings);
         if let Some(due) = due
             && let Some(connection) = endings.connection(exchange.connection)
         {
@@ -76,7 +78,7 @@ pub(super) fn check(
             }
             None => {}
         }
-        for &code in index.errors(&exchange) {
+        for &code in index.sent_errors(&exchange) {
             let code = ErrorCode(code);
             let subject = format!("{}: {code}", api(&exchange));
             let kind = Kind::ErrorResponse;
@@ -348,10 +350,11 @@ fn has_byte_swapped_id(index: &Index, response: &Exchange) -> bool {
 }
 
 /// Reports a request whose API key or version has no definition.
-fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
+fn check_api_known(exchange: &Exchange, diagnoser: &mut Diagnoser<'_>, findings: &mut Findings) {
     let Some((key, version)) = exchange.api else {
         return;
     };
+    let mut explain = |detail| diagnoser.explain(detail, exchange, Direction::Request);
     let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
     let Some(definition) = definition else {
         let kind = Kind::UnknownApi;
@@ -361,7 +364,7 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
             kind,
             subject,
             Evidence::field(exchange, FieldRef::identity(exchange), String::new()),
-            || "no known Kafka release has this API key".to_owned(),
+            || explain("no known Kafka release has this API key".to_owned()),
         );
         return;
     };
@@ -373,7 +376,7 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
             kind,
             subject,
             Evidence::field(exchange, FieldRef::request(&["request_api_version"]), String::new()),
-            || format!("known versions are {}", definition.ever),
+            || explain(format!("known versions are {}", definition.ever)),
         );
     }
 }

@@ -20,6 +20,9 @@ use crate::source::session::{Exchange, Index, Session};
 /// Maximum number of findings to diagnose; one diagnosis can take half a second.
 const MAX_DIAGNOSES: usize = 100;
 
+/// A message that lacks no more bytes than this may have a wrong size, such as one that counts itself.
+const MAX_SIZE_ERROR: u32 = 4;
+
 /// The request or the response of exchange `n`, with its captured size in bytes.
 struct MessageRef {
     n: u32,
@@ -33,7 +36,7 @@ pub(super) fn check(
     keep: ExchangeFilter<'_>,
     findings: &mut Findings,
 ) {
-    let mut n_diagnoses = 0;
+    let mut diagnoser = Diagnoser::new(session);
     let mut tolerated = Tolerated::default();
     let messages = index.exchanges().filter(|exchange| keep(exchange)).flat_map(|exchange| {
         [Direction::Request, Direction::Response]
@@ -82,12 +85,8 @@ pub(super) fn check(
                 {
                     detail = format!("{detail}; {how}");
                 }
-                let is_cause = has_defect && described.is_empty();
-                if is_new && is_cause && kind == Kind::Malformed && n_diagnoses < MAX_DIAGNOSES {
-                    n_diagnoses += 1;
-                    if let Some(repair) = diagnosis(session, exchange, direction) {
-                        detail = format!("{detail}; {repair}");
-                    }
+                if is_new && !is_accepted && described.is_empty() {
+                    detail = diagnoser.explain(detail, exchange, direction);
                 }
                 let key = FindingKey::new(severity, kind, subject);
                 described.push(MessageProblem { key, evidence, detail });
@@ -128,6 +127,9 @@ pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findin
                 let evidence = Evidence::field(&exchange, gap, detail);
                 let subject = message_name(&exchange, direction);
                 let cause = match message.ended {
+                    Some(_) if message.size.saturating_sub(message.captured) <= MAX_SIZE_ERROR => {
+                        "the connection ended in the middle of the message, or its size is too large"
+                    }
                     Some(_) => "the connection ended in the middle of the message",
                     None => "the message was only partly captured",
                 };
@@ -167,10 +169,31 @@ fn message_name(exchange: &Exchange, direction: Direction) -> String {
     }
 }
 
-/// The encoding mistake that would explain the message's problems, if one is found.
-fn diagnosis(session: &Session, exchange: &Exchange, direction: Direction) -> Option<String> {
-    let opened = session.open_message(Catalogue::current(), exchange, direction)?;
-    let mut problems = opened.tree.problems().iter();
-    let entry = problems.find(|entry| entry.problem.code == Code::Diagnosis)?;
-    Some(entry.problem.message.clone())
+/// Diagnoses up to [`MAX_DIAGNOSES`] messages.
+pub(super) struct Diagnoser<'s> {
+    session: &'s Session,
+    n_left: usize,
+}
+
+impl<'s> Diagnoser<'s> {
+    pub(super) fn new(session: &'s Session) -> Diagnoser<'s> {
+        Diagnoser { session, n_left: MAX_DIAGNOSES }
+    }
+
+    /// Appends to `detail` the encoding mistakes behind a message's problems, as `show` words them.
+    pub(super) fn explain(
+        &mut self,
+        detail: String,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> String {
+        if self.n_left == 0 {
+            return detail;
+        }
+        self.n_left -= 1;
+        let opened = self.session.open_message(Catalogue::current(), exchange, direction);
+        let problems = opened.iter().flat_map(|opened| opened.tree.problems());
+        let faults = problems.filter(|entry| entry.problem.code == Code::Diagnosis);
+        faults.fold(detail, |detail, entry| detail + "; " + &entry.problem.message)
+    }
 }

@@ -26,7 +26,7 @@ impl Routine {
 /// By exchange number, the harmless reason for each error or missing message that has one.
 pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, Routine> {
     let reason = |exchange: &Exchange| {
-        let codes = index.errors(exchange);
+        let codes = index.sent_errors(exchange);
         let connection = index.connection(exchange.connection)?;
         let from_client = connection.counts.a;
         let from_server = connection.counts.b;
@@ -51,7 +51,7 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
         let is_partial = |message: Message| !message.is_fully_captured();
         exchange.request.is_none_or(is_partial)
             || exchange.response.map_or(exchange.answered, is_partial)
-            || !index.errors(exchange).is_empty()
+            || !index.sent_errors(exchange).is_empty()
     };
     let unusual = index.exchanges().filter(is_unusual);
     unusual.filter_map(|exchange| Some((exchange.n, reason(&exchange)?))).collect()

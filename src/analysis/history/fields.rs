@@ -10,7 +10,8 @@ use crate::protocol::schema::Direction;
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Session};
 
-/// Decodes one message of an exchange; `None` if it was not captured or its API is unknown.
+/// Decodes one message of an exchange; `None` if it was not captured, is misread or has an unknown
+/// API.
 pub(crate) fn fields(
     session: &Session,
     exchange: &Exchange,
@@ -27,6 +28,9 @@ pub(super) fn fields_except(
     direction: Direction,
     skipped: Option<&'static str>,
 ) -> Option<Fields> {
+    if session.is_misread(exchange, direction) {
+        return None;
+    }
     let mut collector = FieldCollector { skipped, ..FieldCollector::default() };
     session.decode_dyn(exchange, direction, &mut collector)?;
     Some(collector.root)

@@ -319,7 +319,7 @@ impl<'h> PartitionOwners<'h> {
     /// Whether a member may have gone on to a coordinator that was not captured.
     fn has_lost_coordinator(&self, request: &Exchange) -> bool {
         let is_moved = |code: &i16| [NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE].contains(code);
-        self.index.errors(request).iter().any(is_moved)
+        self.index.sent_errors(request).iter().any(is_moved)
             || self
                 .index
                 .connection(request.connection)

@@ -4,7 +4,6 @@
 //! abort. A message is usable if its version is known and it decodes up to the last field needed.
 
 use super::{ExchangeFilter, fields::fields};
-use crate::protocol::event::{Code, Problem, ProblemSink, Scope, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Kind, Message, Session};
 
@@ -28,7 +27,7 @@ fn is_unknown_version(exchange: &Exchange) -> bool {
 /// Whether the message has every field that timelines read, apart from record batches.
 fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
     if exchange.message(direction).is_none_or(Message::is_fully_captured)
-        && !stops_early(session, exchange, direction)
+        && !session.is_misread(exchange, direction)
     {
         return true;
     }
@@ -47,20 +46,6 @@ fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bo
         _ => return false,
     };
     fields(session, exchange, direction).is_some_and(|fields| fields.has(last_needed))
-}
-
-/// Whether a message is so malformed that decoding stops before its last field.
-fn stops_early(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    let mut stops = false;
-    let mut note = |problem: Problem| {
-        use Code::{ImpossibleCount, LongVarint, NegativeLength, Short};
-        stops |= problem.severity == Severity::Error
-            && matches!(problem.code, Short | LongVarint | NegativeLength | ImpossibleCount);
-    };
-    if exchange.problems > 0 {
-        session.decode_dyn(exchange, direction, &mut ProblemSink(Scope::OUTER, &mut note));
-    }
-    stops
 }
 
 /// Describes how many exchanges the timelines omit because of missing bytes or an unknown version.

@@ -18,6 +18,7 @@ mod empty_capture;
 mod excerpt;
 mod index;
 mod indexer;
+mod misread;
 mod packet_scan;
 mod pipeline;
 mod position;

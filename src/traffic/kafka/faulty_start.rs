@@ -1,18 +1,18 @@
 //! Recognises a Kafka client by a first request that has a mistake: a wrong size, an unknown
-//! version or a malformed body.
+//! version or a malformed header or body.
 //!
 //! Many protocols start with a size and small integers, so whatever the mistake leaves intact must
 //! be convincing, and the signatures of other protocols take precedence.
 
 use super::detect::SIGNATURE_LEN;
 use super::framing::is_common_mistake;
-use super::header::{FIXED_HEADER_LEN, HeaderFit, RequestHeader};
+use super::header::{FIXED_HEADER_LEN, HeaderFit, RequestHeader, is_printable, is_successor};
 use super::state::ConnectionState;
 use super::stream::Mode;
 use super::validate::{self, Measurement, Plausibility};
 use super::window::{captured_prefix, ends_segment, read_u32};
 use super::{Protocol, Side, StreamEvent, Window, limits};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, Direction};
 
 /// The confidence in percent. It is too low to mark the server as a broker for other connections.
 const CONFIDENCE: u8 = 60;
@@ -32,20 +32,73 @@ pub(super) fn step(
     {
         return None;
     }
-    let request = FaultyRequest::read(state, side, window)?;
-    if !request.is_convincing(state, side) {
+    let request = FaultyRequest::read(state, side, window);
+    let verdicts = [
+        request.map(|request| request.is_convincing(state, side)),
+        assess_first_segment(state, side, window),
+    ];
+    if !verdicts.into_iter().flatten().reduce(|one, other| one || other)? {
         state.classification.set_possible_client(side);
         return None;
     }
     let stream = &mut state.streams[side];
-    stream.resume_framing(request.at);
+    stream.resume_framing(stream.position()?);
     stream.accept_header();
     Some(state.accept_as_kafka(side, CONFIDENCE))
 }
 
+/// Judges a first segment that names a known API version but is so malformed that no definition
+/// finds its end. Returns whether it is convincing, or `None` if it is not such a segment.
+fn assess_first_segment(state: &ConnectionState, side: Side, window: &impl Window) -> Option<bool> {
+    let (catalogue, stream) = (state.catalogue, &state.streams[side]);
+    let at = stream.unread_beginning().filter(|_| !stream.is_in_sync())?;
+    if window.end().checked_sub(at)? > limits::MAX_SHORT_MESSAGE_LEN {
+        return None;
+    }
+    let segment = window.segment(at);
+    let frame_len = u32::from_be_bytes(*segment.first_chunk()?).checked_add(4)?;
+    let (header, fit) = RequestHeader::read(catalogue, segment, frame_len)?;
+    let (api, len) = (ApiKey(header.api_key), segment.len() as u64);
+    catalogue.api_plan(api, Direction::Request, header.version)?;
+    let is_malformed = fit == HeaderFit::Invalid
+        || match validate::measure_request(catalogue, segment)? {
+            Measurement::Complete(measured) => measured != frame_len as usize,
+            Measurement::Truncated => u64::from(frame_len) <= len,
+            Measurement::Malformed | Measurement::Undefined => true,
+        };
+    if !is_malformed || Protocol::detect(segment).is_some() {
+        return None;
+    }
+    let next = window.segment(at + len);
+    if validate::is_request_with_client_id(catalogue, next)
+        && let Some((next, _)) = RequestHeader::read(catalogue, next, u32::MAX)
+        && is_successor(Some(header.correlation_id), next.correlation_id)
+    {
+        return Some(true);
+    }
+    if len.abs_diff(frame_len.into()) > limits::MAX_SIZE_ERROR || header.has_generic_prefix() {
+        return None;
+    }
+    let is_refused = stream.is_closed() && !state.streams[side.other()].has_data();
+    let has_null_client_id = header.client_id.is_none() && header.body_at > FIXED_HEADER_LEN;
+    let is_distinctive = api == ApiKey::API_VERSIONS
+        || header.has_readable_client_id(segment)
+        || has_compact_client_id(segment)
+        || has_null_client_id;
+    Some(state.classification.is_known_broker(side.other()) || is_refused && is_distinctive)
+}
+
+/// Whether the client id is a compact string, which it is in no version of the header.
+fn has_compact_client_id(frame: &[u8]) -> bool {
+    let Some([stored, rest @ ..]) = frame.get(FIXED_HEADER_LEN as usize..) else {
+        return false;
+    };
+    u32::from(*stored) > MIN_CLIENT_ID_LEN
+        && rest.get(..usize::from(*stored) - 1).is_some_and(is_printable)
+}
+
 /// A request header and the evidence that it is one.
 struct FaultyRequest {
-    at: u64,
     header: RequestHeader,
     /// The size prefix leads to the end of a segment.
     is_well_framed: bool,
@@ -107,7 +160,6 @@ impl FaultyRequest {
         let (frame_len, n_captured) = (u64::from(size) + 4, bytes.len() as u64);
         let len = len.map(|len| len as u64);
         let request = FaultyRequest {
-            at,
             header,
             is_well_framed: (header.body_at.into()..=n_captured).contains(&frame_len)
                 && ends_segment(at + frame_len, window),

@@ -150,7 +150,7 @@ impl RequestHeader {
 
 /// Whether `text` is short and printable enough to be a client id.
 #[inline(always)]
-fn is_printable(text: &[u8]) -> bool {
+pub(super) fn is_printable(text: &[u8]) -> bool {
     let is_ascii = all_bytes(text, |byte| matches!(byte, b' '..=b'~'));
     text.len() <= limits::MAX_CLIENT_ID_LEN && (is_ascii || is_printable_utf8(text))
 }

@@ -19,6 +19,9 @@ pub(super) const MAX_SHORT_MESSAGE_LEN: u64 = 1 << 12;
 /// Bytes of an unclassified stream up to which its start may be recognised as a faulty request.
 pub(super) const MAX_FAULTY_START_LEN: u64 = 1 << 20;
 
+/// A size that omits or adds a field or two still shows that a segment was meant as one frame.
+pub(super) const MAX_SIZE_ERROR: u64 = 8;
+
 /// Exclusive bounds for unknown APIs, which rule out text and noise. New API keys are close to the
 /// known ones, vendor extensions are far above them, and both have few versions.
 pub(super) const MAX_API_KEY: i16 = 20_000;

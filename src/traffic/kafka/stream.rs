@@ -53,6 +53,8 @@ pub(super) struct Stream {
     mode: Mode,
     /// Offset of the first byte not yet assigned to a message; `None` until the stream starts.
     position: Option<u64>,
+    /// Offset at which the first message must start; `None` if the beginning was not captured.
+    beginning: Option<u64>,
     /// Length of the frame at `position`, including its prefix; 0 until the size has been read.
     frame_len: u32,
     /// The header of the frame at `position` has been accepted.
@@ -89,10 +91,16 @@ impl Stream {
         self.position
     }
 
-    /// Starts the stream at the first byte that its sender ever sent.
+    /// Starts the stream at the first byte that its sender ever sent, or after a PROXY header.
     pub(super) fn begin_at(&mut self, at: u64) {
         self.position = Some(at);
+        self.beginning = Some(at);
         self.contiguous = true;
+    }
+
+    /// The position, if it is still that of the sender's first message.
+    pub(super) fn unread_beginning(&self) -> Option<u64> {
+        self.beginning.filter(|_| self.position == self.beginning)
     }
 
     /// Moves the position without changing the mode.

@@ -59,7 +59,7 @@ impl StartDetector {
         match ProxyProtocolHeader::of(window.bytes(at, ProxyProtocolHeader::MAX)) {
             Some(ProxyProtocolHeader::Proxy(len)) => {
                 let at = at + len as u64;
-                state.streams[side].seek(at);
+                state.streams[side].begin_at(at);
                 return self.step(state, side, at, window, other);
             }
             Some(ProxyProtocolHeader::ProxyCut) if !closed => return None,

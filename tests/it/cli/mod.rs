@@ -10,3 +10,4 @@ mod program;
 mod records_command;
 mod transcripts;
 mod usage;
+mod ways_in;

@@ -14,7 +14,7 @@ impl Evidence {
         };
         let exchange = index.exchange(self.n? as usize)?;
         exchange.request?;
-        let code = error.error_code(index.errors(&exchange))?;
+        let code = error.error_code(index.sent_errors(&exchange))?;
         let api = exchange.api_key();
         let field = match request_field(api, code) {
             Some(field) => field,

@@ -131,7 +131,7 @@ impl Warning {
         let mut own_connections = BTreeSet::new();
         for part in incident.with_symptoms() {
             for exchange in part.exchanges().filter_map(|n| index.exchange(n as usize)) {
-                let codes = index.errors(&exchange).iter();
+                let codes = index.sent_errors(&exchange).iter();
                 own_errors.extend(codes.map(|&code| (exchange.api_key(), ErrorCode(code))));
             }
             own_connections.extend(part.explained_connections.iter().copied());
@@ -177,7 +177,7 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
     let mut errors = ErrorsBySubject::default();
     for exchange in history.index.exchanges() {
         let api = exchange.api_key();
-        let codes = history.index.errors(&exchange);
+        let codes = history.index.sent_errors(&exchange);
         let failures = || codes.iter().copied().filter(|&code| !is_protocol_step(api, code));
         let Some(time) = exchange.response.map(|response| response.time) else {
             continue;

@@ -95,7 +95,7 @@ impl<'a> Traffic<'a> {
     pub(super) fn has_error(&self, apis: &[ApiKey], is_wanted: fn(i16) -> bool) -> bool {
         apis.iter()
             .flat_map(|&api| self.of_api(api))
-            .any(|exchange| self.index.errors(&exchange).iter().copied().any(is_wanted))
+            .any(|exchange| self.index.sent_errors(&exchange).iter().copied().any(is_wanted))
     }
 
     /// The client library that all the given connections use; `Unknown` if they differ.
@@ -117,7 +117,7 @@ impl<'a> Traffic<'a> {
         let failures = self.failures.get_or_init(|| {
             let mut failures: HashMap<u32, Vec<u32>> = HashMap::new();
             for exchange in self.index.exchanges() {
-                if !self.index.errors(&exchange).is_empty() {
+                if !self.index.sent_errors(&exchange).is_empty() {
                     failures.entry(exchange.connection).or_default().push(exchange.n);
                 }
             }

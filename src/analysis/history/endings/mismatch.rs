@@ -84,7 +84,7 @@ impl Listener {
                 && connection
                     .exchanges()
                     .any(|exchange| exchange.n >= first.n && exchange.response.is_some())
-                && !connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
+                && !connection.index.sent_errors(&first).contains(&ILLEGAL_SASL_STATE)
             {
                 listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
                 listener.serves_without_sasl |= !is_api(&first, ApiKey::SASL_HANDSHAKE);
@@ -140,7 +140,7 @@ fn sasl_rejection(
     listener: &Listener,
 ) -> Option<(Mismatch, bool)> {
     let first = first_request(connection).filter(|_| connection.info.from_start)?;
-    let is_illegal = connection.index.errors(&first).contains(&ILLEGAL_SASL_STATE);
+    let is_illegal = connection.index.sent_errors(&first).contains(&ILLEGAL_SASL_STATE);
     Some(if is_api(&first, ApiKey::SASL_HANDSHAKE) {
         if !is_illegal {
             return None;

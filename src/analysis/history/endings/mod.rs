@@ -119,7 +119,7 @@ impl<'a> Endings<'a> {
                     && connection.is_pending(exchange)
             });
         };
-        let errors = self.index.errors(exchange);
+        let errors = self.index.sent_errors(exchange);
         !errors.is_empty()
             && self.restarts.contains(response.time)
             && errors.iter().all(|&code| restarts::is_expected(code))

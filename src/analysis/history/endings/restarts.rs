@@ -61,7 +61,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
     for connection in &*connections {
         for exchange in connection.exchanges() {
             let time = exchange.response.map(|response| response.time);
-            let errors = connection.index.errors(&exchange);
+            let errors = connection.index.sent_errors(&exchange);
             if errors.iter().any(|&code| is_handover(code)) {
                 handover_times.extend(time);
             } else if exchange.records > 0 {

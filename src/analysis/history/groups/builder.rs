@@ -126,7 +126,7 @@ impl<'s> GroupsBuilder<'s> {
         let is_eviction = |code: &i16| matches!(*code, UNKNOWN_MEMBER_ID | FENCED_MEMBER_EPOCH);
         if member.silence_before_eviction.is_none()
             && !member.has_gaps
-            && index.errors(exchange).iter().any(is_eviction)
+            && index.sent_errors(exchange).iter().any(is_eviction)
         {
             let previous = member.last_request.and_then(|(_, n)| index.exchange(n as usize));
             let since = match previous {

@@ -197,7 +197,7 @@ fn count_request(
     // already in the index.
     if exchange.is_looked_into {
         let index = builder.index;
-        builder.errors(group, exchange, member, index.errors(exchange));
+        builder.errors(group, exchange, member, index.sent_errors(exchange));
     } else {
         let response = fields(builder.session, exchange, Direction::Response);
         let errors = response.map(|response| response.errors());

@@ -249,7 +249,7 @@ fn transaction_end(
 ) -> Option<(String, bool)> {
     exchange.response?;
     let request = fields(session, exchange, Direction::Request)?;
-    let errors = index.errors(exchange);
+    let errors = index.sent_errors(exchange);
     let is_retried = |&code: &i16| ErrorCode(code).is_retriable() == Some(true);
     let is_committed = match exchange.api_key() {
         _ if errors.iter().any(is_retried) => return None,

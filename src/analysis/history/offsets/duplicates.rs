@@ -269,7 +269,7 @@ fn is_doubtful(index: &Index, exchange: &Exchange, later: usize) -> bool {
     exchange.answered
         && (exchange.latency().is_none_or(|wait| wait >= MIN_TIMEOUT)
             || (is_closed && later < MAX_IN_FLIGHT)
-            || index.errors(exchange).iter().any(|code| AFTER_APPEND.contains(code)))
+            || index.sent_errors(exchange).iter().any(|code| AFTER_APPEND.contains(code)))
 }
 
 pub(super) fn crc(batch: &[u8]) -> [u8; 4] {

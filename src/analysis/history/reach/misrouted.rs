@@ -108,7 +108,7 @@ impl<'a> Search<'_, 'a> {
         let mut coordinators = HashMap::default();
         for &exchange in rejected {
             let client = ClientKey::of(index, &exchange);
-            if index.errors(&exchange).contains(&NOT_COORDINATOR)
+            if index.sent_errors(&exchange).contains(&NOT_COORDINATOR)
                 && index.connection(exchange.connection).is_some_and(|info| info.from_start)
                 && let Some(intended) =
                     *coordinators.entry(client).or_insert_with(|| self.sole_coordinator(client))

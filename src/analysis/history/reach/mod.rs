@@ -65,7 +65,8 @@ impl<'a> Reach<'a> {
         let served = Served::of(history);
         let clients = Clients::of(history);
         let index = history.index;
-        let is_rejected = |sent: &Exchange| index.errors(sent).iter().copied().any(is_handover);
+        let is_rejected =
+            |sent: &Exchange| index.sent_errors(sent).iter().copied().any(is_handover);
         let rejected: Vec<_> = index.exchanges().filter(is_rejected).collect();
         let mut rejections = rejections::collect(history, &rejected);
         let mut misses = failed::find(history, &served, &clients);
@@ -140,7 +141,8 @@ fn is_for_any_broker(api: ApiKey) -> bool {
 
 /// The broker that a successful FindCoordinator exchange names.
 fn named_coordinator(history: &History<'_>, exchange: &Exchange) -> Option<Node> {
-    if exchange.api_key() != ApiKey::FIND_COORDINATOR || !history.index.errors(exchange).is_empty()
+    if exchange.api_key() != ApiKey::FIND_COORDINATOR
+        || !history.index.sent_errors(exchange).is_empty()
     {
         return None;
     }

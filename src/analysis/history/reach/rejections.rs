@@ -52,7 +52,7 @@ pub(super) fn collect<'a>(history: &History<'a>, rejected: &[Exchange]) -> Rejec
     let mut reader = PartitionReader::new(session, rules).distinguishing(&topology.instances);
     let mut histories: HashMap<_, LeaderHistory> = HashMap::default();
     for &exchange in rejected {
-        let errors = index.errors(&exchange);
+        let errors = index.sent_errors(&exchange);
         if !errors.iter().any(|code| REJECTIONS.contains(code))
             || !matches!(exchange.api_key(), ApiKey::PRODUCE | ApiKey::FETCH | ApiKey::LIST_OFFSETS)
             || reader.read(&exchange, Direction::Request).replica_id.is_some()

@@ -66,7 +66,7 @@ pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange
         builder.errors(id, producer, exchange, &errors);
     } else {
         // The response can show a rejected epoch even if no batch header was captured.
-        let codes = builder.index.errors(exchange);
+        let codes = builder.index.sent_errors(exchange);
         if let Some(entry) = transactional_id.and_then(|id| builder.transactional_mut(id)) {
             entry.epochs.add_errors(exchange, ProducerIdAndEpoch::NONE, codes);
         }

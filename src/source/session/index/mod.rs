@@ -251,6 +251,15 @@ impl Index {
         ids.iter().map(|&id| self.name(id))
     }
 
+    /// The error codes that the broker is known to have sent: [`Index::errors`], unless they may
+    /// have been read from other fields of a malformed response.
+    pub(crate) fn sent_errors(&self, exchange: &Exchange) -> &[i16] {
+        let row = || self.row((exchange.n as usize).checked_sub(1)?);
+        let is_misread = exchange.problems > 0
+            && row().is_some_and(|row| row.flags.has(RowFlags::MISREAD_ERRORS));
+        if is_misread { &[] } else { self.errors(exchange) }
+    }
+
     /// Whether any topic of an exchange has neither a known nor an inferred name.
     pub(crate) fn has_unresolved_topic(&self, exchange: &Exchange) -> bool {
         let (ids, unresolved) = (self.topics.get(exchange.topics.0), self.topics.unresolved());
@@ -471,22 +480,7 @@ impl Index {
         let Some(row) = self.row_mut(summary.row) else {
             return;
         };
-        row.flags.remove_pending_summary();
-        if summary.client_id > 0 {
-            row.client_id = summary.client_id;
-        }
-        row.records = row.records.saturating_add(summary.records);
-        let problems = u16::try_from(summary.problems).unwrap_or(u16::MAX);
-        row.problems = row.problems.saturating_add(problems);
-        if summary.has_invalid_records {
-            row.flags.set(RowFlags::INVALID_RECORDS);
-        }
-        if summary.topics_truncated {
-            row.flags.set(RowFlags::TOPICS_TRUNCATED);
-        }
-        if summary.errors > 0 {
-            row.errors = summary.errors;
-        }
+        row.apply(summary);
         match (row.topics, set) {
             (_, None) => {}
             (0, Some(set)) => row.topics = set,

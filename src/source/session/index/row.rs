@@ -5,6 +5,8 @@ use bytemuck::{Pod, Zeroable};
 use super::connection::Connection;
 use super::exchange::Status;
 use super::packed::PackedExtent;
+use super::summaries::MessageSummary;
+use crate::protocol::schema::Direction;
 use crate::traffic::kafka::MatchStatus;
 
 /// A stored exchange.
@@ -41,6 +43,33 @@ impl IndexRow {
         }
     }
 
+    /// Merges the summary of one of its messages, except for the topics.
+    #[inline(always)]
+    pub(super) fn apply(&mut self, summary: &MessageSummary) {
+        self.flags.remove_pending_summary();
+        if summary.client_id > 0 {
+            self.client_id = summary.client_id;
+        }
+        self.records = self.records.saturating_add(summary.records);
+        let problems = u16::try_from(summary.problems).unwrap_or(u16::MAX);
+        self.problems = self.problems.saturating_add(problems);
+        if summary.has_invalid_records {
+            self.flags.set(RowFlags::INVALID_RECORDS);
+        }
+        match summary.misread {
+            // `acks=0` may have been read from another field.
+            Some(Direction::Request) => self.flags.clear(RowFlags::NO_RESPONSE_EXPECTED),
+            Some(Direction::Response) => self.flags.set(RowFlags::MISREAD_ERRORS),
+            None => {}
+        }
+        if summary.topics_truncated {
+            self.flags.set(RowFlags::TOPICS_TRUNCATED);
+        }
+        if summary.errors > 0 {
+            self.errors = summary.errors;
+        }
+    }
+
     /// The decoding problems, plus one for invalid records unless the broker accepted them.
     #[inline(always)]
     pub(super) fn n_problems(&self) -> u32 {
@@ -55,7 +84,10 @@ impl IndexRow {
         // The packet counts stay zero until the connection has finished.
         let is_one_sided = connection.counts.a.packets > 0 && connection.counts.b.packets == 0;
         match (self.request.is_some(), self.response.is_some()) {
-            (_, true) if has(RowFlags::UNEXPECTED) => Status::Unexpected,
+            (false, true) if has(RowFlags::UNEXPECTED) => Status::Unexpected,
+            (true, true) if has(RowFlags::UNEXPECTED) && has(RowFlags::NO_RESPONSE_EXPECTED) => {
+                Status::Unexpected
+            }
             (_, true) if has(RowFlags::DUPLICATE) => Status::Duplicate,
             (true, true) if has(RowFlags::LATE) => Status::Late,
             (true, true) => Status::Answered,
@@ -94,6 +126,8 @@ impl RowFlags {
     pub(crate) const RESPONSE_MAY_BE_LOST: RowFlags = RowFlags(256);
     /// The request has records in a format that brokers reject.
     pub(super) const INVALID_RECORDS: RowFlags = RowFlags(512);
+    /// The error codes may have been read from other fields.
+    pub(super) const MISREAD_ERRORS: RowFlags = RowFlags(1024);
 
     /// The unit of the pending summary counter.
     const PENDING_SUMMARY: u16 = 1 << 14;
@@ -110,6 +144,10 @@ impl RowFlags {
 
     pub(crate) fn set(&mut self, other: RowFlags) {
         self.0 |= other.0;
+    }
+
+    pub(super) fn clear(&mut self, other: RowFlags) {
+        self.0 &= !other.0;
     }
 
     pub(super) fn has(self, other: RowFlags) -> bool {

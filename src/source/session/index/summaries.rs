@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::names::NameId;
+use crate::protocol::schema::Direction;
 
 /// The summary of one message.
 #[derive(Clone, Copy, Debug)]
@@ -18,6 +19,8 @@ pub(crate) struct MessageSummary {
     pub(crate) throttle_ms: i32,
     pub(crate) problems: u32,
     pub(crate) has_invalid_records: bool,
+    /// The direction of the message, if its values may have been read from other fields.
+    pub(crate) misread: Option<Direction>,
     pub(crate) topics_truncated: bool,
 }
 

@@ -1,10 +1,12 @@
 //! Decodes a message into the caller's sink without building a tree, for callers that need a few
 //! fields of many messages. Malformed messages are not diagnosed.
 
-use crate::protocol::decode::{Decoded, request, response};
+use crate::protocol::decode::{Decoded, request, response_given};
 use crate::protocol::event::{DynSink, FieldSink, OnField, Scope, Sink};
 use crate::protocol::schema::{ApiKey, Catalogue};
-use crate::source::session::{Direction, Exchange, Kind, Session};
+use crate::source::session::{
+    Direction, Exchange, Kind, Message, Session, misread::has_broken_layout,
+};
 
 impl Session {
     /// Decodes one direction of an exchange into `sink`. Returns `None` and emits nothing if the
@@ -23,7 +25,14 @@ impl Session {
         let (framing, bytes) = (frame.framing(), &frame.bytes);
         Some(match direction {
             Direction::Request => request(catalogue, framing, bytes, sink),
-            Direction::Response => response(catalogue, framing, bytes, ApiKey(api), version, sink),
+            Direction::Response => {
+                let version = exchange.response_version.unwrap_or(version);
+                // Valid content is recognised without the request, which saves decoding that.
+                let context =
+                    (exchange.problems > 0).then(|| self.response_context(catalogue, exchange));
+                let context = context.flatten().unwrap_or_default();
+                response_given(catalogue, framing, bytes, (ApiKey(api), version), context, sink)
+            }
         })
     }
 
@@ -35,6 +44,16 @@ impl Session {
         sink: &mut dyn Sink,
     ) -> Option<Decoded> {
         self.decode_into(Catalogue::current(), exchange, direction, &mut DynSink(sink))
+    }
+
+    /// Whether a fully captured message lacks the layout of its definition, so that no conclusion
+    /// may rest on its fields.
+    pub(crate) fn is_misread(&self, exchange: &Exchange, direction: Direction) -> bool {
+        exchange.problems > 0
+            && exchange.message(direction).is_some_and(Message::is_fully_captured)
+            && has_broken_layout(exchange.api_key(), direction, |sink| {
+                self.decode_dyn(exchange, direction, sink);
+            })
     }
 
     /// Passes the leaves in `scope` of one direction of an exchange to `on_field`.

@@ -121,6 +121,7 @@ impl Session {
                 (tree, Some(decoded))
             }
             (_, Some((key, version)), Direction::Response) => {
+                let version = exchange.response_version.unwrap_or(version);
                 let context = self.response_context(catalogue, exchange).unwrap_or_default();
                 let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
                     response_given(catalogue, framing, bytes, (ApiKey(key), version), context, sink)
@@ -131,7 +132,7 @@ impl Session {
     }
 
     /// What the request of `exchange` says about the content of its response.
-    fn response_context(
+    pub(super) fn response_context(
         &self,
         catalogue: &'static Catalogue,
         exchange: &Exchange,
@@ -150,6 +151,7 @@ pub(super) fn diagnosis_subject(exchange: &Exchange, direction: Direction) -> Op
         Direction::Response => {
             let (key, version) = exchange.api?;
             let api = ApiKey(key);
+            let version = exchange.response_version.unwrap_or(version);
             DecodeAs::Responses { api, version }
         }
     };

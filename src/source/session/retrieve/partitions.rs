@@ -18,8 +18,8 @@ use crate::source::session::{Endpoint, Exchange, Kind, Session, record_counter::
 /// The rules in which the users of a [`PartitionReader`] differ.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct PartitionRules {
-    /// Whether to ignore everything after a gap or an error. A conclusion should not rest on it, but
-    /// a listing should not lose it.
+    /// Whether to ignore everything after a gap or an error, and all of a misread message. A
+    /// conclusion should not rest on it, but a listing should not lose it.
     pub(crate) stops_at_damage: bool,
     /// Whether a bare index in an array is a row, as in AddPartitionsToTxn or a forgotten topic.
     pub(crate) has_bare_indexes: bool,
@@ -158,7 +158,8 @@ impl<'s> PartitionReader<'s> {
         rows.clear();
         (self.body.rows, self.position) = (rows, Position::default());
         self.position.origin = (exchange.server(), exchange.time());
-        let api = exchange.api.filter(|_| exchange.kind == Kind::Api);
+        let is_ignored = self.rules.stops_at_damage && self.session.is_misread(exchange, direction);
+        let api = exchange.api.filter(|_| exchange.kind == Kind::Api && !is_ignored);
         if let Some(((_, version), message)) = api.zip(exchange.message(direction)) {
             let (catalogue, api) = (Catalogue::current(), exchange.api_key());
             let frame = self.session.frame(message);

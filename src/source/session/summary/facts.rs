@@ -76,6 +76,10 @@ pub struct Facts {
     /// Whether the records have a format that brokers reject. It counts as a problem unless the
     /// response shows otherwise.
     pub(super) has_invalid_records: bool,
+    /// The direction of the message, if its values may have been read from other fields.
+    pub(super) misread: Option<Direction>,
+    /// The index row of the message, which a response shares with its request. Set by the caller.
+    pub(super) row: u32,
 }
 
 /// An owned [`ClusterFact`] about the cluster that no earlier message contained.
@@ -192,6 +196,7 @@ impl Facts {
         self.throttle_ms = 0;
         self.problems = 0;
         self.has_invalid_records = false;
+        self.misread = None;
     }
 
     #[inline(always)]

@@ -63,6 +63,7 @@ impl<'a> SummaryWorker<'a> {
         let mut sparse = batch.sparse.iter();
         summaries.messages.reserve(batch.messages.len());
         for message in &batch.messages {
+            self.facts.row = message.row;
             let client_id = match message.bytes {
                 MessageBytes::Contiguous(bytes) => self.summarise(&message.kind, bytes),
                 MessageBytes::Sparse => {
@@ -88,6 +89,7 @@ impl<'a> SummaryWorker<'a> {
                 throttle_ms: self.facts.throttle_ms,
                 problems: self.facts.problems,
                 has_invalid_records: self.facts.has_invalid_records,
+                misread: self.facts.misread,
                 topics_truncated: self.facts.topics_truncated(),
             });
         }

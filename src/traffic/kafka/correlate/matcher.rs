@@ -277,7 +277,7 @@ impl Correlator {
                 classification.set_certain();
                 version
             }
-            _ => request_version,
+            _ => validate::response_version(self.catalogue, bytes, api_key, request_version),
         }
     }
 }

@@ -136,7 +136,11 @@ impl Message<'_> {
     }
 
     fn length(&self, other_end: u64, window: &mut impl Window) -> Length {
-        let len = match self.measure(window) {
+        let measurement = self.measure(window);
+        if self.is_one_segment(measurement, window) {
+            return Length::Measured(window.segment(self.at).len() as u32);
+        }
+        let len = match measurement {
             Some(Measurement::Complete(len)) => len as u64,
             Some(Measurement::Truncated) if self.may_continue(window) => return Length::Undecided,
             Some(_) => return self.length_of_segment(window),
@@ -240,6 +244,33 @@ impl Message<'_> {
         }
     }
 
+    /// Whether neither the size nor the definition finds the end of the message, while its segment
+    /// ends the stream or precedes a request.
+    fn is_one_segment(&self, measurement: Option<Measurement>, window: &mut impl Window) -> bool {
+        let end = self.at + window.segment(self.at).len() as u64;
+        let is_nearly_complete = self.is_closed
+            && (1..=limits::MAX_SIZE_ERROR)
+                .contains(&self.declared_end().saturating_sub(window.end()));
+        let is_malformed = match measurement {
+            Some(Measurement::Complete(len)) => {
+                is_nearly_complete
+                    && self.at + (len as u64) < end
+                    && !self.is_followed_at(self.at + len as u64, window)
+            }
+            Some(Measurement::Malformed) => is_nearly_complete || self.is_complete(),
+            // Without all declared bytes, it may be a valid message that was cut off.
+            Some(Measurement::Truncated | Measurement::Undefined) => self.is_complete(),
+            None => self.is_request && self.is_complete(),
+        };
+        self.is_suspect
+            && is_malformed
+            && window.starts_segment(self.at)
+            && end >= self.at + u64::from(FIXED_HEADER_LEN)
+            && !self.is_declared_end_credible(window)
+            && (self.is_closed && end == window.end()
+                || self.is_request && self.is_followed_at(end, window))
+    }
+
     /// Whether the sender stopped writing, or started another message, at the declared end.
     fn is_declared_end_credible(&self, window: &mut impl Window) -> bool {
         let end = self.declared_end();
@@ -261,8 +292,15 @@ impl Message<'_> {
         let (Some((own, _)), Some((next, fit))) = (header_at(self.at), header_at(end)) else {
             return false;
         };
+        let continues_ids = is_successor(Some(own.correlation_id), next.correlation_id);
         fit == HeaderFit::Known
-            && next.client_id == own.client_id
-            && (own.has_client_id() || is_successor(Some(own.correlation_id), next.correlation_id))
+            && match next.client_id == own.client_id {
+                true => own.has_client_id() || continues_ids,
+                // The client id of this request may be what is malformed.
+                false => {
+                    let bytes = captured_prefix(window, end, MAX_HEADER_LEN);
+                    continues_ids && next.client_id(bytes).is_some_and(|id| !id.is_empty())
+                }
+            }
     }
 }

@@ -134,14 +134,17 @@ pub(in crate::traffic::kafka) fn response_version(
     api_key: i16,
     version: i16,
 ) -> i16 {
-    let may_fall_back = fallback_version(ApiKey(api_key)).is_some_and(|lower| lower != version);
-    if may_fall_back
-        && is_unsupported_version(frame)
-        && let SchemaFit::Exact(fitting) = response_fit(catalogue, frame, api_key, version)
-    {
-        return fitting;
+    let lower = fallback_version(ApiKey(api_key));
+    let Some(lower) = lower.filter(|&lower| lower != version && is_unsupported_version(frame))
+    else {
+        return version;
+    };
+    match response_fit(catalogue, frame, api_key, version) {
+        SchemaFit::Exact(fitting) => fitting,
+        // A broker must reject a version in the lower one (KIP-511), so this body is malformed.
+        SchemaFit::Unknown => lower,
+        SchemaFit::Mismatch => version,
     }
-    version
 }
 
 /// How strongly its content suggests that a frame is a response, when the API is unknown.

@@ -35,7 +35,7 @@ const MEMBERSHIP_ERRORS: [i16; 7] = [
 pub(super) fn departure(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Evidence> {
     let exchange = traffic.index.exchange(n as usize)?;
     let field = match exchange.api_key() {
-        _ if !traffic.index.errors(&exchange).is_empty() => FieldRef::error(None),
+        _ if !traffic.index.sent_errors(&exchange).is_empty() => FieldRef::error(None),
         ApiKey::LEAVE_GROUP => leave(),
         ApiKey::JOIN_GROUP => FieldRef::response(&["Members", "GenerationId"]),
         ApiKey::SYNC_GROUP => FieldRef::response(&["Assignment"]),
@@ -138,7 +138,7 @@ fn disrupted(traffic: &Traffic<'_>, group: &Group, period: Period) -> Vec<u32> {
                 let run = later
                     .take_while(|&&n| n < failure.last)
                     .filter_map(|&n| exchange(n))
-                    .filter(|exchange| traffic.index.errors(exchange).contains(&failure.code));
+                    .filter(|exchange| traffic.index.sent_errors(exchange).contains(&failure.code));
                 numbers.extend(run.map(|exchange| exchange.n).chain([failure.last]));
             }
             _ => {}

@@ -32,7 +32,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         traffic.of_api(ApiKey::JOIN_GROUP).chain(traffic.of_api(ApiKey::CONSUMER_GROUP_HEARTBEAT));
     let topology = &traffic.history.topology;
     let mut by_group: BTreeMap<(usize, String), Refusals> = BTreeMap::new();
-    for exchange in joins.filter(|join| traffic.index.errors(join).iter().any(is_refusal)) {
+    for exchange in joins.filter(|join| traffic.index.sent_errors(join).iter().any(is_refusal)) {
         if let Some(request) = traffic.request(&exchange)
             && let Some(group) = request.text("GroupId")
         {
@@ -62,8 +62,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             None => (list(&refusals.assignors), protocols.next_back()),
         };
         let exchanges = &refusals.exchanges;
-        let is_unsupported =
-            |exchange: &&Exchange| traffic.index.errors(exchange).contains(&UNSUPPORTED_ASSIGNOR);
+        let is_unsupported = |exchange: &&Exchange| {
+            traffic.index.sent_errors(exchange).contains(&UNSUPPORTED_ASSIGNOR)
+        };
         let (reason, advice) = match exchanges.iter().find(is_unsupported) {
             Some(refused) => {
                 let response = traffic.response(refused).unwrap_or_default();

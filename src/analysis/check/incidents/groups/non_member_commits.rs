@@ -74,7 +74,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 fn refusals<'a>(traffic: &Traffic<'a>) -> Refusals<'a> {
     let mut refusals = Refusals::new();
     let commits = traffic.of_api(ApiKey::OFFSET_COMMIT);
-    for commit in commits.filter(|commit| traffic.index.errors(commit).contains(&UNKNOWN_MEMBER_ID))
+    for commit in
+        commits.filter(|commit| traffic.index.sent_errors(commit).contains(&UNKNOWN_MEMBER_ID))
     {
         if let Some(request) = traffic.request(&commit)
             && let Some(group) = request.text("GroupId")

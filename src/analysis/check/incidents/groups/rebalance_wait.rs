@@ -104,7 +104,7 @@ fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
     let is_move = |code: &i16| {
         matches!(*code, NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS)
     };
-    last.is_some_and(|last| traffic.index.errors(&last).iter().any(is_move))
+    last.is_some_and(|last| traffic.index.sent_errors(&last).iter().any(is_move))
 }
 
 /// Whether a JoinGroup has outlasted its rebalance timeout, so that the coordinator is at fault.

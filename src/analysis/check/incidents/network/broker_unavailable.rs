@@ -254,7 +254,7 @@ fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> b
 pub(super) fn has_error(traffic: &Traffic<'_>, exchange: &Exchange, names: &[&str]) -> bool {
     traffic
         .index
-        .errors(exchange)
+        .sent_errors(exchange)
         .iter()
         .any(|&code| ErrorCode(code).name().is_some_and(|name| names.contains(&name)))
 }

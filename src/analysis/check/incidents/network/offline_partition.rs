@@ -45,7 +45,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut failed: HashMap<&str, Vec<u32>> = HashMap::default();
     let responses = traffic.of_api(ApiKey::METADATA);
     for exchange in responses.take_while(|_| !topics.is_empty()) {
-        if traffic.index.errors(&exchange).contains(&LEADER_NOT_AVAILABLE) {
+        if traffic.index.sent_errors(&exchange).contains(&LEADER_NOT_AVAILABLE) {
             for topic in traffic.index.topics(&exchange) {
                 failed.entry(topic).or_default().push(exchange.n);
             }

@@ -73,7 +73,7 @@ fn incident(
         let exchange = mismatch.rejected(connection);
         let time = exchange.map_or(connection.tcp.start, |exchange| exchange.time());
         if let Some(exchange) =
-            exchange.filter(|exchange| !connection.index.errors(exchange).is_empty())
+            exchange.filter(|exchange| !connection.index.sent_errors(exchange).is_empty())
         {
             return Evidence::field(&exchange, FieldRef::error(None), effect.to_owned());
         }

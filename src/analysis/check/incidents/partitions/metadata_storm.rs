@@ -23,7 +23,7 @@ const RETRIABLE: [i16; 3] = [UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, U
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut asked = HashSet::default();
     let repeated = traffic.of_api(ApiKey::METADATA).filter(|exchange| {
-        let errors = traffic.index.errors(exchange);
+        let errors = traffic.index.sent_errors(exchange);
         exchange.response.is_some_and(|response| response.is_fully_captured())
             && !errors.iter().any(|code| RETRIABLE.contains(code))
             && !asked.insert((exchange.connection, exchange.topics.idx()))

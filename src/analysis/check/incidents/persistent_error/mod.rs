@@ -36,7 +36,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut apis = BTreeSet::new();
     for exchange in index.exchanges() {
         let api = exchange.api_key();
-        let mut codes = index.errors(&exchange).iter();
+        let mut codes = index.sent_errors(&exchange).iter();
         if exchange.api.is_some() && codes.any(|&code| operations::is_failure(api, code)) {
             apis.insert(api.0);
         }

@@ -65,7 +65,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
     };
     let mut open: HashMap<(usize, ClientKey<'_>), OpenRuns> = HashMap::default();
     for exchange in attempts.into_iter().filter(|exchange| exchange.response.is_some()) {
-        let codes = traffic.index.errors(&exchange);
+        let codes = traffic.index.sent_errors(&exchange);
         let is_relevant = match codes {
             [] => !open.is_empty(),
             _ => exchange.api_key() == api,

@@ -40,7 +40,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_start = |step: &Exchange| {
         step.api_key() == ApiKey::SASL_HANDSHAKE && matches!(step.api, Some((_, 1..)))
     };
-    last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
+    last_steps.retain(|step| !is_start(step) || !traffic.index.sent_errors(step).is_empty());
     last_steps.sort_by_key(|step| (step.time(), step.n));
     let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
     let is_failure = |code| matches!(code, SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM);

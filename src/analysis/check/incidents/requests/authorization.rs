@@ -31,7 +31,7 @@ fn is_denial(code: i16) -> bool {
 /// Reports one incident per cluster, client id and type of resource.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let denied = traffic.index.exchanges().filter(|exchange| {
-        let mut codes = traffic.index.errors(exchange).iter();
+        let mut codes = traffic.index.sent_errors(exchange).iter();
         codes.any(|&code| is_denial(code))
     });
     let apis: BTreeMap<_, _> =

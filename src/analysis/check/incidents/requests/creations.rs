@@ -67,7 +67,7 @@ pub(super) fn refused(traffic: &Traffic<'_>) -> HashMap<(String, usize), Vec<Ref
 pub(in crate::analysis::check::incidents) fn needed(traffic: &Traffic<'_>) -> HashSet<u32> {
     let mut looked_up = HashSet::new();
     for lookup in LOOKUPS.into_iter().flat_map(|api| traffic.of_api(api)) {
-        if !traffic.index.errors(&lookup).is_empty() {
+        if !traffic.index.sent_errors(&lookup).is_empty() {
             let cluster = traffic.cluster(&lookup);
             looked_up.extend(traffic.index.topics(&lookup).map(|topic| (topic, cluster)));
         }

@@ -111,7 +111,7 @@ pub(super) fn outcomes(
         message.filter(|text| !text.is_empty()).map(str::to_owned)
     };
     let Some(layout) = Layout::of_response(exchange) else {
-        let mut codes = traffic.index.errors(exchange).iter().copied();
+        let mut codes = traffic.index.sent_errors(exchange).iter().copied();
         let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
         return vec![Outcome {
             target: Target {

@@ -94,7 +94,7 @@ pub(super) fn streaks<'a>(
     let mut open: HashMap<(usize, ClientKey<'a>), OpenStreaks<'a>> = HashMap::new();
     let mut streaks = Vec::new();
     for exchange in exchanges {
-        let has_failure = traffic.index.errors(&exchange).iter().any(|&code| is_failure(code));
+        let has_failure = traffic.index.sent_errors(&exchange).iter().any(|&code| is_failure(code));
         let Some(response) = exchange.response.filter(|_| has_failure || !open.is_empty()) else {
             continue;
         };

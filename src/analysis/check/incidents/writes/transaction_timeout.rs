@@ -63,7 +63,7 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         for declared in declarations {
             if let Some((ms, exchange)) =
                 declared.value.zip(traffic.index.exchange(declared.n as usize))
-                && traffic.index.errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
+                && traffic.index.sent_errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
             {
                 let (exchanges, ids) = by_timeout.entry((ms, *cluster)).or_default();
                 exchanges.push(exchange);

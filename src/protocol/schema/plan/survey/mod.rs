@@ -9,7 +9,7 @@ mod step;
 
 use uuid::Uuid;
 
-use super::Plan;
+use super::{FieldContent, Plan};
 use crate::protocol::wire::{Pieces, all_bytes};
 use source::Source;
 use step::{Action, LengthPrefix, PrefixEncoding, Step, Tags};
@@ -49,6 +49,14 @@ pub trait Surveyor {
     fn string(&mut self, _bytes: &[u8]) {}
     /// An unknown tagged field of `len` bytes.
     fn unknown_tag(&mut self, _len: usize) {}
+    /// Whether the survey may skip a tag that this version does not define.
+    fn accepts_unknown_tag(&self, _tag: u32) -> bool {
+        true
+    }
+    /// Whether the survey may skip a non-empty bytes field that has a nested payload.
+    fn accepts_content(&self, _inside: FieldContent, _bytes: &[u8]) -> bool {
+        true
+    }
 }
 
 impl Plan {
@@ -115,6 +123,13 @@ fn walk<'b, S: Source<'b>>(
                     if !is_utf8(&bytes) {
                         return None;
                     }
+                }
+            }
+            Action::Content(length, inside) => {
+                if let Some(len @ 1..) = length.read(&mut source)?
+                    && !surveyor.accepts_content(*inside, &source.take(len)?.bytes())
+                {
+                    return None;
                 }
             }
             Action::Records(length) => {
@@ -187,7 +202,8 @@ fn walk_tags_slow<'b, S: Source<'b>>(
                     return None;
                 }
             }
-            None => surveyor.unknown_tag(content.remaining()),
+            None if surveyor.accepts_unknown_tag(tag) => surveyor.unknown_tag(content.remaining()),
+            None => return None,
         }
     }
     Some(source)

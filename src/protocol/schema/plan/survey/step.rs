@@ -6,7 +6,7 @@
 use std::mem;
 
 use crate::protocol::event::Role;
-use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
+use crate::protocol::schema::{FieldContent, FieldPlan, StructPlan, TypePlan};
 
 /// The steps for one message body.
 #[derive(Debug)]
@@ -40,6 +40,8 @@ pub(super) enum Action {
     Host(LengthPrefix),
     /// Any other string.
     String(LengthPrefix),
+    /// A bytes field with a nested payload.
+    Content(LengthPrefix, FieldContent),
     Records(LengthPrefix),
     /// An array of elements of the given size, skipped without validation.
     FixedArray(LengthPrefix, usize),
@@ -158,7 +160,10 @@ impl StepBuilder {
             (TypePlan::String, Role::TopicName) => self.push(Action::Topic(length)),
             (TypePlan::String, Role::Host) => self.push(Action::Host(length)),
             (TypePlan::String, _) => self.push(Action::String(length)),
-            (TypePlan::Bytes, _) => self.push(Action::FixedArray(length, 1)),
+            (TypePlan::Bytes, _) => self.push(match field.inside {
+                Some(inside) => Action::Content(length, inside),
+                None => Action::FixedArray(length, 1),
+            }),
             (TypePlan::Records, _) => self.push(Action::Records(length)),
             (TypePlan::Struct(structure), _) if field.nullable => {
                 self.push(Action::NullableStruct(

@@ -3,7 +3,9 @@
 //! Well-formed messages take a fast path ([`Plan::survey`]); all others go through the decoder.
 
 mod body;
+mod content;
 mod metadata_log;
+mod sinks;
 
 use std::{
     collections::{HashMap, hash_map::Entry},
@@ -11,23 +13,18 @@ use std::{
     ops::Range,
 };
 
-use uuid::Uuid;
-
 use super::{Facts, Summariser};
-use crate::protocol::decode::{
-    Framing, broker_rejects_records, count_records, count_records_in_pieces, only_response,
-    request, response,
-};
-use crate::protocol::event::{
-    Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
-};
-use crate::protocol::explain::{Cluster, ClusterFact, FactCollector};
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Surveyor};
-use crate::protocol::wire::{BufferId, Pieces, Span};
-use crate::source::session::record_counter::RecordCounter;
+use crate::protocol::decode::{Framing, only_response, request, response, response_given};
+use crate::protocol::event::{DynSink, Sink};
+use crate::protocol::explain::{Cluster, ClusterFact, ErrorCode, FactCollector};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
+use crate::protocol::wire::Pieces;
+use crate::source::session::{misread::has_broken_layout, record_counter::RecordCounter};
 use crate::traffic::kafka::RequestHeader;
 use body::{BodyLocator, CORRELATION_ID_END, is_complete_frame, is_size_of};
+use content::{GroupTypes, states_group_type};
 pub(crate) use metadata_log::metadata_log_facts;
+use sinks::{FactScanner, FactSink};
 
 /// Extracts topics, error codes, cluster metadata and problem counts by decoding each message once.
 ///
@@ -39,6 +36,7 @@ pub struct SchemaSummariser {
     bodies: BodyLocator,
     cluster: Cluster,
     listener: FactCollector,
+    group_types: GroupTypes,
     /// For responses without a request, the API and version if exactly one fits. The key is a hash
     /// of the bytes after the correlation id, since most such responses repeat.
     orphans: HashMap<u64, Option<(ApiKey, i16)>>,
@@ -62,6 +60,7 @@ impl SchemaSummariser {
             bodies: BodyLocator::new(catalogue),
             cluster: Cluster::default(),
             listener: FactCollector::default(),
+            group_types: GroupTypes::default(),
             orphans: HashMap::new(),
             orphan_budget: ORPHAN_BUDGET_BYTES,
         }
@@ -135,6 +134,20 @@ impl SchemaSummariser {
             let mut sink = self.sink(facts);
             response(catalogue, framing(frame), frame, api, version, &mut sink);
             discard_unreliable_throttle(facts);
+            let context = self.group_types.context(facts.row);
+            examine(api, Direction::Response, facts, &|sink| {
+                response_given(
+                    catalogue,
+                    framing(frame),
+                    frame,
+                    (api, version),
+                    context,
+                    &mut DynSink(sink),
+                );
+            });
+            if starts_with_only_error(frame, facts) {
+                facts.misread = None;
+            }
         }
     }
 
@@ -152,6 +165,12 @@ impl Summariser for SchemaSummariser {
         let body = self.bodies.request(head, frame);
         if !self.try_fast_path(body, Direction::Request, facts) {
             request(catalogue, framing(frame), frame, &mut self.sink(facts));
+            examine(ApiKey(head.api_key), Direction::Request, facts, &|sink| {
+                request(catalogue, framing(frame), frame, &mut DynSink(sink));
+            });
+        }
+        if states_group_type(ApiKey(head.api_key)) {
+            self.group_types.remember(catalogue, facts.row, frame);
         }
         self.learn(facts);
     }
@@ -187,6 +206,9 @@ impl Summariser for SchemaSummariser {
         frame: Pieces<'_>,
         facts: &mut Facts,
     ) -> bool {
+        if states_group_type(ApiKey(head.api_key)) {
+            return false;
+        }
         let body = self.bodies.request_plan(head).and_then(|plan| {
             let size = { frame }.array()?;
             let mut body = frame;
@@ -238,6 +260,22 @@ impl Summariser for SchemaSummariser {
     }
 }
 
+/// Adds what [`FactSink`] does not see: a broken layout, or else faults inside bytes fields.
+#[cold]
+fn examine(api: ApiKey, direction: Direction, facts: &mut Facts, decode: &dyn Fn(&mut dyn Sink)) {
+    match facts.problems {
+        0 => facts.problems = content::count_problems(api, decode),
+        _ => facts.misread = has_broken_layout(api, direction, decode).then_some(direction),
+    }
+}
+
+/// Whether the only error code of a response is a known one that directly follows the correlation
+/// id, where no other field can have displaced it.
+fn starts_with_only_error(frame: &[u8], facts: &Facts) -> bool {
+    let body = frame.get(CORRELATION_ID_END..).unwrap_or_default();
+    matches!(*facts.errors(), [code] if ErrorCode(code).name().is_some() && body.starts_with(&code.to_be_bytes()))
+}
+
 /// In a malformed response, the throttle time may have been read from another field.
 fn discard_unreliable_throttle(facts: &mut Facts) {
     if facts.problems > 0 {
@@ -263,190 +301,6 @@ fn add_if_new(fact: Option<ClusterFact<'_>>, cluster: &Cluster, facts: &mut Fact
     {
         facts.name(fact);
     }
-}
-
-/// A sink that collects facts from fields according to their roles.
-struct FactSink<'d> {
-    facts: &'d mut Facts,
-    cluster: &'d Cluster,
-    listener: &'d mut FactCollector,
-    /// Whether the most recent topic is `__cluster_metadata`.
-    is_metadata_log: bool,
-    counter: RecordCounter,
-}
-
-/// Collects the same facts on the fast path.
-struct FactScanner<'d> {
-    sink: FactSink<'d>,
-    plan: &'static Plan,
-    direction: Direction,
-}
-
-impl Surveyor for FactScanner<'_> {
-    #[inline(always)]
-    fn boundary(&mut self) {
-        if self.plan.describes_cluster() {
-            self.sink.listener.boundary();
-        }
-    }
-
-    #[inline(always)]
-    fn topic(&mut self, name: &[u8]) -> Option<()> {
-        if self.plan.describes_cluster() {
-            return self.sink.checked_topic(name);
-        }
-        self.sink.list_topic(name)
-    }
-
-    #[inline(never)]
-    fn topic_id(&mut self, id: Uuid) {
-        self.sink.topic_id(id);
-    }
-
-    fn node(&mut self, node: i32) {
-        self.sink.listener.node(node);
-    }
-
-    #[inline(never)]
-    fn host(&mut self, host: &str) {
-        self.sink.host(host);
-    }
-
-    #[inline(never)]
-    fn port(&mut self, port: i64) {
-        self.sink.port(port);
-    }
-
-    fn error(&mut self, code: i16) {
-        self.sink.facts.error(code);
-    }
-
-    fn throttle(&mut self, ms: i32) {
-        self.sink.facts.throttle_ms = ms;
-    }
-
-    fn records_in_pieces(&mut self, pieces: Pieces<'_>) -> Option<()> {
-        if self.sink.is_metadata_log {
-            return None;
-        }
-        let n_records = count_records_in_pieces(self.plan, pieces)?;
-        let facts = &mut self.sink.facts;
-        facts.records = facts.records.saturating_add(n_records);
-        self.sink.listener.boundary();
-        Some(())
-    }
-
-    #[inline(never)]
-    fn records(&mut self, bytes: &[u8]) {
-        let n_records = count_records(self.direction, bytes, &mut self.sink);
-        let facts = &mut self.sink.facts;
-        facts.records = facts.records.saturating_add(n_records);
-        facts.has_invalid_records |= broker_rejects_records(self.plan, bytes);
-        self.sink.listener.boundary();
-        if self.sink.is_metadata_log {
-            metadata_log::read(bytes, self.sink.cluster, self.sink.facts);
-        }
-    }
-}
-
-impl FactSink<'_> {
-    fn topic(&mut self, name: &str) {
-        self.list_topic(name.as_bytes());
-        add_if_new(self.listener.topic(name), self.cluster, self.facts);
-    }
-
-    #[inline(never)]
-    fn checked_topic(&mut self, name: &[u8]) -> Option<()> {
-        str::from_utf8(name).ok().map(|name| self.topic(name))
-    }
-
-    /// Adds a topic name that is not accompanied by an id; `None` if it is not UTF-8.
-    #[inline(always)]
-    fn list_topic(&mut self, name: &[u8]) -> Option<()> {
-        self.is_metadata_log = name == Cluster::METADATA_LOG.as_bytes();
-        self.facts.topic(name)
-    }
-
-    fn topic_id(&mut self, id: Uuid) {
-        if id.is_nil() {
-            return;
-        }
-        self.is_metadata_log = id == Cluster::METADATA_LOG_ID;
-        match self.listener.topic_id(id) {
-            None => match self.cluster.topic(id) {
-                Some(name) => _ = self.facts.topic(name.as_bytes()),
-                None => self.facts.unnamed_topic(id),
-            },
-            fact => add_if_new(fact, self.cluster, self.facts),
-        }
-    }
-
-    fn host(&mut self, host: &str) {
-        add_if_new(self.listener.host(host), self.cluster, self.facts);
-    }
-
-    fn port(&mut self, port: i64) {
-        add_if_new(self.listener.port(port), self.cluster, self.facts);
-    }
-}
-
-impl Sink for FactSink<'_> {
-    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
-        self.listener.boundary();
-        self.counter.enter(node.role);
-        if matches!(node.role, Role::Records | Role::Batch | Role::Message) {
-            return Descend::Into;
-        }
-        match node.shape {
-            Shape::Array { of: "Record", .. } => Descend::Skip,
-            // Arrays of numbers and ids contain no facts.
-            Shape::Array { of, .. } if of != "string" && !starts_upper(of) => Descend::Skip,
-            Shape::Frame | Shape::Header { .. } | Shape::Content { .. } => Descend::Skip,
-            _ => Descend::Into,
-        }
-    }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        let n_records = self.counter.value(node.role, value);
-        self.facts.records = self.facts.records.saturating_add(n_records);
-        match (node.role, value) {
-            (Role::TopicName, Value::String(name, _)) => {
-                self.topic(&String::from_utf8_lossy(name));
-            }
-            (Role::TopicId, Value::Uuid(id)) => self.topic_id(id),
-            (Role::BrokerId, Value::Int32(node)) => self.listener.node(node),
-            (Role::Host, Value::String(host, _)) => self.host(&String::from_utf8_lossy(host)),
-            (Role::Port, Value::Int32(port)) => self.port(port.into()),
-            (Role::Port, Value::Uint16(port)) => self.port(port.into()),
-            (Role::ErrorCode, Value::Int16(code)) => self.facts.error(code),
-            (Role::Throttle, Value::Int32(ms)) => self.facts.throttle_ms = ms,
-            _ => {}
-        }
-    }
-
-    fn leave(&mut self, _: usize) {
-        self.listener.boundary();
-    }
-
-    // Lists do not show decoded content, and decoding it costs more than everything else.
-    fn wants_content(&self) -> bool {
-        false
-    }
-
-    fn problem(&mut self, problem: Problem) {
-        self.counter.problem(&problem);
-        if problem.severity > Severity::Note {
-            self.facts.problems += 1;
-        }
-    }
-
-    fn rejection(&mut self, stage: RejectedAt, _: Problem) {
-        self.facts.has_invalid_records |= stage == RejectedAt::Validation;
-    }
-}
-
-fn starts_upper(name: &str) -> bool {
-    name.starts_with(|first: char| first.is_ascii_uppercase())
 }
 
 #[cfg(test)]

@@ -168,7 +168,7 @@ fn state(
         ),
         Obstacle::FailedFetches => {
             let n = wait.failure.unwrap_or(n);
-            let errors = exchange(traffic, n).map(|fetch| traffic.index.errors(&fetch));
+            let errors = exchange(traffic, n).map(|fetch| traffic.index.sent_errors(&fetch));
             let code = errors.and_then(|errors| ErrorCode(*errors.first()?).name());
             let outcome = match code {
                 Some(name) => format!("fail with {name}"),

@@ -1,0 +1,222 @@
+//! The bugs of real encoders get the same diagnosis however their bytes arrive.
+
+use kafscope::{
+    DecodeOptions,
+    capture::Capture,
+    check::{self, Finding, Kind},
+    decode_text,
+    render::{exchange_problems, json_problems},
+    schema::{
+        Catalogue,
+        Direction::{Request, Response},
+    },
+    session,
+    tui::{Effect, EmptySource, Msg},
+};
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::{SegmentKind, Traffic, lines},
+    encoder_bugs::{Bug, bugs},
+    program::kafscope,
+    tui_session::Session,
+};
+
+/// Bugs that only decoding the records of a batch with a valid CRC reveals, which `list` never does.
+const INSIDE_VALID_BATCHES: [&str; 6] = [
+    "fetch-v7-unsigned-varints",
+    "produce-v0-gzip-through-ascii",
+    "produce-v3-last-delta-always-zero",
+    "produce-v3-last-delta-is-count",
+    "produce-v3-varint-cut-at-16-bits",
+    "produce-v9-lz4-block-not-frame",
+];
+
+/// The offset and the sentence of each fault, without less likely explanations.
+type Faults = Vec<(u64, String)>;
+
+fn problems(message: &Json) -> impl Iterator<Item = &Json> {
+    message["problems"].as_array().into_iter().flatten()
+}
+
+fn faults<'j>(messages: impl IntoIterator<Item = &'j Json>) -> Faults {
+    let all = messages.into_iter().flat_map(problems);
+    all.filter(|problem| problem["code"] == "diagnosis")
+        .map(|it| (it["offset"].as_u64().unwrap(), it["message"].as_str().unwrap().to_owned()))
+        .filter(|(_, sentence)| !sentence.starts_with("also possible"))
+        .collect()
+}
+
+/// The sorted words of each fault, because the order in which a sentence lists fields that are
+/// missing at one offset differs between processes.
+fn words(faults: &Faults) -> Vec<(u64, &str)> {
+    let mut words = Vec::new();
+    for (offset, sentence) in faults {
+        words.extend(sentence.split(|c: char| !c.is_alphanumeric()).map(|word| (*offset, word)));
+    }
+    words.sort_unstable();
+    words
+}
+
+fn library(frames: &[String]) -> Vec<Json> {
+    let paste = decode_text(&frames.join("\n\n"), &DecodeOptions::new()).unwrap();
+    paste.messages.iter().map(kafscope::Message::to_json).collect()
+}
+
+/// The message that the TUI shows after each frame has been pasted on its own.
+fn pasted_in_turn(frames: &[String]) -> Json {
+    let mut session = Session::on(EmptySource, 120, 40);
+    for frame in frames {
+        session.send(Msg::Paste(frame.clone()));
+    }
+    match session.press("g g y n") {
+        Effect::Copy(copied) => serde_json::from_str(&copied).unwrap(),
+        other => panic!("{other:?}\n{}", session.screen(120, 40)),
+    }
+}
+
+/// The frames with the correlation id of a new connection, which reads as Produce version 1.
+fn with_first_id(frames: &[String]) -> Vec<String> {
+    let mut frames = frames.to_vec();
+    for (frame, at) in frames.iter_mut().zip([16, 8]) {
+        frame.replace_range(at..at + 8, "00000001");
+    }
+    frames
+}
+
+/// A capture of nothing but one connection with these frames, which the broker then closes.
+fn captured(frames: &[Vec<u8>]) -> Traffic {
+    let mut traffic = Traffic::new();
+    for (frame, direction) in frames.iter().zip([Request, Response]) {
+        traffic.send(1, direction, frame);
+        traffic.wait(1_000);
+    }
+    traffic.close(1, Response, SegmentKind::Fin);
+    traffic.close(1, Request, SegmentKind::Fin);
+    traffic
+}
+
+/// Whether each frame has a correct size, and a response the correlation id of its request.
+fn is_well_framed(frames: &[Vec<u8>]) -> bool {
+    frames.iter().all(|frame| frame[..4] == (frame.len() as u32 - 4).to_be_bytes())
+        && frames.get(1).is_none_or(|response| response[4..8] == frames[0][8..12])
+}
+
+/// What `show`, `list` and `check` say about a capture.
+struct Reports {
+    shown: Faults,
+    listed: Faults,
+    findings: Vec<Finding>,
+}
+
+impl Reports {
+    fn of(traffic: &Traffic) -> Reports {
+        let catalogue = Catalogue::current();
+        let capture = Capture::from_bytes(vec![traffic.file()]).unwrap();
+        let session = session::Session::new(capture, session::Options::default());
+        session.run(&mut session::SchemaSummariser::new(catalogue));
+        let index = session.index();
+        let of_problems = |problems: Json| faults([&json!({"problems": problems})]);
+        let sides = index.exchanges().flat_map(|it| [(it, Request), (it, Response)]);
+        let messages = sides.filter_map(|(it, side)| session.open_message(catalogue, &it, side));
+        let shown = messages.flat_map(|it| of_problems(json_problems(&it.tree))).collect();
+        let listed = index
+            .exchanges()
+            .filter_map(|it| exchange_problems(&session, &it))
+            .flat_map(of_problems)
+            .collect();
+        let options = check::Options { extent: check::Extent::All, slow: None };
+        let findings = check::check(&session, &index, &|_| true, options);
+        Reports { shown, listed, findings }
+    }
+}
+
+/// Describes each way in that disagrees with the library.
+fn disagreements(bug: &Bug) -> Vec<String> {
+    let frames = bug.frames();
+    let messages = library(&bug.input);
+    let expected = faults(&messages);
+    let mut wrong = Vec::new();
+    let mut compare = |way: &str, found: Faults, expected: &Faults| {
+        if words(&found) != words(expected) {
+            wrong.push(format!(
+                "{} ({}): {way} has {found:?}, not {expected:?}",
+                bug.name, bug.field
+            ));
+        }
+    };
+    let args = ["decode", "--json"].into_iter().chain(bug.args.iter().map(String::as_str));
+    let decoded = lines(&kafscope(&Vec::from_iter(args), bug.input.join("\n\n")));
+    compare("one paste", faults(&decoded), &expected);
+    compare(
+        "the TUI",
+        faults([&pasted_in_turn(&bug.input)]),
+        &faults(messages.get(frames.len() - 1)),
+    );
+    let Reports { shown, listed, findings } = Reports::of(&captured(&frames));
+    if !is_well_framed(&frames) {
+        let kinds = [Kind::Malformed, Kind::LostFraming, Kind::UnexpectedResponse];
+        if !findings.iter().any(|it| kinds.contains(&it.kind) || it.detail.contains("its size")) {
+            wrong.push(format!("{}: check does not report the framing: {findings:?}", bug.name));
+        }
+        return wrong;
+    }
+    compare("correlation id 1", faults(&library(&with_first_id(&bug.input))), &expected);
+    compare("show", shown, &expected);
+    // `list` and `check` omit notes, which concern deviations that receivers tolerate.
+    if messages.iter().flat_map(problems).any(|problem| problem["severity"] != "note") {
+        let mut checked = expected.clone();
+        checked.retain(|(_, fault)| findings.iter().any(|it| it.detail.contains(fault.as_str())));
+        compare("check", checked, &expected);
+        if !INSIDE_VALID_BATCHES.contains(&bug.name.as_str()) {
+            compare("list", listed, &expected);
+        }
+    }
+    wrong
+}
+
+#[test]
+fn every_way_in_finds_the_same_faults() {
+    let wrong: Vec<String> = bugs().iter().flat_map(disagreements).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn malformed_first_request_is_listed_before_the_next() {
+    let requests = bugs().iter().filter(|bug| bug.input.len() == 1);
+    for bug in requests.filter(|bug| bug.offset < 32) {
+        let (first, mut next) = (bug.frames().remove(0), bug.correct_frames().remove(0));
+        next[11] += 1;
+        let mut traffic = Traffic::new();
+        traffic.send(1, Request, &first);
+        traffic.send(1, Request, &next);
+        let listed = traffic.json(&["list"]);
+        let sizes: Vec<_> = listed.iter().filter_map(|it| it["request"]["size"].as_u64()).collect();
+        assert_eq!(sizes, [first.len() as u64, next.len() as u64], "{}", bug.name);
+    }
+}
+
+#[test]
+fn check_concludes_nothing_from_misread_fields() {
+    let conclusions = |frames_of: fn(&Bug) -> Vec<Vec<u8>>| -> Vec<String> {
+        let mut traffic = Traffic::new();
+        let comparable =
+            bugs().iter().filter(|bug| !bug.other_values && is_well_framed(&bug.frames()));
+        for (bug, connection) in comparable.zip(1..) {
+            for (frame, direction) in frames_of(bug).iter().zip([Request, Response]) {
+                traffic.send(connection, direction, frame);
+                traffic.wait(1_000);
+            }
+            traffic.close(connection, Response, SegmentKind::Fin);
+        }
+        let findings = traffic.json(&["check"]);
+        let from_values = findings.iter().filter(|it| {
+            it["kind"] == "error-response" || it["message"].to_string().contains("acks=0")
+        });
+        from_values.map(|it| it["subject"].to_string()).collect()
+    };
+    let (mut stated, sent) = (conclusions(Bug::frames), conclusions(Bug::correct_frames));
+    assert!(stated.iter().any(|subject| subject.contains("UNSUPPORTED_VERSION")), "{stated:?}");
+    stated.retain(|subject| !sent.contains(subject));
+    assert!(stated.is_empty(), "{stated:?}");
+}
