@@ -74,6 +74,7 @@ fn repair(
         let paste =
             Paste::parse(Catalogue::current(), &paste_input::content(&args.input)?, options);
         let input = PasteInput {
+            is_redacted: false,
             name: name.clone(),
             paste: paste.with_context(|| name.clone())?,
             topic: segment_input::paste_topic(args),

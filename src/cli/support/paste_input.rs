@@ -92,6 +92,8 @@ pub(in crate::cli) struct PasteInput {
     pub paste: Paste,
     /// The topic of any record batches.
     pub topic: Option<String>,
+    /// Whether notes must not quote the bytes.
+    pub is_redacted: bool,
 }
 
 impl PasteInput {
@@ -105,7 +107,7 @@ impl PasteInput {
     ) -> anyhow::Result<Option<PasteInput>> {
         let name = name(path);
         match Paste::parse(Catalogue::current(), &content(path)?, options) {
-            Ok(paste) => Ok(Some(PasteInput { name, paste, topic: None })),
+            Ok(paste) => Ok(Some(PasteInput { name, paste, topic: None, is_redacted: false })),
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {
                     match json {
@@ -184,6 +186,10 @@ impl PasteVisitor for NotePrinter<'_, '_> {
 
     fn wants_notes(&self) -> bool {
         self.output.wants_notes()
+    }
+
+    fn wants_strings(&self) -> bool {
+        !self.input.is_redacted
     }
 }
 

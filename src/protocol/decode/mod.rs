@@ -31,6 +31,7 @@ pub use framing::{DecodeAs, Framing};
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
 };
+pub(crate) use identify::{RequestHeader, is_ambiguous_id};
 pub use message::{
     Decoded, broker_rejects_records, content, count_records, count_records_in_pieces,
     envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,

@@ -258,13 +258,21 @@ fn likeness(line: &str) -> Likeness {
     let n_escapes: usize = ESCAPES.iter().map(|mark| line.matches(mark).count()).sum();
     let words = words(line);
     let is_element = line.split_once(',').is_some_and(|(first, _)| is_cell(first));
-    if n_escapes >= 2 || words.iter().any(|word| is_encoded(word)) || rows(&words).any(is_data) {
+    let has_row = rows(&words).any(is_data) && !has_tuples(line);
+    if n_escapes >= 2 || words.iter().any(|word| is_encoded(word)) || has_row {
         Likeness::Bytes
     } else if n_escapes > 0 || is_element || rows(&words).any(may_be_field) {
         Likeness::Numbers
     } else {
         Likeness::Text
     }
+}
+
+/// Whether `line` lists tuples of numbers, such as `(0, 0, 9), (1, 0, 13)`, which are decoded values.
+fn has_tuples(line: &str) -> bool {
+    let later = line.split("),").skip(1).filter_map(|rest| rest.trim_start().strip_prefix('('));
+    let is_tuple = |rest: &&str| rest.split_once(',').is_some_and(|(first, _)| is_cell(first));
+    later.filter(is_tuple).count() >= 2
 }
 
 fn words(line: &str) -> Vec<&str> {

@@ -17,6 +17,9 @@ pub(super) const CONVINCING: f32 = 24.0;
 /// The score from which a reading is worth naming as an alternative.
 pub(super) const POSSIBLE: f32 = 10.0;
 
+/// By how much a reading that is truncated or malformed must beat one that explains every byte.
+pub(super) const EXACT_MARGIN: f32 = 16.0;
+
 /// The evidence that tells a layout from the many others that fit the same numbers.
 pub(super) const READABLE_STRINGS: &str = "readable strings";
 
@@ -40,6 +43,8 @@ pub(super) struct Score {
     pub coverage: Coverage,
     /// Whether there is an error that the layout does not show, such as a wrong size or checksum.
     pub has_error: bool,
+    /// Whether a request, a header or a label settles the type, however badly it fits.
+    pub is_settled: bool,
     /// The kinds of evidence in favour, as noun phrases.
     pub reasons: Vec<&'static str>,
 }
@@ -47,7 +52,13 @@ pub(super) struct Score {
 impl Score {
     /// A score for a reading that has nothing to decode, such as a file signature.
     pub(super) fn of(bits: f32, reason: &'static str) -> Score {
-        Score { bits, coverage: Coverage::Exact, has_error: false, reasons: vec![reason] }
+        Score {
+            bits,
+            coverage: Coverage::Exact,
+            has_error: false,
+            is_settled: false,
+            reasons: vec![reason],
+        }
     }
 
     /// How well the reading matches. It is exact only if it covers every byte without an error.
@@ -115,6 +126,7 @@ impl<'a> Evidence<'a> {
                 bits: 0.0,
                 coverage: Coverage::Exact,
                 has_error: false,
+                is_settled: false,
                 reasons: Vec::new(),
             },
             number_bits: 0.0,
@@ -179,6 +191,8 @@ impl<'a> Evidence<'a> {
             Role::ApiKey if (1..128).contains(&number) => self.score.add(2.0, "known API keys"),
             Role::Port if (1024..1 << 16).contains(&number) => self.score.add(10.0, "a port"),
             _ if TIMESTAMPS.contains(&number) => self.score.add(16.0, "a plausible timestamp"),
+            // Eight printable bytes are a string that this layout misreads.
+            _ if number.to_be_bytes().iter().all(u8::is_ascii_graphic) => self.score.bits -= 8.0,
             _ if number == -1 => self.number_bits += len.min(4) as f32,
             _ => self.number_bits += small_number_bits(number, len),
         }

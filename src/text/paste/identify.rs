@@ -5,14 +5,17 @@
 
 use super::{
     evidence::{
-        CONVINCING, Evidence, KNOWN_MISTAKE, READABLE_STRINGS, Score, is_text, small_number_bits,
+        CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, READABLE_STRINGS, Score, is_text,
+        small_number_bits,
     },
     label::{LABEL, Label},
     raw_evidence::{
-        KNOWN_VERSION, SIGNATURE, add_request_header, int16, int32, is_size_prefixed, token_score,
+        KNOWN_VERSION, SIGNATURE, add_request_header, header_offset, int16, int32,
+        is_size_prefixed, token_score,
     },
-    reading::Reading,
+    reading::{Reading, Scored},
     record_evidence::{records_score, value_score},
+    settle::{Facts, Surroundings},
     signatures,
 };
 use crate::protocol::decode::{
@@ -35,43 +38,18 @@ const MIN_PARTIAL_BYTES: usize = 12;
 /// Bytes that are decompressed to see what a block contains.
 const MAX_PROBE_BYTES: usize = 1 << 20;
 
-/// By how much a reading that is truncated or malformed must beat one that explains every byte.
-const EXACT_MARGIN: f32 = 16.0;
-
 /// The difference in score below which two readings are equally plausible.
 const EQUAL_MARGIN: f32 = 5.0;
 
-/// What the rest of the paste says about the bytes.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Surroundings<'a> {
-    /// The framing under which the bytes come closest to a request.
-    pub request_framing: Framing<'static>,
-    /// The response to an earlier request whose correlation id the bytes have.
-    pub paired: Option<(ApiKey, i16, Framing<'static>)>,
-    /// Whether that request has had no response yet.
-    pub is_awaited: bool,
-    /// The API and version of the preceding item, if it is a request.
-    pub previous_request: Option<(ApiKey, i16)>,
-    /// The text before the bytes.
-    pub label: Option<&'a str>,
-    /// The framing of a response, if the notes beside the bytes name its header.
-    pub noted_response: Option<Framing<'static>>,
-    /// Whether the paste omits the bytes that follow.
-    pub ends_at_gap: bool,
-    /// Whether the bytes are one of several consecutive frames.
-    pub is_in_stream: bool,
-    /// Whether SASL tokens are sent without a header, as after SaslHandshake version 0.
-    pub has_raw_tokens: bool,
-    /// False once the budget for trying every layout is spent.
-    pub may_search: bool,
-}
-
-/// A reading with its score.
-#[derive(Clone, Debug)]
-pub(super) struct Scored {
-    pub reading: Reading,
-    pub score: Score,
-}
+/// The match of a message whose API or version is unknown, which ends in its header.
+const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
+    coverage: Coverage::Malformed,
+    end: 8,
+    penalty: 0,
+    has_text: false,
+    ends_in_records: false,
+    has_trailing_bytes: false,
+};
 
 /// Returns the readings of `bytes`, best first. A request is always among them.
 pub(super) fn rank_readings(
@@ -79,11 +57,13 @@ pub(super) fn rank_readings(
     bytes: &[u8],
     surroundings: Surroundings<'_>,
 ) -> Vec<Scored> {
+    let label = &Label::new(surroundings.label.unwrap_or_default());
+    let facts = Facts { catalogue, bytes, label, surroundings };
     let mut ranking = Ranking {
         catalogue,
         bytes,
         padded: [bytes, &[0; PADDING]].concat(),
-        label: Label::new(surroundings.label.unwrap_or_default()),
+        label,
         surroundings,
         found: Vec::new(),
     };
@@ -104,10 +84,12 @@ pub(super) fn rank_readings(
     if let Some((api, version, framing)) = surroundings.paired {
         ranking.response(api, version, framing, true);
     }
+    ranking.found.retain(|found| !facts.rule_out(found));
     ranking.request();
     ranking.prefer_exact();
     ranking.prefer_valid();
     ranking.prefer_noted();
+    facts.settle(&mut ranking.found);
     // The sort is stable, so ties keep responses before bodies and the newest version first.
     let mut found = ranking.found;
     found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
@@ -118,7 +100,7 @@ struct Ranking<'a> {
     catalogue: &'static Catalogue,
     bytes: &'a [u8],
     padded: Vec<u8>,
-    label: Label,
+    label: &'a Label,
     surroundings: Surroundings<'a>,
     found: Vec<Scored>,
 }
@@ -195,9 +177,11 @@ impl Ranking<'_> {
         };
         // The name gives the layout and the size gives its extent, so neither is a guess.
         let is_named_frame = is_named && framing == Framing::Sized && is_size_prefixed(self.bytes);
-        let Some(matched) = matched
-            .filter(|&matched| is_paired || is_named_frame || is_worth_scoring(matched, Some(api)))
-        else {
+        let reading = Reading::Response { api, version, framing, is_paired };
+        let is_stated = self.label.version.is_some() && self.label.states(reading);
+        let Some(matched) = matched.or(is_paired.then_some(UNKNOWN_LAYOUT)).filter(|&matched| {
+            is_paired || is_named_frame || is_stated || is_worth_scoring(matched, Some(api))
+        }) else {
             return;
         };
         let mut score = self.layout_score(start, matched, Some(api), |bytes, sink| {
@@ -236,7 +220,6 @@ impl Ranking<'_> {
             let floor = floor.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
             score.bits = score.bits.max(floor);
         }
-        let reading = Reading::Response { api, version, framing, is_paired };
         self.push(reading, score);
     }
 
@@ -311,14 +294,8 @@ impl Ranking<'_> {
         let api = ApiKey(int16(content, 0).unwrap_or(-1));
         let version = int16(content, 2).unwrap_or(-1);
         let layout = (Direction::Request, api, version);
-        let mut matched = LayoutMatch::message(catalogue, layout, content).unwrap_or(LayoutMatch {
-            coverage: Coverage::Malformed,
-            end: 8,
-            penalty: 0,
-            has_text: false,
-            ends_in_records: false,
-            has_trailing_bytes: false,
-        });
+        let mut matched =
+            LayoutMatch::message(catalogue, layout, content).unwrap_or(UNKNOWN_LAYOUT);
         // Values after a mistake are expected to be implausible.
         matched.penalty = matched.penalty.min(4);
         let mut score = self.layout_score(start, matched, Some(api), |bytes, sink| {
@@ -486,9 +463,4 @@ fn is_worth_scoring(matched: LayoutMatch, api: Option<ApiKey>) -> bool {
     let has_evidence =
         matched.has_text || matched.ends_in_records || api == Some(ApiKey::API_VERSIONS);
     matched.coverage == Coverage::Exact || has_evidence && matched.end >= MIN_PARTIAL_BYTES
-}
-
-/// The offset of the header.
-pub(super) fn header_offset(framing: Framing<'_>) -> usize {
-    if framing == Framing::Bare { 0 } else { 4 }
 }

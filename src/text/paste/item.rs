@@ -24,6 +24,11 @@ pub(crate) trait PasteVisitor {
         true
     }
 
+    /// Whether a note may quote the readable strings of bytes that were not recognised.
+    fn wants_strings(&self) -> bool {
+        true
+    }
+
     /// How the user can name the type of bytes that were not recognised.
     fn type_advice(&self) -> &'static str {
         "if you know the type, name it with --request, --response --api API --version N or --as \

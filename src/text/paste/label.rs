@@ -1,13 +1,16 @@
 //! What the text before pasted bytes, such as `Metadata response:`, and the notes beside them say
 //! about their type.
 
-use super::evidence::Score;
+use super::{evidence::Score, reading::Reading};
 use crate::protocol::decode::Framing;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::text::hextext::Note;
 
 /// The evidence of a label that agrees with a reading.
 pub(super) const LABEL: &str = "the label";
+
+/// A longer label is a sentence or a log line, which may mention any message.
+const MAX_TITLE_WORDS: usize = 8;
 
 /// The text before a run of bytes.
 pub(super) struct Label {
@@ -16,19 +19,41 @@ pub(super) struct Label {
     pub direction: Option<Direction>,
     /// The API with the longest name in the text, since OffsetFetch contains Fetch.
     pub api: Option<ApiKey>,
-    version: Option<i16>,
+    pub version: Option<i16>,
+    /// Whether the text is little more than the name of a response, such as `Fetch v4 response`.
+    pub is_response_title: bool,
 }
 
 impl Label {
     pub(super) fn new(text: &str) -> Label {
         let mut text = text.to_ascii_lowercase();
         let version = named_version(&text);
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric());
+        let n_words = words.filter(|word| !word.is_empty()).count();
         text.retain(|character| character.is_ascii_alphanumeric());
         let direction = named_direction(&text);
         let api = ApiKey::all()
             .filter(|api| api.name().is_some_and(|name| mentions(&text, name)))
             .max_by_key(|api| api.name().map(str::len));
-        Label { text, direction, api, version }
+        // "producer response" does not name Produce.
+        let name = api.and_then(ApiKey::name).map(str::to_ascii_lowercase);
+        let is_whole_name =
+            name.and_then(|name| text.split_once(&name)).is_some_and(|(_, rest)| {
+                rest.is_empty() || rest.starts_with('v') || rest.starts_with("response")
+            });
+        let is_response_title =
+            direction == Some(Direction::Response) && is_whole_name && n_words <= MAX_TITLE_WORDS;
+        Label { text, direction, api, version, is_response_title }
+    }
+
+    /// Whether `reading` is a response of the labelled API, and of the labelled version if any.
+    pub(super) fn states(&self, reading: Reading) -> bool {
+        let Reading::Response { api, version, .. } = reading else {
+            return false;
+        };
+        self.direction != Some(Direction::Request)
+            && self.api == Some(api)
+            && self.version.is_none_or(|stated| stated == version)
     }
 
     /// Adds the evidence for a reading of this direction, type name and version.
@@ -58,11 +83,15 @@ pub(super) fn named_direction(text: &str) -> Option<Direction> {
     }
 }
 
-/// The number in `v7` or `version 7`. A release, such as `v2.1`, is not a version of a message.
+/// The number in `v7` or `version 7`. Neither `v2.1` nor `header v1` is the version of a message.
 fn named_version(text: &str) -> Option<i16> {
     let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
     let mut words = words.map(|word| word.trim_end_matches('.')).filter(|word| !word.is_empty());
     while let Some(word) = words.next() {
+        if word.ends_with("header") {
+            words.next();
+            continue;
+        }
         let digits = if word == "version" { words.next() } else { word.strip_prefix('v') };
         if let Some(version) = digits.and_then(|digits| digits.parse().ok()) {
             return Some(version);

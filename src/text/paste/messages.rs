@@ -2,14 +2,16 @@
 //! as its best reading.
 
 use super::{
+    earlier::EarlierRequest,
     evidence::{KNOWN_MISTAKE, POSSIBLE},
-    identify::{Scored, Surroundings, header_offset, rank_readings},
+    identify::rank_readings,
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     label::{LABEL, noted_response},
-    pairing::{LookAhead, Request, Requests},
-    raw_evidence::{SIGNATURE, int32, is_size_prefixed},
-    reading::Reading,
+    pairing::{LookAhead, Request, Requests, response_ids},
+    raw_evidence::{SIGNATURE, first_credential, is_size_prefixed},
+    reading::{Reading, Scored},
     salvage::salvage_batches,
+    settle::Surroundings,
     signatures::Printable,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
@@ -64,6 +66,21 @@ impl MessageDecoder<'_> {
             previous_request: None,
             n_malformed: 0,
             n_ranked: 0,
+        }
+    }
+
+    /// Matches later responses with `request`, as if it had just been decoded.
+    pub(super) fn recall(&mut self, request: &EarlierRequest) {
+        let source = SourceMap::new(Vec::new());
+        let mut item = self.item(Reading::Request(Framing::Bare), &request.content, &source);
+        self.correlator.expect_response(&request.content);
+        self.requests.add(&mut item, Framing::Bare, None, None);
+        let Some(header) = item.header() else {
+            return;
+        };
+        self.previous_request = (!request.is_answered).then_some((header.api, header.version));
+        if let Some(id) = header.correlation_id.filter(|_| request.is_answered) {
+            self.requests.answer(id, header.api, None);
         }
     }
 
@@ -159,7 +176,7 @@ impl MessageDecoder<'_> {
             message = reading.and_then(Reading::message).unwrap_or(message);
             if matches!(reading, Some(Reading::Compressed(_))) {
                 verdict.recognised = item.is_decoded;
-            } else if !verdict.recognised {
+            } else if !verdict.recognised && visitor.wants_strings() {
                 verdict.add_strings(&item.tree);
             }
             hints = verdict.hints(reading, &item.tree, visitor.type_advice());
@@ -193,7 +210,8 @@ impl MessageDecoder<'_> {
         else {
             return None;
         };
-        self.requests.find(int32(bytes, header_offset(frame.framing))?, api, chunk.way)
+        let mut ids = response_ids(frame.framing, bytes).into_iter().flatten();
+        ids.find_map(|id| self.requests.find(id, api, chunk.way))
     }
 
     fn surroundings<'a>(
@@ -298,18 +316,18 @@ impl MessageDecoder<'_> {
         undecoded(label, bytes, self.first_secret(ranking, bytes, source), source)
     }
 
-    /// The offset of the first byte that the request or a close reading would mask.
+    /// The offset of the first byte that a request or a close reading would mask, or that names a
+    /// credential.
     fn first_secret(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> Option<usize> {
-        let closest = ranking.iter().enumerate().filter(|(rank, scored)| {
-            matches!(scored.reading, Reading::Request(_))
-                || *rank < MAX_SEARCHED_FOR_SECRETS && scored.score.bits >= POSSIBLE
-        });
-        let offsets = closest.filter_map(|(_, scored)| {
-            let item = self.item(scored.reading, bytes, source);
+        let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
+        let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
+        let requests = [Framing::Sized, Framing::Bare].map(Reading::Request);
+        let offsets = closest.chain(requests).filter_map(|reading| {
+            let item = self.item(reading, bytes, source);
             let first = item.tree.hidden().first().copied();
             first.filter(|span| span.buffer == BufferId::FRAME)
         });
-        offsets.map(|span| span.at).min()
+        offsets.map(|span| span.at).chain(first_credential(bytes)).min()
     }
 
     fn diagnose(
@@ -354,6 +372,7 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
     let is_produce =
         item.header().is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
     let is_weak = match best.reading {
+        _ if best.score.is_settled => false,
         // Records are expected after this header, and a diagnosis says more about them.
         Reading::Request(framing) if is_produce && framing != Framing::Bare => false,
         Reading::Request(_) | Reading::Response { is_paired: true, .. } => {

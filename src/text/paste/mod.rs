@@ -9,6 +9,7 @@
 
 mod compat;
 mod dump_capture;
+mod earlier;
 mod error;
 mod evidence;
 pub(crate) mod flags;
@@ -34,6 +35,7 @@ mod reading;
 mod record_evidence;
 mod records;
 mod salvage;
+mod settle;
 mod signatures;
 mod standalone;
 mod stated_request;
@@ -47,6 +49,7 @@ mod verdict;
 
 pub use compat::*;
 pub(crate) use dump_capture::DumpCapture;
+pub(crate) use earlier::EarlierRequest;
 pub(crate) use error::PasteError;
 pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;

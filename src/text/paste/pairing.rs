@@ -2,7 +2,10 @@
 
 use std::net::SocketAddr;
 
-use super::item::PasteItem;
+use super::{
+    item::PasteItem,
+    raw_evidence::{header_offset, int32, is_size_prefixed},
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::{Decoded, Framing, has_response_context, response_context};
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity, Value};
@@ -44,6 +47,12 @@ impl Requests {
         self.unanswered(endpoints).next().is_some()
     }
 
+    /// Records a response of `api` with this id. Returns whether a request awaited it.
+    pub(super) fn answer(&mut self, id: i32, api: ApiKey, endpoints: Endpoints) -> bool {
+        let request = self.position(id, api, endpoints).and_then(|idx| self.0.get_mut(idx));
+        request.is_some_and(|request| !std::mem::replace(&mut request.is_answered, true))
+    }
+
     /// Records `item` if it is a request or response.
     pub(super) fn add(
         &mut self,
@@ -73,15 +82,13 @@ impl Requests {
             }
             return;
         }
-        match self.position(id, api, endpoints).and_then(|idx| self.0.get_mut(idx)) {
-            Some(request) if !request.is_answered => request.is_answered = true,
-            _ => {
-                if let Some(request) =
-                    look_ahead.and_then(|ahead| self.never_answered(api, endpoints, ahead))
-                {
-                    warn_of_mismatch(tree, id, request);
-                }
-            }
+        let bytes = tree.bytes(tree.span(NodeId::ROOT));
+        let mut ids = response_ids(framing, bytes).into_iter().flatten();
+        if !ids.any(|id| self.answer(id, api, endpoints))
+            && let Some(request) =
+                look_ahead.and_then(|ahead| self.never_answered(api, endpoints, ahead))
+        {
+            warn_of_mismatch(tree, id, request);
         }
     }
 
@@ -119,6 +126,12 @@ impl Request {
         let both = self.endpoints.zip(response);
         both.is_none_or(|((client, broker), response)| response == (broker, client))
     }
+}
+
+/// The correlation id of a response, and the next number if that id may be a second size prefix.
+pub(super) fn response_ids(framing: Framing<'_>, bytes: &[u8]) -> [Option<i32>; 2] {
+    let content = bytes.get(header_offset(framing)..).unwrap_or_default();
+    [int32(content, 0), int32(content, 4).filter(|_| is_size_prefixed(content))]
 }
 
 /// A broker does not respond to a Produce request with `acks=0`.

@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 
 use super::{
+    earlier::EarlierRequest,
     error::PasteError,
     interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
     item::{PasteNote, PasteVisitor},
@@ -20,6 +21,7 @@ use crate::text::hextext::Gap;
 pub(crate) struct Paste {
     catalogue: &'static Catalogue,
     options: PasteOptions,
+    earlier: Vec<EarlierRequest>,
     pub best: RankedInterpretation,
     pub alternatives: Vec<RankedInterpretation>,
 }
@@ -48,7 +50,18 @@ impl Paste {
     }
 
     fn new(catalogue: &'static Catalogue, options: PasteOptions, found: Interpretations) -> Paste {
-        Paste { catalogue, options, best: found.best, alternatives: found.alternatives }
+        Paste {
+            catalogue,
+            options,
+            earlier: Vec::new(),
+            best: found.best,
+            alternatives: found.alternatives,
+        }
+    }
+
+    /// Also matches responses with the requests of earlier pastes.
+    pub(crate) fn after(self, earlier: Vec<EarlierRequest>) -> Paste {
+        Paste { earlier, ..self }
     }
 
     /// Decodes the best interpretation. The alternatives worth mentioning are reported as notes.
@@ -78,10 +91,12 @@ impl Paste {
         visitor: &mut V,
     ) -> Result<(), V::Error> {
         let parts = &interpretation.parsed.parts;
-        let at_end = LazyCell::new(|| try_pairing(self.catalogue, self.options, parts));
+        let at_end =
+            LazyCell::new(|| try_pairing(self.catalogue, self.options, &self.earlier, parts));
         let look_ahead = |idx| at_end.is_answered(idx);
-        let mut decoder =
-            PartDecoder::new(self.catalogue, self.options, visitor).with_look_ahead(&look_ahead);
+        let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)
+            .after(&self.earlier)
+            .with_look_ahead(&look_ahead);
         parts.iter().try_for_each(|part| decoder.decode(part))
     }
 }

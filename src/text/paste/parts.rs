@@ -1,6 +1,7 @@
 //! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
 
 use super::{
+    earlier::EarlierRequest,
     error::PasteError,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
@@ -46,6 +47,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 last_had_secrets: false,
             },
         }
+    }
+
+    /// Also matches responses with the requests of earlier pastes.
+    pub(super) fn after(mut self, earlier: &[EarlierRequest]) -> Self {
+        earlier.iter().for_each(|request| self.messages.recall(request));
+        self
     }
 
     /// Enables the warnings about responses that answer no request.
@@ -162,6 +169,10 @@ impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
 
     fn wants_notes(&self) -> bool {
         self.inner.wants_notes()
+    }
+
+    fn wants_strings(&self) -> bool {
+        self.inner.wants_strings()
     }
 
     fn type_advice(&self) -> &'static str {

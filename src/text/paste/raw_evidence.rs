@@ -2,9 +2,10 @@
 //! headers, SASL tokens and Avro strings.
 
 use super::evidence::{CONVINCING, Score, string_bits};
+use crate::protocol::decode::{Framing, RequestHeader};
 use crate::protocol::event::Prefix;
 use crate::protocol::payload::Token;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::is_credential_config};
 
 /// How far past the newest known version a request may be and still count as from a newer release.
 const MAX_VERSIONS_AHEAD: i16 = 3;
@@ -51,6 +52,14 @@ pub(super) fn add_request_header(catalogue: &Catalogue, content: &[u8], score: &
         -1 => 8.0,
         3.. if bits > 0.0 && names_layout => bits + 32.0,
         3..256 if bits == 0.0 && starts_readable => 22.0,
+        // The length is compact.
+        256..
+            if bits == 0.0
+                && RequestHeader::read(catalogue, content)
+                    .is_some_and(RequestHeader::is_complete) =>
+        {
+            22.0
+        }
         _ => bits,
     };
     score.add(bits, "a client id");
@@ -80,6 +89,21 @@ pub(super) fn token_score(bytes: &[u8]) -> Option<Score> {
     }
 }
 
+/// The offset of the first name that announces a credential, such as `ssl.key.password` or the
+/// `Authorization` header of HTTP.
+pub(super) fn first_credential(bytes: &[u8]) -> Option<usize> {
+    let mut at = 0;
+    for name in bytes.split(|byte| !byte.is_ascii_alphanumeric() && *byte != b'.') {
+        if name.eq_ignore_ascii_case(b"authorization")
+            || !name.is_empty() && is_credential_config(name)
+        {
+            return Some(at);
+        }
+        at += name.len() + 1;
+    }
+    None
+}
+
 /// The evidence of the first two runs of text that follow their own zigzag-encoded length.
 pub(super) fn avro_string_bits(data: &[u8]) -> f32 {
     // Fixed-width integers are not Avro, and the records that may follow them have such strings too.
@@ -102,6 +126,11 @@ pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
     bytes
         .split_first_chunk()
         .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
+}
+
+/// The offset of the header.
+pub(super) fn header_offset(framing: Framing<'_>) -> usize {
+    if framing == Framing::Bare { 0 } else { 4 }
 }
 
 pub(super) fn int16(bytes: &[u8], at: usize) -> Option<i16> {

@@ -1,6 +1,9 @@
 //! The things that pasted bytes can be read as, with their names and the flags that select them.
 
-use super::standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE};
+use super::{
+    evidence::Score,
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE},
+};
 use crate::protocol::decode::{CONTROL_KEY, DecodeAs, Framing, StructurePrefix, version_list};
 use crate::protocol::records::Codec;
 use crate::protocol::schema::{ApiKey, Kind, Plan};
@@ -107,6 +110,13 @@ impl Reading {
             Reading::SaslToken(_) | Reading::EmptyFrame | Reading::Foreign(_) => return None,
         })
     }
+}
+
+/// A reading with its score.
+#[derive(Clone, Debug)]
+pub(super) struct Scored {
+    pub reading: Reading,
+    pub score: Score,
 }
 
 fn display_name(plan: &Plan) -> &'static str {

@@ -3,10 +3,9 @@
 
 use super::{
     evidence::Score,
-    identify::Scored,
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     raw_evidence::SIGNATURE,
-    reading::Reading,
+    reading::{Reading, Scored},
     structure::decode_records,
     verdict::Verdict,
 };

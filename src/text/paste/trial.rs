@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use super::{
+    earlier::EarlierRequest,
     error::PasteError,
     evidence::CONVINCING,
     item::{PasteItem, PasteNote, PasteVisitor},
@@ -91,11 +92,12 @@ pub(super) fn try_parts(
 pub(super) fn try_pairing(
     catalogue: &'static Catalogue,
     options: PasteOptions,
+    earlier: &[EarlierRequest],
     parts: &[Part],
 ) -> Requests {
     let ignored = Cell::new(Trial::EMPTY);
     let mut tally = Tally(&ignored);
-    let mut decoder = PartDecoder::new(catalogue, options, &mut tally);
+    let mut decoder = PartDecoder::new(catalogue, options, &mut tally).after(earlier);
     // An error also ends the decode that looks ahead.
     let _ = parts.iter().try_for_each(|part| decoder.decode(part));
     decoder.into_requests()

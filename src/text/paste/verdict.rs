@@ -4,9 +4,8 @@ use serde::Serialize;
 
 use super::{
     evidence::{CONVINCING, POSSIBLE},
-    identify::Scored,
     raw_evidence::KNOWN_VERSION,
-    reading::Reading,
+    reading::{Reading, Scored},
     signatures::Printable,
     standalone::RECORD_VALUE,
 };

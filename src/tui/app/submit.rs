@@ -243,7 +243,9 @@ impl App {
                 Effect::None
             }
             Command::Pasted => self.show_pasted(),
-            Command::Decode(text) => Effect::Decode(text),
+            Command::Decode(text) => {
+                Effect::Decode(self.pastes.with_requests(text, self.panes.message()))
+            }
             Command::Open(paths) => self.open_paths(paths),
             Command::Save(arguments) => self.save(&arguments)?,
             Command::Quit => self.quit(),

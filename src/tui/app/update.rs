@@ -81,7 +81,11 @@ impl App {
                 self.overlay = None;
                 match &mut self.prompt {
                     Some(prompt) => prompt.insert(&text),
-                    None => return Effect::Decode(text),
+                    None => {
+                        return Effect::Decode(
+                            self.pastes.with_requests(text, self.panes.message()),
+                        );
+                    }
                 }
             }
             Msg::Resize(width, height) => self.layout.size = (width, height),

@@ -4,18 +4,19 @@
 mod draw;
 mod search;
 
-use std::{collections::HashMap, sync::Arc};
+use std::{collections::HashMap, ops::Range, sync::Arc};
 
 use super::{
     DecodedMessage, Pattern, Step,
     message::{EditBuffer, MessagePanes, OpenMessage, root_cause},
+    source::with_earlier,
     widgets::scroll_to_show,
 };
 use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeProblem, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Severity, counted};
-use crate::text::paste::DecodedItem;
+use crate::text::paste::{DecodedItem, EarlierRequest};
 use search::MessageSnapshot;
 
 pub(super) use draw::PasteListWidget;
@@ -27,6 +28,8 @@ pub(super) struct Pastes {
     messages: Vec<Arc<DecodedMessage>>,
     /// The message that is shown, or was shown last.
     selected: usize,
+    /// The messages of the latest paste. They are not the last if they were listed already.
+    latest: Range<usize>,
     is_shown: bool,
     /// The first visible message in the list.
     scroll: usize,
@@ -97,7 +100,23 @@ impl Pastes {
         &'a self,
         open: Option<&'a OpenMessage>,
     ) -> impl Iterator<Item = DecodedItem<'a>> {
-        self.listed().iter().enumerate().map(move |(nth, original)| {
+        self.all_items(open).take(self.listed().len())
+    }
+
+    /// Pasted `text` with the requests of the earlier pastes, which it may answer.
+    pub(super) fn with_requests(&self, text: String, open: Option<&OpenMessage>) -> String {
+        let mut items = Vec::from_iter(self.all_items(open.filter(|_| self.is_shown)));
+        if let Some(from_latest) = items.get_mut(self.latest.start..) {
+            from_latest.rotate_left(self.latest.len());
+        }
+        with_earlier(&EarlierRequest::among(items.into_iter()), text)
+    }
+
+    fn all_items<'a>(
+        &'a self,
+        open: Option<&'a OpenMessage>,
+    ) -> impl Iterator<Item = DecodedItem<'a>> {
+        self.messages.iter().enumerate().map(move |(nth, original)| {
             match (open, self.edits.get(&nth).map(|edit| &edit.decoding)) {
                 (Some(open), _) if nth == self.selected => (&*open.tree, open.decoded.as_ref()),
                 (_, Some(Decoding::Done(tree, decoded))) => (&**tree, decoded.as_ref()),
@@ -139,11 +158,11 @@ impl Pastes {
                 matches!(self.current(nth), (false, Some(tree)) if is_same(tree, &new.tree))
             })
         };
-        if let Some(first) = (0..self.len()).find(is_listed_at) {
-            return first;
+        let first = (0..self.len()).find(is_listed_at).unwrap_or(self.len());
+        self.latest = first..first + messages.len();
+        if first == self.len() {
+            self.messages.extend(messages.into_iter().map(Arc::new));
         }
-        let first = self.len();
-        self.messages.extend(messages.into_iter().map(Arc::new));
         first
     }
 

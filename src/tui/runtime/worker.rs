@@ -20,7 +20,7 @@ use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
     TaskOutput, View, Work,
     export::list_directory,
-    source::{MAX_MATCHES, PastedInput, explain_log_numbers, stated_mode},
+    source::{MAX_MATCHES, PastedInput, explain_log_numbers, split_earlier, stated_mode},
     task::{PROGRESS_INTERVAL, TaskLane},
 };
 
@@ -225,7 +225,8 @@ impl Lane {
 }
 
 /// Reads pasted text as paths if it can, else as `kafscope list` does, else as `kafscope decode`.
-fn read_paste(exchanges: &dyn Exchanges, text: &str) -> Reply {
+fn read_paste(exchanges: &dyn Exchanges, paste: &str) -> Reply {
+    let (_, text) = split_earlier(paste);
     if is_path(text) {
         return Reply::Paths(text.to_owned());
     }
@@ -234,7 +235,7 @@ fn read_paste(exchanges: &dyn Exchanges, text: &str) -> Reply {
     if let Some(input) = conversation.flatten() {
         return Reply::Conversation(input);
     }
-    let messages = exchanges.pasted(text);
+    let messages = exchanges.pasted(paste);
     match messages.is_err().then(|| explain_log_numbers(text)) {
         Some(Some(lines)) => Reply::LogNumbers(lines),
         Some(None) if resembles_path(text) => Reply::Paths(text.to_owned()),

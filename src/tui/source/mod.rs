@@ -26,7 +26,10 @@ pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};
 pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use paste::messages_in;
-pub(super) use paste::{SIZED_TOKEN_FLAGS, explain_log_numbers, flags_of, stated_mode, with_flags};
+pub(super) use paste::{
+    SIZED_TOKEN_FLAGS, explain_log_numbers, flags_of, split_earlier, stated_mode, with_earlier,
+    with_flags,
+};
 pub(super) use pasted_input::PastedInput;
 pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Pattern};

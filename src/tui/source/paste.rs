@@ -8,8 +8,8 @@ use crate::output::render::number_line;
 use crate::protocol::decode::{DecodeAs, Framing, sasl_token, undecoded};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::paste::{
-    DecodeMode, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
-    flags::DecodeFlags,
+    DecodeMode, EarlierRequest, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
+    PasteVisitor, flags::DecodeFlags,
 };
 
 /// Maximum number of notes kept for one paste. A 1 MB paste can produce 100,000.
@@ -17,6 +17,27 @@ const MAX_NOTES: usize = 1000;
 
 /// The flags of a size-prefixed SASL token, which the command line can only detect.
 pub(crate) const SIZED_TOKEN_FLAGS: &str = "--as SaslToken (sized)";
+
+/// Starts the line that [`with_earlier`] adds. Pasted text does not start with a NUL.
+const EARLIER_MARK: &str = "\0after ";
+
+/// Pasted `text` below a line with the requests that it may answer. The effect and the trait method
+/// that carry a paste are released, and take nothing but text.
+pub(crate) fn with_earlier(earlier: &[EarlierRequest], text: String) -> String {
+    match serde_json::to_string(earlier) {
+        Ok(line) if !earlier.is_empty() => format!("{EARLIER_MARK}{line}\n{text}"),
+        _ => text,
+    }
+}
+
+/// The inverse of [`with_earlier`].
+pub(crate) fn split_earlier(paste: &str) -> (Vec<EarlierRequest>, &str) {
+    let split = || {
+        let (line, text) = paste.strip_prefix(EARLIER_MARK)?.split_once('\n')?;
+        Some((serde_json::from_str(line).ok()?, text))
+    };
+    split().unwrap_or((Vec::new(), paste))
+}
 
 /// The interpretation that decodes bytes as `kafscope decode` does with `flags`.
 ///
@@ -49,9 +70,11 @@ pub(super) fn decode_paste(
     catalogue: &'static Catalogue,
     text: &str,
 ) -> Result<Vec<DecodedMessage>, String> {
+    let (earlier, text) = split_earlier(text);
     let (mode, text) = stated_mode(text).unwrap_or((DecodeMode::Auto, text));
-    let messages = collect(Paste::parse(catalogue, text.as_bytes(), options(mode)))
-        .map_err(|error| error.to_string())?;
+    let paste = Paste::parse(catalogue, text.as_bytes(), options(mode));
+    let messages =
+        collect(paste.map(|paste| paste.after(earlier))).map_err(|error| error.to_string())?;
     if messages.is_empty() {
         return Err("the pasted text contains no bytes".to_owned());
     }

@@ -7,3 +7,4 @@ mod paste_agreement;
 mod paste_evidence;
 mod paste_pairing;
 mod paste_surroundings;
+mod settled_types;

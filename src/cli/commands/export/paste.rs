@@ -65,6 +65,7 @@ fn each_item(
         handle(item, output)?;
     } else if let Some(mut input) = PasteInput::read(&decode.input, options, decode.json, output)? {
         input.topic = segment_input::paste_topic(decode);
+        input.is_redacted = args.redact;
         let mut follows_damage = false;
         input.visit_best(output, &mut |mut item, output| {
             outcome = Outcome::Success;
@@ -102,7 +103,7 @@ fn redact_item(
         Identification::Certain
     };
     item.tree = redact(&item.tree, identification, report);
-    // It quotes the readable strings of unrecognised bytes.
+    // It describes the bytes before their redaction.
     item.verdict = None;
     if let Some(header) = item.header() {
         item.kind = redact_header(header, &item.tree)

@@ -3,16 +3,17 @@
 
 use std::ops::Range;
 
+use super::header::{RequestHeader, sized_content};
 use crate::protocol::decode::{
     DecodeAs, Framing,
-    framing::{fits_exactly, has_client_id, request_body, size, strip_size_prefix},
+    framing::{fits_exactly, request_body, size, strip_size_prefix},
     limits,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// Whether a correlation id is also a usual throttle time, count or offset.
-pub(super) fn is_ambiguous_id(correlation_id: i32) -> bool {
+pub(crate) fn is_ambiguous_id(correlation_id: i32) -> bool {
     matches!(correlation_id, 0 | 1)
 }
 
@@ -32,15 +33,17 @@ fn response_after_request(
     frame: &[u8],
 ) -> Option<Range<usize>> {
     let content = strip_size_prefix(framing, frame)?;
-    let (api, version, body) = request_body(catalogue, content)?;
-    // Any small number reads as the header of a Produce request.
-    if api == ApiKey::PRODUCE && !has_client_id(content) {
+    let header @ RequestHeader { api, version, .. } = RequestHeader::read(catalogue, content)?;
+    if !(header.is_distinctive() || header.is_complete()) {
         return None;
     }
-    let id: &[u8; 4] = content.get(4..)?.first_chunk()?;
+    let (id, rest) = content.get(4..)?.split_first_chunk::<4>()?;
+    let body = request_body(catalogue, content).map_or(rest, |(_, _, body)| body);
     let mut cursor = Cursor::new(body, BufferId::FRAME);
-    let measured = catalogue.api_plan(api, Direction::Request, version)?.measure(&mut cursor);
-    let request_end = measured.map(|()| frame.len() - cursor.left());
+    let request_end = match catalogue.api_plan(api, Direction::Request, version) {
+        Some(plan) => plan.measure(&mut cursor).map(|()| frame.len() - cursor.left()),
+        None => size(frame).map(|size| 4 + size),
+    };
     if request_end == Some(frame.len()) {
         return None;
     }
@@ -55,6 +58,9 @@ fn response_after_request(
     // The id can occur by chance, so it needs corroboration, and more to overrule a correct size.
     let n_needed =
         if framing != Framing::Bare && size(frame) == Some(content.len()) { 3 } else { 2 };
+    // Zeros are the rest of the response's buffer, but after a handshake they are an empty token.
+    let is_padding =
+        |at: usize| api != ApiKey::SASL_HANDSHAKE && frame.iter().skip(at).all(|&byte| byte == 0);
     let response_at = |at: usize, id_at: usize| {
         let sized_end = sized_end(at).filter(|_| id_at > at);
         let valid_end = sized_end.into_iter().chain([frame.len()]).find(|&end| fits(id_at..end));
@@ -66,10 +72,12 @@ fn response_after_request(
         ];
         let has_id = frame.get(id_at..)?.starts_with(id);
         let is_response = has_id && signs.into_iter().filter(|&sign| sign).count() >= n_needed;
-        is_response.then(|| at..valid_end.unwrap_or(frame.len()))
+        is_response.then(|| at..valid_end.filter(|&end| !is_padding(end)).unwrap_or(frame.len()))
     };
-    let after_request =
-        request_end.and_then(|at| response_at(at, at + 4).or_else(|| response_at(at, at)));
+    let after_request = request_end.and_then(|at| {
+        let after_two_sizes = frame.get(at + 4..).and_then(sized_content).map(|_| at + 8);
+        [at + 4, at].into_iter().chain(after_two_sizes).find_map(|id_at| response_at(at, id_at))
+    });
     after_request.or_else(|| {
         let has_id = |at: &usize| frame.get(at + 4..).is_some_and(|rest| rest.starts_with(id));
         let starts = (frame.len() - body.len()..frame.len()).filter(has_id);

@@ -7,6 +7,7 @@ use std::ops::Range;
 use super::{
     FrameRange,
     attached::{attached_response, is_ambiguous_id},
+    header::{RequestHeader, sized_content},
     split_messages,
 };
 use crate::protocol::decode::{
@@ -16,6 +17,9 @@ use crate::protocol::decode::{
     trial::Interpretation,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, fallback_version};
+
+/// The longest body of a Produce request with no transactional id and no topics.
+const EMPTY_PRODUCE_BYTES: usize = 12;
 
 /// One message of a paste: its position, what to decode it as (`claim`) and why (`known`).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,6 +61,7 @@ struct SeenRequest {
     correlation_id: i32,
     api: ApiKey,
     version: i16,
+    client_id: Option<Vec<u8>>,
     endpoints: Option<Endpoints>,
 }
 
@@ -189,25 +194,60 @@ impl PasteCorrelator {
         Some(messages)
     }
 
+    /// Whether `content` is a valid request. A short response with a small correlation id can read
+    /// as a Produce request without topics, which producers have no reason to send.
     fn is_request(&self, content: &[u8]) -> bool {
-        fits_exactly(self.catalogue, DecodeAs::Requests, content)
+        let is_empty_produce =
+            request_body(self.catalogue, content).is_some_and(|(api, _, body)| {
+                api == ApiKey::PRODUCE && body.len() <= EMPTY_PRODUCE_BYTES
+            });
+        let is_response = is_empty_produce
+            && self.expected_response(content).is_some()
+            && !self.has_known_client(content);
+        !is_response && fits_exactly(self.catalogue, DecodeAs::Requests, content)
     }
 
     /// Records `content` as a request if it is a valid one or, when truncated, starts like one.
     fn record_request(&mut self, content: &[u8], is_truncated: bool) -> bool {
-        let Some((api, version, _)) = request_body(self.catalogue, content) else {
-            return false;
+        let is_request = match is_truncated {
+            true => request_body(self.catalogue, content).is_some(),
+            false => self.is_request(content),
         };
-        let is_request = is_truncated || self.is_request(content);
-        if is_request && let Some(correlation_id) = int32(content, 4) {
+        if is_request {
+            self.expect_response(content);
+        }
+        is_request
+    }
+
+    /// Records the request in `content`, which may be malformed, have an unsupported version or start
+    /// with a second size prefix.
+    pub(crate) fn expect_response(&mut self, content: &[u8]) {
+        let read = |content| {
+            RequestHeader::read(self.catalogue, content).filter(|header| {
+                header.is_distinctive()
+                    || header.is_complete()
+                    || request_body(self.catalogue, content).is_some()
+            })
+        };
+        if let Some(header) = read(content).or_else(|| read(sized_content(content)?)) {
             self.requests.push(SeenRequest {
-                correlation_id,
-                api,
-                version,
+                correlation_id: header.correlation_id,
+                api: header.api,
+                version: header.version,
+                client_id: header.client_id.map(<[u8]>::to_vec),
                 endpoints: self.endpoints,
             });
         }
-        is_request
+    }
+
+    /// The response to the latest request with the correlation id that `content` starts with. A
+    /// broker rejects an unsupported version of ApiVersions in version 0 (KIP-511).
+    fn expected_response(&self, content: &[u8]) -> Option<DecodeAs> {
+        let expected = self.expected_responses(int32(content, 0)?).next()?;
+        let is_unknown = matches!(expected, DecodeAs::Responses { api, version }
+            if self.catalogue.api_plan(api, Direction::Response, version).is_none());
+        let is_rejected = is_unknown && content.get(4..6) != Some(&[0, 0]);
+        fallback(expected).filter(|_| is_rejected).or(Some(expected))
     }
 
     /// Matches `content` to an earlier request. It must be a valid response unless it is truncated.
@@ -240,10 +280,13 @@ impl PasteCorrelator {
             is_ambiguous_id(correlation_id) || request_body(self.catalogue, frame).is_some();
         let fits = |decode_as| {
             let content = frame.get(4..).unwrap_or_default();
-            fits_exactly(self.catalogue, decode_as, content)
+            let within_size = usize::try_from(size).ok().and_then(|size| content.get(..size));
+            [content]
+                .into_iter()
+                .chain(within_size)
+                .any(|it| fits_exactly(self.catalogue, decode_as, it))
         };
-        self.expected_responses(correlation_id)
-            .next()
+        self.expected_response(frame.get(4..)?)
             .filter(|&decode_as| size == 0 || !is_ambiguous || fits(decode_as))
     }
 
@@ -281,22 +324,40 @@ impl PasteCorrelator {
         self.requests.iter().any(is_handshake)
     }
 
-    /// The offset up to which `content` is valid as the given response.
-    fn valid_response_len(&self, decode_as: DecodeAs, content: &[u8]) -> usize {
-        let DecodeAs::Responses { api, version } = decode_as else {
-            return 0;
-        };
-        let interpretation =
-            Interpretation::for_api(self.catalogue, Direction::Response, api, version, 0);
-        interpretation.map_or(0, |interpretation| interpretation.valid_end(content))
+    /// Whether `content` starts like a request with the client id of a recent one.
+    fn has_known_client(&self, content: &[u8]) -> bool {
+        let client_id = RequestHeader::read(self.catalogue, content).and_then(|it| it.client_id);
+        let mut recent = self.requests.iter().rev().take(limits::MAX_MISMATCHED_REQUESTS);
+        client_id.is_some() && recent.any(|seen| seen.client_id.as_deref() == client_id)
     }
 
-    /// The offset up to which `content` is valid as the request that its header names.
-    fn valid_request_len(&self, content: &[u8]) -> usize {
-        let interpretation = request_body(self.catalogue, content).and_then(|(api, version, _)| {
-            Interpretation::for_api(self.catalogue, Direction::Request, api, version, 0)
-        });
-        interpretation.map_or(0, |interpretation| interpretation.valid_end(content))
+    /// Whether `content` is a malformed request, although it has the correlation id of `response`.
+    /// Id 3, a count and a topic name also read as Produce version 3, an id and a client id.
+    fn is_rival_request(&self, content: &[u8], response: DecodeAs) -> bool {
+        let header = RequestHeader::read(self.catalogue, content);
+        let Some(header) = header.filter(|it| it.is_version_known && it.client_id.is_some()) else {
+            return false;
+        };
+        let is_likely = header.is_distinctive()
+            || self.has_known_client(content)
+            || self.valid_request_body(content).is_some_and(has_text);
+        is_likely && !self.fits_any_version(response, content)
+    }
+
+    /// The part of the body that is valid in the request that the header of `content` names.
+    fn valid_request_body<'a>(&self, content: &'a [u8]) -> Option<&'a [u8]> {
+        let (api, version, body) = request_body(self.catalogue, content)?;
+        let request = Interpretation::for_api(self.catalogue, Direction::Request, api, version, 0)?;
+        content.get(content.len() - body.len()..request.valid_end(content))
+    }
+
+    fn fits_any_version(&self, response: DecodeAs, content: &[u8]) -> bool {
+        let DecodeAs::Responses { api, .. } = response else {
+            return false;
+        };
+        let fits =
+            |version| fits_exactly(self.catalogue, DecodeAs::Responses { api, version }, content);
+        self.catalogue.api(api, Direction::Response).is_some_and(|it| it.ever.iter().any(fits))
     }
 
     fn identify_frame(&mut self, frame_range: FrameRange, bytes: &[u8]) -> IdentifiedMessage {
@@ -324,26 +385,31 @@ impl PasteCorrelator {
             Some(_) => &[Framing::Sized, Framing::Bare],
             None => &[Framing::Bare],
         };
-        // Bytes that start like a request are a malformed request, unless they decode further as a
-        // response.
         let is_like_request = request_body(self.catalogue, content).is_some();
         for &framing in framings {
-            let content = strip_size_prefix(framing, frame).unwrap_or_default();
-            let decode_as = int32(content, 0).and_then(|id| self.expected_responses(id).next());
-            if let Some(decode_as) = decode_as
-                && (!is_like_request
-                    || self.valid_response_len(decode_as, content)
-                        > self.valid_request_len(content))
+            let response = strip_size_prefix(framing, frame).unwrap_or_default();
+            // Record batches and many structures start with zeros.
+            let is_zeros = framing == Framing::Bare && is_like_request && size(frame) == Some(0);
+            if let Some(decode_as) = self.expected_response(response).filter(|_| !is_zeros)
+                && !self.is_rival_request(content, decode_as)
             {
                 return message(framing, decode_as, Identification::Paired);
             }
+        }
+        let after_two_sizes = sized_content(frame).and_then(sized_content);
+        if let Some(decode_as) = after_two_sizes.and_then(|inner| self.expected_response(inner))
+            && !has_client_id(content)
+        {
+            return message(Framing::Sized, decode_as, Identification::Paired);
         }
         // A known API and version with a readable client id does not occur by chance.
         let has_client = is_like_request && has_client_id(content);
         if !has_client && let Some(decode_as) = self.response_after_wrong_size(frame) {
             return message(Framing::Sized, decode_as, Identification::Paired);
         }
-        if !has_client && self.guesses_left > 0 {
+        let is_request = RequestHeader::read(self.catalogue, content)
+            .is_some_and(|header| header.is_distinctive() && header.client_id.is_some());
+        if !has_client && !is_request && self.guesses_left > 0 {
             self.guesses_left -= 1;
             for &framing in framings {
                 // Ignore the size prefix, which may be wrong.
@@ -356,9 +422,14 @@ impl PasteCorrelator {
             }
         }
         // A request with a malformed body can still receive a response.
-        self.record_request(content, true);
+        self.expect_response(content);
         message(frame_range.framing, DecodeAs::Requests, Identification::Header)
     }
+}
+
+/// Whether `bytes` have more letters in a row than a number has by chance.
+fn has_text(bytes: &[u8]) -> bool {
+    bytes.windows(limits::MIN_TEXT_EVIDENCE).any(|run| run.iter().all(u8::is_ascii_alphabetic))
 }
 
 fn int32(content: &[u8], at: usize) -> Option<i32> {

@@ -2,7 +2,10 @@
 
 mod attached;
 mod correlate;
+mod header;
 mod split;
 
+pub(crate) use attached::is_ambiguous_id;
 pub use correlate::{Identification, IdentifiedMessage, PasteCorrelator};
+pub(crate) use header::RequestHeader;
 pub use split::{FrameRange, split_messages};

@@ -3,6 +3,7 @@
 
 use std::{collections::BTreeSet, ops::Range};
 
+use super::header::RequestHeader;
 use crate::protocol::decode::{
     Coverage, DecodeAs, Framing, LayoutMatch,
     framing::{fits_exactly, request_body, size, strip_size_prefix},
@@ -76,6 +77,12 @@ fn likelier_framing(
         strip_size_prefix(framing, bytes)
             .is_some_and(|content| plausible(catalogue, decode_as, content))
     };
+    // A size that was never filled in reads as Produce version 0, but has no client id after it.
+    let has_client = |at: usize| bytes.get(at..).is_some_and(|rest| has_header(catalogue, rest));
+    if decode_as == DecodeAs::Requests && size(bytes) == Some(0) && has_client(4) && !has_client(0)
+    {
+        return Framing::Sized;
+    }
     match (starts(Framing::Sized), starts(Framing::Bare)) {
         (true, false) => return Framing::Sized,
         (false, true) => return Framing::Bare,
@@ -230,9 +237,18 @@ fn last_is_valid(
 /// Whether the unframed `content` starts like a message of the given kind.
 fn plausible(catalogue: &'static Catalogue, decode_as: DecodeAs, content: &[u8]) -> bool {
     match decode_as {
-        DecodeAs::Requests => request_body(catalogue, content).is_some(),
+        DecodeAs::Requests => {
+            request_body(catalogue, content).is_some() || has_header(catalogue, content)
+        }
         DecodeAs::Responses { .. } => content.len() >= 4,
     }
+}
+
+/// Whether `content` starts with an API key and a client id that are unlikely to be chance.
+fn has_header(catalogue: &Catalogue, content: &[u8]) -> bool {
+    RequestHeader::read(catalogue, content).is_some_and(|header| {
+        header.is_complete() || header.is_distinctive() && header.client_id.is_some()
+    })
 }
 
 #[cfg(test)]

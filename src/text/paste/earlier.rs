@@ -1,0 +1,46 @@
+//! The requests of earlier pastes, with which the responses of a new paste are matched.
+
+use std::collections::HashSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::records::DecodedItem;
+use crate::message::tree::NodeId;
+use crate::protocol::schema::Direction;
+
+/// Limits on what each paste decodes again. The fields that matter to a response come first.
+const MAX_REQUESTS: usize = 64;
+const MAX_REQUEST_BYTES: usize = 4096;
+
+/// A request that was pasted before.
+#[derive(Debug, Deserialize, Serialize)]
+pub(crate) struct EarlierRequest {
+    /// Its first bytes, without a size prefix.
+    pub(super) content: Vec<u8>,
+    pub(super) is_answered: bool,
+}
+
+impl EarlierRequest {
+    /// The last requests among `items`, in order.
+    pub(crate) fn among<'a>(items: impl DoubleEndedIterator<Item = DecodedItem<'a>>) -> Vec<Self> {
+        let mut answered = HashSet::new();
+        let requests = items.rev().filter_map(|(tree, header)| {
+            let (header, id) = (header?, header?.correlation_id?);
+            if header.direction == Direction::Response {
+                answered.insert(id);
+                return None;
+            }
+            let frame = tree.bytes(tree.span(NodeId::ROOT));
+            let key = [header.api.0, header.version].map(i16::to_be_bytes).concat();
+            let start = [key.as_slice(), &id.to_be_bytes()].concat();
+            let content = [frame.get(4..)?, frame].into_iter().find(|it| it.starts_with(&start))?;
+            Some(EarlierRequest {
+                content: content.get(..MAX_REQUEST_BYTES).unwrap_or(content).to_vec(),
+                is_answered: answered.contains(&id),
+            })
+        });
+        let mut requests = Vec::from_iter(requests.take(MAX_REQUESTS));
+        requests.reverse();
+        requests
+    }
+}

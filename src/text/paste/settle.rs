@@ -1,0 +1,183 @@
+//! Lets what is known about bytes overrule the scores of their readings.
+//!
+//! A malformed message often fits another type better than its own. So an earlier request, a
+//! request header or a label settles the type, in that order, and the message is diagnosed as that.
+
+use super::{
+    evidence::{CONVINCING, EXACT_MARGIN},
+    label::Label,
+    raw_evidence::{header_offset, int32, is_size_prefixed},
+    reading::{Reading, Scored},
+};
+use crate::protocol::decode::{
+    Coverage, Framing, Repair, RequestHeader, Subject, diagnose, is_ambiguous_id,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
+
+/// How far a size prefix is off if it counts itself or omits a header.
+const MAX_SIZE_ERROR: usize = 8;
+
+/// In fewer bytes, a count or an id too often equals the length of the rest.
+const MIN_FRAME_BYTES: usize = 16;
+
+/// What the rest of the paste says about the bytes.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Surroundings<'a> {
+    /// The framing under which the bytes come closest to a request.
+    pub request_framing: Framing<'static>,
+    /// The response to an earlier request whose correlation id the bytes have.
+    pub paired: Option<(ApiKey, i16, Framing<'static>)>,
+    /// Whether that request has had no response yet.
+    pub is_awaited: bool,
+    /// The API and version of the preceding item, if it is a request.
+    pub previous_request: Option<(ApiKey, i16)>,
+    /// The text before the bytes.
+    pub label: Option<&'a str>,
+    /// The framing of a response, if the notes beside the bytes name its header.
+    pub noted_response: Option<Framing<'static>>,
+    /// Whether the paste omits the bytes that follow.
+    pub ends_at_gap: bool,
+    /// Whether the bytes are one of several consecutive frames.
+    pub is_in_stream: bool,
+    /// Whether SASL tokens are sent without a header, as after SaslHandshake version 0.
+    pub has_raw_tokens: bool,
+    /// False once the budget for trying every layout is spent.
+    pub may_search: bool,
+}
+
+/// What is known about a run of bytes, apart from how well it decodes.
+pub(super) struct Facts<'a> {
+    pub catalogue: &'static Catalogue,
+    pub bytes: &'a [u8],
+    pub label: &'a Label,
+    pub surroundings: Surroundings<'a>,
+}
+
+impl Facts<'_> {
+    /// Whether `found` takes the size prefix or the header of a message for data.
+    pub(super) fn rule_out(&self, found: &Scored) -> bool {
+        let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
+        match found.reading {
+            Reading::Structure(plan, _) => is_frame && plan.api().is_some(),
+            Reading::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
+            Reading::Records => is_frame || self.names_version_and_client(),
+            _ => false,
+        }
+    }
+
+    /// Ranks the readings that the facts settle, if any, above the others.
+    pub(super) fn settle(&self, found: &mut [Scored]) {
+        let Some(leader) = best(found, |_| true) else {
+            return;
+        };
+        let is_convincing = leader.score.bits >= CONVINCING;
+        // A token must stay masked.
+        if is_convincing && matches!(leader.reading, Reading::SaslToken(_)) {
+            return;
+        }
+        if self.answers_request() {
+            promote(found, |reading| matches!(reading, Reading::Response { is_paired: true, .. }));
+        } else if self.is_request(leader) {
+            promote(found, |reading| matches!(reading, Reading::Request(_)));
+        } else if self.is_labelled_response(found, leader) {
+            promote(found, |reading| self.label.states(reading));
+        }
+    }
+
+    fn answers_request(&self) -> bool {
+        let Some((_, _, framing)) = self.surroundings.paired else {
+            return false;
+        };
+        let id = int32(self.bytes, header_offset(framing));
+        let is_distinctive = id.is_some_and(|id| !is_ambiguous_id(id));
+        let is_located = match framing {
+            Framing::Bare => is_distinctive && !is_size_prefixed(self.bytes),
+            _ => is_distinctive || self.has_size(),
+        };
+        // A second response with one of the first ids may belong to another connection.
+        let is_early = self.header(framing).is_some_and(|header| header.is_version_known);
+        is_located && (self.surroundings.is_awaited || !is_early)
+    }
+
+    fn is_request(&self, leader: &Scored) -> bool {
+        let framing = self.surroundings.request_framing;
+        let Some(header) = self.header(framing) else {
+            return false;
+        };
+        if matches!(leader.reading, Reading::Request(_)) && leader.score.bits >= CONVINCING {
+            return header.is_distinctive() || self.names_version_and_client();
+        }
+        let is_framed = framing == Framing::Sized && self.has_size();
+        // Any other reading would show the secret.
+        let is_secret = carries_secrets(header.api, Direction::Request);
+        header.is_distinctive()
+            && header.is_version_known
+            && match header.client_id {
+                Some(_) => is_framed || is_secret,
+                None => is_framed && (is_secret || !is_valid(leader)),
+            }
+    }
+
+    fn is_labelled_response(&self, found: &[Scored], leader: &Scored) -> bool {
+        let Some(stated) = best(found, |reading| self.label.states(reading)) else {
+            return false;
+        };
+        match leader.reading {
+            Reading::Response { is_paired: true, .. } => return false,
+            reading if reading.is_same_type(stated.reading) && is_valid(leader) => return true,
+            // One label stands above all frames of a stream.
+            _ if !self.label.is_response_title || self.surroundings.is_in_stream => return false,
+            _ => {}
+        }
+        let is_diagnosed = |(claim, framing)| {
+            let repairs = diagnose(self.catalogue, Subject::Message(claim, framing), self.bytes);
+            repairs.first().is_some_and(Repair::is_confident)
+        };
+        let is_part = is_valid(leader) && leader.reading.message().is_none();
+        self.has_size() || !is_part && stated.reading.message().is_some_and(is_diagnosed)
+    }
+
+    /// Whether the bytes start with a request header that has a known version and a readable client id.
+    fn names_version_and_client(&self) -> bool {
+        self.header(self.surroundings.request_framing).is_some_and(|header| {
+            // Without a size, the zeros of version 0 may as well be an offset or a throttle time.
+            let is_zeros = (header.api, header.version) == (ApiKey::PRODUCE, 0);
+            header.is_complete() && (!is_zeros || self.has_size())
+        })
+    }
+
+    fn header(&self, framing: Framing<'_>) -> Option<RequestHeader<'_>> {
+        RequestHeader::read(self.catalogue, self.bytes.get(header_offset(framing)..)?)
+    }
+
+    /// Whether the bytes start with a size prefix that is correct or nearly so.
+    fn has_size(&self) -> bool {
+        self.bytes.split_first_chunk().is_some_and(|(size, rest)| {
+            let size = u32::from_be_bytes(*size) as usize;
+            size >= 4 && size.abs_diff(rest.len()) <= MAX_SIZE_ERROR
+        })
+    }
+}
+
+fn is_valid(found: &Scored) -> bool {
+    found.score.bits >= CONVINCING && found.score.fit() == Coverage::Exact
+}
+
+/// The first of the included readings that have the highest score.
+fn best(found: &[Scored], is_included: impl Fn(Reading) -> bool) -> Option<&Scored> {
+    let included = found.iter().filter(|scored| is_included(scored.reading));
+    included.min_by(|a, b| b.score.bits.total_cmp(&a.score.bits))
+}
+
+/// Makes the best of the settled readings the winner, and keeps their order.
+fn promote(found: &mut [Scored], is_settled: impl Fn(Reading) -> bool) {
+    let Some(own) = best(found, &is_settled).map(|scored| scored.score.bits) else {
+        return;
+    };
+    let rival = best(found, |reading| !is_settled(reading)).map(|scored| scored.score.bits);
+    let wanted = rival.filter(|&rival| rival >= own).map_or(own, |rival| rival + EXACT_MARGIN);
+    for Scored { score, .. } in found.iter_mut().filter(|scored| is_settled(scored.reading)) {
+        score.bits = wanted.max(CONVINCING) - (own - score.bits);
+        score.is_settled = true;
+    }
+}
