@@ -258,6 +258,11 @@ impl Ranking<'_> {
                     structure(plan, lead, bytes, sink);
                 });
                 score.bits -= cost + self.guess_cost(matched, api);
+                // Neither its start nor its end confirms a partial body, so a rare one needs more.
+                let is_rare = api.is_some_and(|api| !COMMON_APIS.contains(&api));
+                if is_rare && matched.coverage != Coverage::Exact {
+                    score.bits -= EQUAL_MARGIN;
+                }
                 let name = api.and_then(ApiKey::name).unwrap_or(name);
                 self.label.add_evidence(&mut score, direction, Some(name), plan.version);
                 self.push(Reading::Structure(plan, lead), score);
