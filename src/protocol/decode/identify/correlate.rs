@@ -331,17 +331,16 @@ impl PasteCorrelator {
         client_id.is_some() && recent.any(|seen| seen.client_id.as_deref() == client_id)
     }
 
-    /// Whether `content` is a malformed request, although it has the correlation id of `response`.
+    /// Whether `content` looks like a malformed request, although it has an earlier correlation id.
     /// Id 3, a count and a topic name also read as Produce version 3, an id and a client id.
-    fn is_rival_request(&self, content: &[u8], response: DecodeAs) -> bool {
+    fn is_rival_request(&self, content: &[u8]) -> bool {
         let header = RequestHeader::read(self.catalogue, content);
         let Some(header) = header.filter(|it| it.is_version_known && it.client_id.is_some()) else {
             return false;
         };
-        let is_likely = header.is_distinctive()
+        header.is_distinctive()
             || self.has_known_client(content)
-            || self.valid_request_body(content).is_some_and(has_text);
-        is_likely && !self.fits_any_version(response, content)
+            || self.valid_request_body(content).is_some_and(has_text)
     }
 
     /// The part of the body that is valid in the request that the header of `content` names.
@@ -391,7 +390,7 @@ impl PasteCorrelator {
             // Record batches and many structures start with zeros.
             let is_zeros = framing == Framing::Bare && is_like_request && size(frame) == Some(0);
             if let Some(decode_as) = self.expected_response(response).filter(|_| !is_zeros)
-                && !self.is_rival_request(content, decode_as)
+                && (!self.is_rival_request(content) || self.fits_any_version(decode_as, response))
             {
                 return message(framing, decode_as, Identification::Paired);
             }
