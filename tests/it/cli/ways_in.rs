@@ -32,6 +32,9 @@ const INSIDE_VALID_BATCHES: [&str; 6] = [
     "produce-v9-lz4-block-not-frame",
 ];
 
+/// The JSON of a longer message may exceed what the TUI copies to the clipboard.
+const MAX_COPIED_BYTES: usize = 16_000;
+
 /// The offset and the sentence of each fault, without less likely explanations.
 type Faults = Vec<(u64, String)>;
 
@@ -148,11 +151,13 @@ fn disagreements(bug: &Bug) -> Vec<String> {
     let args = ["decode", "--json"].into_iter().chain(bug.args.iter().map(String::as_str));
     let decoded = lines(&kafscope(&Vec::from_iter(args), bug.input.join("\n\n")));
     compare("one paste", faults(&decoded), &expected);
-    compare(
-        "the TUI",
-        faults([&pasted_in_turn(&bug.input)]),
-        &faults(messages.get(frames.len() - 1)),
-    );
+    if frames.iter().all(|frame| frame.len() <= MAX_COPIED_BYTES) {
+        compare(
+            "the TUI",
+            faults([&pasted_in_turn(&bug.input)]),
+            &faults(messages.get(frames.len() - 1)),
+        );
+    }
     let Reports { shown, listed, findings } = Reports::of(&captured(&frames));
     if !is_well_framed(&frames) {
         let kinds = [Kind::Malformed, Kind::LostFraming, Kind::UnexpectedResponse];
