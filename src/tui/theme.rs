@@ -100,11 +100,11 @@ impl Theme {
         self.colour(246, 242, Color::DarkGray)
     }
 
-    /// Fields and bytes that were decoded after a fault, and so are probably misread.
+    /// Fields and bytes that may not be what the sender meant.
     pub(super) fn unreliable(self) -> Style {
         match self {
             Theme::Plain => Style::new().add_modifier(Modifier::DIM),
-            _ => self.colour(242, 247, Color::DarkGray),
+            _ => self.dim().add_modifier(Modifier::ITALIC),
         }
     }
 

@@ -27,8 +27,8 @@ pub use message::{
     notes, object_tree, problems, provenance, sections,
 };
 pub(crate) use message::{
-    EQUALS, JOINT, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid,
-    number_line,
+    EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, number_line,
+    problem_label, receiver_lines,
 };
 pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{

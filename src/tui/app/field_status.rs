@@ -6,11 +6,12 @@ use unicode_width::UnicodeWidthStr;
 use super::App;
 use crate::analysis::model::{Truncation, escape_str, node_text};
 use crate::message::tree::NodeId;
-use crate::protocol::event::{Code, Problem, Role, Value};
+use crate::output::render::problem_label;
+use crate::protocol::event::{Problem, Role, Value};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::{
     layout::Areas,
-    message::{OpenMessage, root_cause},
+    message::{OpenMessage, causes},
     widgets::{truncate_start, wrapped_height},
 };
 
@@ -53,11 +54,11 @@ impl FieldStatus {
         }
         extras
             .extend(message.origin().map(|(origin, _)| (format!("packet {}", origin.packet), dim)));
-        let path = message.selected_path();
+        let path = tree.path(id);
         Some(FieldStatus {
             problems: problems(app, message, areas),
             path: if path.is_empty() { text.name } else { path },
-            location: Vec::from_iter((!message.selects_missing()).then_some((text.range, dim))),
+            location: vec![(text.range, dim)],
             content,
             extras,
         })
@@ -104,20 +105,17 @@ fn problems(app: &App, message: &OpenMessage, areas: &Areas) -> Vec<Part> {
             && (span.covers(location) || location.contains(span.buffer, message.byte))
             && (found.node == id || tree.value(id).is_some())
     });
-    let cause = root_cause(tree);
+    let mut causes = causes(tree);
     let here = message.current_problem().or(here).map(|found| &found.problem);
-    let here = here.filter(|&problem| Some(problem) != cause);
+    let here = here.filter(|&problem| !causes.contains(&problem));
+    if !areas.notes.is_empty() {
+        causes.clear();
+    }
     let part = |problem: &Problem| {
-        let text = escape_str(&problem.message);
-        match problem.code {
-            Code::Diagnosis => (format!("diagnosis: {text}"), app.theme.error()),
-            _ => {
-                let severity = problem.severity;
-                (format!("{}: {text}", severity.name()), app.theme.severity(severity))
-            }
-        }
+        let (label, severity) = problem_label(tree, problem);
+        (format!("{label}: {}", escape_str(&problem.message)), app.theme.severity(severity))
     };
-    cause.filter(|_| areas.notes.is_empty()).into_iter().chain(here).map(part).collect()
+    causes.into_iter().chain(here).map(part).collect()
 }
 
 /// The meaning of and advice for the field's error code, if it is one and is not `NONE`.

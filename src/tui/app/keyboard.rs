@@ -374,22 +374,9 @@ impl App {
         // The status has two lines, and wraps between words.
         match lines.join("; ") {
             text if text.len() < usize::from(self.layout.size.0) * 19 / 10 => self.notify(text),
-            _ => self.overlay = Some(Overlay::text("repair: Esc closes".to_owned(), &lines)),
+            _ => self.overlay = Some(Overlay::notice("repair: Esc closes".to_owned(), &lines)),
         }
         if is_repaired { self.redecode() } else { Effect::None }
-    }
-
-    /// Goes to the next exchange with a problem from the list, or else to the next problem in the
-    /// message.
-    fn next_problem(&mut self, step: Step) -> Effect {
-        if self.layout.focus == Pane::Exchanges {
-            return self.seek(Target::Trouble, step);
-        }
-        let message = self.panes.message_mut();
-        if !message.is_some_and(|it| it.select_problem(step) || it.select_error(step)) {
-            self.notify("this message has no problems or errors");
-        }
-        Effect::None
     }
 
     pub(super) fn toggle_routine(&mut self) -> Effect {

@@ -84,10 +84,48 @@ impl App {
         }
     }
 
+    /// Goes to the next problem of the focused message, and after its last to another message.
+    pub(super) fn next_problem(&mut self, step: Step) -> Effect {
+        if self.layout.focus == Pane::Exchanges {
+            return self.seek(Target::Trouble, step);
+        }
+        if self.panes.message_mut().is_some_and(|it| it.select_next_problem(step)) {
+            return Effect::None;
+        }
+        match self.screen() {
+            Screen::Exchanges | Screen::Batches => {
+                return Effect::Seek { from: self.seek_origin(), target: Target::Trouble, step };
+            }
+            Screen::Pastes => {
+                let mut all = (0..self.pastes.len()).filter(|&nth| self.pastes.has_problem(nth));
+                let next = self.pastes.next_with_problem(step).or_else(|| match step {
+                    Step::Forward => all.next(),
+                    Step::Back => all.next_back(),
+                });
+                let effect = next.map_or(Effect::None, |nth| self.select_pasted(nth));
+                self.restart_problems(step);
+                return effect;
+            }
+            _ => self.restart_problems(step),
+        }
+        Effect::None
+    }
+
+    /// Selects the first problem of the open message in the direction of `step`.
+    pub(super) fn restart_problems(&mut self, step: Step) {
+        if !self.panes.message_mut().is_some_and(|it| it.select_first_problem(step)) {
+            self.notify("this message has no problems or errors");
+        }
+    }
+
     /// Looks for the next exchange that matches `target`, or the next pasted message with a problem.
     pub(super) fn seek(&mut self, target: Target, step: Step) -> Effect {
         if !(self.pastes.is_shown() && target.is_problem()) {
-            let from = self.seek_origin();
+            let mut from = self.seek_origin();
+            if target == Target::Trouble {
+                // Skip the other side of the selected exchange.
+                from.side = step.last_side();
+            }
             return Effect::Seek { from, target, step };
         }
         let Some(nth) = self.pastes.next_with_problem(step) else {

@@ -5,7 +5,7 @@ use ratatui::crossterm::event::KeyEventKind;
 use super::{App, Notice, Screen, Subject, navigation::redecode};
 use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
-    DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Target, View,
+    DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Step, Target, View,
     layout::LIST_HEADER_ROWS, message::MessageId, source::tables::model::SegmentScope,
 };
 
@@ -115,9 +115,10 @@ impl App {
                 self.overlay = None;
                 self.end_detour();
                 self.stack.has_conversation = false;
+                let n_messages = messages.len();
                 let first = self.pastes.append(messages);
                 self.layout.focus = Pane::Tree;
-                let effect = self.open_pasted(first);
+                let effect = self.open_pasted(self.pastes.first_faulty(first..first + n_messages));
                 if let Some(message) = self.panes.message_mut() {
                     message.select_blamed_or_root();
                 }
@@ -129,6 +130,10 @@ impl App {
             Msg::Sought(Target::Packet(packet), Err(error)) if self.can_save_capture() => {
                 self.notify(error);
                 self.open_segments(SegmentScope::Packet(packet));
+            }
+            Msg::Sought(Target::Trouble, Err(error)) if self.layout.focus != Pane::Exchanges => {
+                self.restart_problems(Step::Forward);
+                self.notify(error);
             }
             Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),
             Msg::Searching(n_searched) => self.search.set_progress(Some(n_searched)),

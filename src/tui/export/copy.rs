@@ -115,6 +115,9 @@ fn value(open: &OpenMessage) -> Result<String, &'static str> {
     if open.tree.is_hidden(id) {
         return Err(SECRET_ERROR);
     }
+    if open.tree.is_missing(id) {
+        return Err("this field is missing, so it has no value");
+    }
     match open.tree.value(id) {
         // Escape control characters, which could drive the terminal that the text is pasted into.
         Some(Value::String(text, _)) => Ok(match std::str::from_utf8(text) {

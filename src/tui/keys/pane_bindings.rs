@@ -55,8 +55,8 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
     section(
         "object tree and hex grid",
         &[
-            bind(&[Char('e')], Message, NextProblem, "next problem in the message"),
-            bind(&[Char('E')], Message, PreviousProblem, "previous problem in the message"),
+            bind(&[Char('e')], Message, NextProblem, "next problem, across messages"),
+            bind(&[Char('E')], Message, PreviousProblem, "previous problem, across messages"),
             bind(&[Char('d')], Message, NextBuffer, "next decompressed buffer"),
             bind(&[Char('D')], Message, PreviousBuffer, "previous decompressed buffer"),
             bind(

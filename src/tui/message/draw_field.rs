@@ -30,9 +30,6 @@ pub(crate) struct FieldText {
 impl FieldText {
     /// What the `cells` of the row lack. The value is uncut for at least `n_cells` cells.
     pub(super) fn beyond(message: &OpenMessage, cells: &[String], n_cells: usize) -> FieldText {
-        if message.selects_missing() {
-            return FieldText::default();
-        }
         let meaning = full_meaning(&message.tree, message.selected(), message.wording());
         let [value, meaning] =
             [whole_value(message, n_cells), meaning.unwrap_or_default()].map(|text| {
@@ -77,7 +74,7 @@ pub(super) fn draw(
     let n_lines = height.saturating_sub(meaning.len()).max(height.div_ceil(2));
     shorten(&mut value, n_lines, width, &more);
     shorten(&mut meaning, height - value.len(), width, &more);
-    let style = match message.leaves.is_error(id) || message.is_blamed(id) {
+    let style = match message.leaves.is_error(id) || message.is_faulty(id) {
         true => ui.theme.error(),
         false => Style::new(),
     };
@@ -104,7 +101,12 @@ fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> 
     let tree = &message.tree;
     let span = tree.value_span(id);
     let is_data = tree.text_or_bytes(id).is_some() || tree.node(id)?.role == Role::Payload;
-    if !is_data || span.len == 0 || tree.is_hidden(id) || tree.overlaps_gap(span) {
+    if !is_data
+        || tree.fault(id).is_some()
+        || span.len == 0
+        || tree.is_hidden(id)
+        || tree.overlaps_gap(span)
+    {
         return None;
     }
     // A character has at most four bytes.

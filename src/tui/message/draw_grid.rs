@@ -252,24 +252,16 @@ impl Grid<'_> {
         self.mark_missing(y, start..start + bytes.len(), buffer);
     }
 
-    /// Marks the place of missing bytes, if it is before one of `row` or after the last of all.
+    /// Marks the places of missing bytes before those of `row`, and after the last of all.
     fn mark_missing(&self, y: u16, row: Range<usize>, buffer: &mut Buffer) {
         let Grid { ui, message, body, layout, .. } = *self;
-        let Some(span) = message.blame.as_ref().map(|blame| blame.span) else {
-            return;
-        };
-        let is_at_end = span.at == row.end && row.end == message.bytes().len();
-        if span.len == 0 && span.buffer == message.buffer() && (row.contains(&span.at) || is_at_end)
-        {
-            let x = layout.hex + 3 * (span.at - row.start) as u16;
-            text_at(
-                buffer,
-                body,
-                x,
-                y,
-                MISSING_BYTES,
-                ui.theme.error().add_modifier(Modifier::REVERSED),
-            );
+        let end = row.end + usize::from(row.end == message.bytes().len());
+        let style = ui.theme.error().add_modifier(Modifier::REVERSED);
+        for at in row.start..end {
+            if message.faults.lacks_bytes_before(message.buffer(), at) {
+                let x = layout.hex + 3 * (at - row.start) as u16;
+                text_at(buffer, body, x, y, MISSING_BYTES, style);
+            }
         }
     }
 

@@ -25,9 +25,8 @@ impl MessagePanes {
     pub(crate) fn tree_rows(&self) -> usize {
         let lines_per_row = 1 + usize::from(self.tree_options.describes_below);
         self.message().map_or(0, |message| {
-            let has_missing_row =
-                message.blame.as_ref().is_some_and(|blame| blame.missing_row.is_some());
-            lines_per_row * message.max_rows + usize::from(has_missing_row)
+            // Each fault may need a line for its remark.
+            lines_per_row * message.max_rows + message.n_first_faults
         })
     }
 

@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     ancestors::{SEPARATOR, ancestors_line},
+    faults::diagnoses,
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
     tree_lines::TreeLines,
@@ -81,8 +82,13 @@ fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> Str
     if *message.interpretation() != Interpretation::Captured {
         text.push_str(", reinterpreted");
     }
+    if tree.is_guess() {
+        text.push_str(", low confidence");
+    }
     // The diagnosis counts as one error in place of those that follow from it.
-    let severities = tree.independent_problems().map(|(_, found)| found.problem.severity);
+    let (_, alternatives) = diagnoses(tree);
+    let problems = tree.independent_problems().map(|(_, found)| &found.problem);
+    let severities = problems.filter(|it| !alternatives.contains(it)).map(|it| it.severity);
     let severities = severities.chain(tree.consequences().map(|(severity, _)| severity));
     if let n_errors @ 1.. = severities.filter(|&severity| severity == Severity::Error).count() {
         let key = ui.keymap.name_of(Action::NextProblem);
@@ -182,7 +188,7 @@ fn draw_rows(
     }
     if let Some(line) = window.selected_line().and_then(|y| area.rows().nth(y)) {
         ui.theme.paint_selection(focused, line, buffer);
-        if message.is_blamed(message.selected()) || message.is_on_missing_row {
+        if message.is_faulty(message.selected()) {
             buffer.set_style(line, ui.theme.error());
         }
     }

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::{
-    blame::Blame,
     edit_buffer::EditBuffer,
+    faults::Faults,
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
     open_message::OpenMessage,
@@ -173,14 +173,14 @@ impl OpenMessage {
         let byte = self.byte;
         self.tree = tree;
         if let Some(first) = &self.with_secrets {
+            let first = if self.tree.is_recovered() { first } else { first.strict() };
             Arc::make_mut(&mut self.tree).keep_secrets_of(first);
         }
         self.set_secrecy(secrecy);
         self.matches = None;
         self.decoded = decoded;
         self.leaves = LeafIndex::new(&self.tree);
-        self.blame = Blame::of(&self.tree, &self.leaves);
-        self.is_on_missing_row = false;
+        self.faults = Faults::of(&self.tree, &self.leaves);
         self.max_rows = self.max_rows.max(self.tree.len());
         self.folding = Folding::new(&self.tree, FoldMode::BySize);
         self.problem = None;

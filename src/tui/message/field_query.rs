@@ -40,6 +40,10 @@ pub(crate) fn field_column(message: &OpenMessage, id: NodeId) -> Result<String, 
 
 /// A valid filter that matches messages in which the selected field has the same value.
 pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
+    // Filters see the strict reading, in which the field may have another value.
+    if message.tree.is_recovered() {
+        return None;
+    }
     // Filters see secrets masked, even while the tree shows them.
     let mut tree = Cow::<Tree>::Borrowed(&message.tree);
     if tree.secrecy() == Secrecy::Show {

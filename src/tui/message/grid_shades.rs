@@ -12,27 +12,29 @@ pub(super) fn byte_style(
     at: usize,
     owner: ByteOwner,
 ) -> Style {
-    let style = field_style(theme, owner);
-    match &message.blame {
-        // The underline marks the fault in a terminal without colours.
-        Some(blame) if blame.span.contains(message.buffer(), at) => {
-            style.patch(theme.error()).add_modifier(Modifier::UNDERLINED)
-        }
-        _ if message.is_misread(owner.node) => style.patch(theme.unreliable()),
-        _ if owner.is_error => style.patch(theme.error()),
-        _ => style,
+    let style = banded(theme, theme.section(owner.section), owner);
+    if message.faults.has_byte(message.buffer(), at) {
+        // Bold and underlined bytes stand out in a terminal without colours.
+        style.patch(theme.error()).add_modifier(Modifier::UNDERLINED)
+    } else if message.is_undecoded(owner.node) {
+        // The terminal's own colours are legible in every theme, and belong to no section.
+        Style::new()
+    } else if message.is_doubtful(owner.node) {
+        banded(theme, theme.unreliable(), owner)
+    } else if owner.is_error {
+        style.patch(theme.error())
+    } else {
+        style
     }
 }
 
-/// The colour of a field's section. Every other field has a stronger shade on a band, or an
-/// underline in a theme without shades.
-fn field_style(theme: Theme, owner: ByteOwner) -> Style {
-    let section = theme.section(owner.section);
+/// Gives every other field a stronger shade on a band, or an underline in a theme without shades.
+fn banded(theme: Theme, colour: Style, owner: ByteOwner) -> Style {
     match theme {
-        _ if owner.ordinal.is_multiple_of(2) => section,
-        Theme::Dark => shaded(section, lighter).bg(Color::Indexed(237)),
-        Theme::Light => shaded(section, darker).bg(Color::Indexed(254)),
-        Theme::Sixteen | Theme::Plain => section.add_modifier(Modifier::UNDERLINED),
+        _ if owner.ordinal.is_multiple_of(2) => colour,
+        Theme::Dark => shaded(colour, lighter).bg(Color::Indexed(237)),
+        Theme::Light => shaded(colour, darker).bg(Color::Indexed(254)),
+        Theme::Sixteen | Theme::Plain => colour.add_modifier(Modifier::UNDERLINED),
     }
 }
 

@@ -1,38 +1,83 @@
 //! Moves the cursor of a message to its problems, error codes and search matches.
 
-use super::open_message::OpenMessage;
-use crate::message::tree::NodeId;
+use std::collections::HashSet;
+
+use super::{faults::root_cause, open_message::OpenMessage};
+use crate::message::tree::{NodeId, NodeProblem};
 use crate::tui::{Pattern, Step};
 
+/// A place that `e` visits. Stops are ordered as the rows are.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Stop {
+    node: NodeId,
+    byte: usize,
+    /// The index of the problem; `None` for an error code, or a further row of a repeated fault.
+    problem: Option<usize>,
+}
+
 impl OpenMessage {
-    /// Selects the next or previous problem in detection order, wrapping around. Those that follow
-    /// from the diagnosis are skipped. Returns false if there are none.
-    pub(crate) fn select_problem(&mut self, step: Step) -> bool {
-        let all = Vec::from_iter(self.tree.independent_problems().map(|(idx, _)| idx));
-        let current = self.problem;
-        let next = match step {
-            Step::Forward => all.iter().find(|&&idx| Some(idx) > current).or(all.first()),
-            Step::Back => all.iter().rfind(|&&idx| Some(idx) < current).or(all.last()),
-        };
-        let Some(&idx) = next else {
-            return false;
-        };
-        self.problem = Some(idx);
-        if let Some(found) = self.tree.problems().get(idx) {
-            let span = found.problem.span;
-            let node = self.leaves.at(&self.tree, span.buffer, span.at);
-            let node = node.unwrap_or(found.node);
-            self.select(node);
-            (self.byte, self.is_centring) = (span.at, true);
+    /// Selects the next problem, fault or error code from the cursor. Returns false if there is none.
+    pub(crate) fn select_next_problem(&mut self, step: Step) -> bool {
+        if self.is_at_start && step == Step::Forward {
+            return self.select_first_problem(step);
         }
-        true
+        let problem = self.current_problem().and(self.problem);
+        let here = Stop { node: self.selected(), byte: self.byte, problem };
+        self.select_stop(step, |&stop| match step {
+            Step::Forward => stop > here,
+            Step::Back => stop < here,
+        })
+    }
+
+    /// Like [`Self::select_next_problem`], from the start or the end of the message.
+    pub(crate) fn select_first_problem(&mut self, step: Step) -> bool {
+        self.select_stop(step, |_| true)
+    }
+
+    fn select_stop(&mut self, step: Step, is_ahead: impl Fn(&Stop) -> bool) -> bool {
+        let ahead = self.stops().into_iter().filter(is_ahead);
+        let nearest = match step {
+            Step::Forward => ahead.min(),
+            Step::Back => ahead.max(),
+        };
+        if let Some(stop) = nearest {
+            self.select_centred(stop.node);
+            (self.byte, self.problem) = (stop.byte, stop.problem);
+        }
+        nearest.is_some()
+    }
+
+    /// Problems that follow from the diagnosis, and error codes that may be misread, are no stops.
+    fn stops(&self) -> Vec<Stop> {
+        let mut stops = Vec::from_iter(self.tree.independent_problems().map(|(idx, found)| {
+            let (node, byte) = self.place_of(found);
+            Stop { node, byte, problem: Some(idx) }
+        }));
+        let taken: HashSet<NodeId> = stops.iter().map(|stop| stop.node).collect();
+        let errors = self.leaves.errors_in(&self.tree, NodeId::ROOT).iter();
+        let others = errors.filter(|&&id| !self.is_doubtful(id)).chain(&self.faults.rows);
+        for &node in others.filter(|id| !taken.contains(id)) {
+            stops.push(Stop { node, byte: self.tree.span(node).at, problem: None });
+        }
+        stops
+    }
+
+    /// The positions of the tree cursor and the grid cursor on a problem.
+    pub(super) fn place_of(&self, found: &NodeProblem) -> (NodeId, usize) {
+        let span = found.problem.span;
+        let buffer = self.tree.buffers().get(usize::from(span.buffer.0));
+        let last = buffer.map_or(0, |buffer| buffer.bytes.len().saturating_sub(1));
+        let node = self.node_of(found);
+        let mut enclosing = std::iter::once(node).chain(self.tree.ancestors(node));
+        let listed = enclosing.find(|&id| self.folding.is_listed(&self.tree, id));
+        (listed.unwrap_or(node), span.at.min(last))
     }
 
     /// Selects the bytes at fault, or else the first error code, or else the first problem.
     pub(crate) fn select_worst(&mut self) {
         self.problem = None;
         if !self.select_blamed() && !self.select_first_error() {
-            self.select_problem(Step::Forward);
+            self.select_first_problem(Step::Forward);
         }
     }
 
@@ -47,28 +92,13 @@ impl OpenMessage {
     /// Selects the bytes at fault without making them the selection of later messages. Returns
     /// false if the message is not malformed.
     pub(super) fn select_blamed(&mut self) -> bool {
-        let Some((id, at)) = self.blame.as_ref().map(|blame| (blame.node, blame.span.at)) else {
+        let Some(cause) = root_cause(&self.tree) else {
             return false;
         };
+        let (id, byte) = self.place_of(cause);
+        self.problem = self.tree.problems().iter().position(|it| std::ptr::eq(it, cause));
         self.offer(id);
-        self.is_on_missing_row = self.missing_row_after(self.selected()).is_some();
-        self.byte = at.min(self.bytes().len().saturating_sub(1));
-        true
-    }
-
-    /// Selects the next or previous non-zero error code, wrapping around. Returns false if there
-    /// are none.
-    pub(crate) fn select_error(&mut self, step: Step) -> bool {
-        let errors = self.leaves.errors_in(&self.tree, NodeId::ROOT);
-        let current = self.selected();
-        let next = match step {
-            Step::Forward => errors.iter().find(|&&id| id > current).or(errors.first()),
-            Step::Back => errors.iter().rfind(|&&id| id < current).or(errors.last()),
-        };
-        let Some(&id) = next else {
-            return false;
-        };
-        self.select_centred(id);
+        self.byte = byte;
         true
     }
 

@@ -1,7 +1,6 @@
 //! The message panes: the object tree, the hex grid with its editor, and the data inspector.
 
 mod ancestors;
-mod blame;
 mod borrowing;
 mod byte_range;
 mod cache;
@@ -13,6 +12,7 @@ mod draw_panes;
 mod draw_tree;
 mod edit_buffer;
 mod editing;
+mod faults;
 mod field_query;
 mod field_search;
 mod folding;
@@ -37,11 +37,11 @@ mod tree_window;
 mod value_cell;
 mod view_state;
 
-pub(super) use blame::root_cause;
 pub(super) use cache::MessageId;
 pub(super) use decode_as::{describe_interpretation, parse_offset};
 pub(super) use edit_buffer::EditBuffer;
 pub(super) use editing::head;
+pub(super) use faults::{causes, root_cause};
 pub(super) use field_query::{field_column, field_filter};
 pub(super) use highlights::Highlights;
 pub(super) use notes::{cause_lines, draw_notes, has_notes, note_lines, notes_view};

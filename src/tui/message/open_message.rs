@@ -3,9 +3,9 @@
 use std::sync::{Arc, OnceLock};
 
 use super::{
-    blame::Blame,
     edit_buffer::EditBuffer,
     editing::detected_interpretation,
+    faults::Faults,
     folding::{FoldMode, Folding},
     highlights::Highlights,
     leaf_index::LeafIndex,
@@ -24,20 +24,20 @@ use crate::tui::{DecodedMessage, Pattern, Step};
 /// A message shown in the object tree and the hex grid.
 #[derive(Debug)]
 pub(crate) struct OpenMessage {
+    /// The recovered reading if there is one, unless the user has chosen the type.
     pub tree: Arc<Tree>,
     /// The decoded header; `None` for data that has none.
     pub decoded: Option<Decoded>,
     pub(super) folding: Folding,
     pub(super) leaves: LeafIndex,
-    /// `None` unless the message is malformed.
-    pub(super) blame: Option<Blame>,
-    /// Whether the selection is the row of an absent field, below that of the cursor.
-    pub(super) is_on_missing_row: bool,
+    pub(super) faults: Faults,
     /// Whether this is a paste or a layout, whose columns need not match those of other messages.
     pub(super) is_standalone: bool,
     pub(super) needed_widths: OnceLock<NeededWidths>,
     /// The most rows that the tree has had. Edits never lower it, so the grid stays where it is.
     pub(super) max_rows: usize,
+    /// The number of faults before any edit, for the same reason.
+    pub(super) n_first_faults: usize,
     /// Whether the cursor is still where the message opened: on its root or its body.
     pub(super) is_at_start: bool,
     /// The tree row of the selected node.
@@ -81,18 +81,19 @@ pub(crate) struct OpenMessage {
 impl OpenMessage {
     pub(crate) fn new(page: DecodedMessage) -> OpenMessage {
         let DecodedMessage { tree, decoded, origins, files } = page;
+        let tree = tree.into_shown();
         let leaves = LeafIndex::new(&tree);
         let mut message = OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
-            blame: Blame::of(&tree, &leaves),
+            n_first_faults: tree.faults().len(),
+            faults: Faults::of(&tree, &leaves),
             leaves,
-            is_on_missing_row: false,
             is_standalone: false,
             needed_widths: OnceLock::new(),
             max_rows: tree.len(),
             is_at_start: true,
-            detected: detected_interpretation(&tree, decoded.as_ref()),
-            with_secrets: tree.has_secrets().then(|| tree.clone()),
+            detected: detected_interpretation(tree.strict(), decoded.as_ref()),
+            with_secrets: tree.strict().has_secrets().then(|| tree.clone()),
             tree: tree.into(),
             decoded,
             cursor: 0,
@@ -251,19 +252,7 @@ impl OpenMessage {
 
     /// Moves the tree cursor by `rows`.
     pub(crate) fn move_cursor(&mut self, rows: isize) {
-        let has_missing_row =
-            |row| self.rows().get(row).is_some_and(|&id| self.missing_row_after(id).is_some());
-        let (row, is_on_missing_row) = match (rows, self.is_on_missing_row) {
-            (1, false) if has_missing_row(self.cursor) => (self.cursor, true),
-            (1, true) if self.cursor + 1 == self.rows().len() => return,
-            (-1, true) => (self.cursor, false),
-            _ => {
-                let row = self.cursor.saturating_add_signed(rows);
-                (row, rows == -1 && row < self.cursor && has_missing_row(row))
-            }
-        };
-        self.select_row(row);
-        self.is_on_missing_row = is_on_missing_row;
+        self.select_row(self.cursor.saturating_add_signed(rows));
     }
 
     /// Moves the tree cursor to `row`, or to the last row.
@@ -271,7 +260,7 @@ impl OpenMessage {
         self.cursor = row.min(self.rows().len().saturating_sub(1));
         self.byte = self.span().at;
         self.anchor = None;
-        (self.is_at_start, self.is_on_missing_row) = (false, false);
+        self.is_at_start = false;
     }
 
     /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.
@@ -413,7 +402,9 @@ impl OpenMessage {
     /// Whether the user has moved the cursor to a field other than an error since the last call.
     pub(super) fn take_field_choice(&mut self) -> bool {
         let id = self.selected();
-        std::mem::replace(&mut self.placed, id) != id && !self.leaves.is_error(id)
+        std::mem::replace(&mut self.placed, id) != id
+            && !self.leaves.is_error(id)
+            && !self.is_faulty(id)
     }
 
     /// The name of the message's API; empty for other data.
@@ -425,7 +416,7 @@ impl OpenMessage {
     /// The problem most recently jumped to, while the cursor is still on it.
     pub(crate) fn current_problem(&self) -> Option<&NodeProblem> {
         let found = self.tree.problems().get(self.problem?)?;
-        (found.problem.span.at == self.byte).then_some(found)
+        (self.place_of(found) == (self.selected(), self.byte)).then_some(found)
     }
 
     pub(super) fn body(&self) -> Option<NodeId> {
@@ -444,7 +435,7 @@ impl OpenMessage {
     /// The bytes that the grid highlights. A whole message would hide the colours of its sections.
     pub(super) fn highlighted_span(&self) -> Option<Span> {
         let is_whole = self.is_at_start || self.selected() == NodeId::ROOT;
-        let field = (!is_whole && !self.selects_missing()).then(|| self.span())?;
+        let field = (!is_whole).then(|| self.span())?;
         Some(self.match_at_cursor().unwrap_or(field))
     }
 

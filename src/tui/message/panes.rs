@@ -12,6 +12,7 @@ use super::{
     cache::{MessageCache, MessageId},
     decode_as::decode_as,
     draw_grid,
+    faults::root_cause,
     folding::FoldMode,
     hex_editor::EditCursor,
     open_message::OpenMessage,
@@ -20,6 +21,7 @@ use super::{
     tree_options::TreeOptions,
     tree_window::TreeWindow,
 };
+use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, Secrecy};
 use crate::protocol::wire::{BufferId, Span};
 use crate::tui::{DecodedMessage, Pane, Row, Side, Step, keys::Action, layout::Areas};
@@ -158,6 +160,10 @@ impl MessagePanes {
         self.choice.arrive_at(id.0);
         (self.loaded, self.requested, self.active_id) = (Some(id), Some(id), Some(id));
         self.loaded_row = row.cloned();
+        if id.1 == Side::Request && decoded.as_ref().is_some_and(|it| it.tree.problems().is_empty())
+        {
+            self.choice.valid_request = Some(id.0);
+        }
         self.active = decoded.map(|decoded| self.prepare_captured(id, decoded));
         let has_edits = self.cache.restore_edits(id, self.active.as_mut());
         self.apply_pending_jump();
@@ -213,7 +219,7 @@ impl MessagePanes {
     pub(crate) fn prepare_pasted(&self, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
         message.is_standalone = true;
-        if message.is_at_start || message.blame.is_some() {
+        if message.is_at_start || root_cause(&message.tree).is_some() {
             message.select_blamed_or_root();
         }
         message
@@ -454,7 +460,11 @@ impl MessagePanes {
             None => self.active.as_mut().filter(|_| self.loaded.is_none()),
         };
         if let Some(message) = message.filter(|message| message.frame() == bytes) {
-            message.replace_tree(decoded.tree.into(), decoded.decoded, secrecy);
+            let DecodedMessage { mut tree, decoded, .. } = decoded;
+            if *message.interpretation() != Interpretation::Captured {
+                tree.show_strict();
+            }
+            message.replace_tree(tree.into_shown().into(), decoded, secrecy);
         }
     }
 

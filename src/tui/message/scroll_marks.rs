@@ -16,9 +16,9 @@ pub(super) struct ScrollMarks {
 impl ScrollMarks {
     /// Marks for the tree. A hidden node marks its nearest visible ancestor.
     pub(super) fn for_tree(message: &OpenMessage) -> ScrollMarks {
-        ScrollMarks::collect(message, |span, fallback| {
-            let leaf = message.leaves.at(&message.tree, span.buffer, span.at);
-            Some(message.folding.row_of(&message.tree, leaf.unwrap_or(fallback)))
+        ScrollMarks::collect(message, |span, node| {
+            let node = node.or_else(|| message.leaves.at(&message.tree, span.buffer, span.at));
+            Some(message.folding.row_of(&message.tree, node.unwrap_or(NodeId::ROOT)))
         })
     }
 
@@ -32,15 +32,18 @@ impl ScrollMarks {
 
     fn collect(
         message: &OpenMessage,
-        row_of: impl Fn(Span, NodeId) -> Option<usize>,
+        row_of: impl Fn(Span, Option<NodeId>) -> Option<usize>,
     ) -> ScrollMarks {
         let problems = message.tree.problems().iter().take(MAX_MARKS);
+        let problems = problems.map(|found| (found.problem.span, message.node_of(found)));
+        let faults = message.tree.faults().iter().take(MAX_MARKS);
+        let problems = problems.chain(faults.map(|(id, fault)| (fault.span, *id)));
         let spans = message.matches.as_ref().map_or(&[][..], |(_, spans)| spans);
         // Sample the matches evenly, so that marks appear throughout the message.
         let sample = spans.iter().step_by(spans.len() / MAX_MARKS + 1);
         ScrollMarks {
-            problems: sorted(problems.filter_map(|found| row_of(found.problem.span, found.node))),
-            matches: sorted(sample.filter_map(|&span| row_of(span, NodeId::ROOT))),
+            problems: sorted(problems.filter_map(|(span, id)| row_of(span, Some(id)))),
+            matches: sorted(sample.filter_map(|&span| row_of(span, None))),
         }
     }
 }

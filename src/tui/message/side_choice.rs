@@ -19,6 +19,8 @@ pub(crate) struct SideChoice {
     apis_with_field: HashSet<String>,
     /// The exchange for which `side` was asked for explicitly.
     pinned: Option<usize>,
+    /// The last exchange whose request opened without a problem, so that any is in its response.
+    pub(super) valid_request: Option<usize>,
 }
 
 impl SideChoice {
@@ -30,7 +32,8 @@ impl SideChoice {
         let is_chosen = self.is_side_chosen
             || self.pinned == idx
             || self.has_field(row.text(ExchangeField::Api));
-        match row.has_response && (!row.has_request || row.has_error_code() && !is_chosen) {
+        let has_failed = row.has_error_code() || row.has_problems && self.valid_request == idx;
+        match row.has_response && (!row.has_request || has_failed && !is_chosen) {
             true => Side::Response,
             false => self.side,
         }

@@ -259,7 +259,8 @@ impl<'a> Summariser<'a> {
 
     /// The first leaves at any depth below node `id`, as `name=value`.
     fn nested_fields(self, id: NodeId) -> Vec<String> {
-        let nodes = self.tree.descendants(id).take(MAX_NODES);
+        let nodes =
+            self.tree.descendants(id).take(MAX_NODES).filter(|&id| !self.tree.is_missing(id));
         listed(nodes.filter_map(|leaf| {
             let node = self.tree.node(leaf).filter(|node| is_content(node))?;
             (!self.is_unset(leaf, node)).then(|| self.field(leaf, false))?
@@ -369,10 +370,11 @@ impl<'a> Summariser<'a> {
         found.map(|(field, _)| field)
     }
 
-    /// The first children of a node, without those that only encode it.
+    /// The first children of a node, without those that only encode it or were not sent.
     fn fields(self, id: NodeId) -> impl Iterator<Item = (NodeId, &'a Node)> {
         let children = self.tree.children(id).take(MAX_NODES);
         children
+            .filter(move |&child| !self.tree.is_missing(child))
             .filter_map(move |child| Some((child, self.tree.node(child)?)))
             .filter(|(_, node)| is_content(node))
     }

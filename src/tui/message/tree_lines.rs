@@ -7,21 +7,17 @@ use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    blame::MissingRow, open_message::OpenMessage, tree_options::TreeOptions,
-    tree_window::TreeWindow, value_cell::ValueCell,
+    open_message::OpenMessage, tree_options::TreeOptions, tree_window::TreeWindow,
+    value_cell::ValueCell,
 };
-use crate::analysis::model::{Truncation, node_text, range};
+use crate::analysis::model::{Truncation, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::{JOINT, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText};
+use crate::output::render::{NeededWidths, RowText, TreeColumn, TreeFormat};
 use crate::protocol::event::Role;
-use crate::protocol::wire::Span;
 use crate::tui::{Theme, widgets::scrolled_line::Segment};
 
 /// A larger tree is not measured, and has the columns of a captured message.
 const MAX_MEASURED_NODES: usize = 2_000;
-
-/// Stands for the value of a field whose bytes are absent.
-const MISSING: &str = "missing";
 
 /// The visible rows of a message.
 pub(super) struct TreeLines<'m> {
@@ -41,7 +37,7 @@ struct Row {
 impl OpenMessage {
     /// The widths that the rows need, if the columns follow this message. They are measured once,
     /// so neither keys nor edits move them.
-    fn needed_widths(&self) -> Option<NeededWidths> {
+    pub(super) fn needed_widths(&self) -> Option<NeededWidths> {
         let is_measured = self.is_standalone && self.tree.len() <= MAX_MEASURED_NODES;
         is_measured.then(|| {
             *self.needed_widths.get_or_init(|| {
@@ -49,8 +45,6 @@ impl OpenMessage {
                 let listed = self.tree.nodes().filter(|&id| self.folding.is_listed(&self.tree, id));
                 for row in listed.filter_map(|id| Row::new(self, id)) {
                     needed.add(&row.text);
-                    self.missing_row_after(row.id)
-                        .inspect(|missing| needed.add(&missing_text(self, missing)));
                 }
                 needed
             })
@@ -89,28 +83,22 @@ impl<'m> TreeLines<'m> {
         for row in &self.rows {
             let styles = RowStyles::new(theme, message, row);
             let is_folded = message.has_children(row.id) && !message.is_unfolded(row.id);
-            let joint = match (styles.is_marked, is_folded) {
-                (false, false) => JOINT,
-                (false, true) => "+-▸ ",
-                (true, false) => "≠-- ",
-                (true, true) => "≠-▸ ",
+            let mark = match (styles.is_marked, is_folded && message.is_faulty(row.id)) {
+                (true, _) => '≠',
+                (false, true) => '!',
+                (false, false) => '+',
             };
-            lines.push(self.line(&row.text, joint, &styles));
-            if self.window.describes_below && !row.text.meaning.is_empty() {
-                lines.push(self.description_line(theme, row));
-            }
-            if let Some(missing) = message.missing_row_after(row.id) {
-                lines.push(self.line(
-                    &missing_text(message, missing),
-                    JOINT,
-                    &RowStyles::blamed(theme),
-                ));
+            let joint = format!("{mark}-{} ", if is_folded { '▸' } else { '-' });
+            lines.push(self.line(row, &joint, &styles));
+            if self.window.is_described_below(row.id) {
+                lines.push(self.description_line(theme, row, &styles));
             }
         }
         lines
     }
 
-    fn line(&self, row: &RowText, joint: &str, styles: &RowStyles) -> Vec<Segment> {
+    fn line(&self, row: &Row, joint: &str, styles: &RowStyles) -> Vec<Segment> {
+        let (is_described_below, row) = (self.window.is_described_below(row.id), &row.text);
         let branch = match row.levels.get(self.n_hidden_levels..) {
             Some(shown) if !shown.is_empty() || row.levels.is_empty() => {
                 self.format.indentation.branch(shown, joint)
@@ -118,7 +106,9 @@ impl<'m> TreeLines<'m> {
             // The joint is in the indentation that is left out.
             _ => String::from_iter(['…'].into_iter().chain(joint.chars().skip(1))),
         };
-        let segments = self.format.row(&branch, row).into_iter().map(|cell| {
+        let mut cells = self.format.row(&branch, row);
+        cells.retain(|cell| cell.column != Some(TreeColumn::Meaning) || !is_described_below);
+        let segments = cells.into_iter().map(|cell| {
             let style = match cell.column {
                 None => styles.branch,
                 Some(TreeColumn::Name) => styles.name,
@@ -133,7 +123,7 @@ impl<'m> TreeLines<'m> {
     }
 
     /// The description of `row`, indented like a child.
-    fn description_line(&self, theme: Theme, row: &Row) -> Vec<Segment> {
+    fn description_line(&self, theme: Theme, row: &Row, styles: &RowStyles) -> Vec<Segment> {
         let message = self.window.message;
         let is_open = message.has_children(row.id) && message.is_unfolded(row.id);
         let mut guides = String::new();
@@ -144,7 +134,7 @@ impl<'m> TreeLines<'m> {
         let description = Segment {
             x: guides.width(),
             text: row.text.meaning.clone(),
-            style: theme.dim().add_modifier(Modifier::ITALIC),
+            style: styles.secondary.add_modifier(Modifier::ITALIC),
         };
         let guides = Segment { x: 0, text: guides, style: theme.dim() };
         vec![guides, description]
@@ -155,12 +145,7 @@ impl Row {
     fn new(message: &OpenMessage, id: NodeId) -> Option<Row> {
         let text = node_text(&message.tree, id, message.wording(), Truncation::Fit(usize::MAX))?;
         let value = ValueCell::new(message, id, text.value.as_deref());
-        let mut text = RowText::new(levels(message, id), text, value.text);
-        if let Some(span) = message.missing_at(id) {
-            (text.value, text.place) = missing_cells(span);
-        } else if message.lacks_count(id) {
-            text.value = ValueText::default();
-        }
+        let text = RowText::new(levels(message, id), text, value.text);
         Some(Row { id, text, has_error: value.has_error })
     }
 }
@@ -168,36 +153,16 @@ impl Row {
 /// For each level of indentation of node `id`, whether more rows follow at that level.
 fn levels(message: &OpenMessage, id: NodeId) -> Vec<bool> {
     let tree = &message.tree;
-    let missing = message.blame.as_ref().and_then(|blame| blame.missing_row.as_ref());
     let has_later_sibling = |step| {
         let parent = tree.parent(step)?;
         let later = std::iter::successors(tree.after(step), |&next| tree.after(next));
         let mut siblings = later.take_while(|&next| tree.parent(next) == Some(parent));
-        let precedes_missing = missing.is_some_and(|row| row.parent == parent && step <= row.after);
-        Some(precedes_missing || siblings.any(|next| message.folding.is_listed(tree, next)))
+        Some(siblings.any(|next| message.folding.is_listed(tree, next)))
     };
     let path = std::iter::once(id).chain(tree.ancestors(id));
     let mut levels: Vec<bool> = path.filter_map(has_later_sibling).collect();
     levels.reverse();
     levels
-}
-
-fn missing_text(message: &OpenMessage, missing: &MissingRow) -> RowText {
-    let (value, place) = missing_cells(missing.span);
-    let levels = [levels(message, missing.parent), vec![false]].concat();
-    RowText {
-        levels,
-        name: missing.name.clone(),
-        ty: "".into(),
-        value,
-        place,
-        meaning: String::new(),
-    }
-}
-
-/// The value and the place of an absent field.
-fn missing_cells(span: Span) -> (ValueText, String) {
-    (ValueText::of_summary(vec![MISSING.to_owned()]), range(span))
 }
 
 /// The styles of the parts of one row.
@@ -216,9 +181,11 @@ impl RowStyles {
         let section = tree.node(id).map(|node| node.section).unwrap_or_default();
         let (mut name, mut value) = (theme.section(section), Style::new());
         let mut secondary = theme.dim();
-        if message.is_blamed(id) {
+        if message.is_faulty(id) {
             [name, value, secondary] = [theme.error(); 3];
-        } else if message.is_misread(id) {
+        } else if id == NodeId::ROOT && tree.is_guess() {
+            value = theme.warning();
+        } else if message.is_doubtful(id) {
             [name, value, secondary] = [theme.unreliable(); 3];
         } else if message.leaves.is_error(id) {
             [name, value] = [theme.error(); 2];
@@ -232,11 +199,6 @@ impl RowStyles {
             [name, value] = [name, value].map(|style| style.patch(theme.matching_row()));
         }
         RowStyles { is_marked, branch, name, value, secondary }
-    }
-
-    fn blamed(theme: Theme) -> RowStyles {
-        let [name, value, secondary] = [theme.error(); 3];
-        RowStyles { is_marked: false, branch: theme.dim(), name, value, secondary }
     }
 }
 

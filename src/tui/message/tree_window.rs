@@ -1,14 +1,16 @@
 //! Decides which node is on each line of a tree pane, for drawing, scrolling and clicks alike.
 //!
-//! A row takes another line if its description or an absent field is below it. The work depends
+//! A row takes another line if its description or the remark on its fault is below it. The work depends
 //! only on the height of the pane.
 
 use ratatui::layout::Rect;
+use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, tree_options::TreeOptions};
 use crate::analysis::model::full_meaning;
 use crate::message::tree::NodeId;
-use crate::tui::layout::TREE_HEADER_ROWS;
+use crate::output::render::{TreeColumn, TreeFormat};
+use crate::tui::{layout::TREE_HEADER_ROWS, widgets::scrollbar};
 
 /// A shorter pane has a row on every line.
 const MIN_DESCRIBED_HEIGHT: u16 = 3;
@@ -21,6 +23,8 @@ pub(super) struct TreeWindow<'m> {
     pub area: Rect,
     /// Whether descriptions are below their rows rather than in a column.
     pub describes_below: bool,
+    /// The width of the column of descriptions; 0 if there is no room for one.
+    meaning_width: usize,
 }
 
 impl<'m> TreeWindow<'m> {
@@ -28,7 +32,10 @@ impl<'m> TreeWindow<'m> {
     pub(super) fn new(options: &TreeOptions, message: &'m OpenMessage, pane: Rect) -> Self {
         let area = without_top(pane, TREE_HEADER_ROWS as u16);
         let describes_below = options.describes_below && area.height >= MIN_DESCRIBED_HEIGHT;
-        TreeWindow { message, area, describes_below }
+        let width = area.width.saturating_sub(scrollbar::WIDTH).into();
+        let format = TreeFormat::fitted(&options.columns, width, message.needed_widths());
+        let meaning_width = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
+        TreeWindow { message, area, describes_below, meaning_width }
     }
 
     /// The node on each line.
@@ -47,8 +54,7 @@ impl<'m> TreeWindow<'m> {
     /// The line of the selection, if it is visible.
     pub(super) fn selected_line(self) -> Option<usize> {
         let id = self.message.selected();
-        let first = self.lines().position(|shown| shown == id)?;
-        Some(if self.message.is_on_missing_row { first + self.height_of(id) - 1 } else { first })
+        self.lines().position(|shown| shown == id)
     }
 
     /// The node in row `y` of the screen.
@@ -103,9 +109,18 @@ impl<'m> TreeWindow<'m> {
     }
 
     fn height_of(self, id: NodeId) -> usize {
-        let meaning = || full_meaning(&self.message.tree, id, self.message.wording());
-        let is_described = self.describes_below && meaning().is_some_and(|text| !text.is_empty());
-        1 + usize::from(is_described) + usize::from(self.message.missing_row_after(id).is_some())
+        1 + usize::from(self.is_described_below(id))
+    }
+
+    /// Whether node `id` has a second line. The remark on a fault gets one rather than being cut.
+    pub(super) fn is_described_below(self, id: NodeId) -> bool {
+        let tree = &self.message.tree;
+        let room = match tree.fault(id) {
+            _ if self.describes_below => 0,
+            Some(_) if self.area.height >= MIN_DESCRIBED_HEIGHT => self.meaning_width,
+            _ => return false,
+        };
+        full_meaning(tree, id, self.message.wording()).is_some_and(|text| text.width() > room)
     }
 }
 

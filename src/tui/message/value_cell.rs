@@ -19,6 +19,10 @@ pub(super) struct ValueCell {
 impl ValueCell {
     /// The cell of node `id`, for which other outputs print `printed`.
     pub(super) fn new(message: &OpenMessage, id: NodeId, printed: Option<&str>) -> ValueCell {
+        if message.tree.fault(id).is_some() {
+            let text = ValueText::of_field(&message.tree, id, printed);
+            return ValueCell { text, has_error: true };
+        }
         // The documented layouts have no summaries.
         let has_summary = message.has_children(id) && message.wording() == Wording::Counted;
         let summary = has_summary.then(|| ValueCell::of_summary(message, id, printed));

@@ -2,7 +2,7 @@
 
 use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::provenance;
+use crate::output::render::{problem_label, provenance};
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::message::OpenMessage;
@@ -52,7 +52,7 @@ fn explanations(message: &OpenMessage, id: NodeId) -> Vec<String> {
         let problem = &found.problem;
         if span.covers(problem.span) || problem.code == Code::Diagnosis {
             let text = escape_unquoted(&problem.message);
-            texts.push(format!("{}: {text}", problem.severity.name()));
+            texts.push(format!("{}: {text}", problem_label(&message.tree, problem).0));
         }
     }
     texts

@@ -38,6 +38,8 @@ pub(crate) struct Overlay {
     content: Content,
     /// The first visible line.
     scroll: usize,
+    /// Whether a key that does not scroll closes the pop-up and has its usual effect.
+    is_notice: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -73,24 +75,24 @@ pub(crate) enum OverlayEvent {
     },
     /// Close, and act on this key of the save menu.
     Save(char),
-    /// Close, and perform an action that was chosen in the help.
+    /// Close, and perform this action.
     Perform(Action),
 }
 
 impl Overlay {
     fn new(content: Content) -> Overlay {
-        Overlay { content, scroll: 0 }
+        Overlay { content, scroll: 0, is_notice: false }
     }
 
     pub(crate) fn help(help: Help) -> Overlay {
         Overlay::new(Content::Help(help))
     }
 
-    /// Shows lines of unescaped text.
-    pub(crate) fn text(title: String, lines: &[String]) -> Overlay {
+    /// Shows lines of unescaped text that are too long for the status line.
+    pub(crate) fn notice(title: String, lines: &[String]) -> Overlay {
         let lines = lines.iter().map(|line| (String::new(), escape_unquoted(line)));
         let lines = lines.collect();
-        Overlay::new(Content::Field { title, lines })
+        Overlay { is_notice: true, ..Overlay::new(Content::Field { title, lines }) }
     }
 
     pub(crate) fn copy_menu(message: &OpenMessage) -> Overlay {
@@ -189,6 +191,8 @@ impl Overlay {
             Action::PageDown | Action::OtherSide => self.scroll + page,
             Action::Top => 0,
             Action::Bottom => max_scroll,
+            Action::Open | Action::Toggle if self.is_notice => return OverlayEvent::Close,
+            _ if self.is_notice => return OverlayEvent::Perform(action),
             _ => self.scroll,
         };
         self.scroll = scroll.min(max_scroll);

@@ -120,7 +120,7 @@ impl Pastes {
             match (open, self.edits.get(&nth).map(|edit| &edit.decoding)) {
                 (Some(open), _) if nth == self.selected => (&*open.tree, open.decoded.as_ref()),
                 (_, Some(Decoding::Done(tree, decoded))) => (&**tree, decoded.as_ref()),
-                _ => (&original.tree, original.decoded.as_ref()),
+                _ => (original.tree.shown(), original.decoded.as_ref()),
             }
         })
     }
@@ -155,7 +155,7 @@ impl Pastes {
     pub(super) fn append(&mut self, messages: Vec<DecodedMessage>) -> usize {
         let is_listed_at = |first: &usize| {
             messages.iter().zip(*first..).all(|(new, nth)| {
-                matches!(self.current(nth), (false, Some(tree)) if is_same(tree, &new.tree))
+                matches!(self.current(nth), (false, Some(tree)) if is_same(tree, new.tree.shown()))
             })
         };
         let first = (0..self.len()).find(is_listed_at).unwrap_or(self.len());
@@ -198,9 +198,23 @@ impl Pastes {
         }
     }
 
+    /// The first of these messages that is malformed, or else has a warning, or else the first.
+    pub(super) fn first_faulty(&self, messages: Range<usize>) -> usize {
+        let first_with = |test: fn(&Tree) -> bool| {
+            messages.clone().find(|&nth| self.current(nth).1.is_some_and(test))
+        };
+        first_with(|tree| root_cause(tree).is_some())
+            .or_else(|| first_with(|tree| worst_problem_text(tree).is_some()))
+            .unwrap_or(messages.start)
+    }
+
+    pub(super) fn has_problem(&self, nth: usize) -> bool {
+        self.state(nth).1.is_some()
+    }
+
     /// The nearest other message that has a warning or an error.
     pub(super) fn next_with_problem(&self, step: Step) -> Option<usize> {
-        let has_problem = |&nth: &usize| self.state(nth).1.is_some();
+        let has_problem = |&nth: &usize| self.has_problem(nth);
         match step {
             Step::Forward => (self.selected + 1..self.len()).find(has_problem),
             Step::Back => (0..self.selected).rev().find(has_problem),
@@ -285,7 +299,7 @@ impl Pastes {
                 Decoding::Done(tree, _) => (edit.buffer.is_changed(), Some(tree)),
                 Decoding::Pending(_) => (edit.buffer.is_changed(), None),
             },
-            (_, None) => (false, self.messages.get(nth).map(|it| &it.tree)),
+            (_, None) => (false, self.messages.get(nth).map(|it| it.tree.shown())),
         }
     }
 
@@ -314,7 +328,7 @@ fn is_unrecognised(tree: &Tree) -> bool {
 /// The diagnosis, or else the first of the most severe problems, ignoring notes.
 fn worst_problem_text(tree: &Tree) -> Option<String> {
     if let Some(cause) = root_cause(tree) {
-        return Some(cause.message.clone());
+        return Some(cause.problem.message.clone());
     }
     let problems = tree.problems().iter();
     let problems = problems.filter(|found: &&NodeProblem| found.problem.severity > Severity::Note);

@@ -339,6 +339,16 @@ pub enum Step {
     Back,
 }
 
+impl Step {
+    /// The side of an exchange that comes last in this direction.
+    pub(crate) fn last_side(self) -> Side {
+        match self {
+            Step::Forward => Side::Response,
+            Step::Back => Side::Request,
+        }
+    }
+}
+
 impl dyn Exchanges + '_ {
     /// Number of exchanges that have left the window of a live input. They are the first ones.
     pub(crate) fn n_discarded(&self) -> usize {

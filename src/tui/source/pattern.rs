@@ -133,7 +133,7 @@ impl Pattern {
         let is_in = |text: &str| self.is_in(text.as_bytes());
         let is_match = explain::meaning(node, &value, tree.cluster()).is_some_and(|it| is_in(&it))
             || has_digit && scalar_text(value).is_some_and(|it| is_in(&it));
-        is_match && !tree.is_hidden(id) && !tree.is_syntax(id)
+        is_match && !tree.is_hidden(id) && !tree.is_syntax(id) && !tree.is_missing(id)
     }
 
     /// The nodes that a field pattern matches, in the order of [`Pattern::find_all`].

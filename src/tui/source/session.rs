@@ -132,12 +132,16 @@ impl<'s> SessionSource<'s> {
             _ => {}
         }
         if exchange.problems > 0 {
-            // The index does not record which side has the problem, so decode the request.
-            let request = self.session.decode_message(self.catalogue, exchange, Direction::Request);
-            let is_request = request.is_some_and(|opened| !opened.tree.problems().is_empty());
+            let is_request = self.has_problems(exchange, Side::Request);
             return Some(if is_request { Side::Request } else { Side::Response });
         }
         (!index.errors(exchange).is_empty()).then_some(Side::Response)
+    }
+
+    /// The index does not record which side has a problem, so this decodes the message.
+    fn has_problems(&self, exchange: &Exchange, side: Side) -> bool {
+        let message = || self.session.decode_message(self.catalogue, exchange, direction(side));
+        exchange.problems > 0 && message().is_some_and(|it| !it.tree.problems().is_empty())
     }
 }
 
@@ -246,6 +250,13 @@ impl Exchanges for SessionSource<'_> {
         let origin = index
             .exchange(from.idx + 1)
             .or_else(|| index.exchange(index.n_discarded() + 1).filter(|_| target.is_problem()))?;
+        let last = step.last_side();
+        if target == Target::Trouble && from.side != last {
+            let has_error = last == Side::Response && !index.errors(&origin).is_empty();
+            if has_error || self.has_problems(&origin, last) {
+                return Some((origin.n as usize - 1, last));
+            }
+        }
         let others = match target {
             // A jump to a time always starts from the first exchange.
             Target::TimeOfDay(_) => (index.n_discarded()..index.len()).collect(),
@@ -296,10 +307,13 @@ impl Exchanges for SessionSource<'_> {
 
     fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
         let exchange = self.session.index().exchange(idx + 1);
-        let opened = exchange.and_then(|exchange| {
-            self.session.decode_message(self.catalogue, &exchange, direction(side))
+        let opened = exchange.and_then(|exchange| match exchange.problems {
+            0 => self.session.decode_message(self.catalogue, &exchange, direction(side)),
+            // The diagnosis decides which fields are shown, and which bytes are masked.
+            _ => self.session.open_message(self.catalogue, &exchange, direction(side)),
         });
-        let places = opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree));
+        let places =
+            opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree.into_shown()));
         // The list shows the names of TCP trouble, so a search finds them, at the size prefix.
         let trouble = match pattern {
             Pattern::Text(text) if places.is_empty() => TcpTrouble::abbreviated(text),

@@ -1,8 +1,10 @@
-//! A malformed message opens on the byte that its diagnosis blames.
+//! A malformed message opens on its first fault, and is shown as its diagnosis reads it.
 
+use kafscope::{schema::Direction, tui::Effect};
 use ratatui::style::{Color, Modifier};
 
 use crate::support::{
+    capture_builder::Traffic,
     tui_shop::{shop, source},
     tui_tree::Tui,
 };
@@ -13,6 +15,25 @@ const SHORT_NAME: &str =
 
 const VALID: &str =
     "000000230014000600000000000000020100000000000000000000000000000000000000000000";
+
+/// Metadata v4, and a response that lacks `ThrottleTimeMs` at 0x0008 and `ClusterId` at 0x002b.
+const PAIR: [&str; 2] = [
+    "00000010 0003 0004 00000038 0001 61 ffffffff 00",
+    "00000061 00000038 00000001 00000001 0013 6d696c6c2d312e6578616d706c652e74657374 00002384 ffff \
+     00000001 00000001 0000 000f 6c6f6f6d2d6f72646572732d657532 00 \
+     00000001 0000 00000000 00000001 00000001 00000001 00000001 00000001",
+];
+
+fn pair() -> String {
+    PAIR.join("\n").replace(' ', "")
+}
+
+fn copied(tui: &mut Tui, keys: &str) -> String {
+    match tui.session.press(keys) {
+        Effect::Copy(text) => text,
+        other => panic!("{other:?}\n{}", tui.text()),
+    }
+}
 
 fn pasted(text: &str, width: u16, height: u16) -> Tui {
     let mut tui = Tui::on(source(&shop()), width, height);
@@ -84,8 +105,10 @@ fn the_whole_diagnosis_is_on_the_smallest_screen() {
 }
 
 #[test]
-fn only_what_was_decoded_after_the_blamed_byte_is_dimmed() {
-    let tui = pasted(SHORT_NAME, 120, 40);
+fn only_the_strict_reading_is_dimmed_after_a_sure_fault() {
+    let mut tui = pasted(SHORT_NAME, 120, 40);
+    assert_eq!(tui.cell("PartitionData  ").fg, tui.cell("TimeoutMs").fg);
+    tui.press("a <enter>");
     assert_eq!(tui.cell("PartitionData  ").fg, Color::DarkGray);
     assert_ne!(tui.cell("TimeoutMs").fg, Color::DarkGray);
 
@@ -93,6 +116,92 @@ fn only_what_was_decoded_after_the_blamed_byte_is_dimmed() {
     let tui = pasted(&std::fs::read_to_string("samples/wrong-size.txt").unwrap(), 120, 40);
     assert_eq!(tui.cell("+-- size").fg, Color::Red);
     assert_ne!(tui.cell("GroupsNames").fg, Color::DarkGray);
+}
+
+#[test]
+fn a_pasted_or_captured_pair_opens_on_the_fault_in_its_response() {
+    let mut traffic = Traffic::new();
+    for (direction, hex) in
+        [Direction::Request, Direction::Response].into_iter().zip(pair().lines())
+    {
+        let byte = |at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap();
+        traffic.send(1, direction, &Vec::from_iter((0..hex.len()).step_by(2).map(byte)));
+    }
+    for (width, height) in [(80, 24), (120, 40)] {
+        let mut captured = Tui::open(&traffic, width, height);
+        captured.press("<enter>");
+        for mut tui in [pasted(&pair(), width, height), captured] {
+            tui.assert_selected("+-- ThrottleTimeMs");
+            assert_eq!(tui.cell("versions 3+ have it").fg, Color::Red);
+            assert_ne!(tui.cell("a strict receiver fails").fg, Color::Red);
+            tui.press("e").assert_selected("+-- ClusterId");
+            tui.press("e").assert_selected("+-- ThrottleTimeMs");
+            tui.press("r").lacks("+-- ThrottleTimeMs");
+            tui.press("e").assert_selected("+-- ThrottleTimeMs");
+            tui.session.enter("/", "9092");
+            tui.assert_selected("+-- NodeId");
+        }
+    }
+}
+
+#[test]
+fn the_problem_keys_visit_every_problem_of_every_paste() {
+    let mut tui = pasted(SHORT_NAME, 120, 40);
+    tui.paste(&pair());
+    for (key, rows) in [
+        ("e", ["ClusterId", "Name", "Records", "Throttle"]),
+        ("E", ["Records", "Name", "ClusterId", "Throttle"]),
+    ] {
+        for row in rows {
+            tui.press(key).assert_selected(&format!("+-- {row}"));
+        }
+    }
+}
+
+#[test]
+fn copies_follow_the_tree_except_for_the_value_in_json() {
+    let mut tui = pasted(&pair(), 120, 40);
+    assert_eq!(tui.session.press("y v"), Effect::None, "a missing field has no value");
+    assert_eq!(copied(&mut tui, "y m"), PAIR[1].replace(' ', ""));
+    assert!(copied(&mut tui, "y t").contains("= 9092"));
+    let json: serde_json::Value = serde_json::from_str(&copied(&mut tui, "y n")).unwrap();
+    assert!(!json["value"].to_string().contains("9092"), "{json}");
+    assert!(json["recovered"].to_string().contains("9092"), "{json}");
+    assert!(!copied(&mut tui, "a <enter> y t").contains("= 9092"));
+    tui.session.enter("a", "captured");
+    assert!(copied(&mut tui, "y t").contains("= 9092"));
+}
+
+#[test]
+fn undecoded_bytes_have_the_colours_of_the_terminal_in_every_theme() {
+    let mut tui = pasted(&pair(), 120, 40);
+    tui.press("a <enter>");
+    for theme in ["dark", "light", "16", "none"] {
+        let cell = tui.run(&format!("theme {theme}")).cell("6c 6f 6f");
+        assert_eq!(
+            (cell.fg, cell.bg, cell.modifier),
+            (Color::Reset, Color::Reset, Modifier::empty())
+        );
+    }
+}
+
+#[test]
+fn a_secret_is_masked_in_both_readings() {
+    // SaslAuthenticate v2 without the tagged fields of its header. The password is "hunter".
+    let mut tui = pasted("0000001600240002000000070001610a00750068756e74657200", 120, 40);
+    tui.assert_selected("missing  ");
+    for _ in ["recovered", "strict"] {
+        for text in [tui.text(), copied(&mut tui, "y t"), copied(&mut tui, "y n")] {
+            assert!(
+                !text.contains("hunter") && !text.replace(' ', "").contains("68756e"),
+                "{text}"
+            );
+        }
+        assert_eq!(tui.session.press("y m"), Effect::None);
+        tui.session.enter("/", "0x756e");
+        tui.find("not found");
+        tui.press("a <enter>");
+    }
 }
 
 #[test]

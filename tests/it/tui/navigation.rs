@@ -364,6 +364,8 @@ fn error_code_is_selected_and_explained() {
     let mut tui = workload_tui();
     tui.enter(":", "7");
     tui.press("<tab> e");
+    assert!(tui.shows("InitProducerIdResponse"), "{}", tui.screen(140, 40));
+    tui.press("E");
     assert!(tui.shows("Topics[0].ErrorCode"), "{}", tui.screen(140, 40));
     tui.press("v");
     assert!(

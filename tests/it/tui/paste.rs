@@ -18,6 +18,8 @@ const TWO: &str = "
 fn pasted<E: Exchanges>(exchanges: E) -> Session<E> {
     let mut session = Session::on(exchanges, 80, 24);
     session.send(Msg::Paste(TWO.to_owned()));
+    // The paste opens on the fault in its second message.
+    session.press("p");
     session
 }
 

@@ -39,11 +39,9 @@ fn assert_repairs(flags: &str, broken: &str, valid: &str) {
     assert!(run.stderr.contains("repaired: "), "{}", run.stderr);
     let mut session = pasted(format!("{flags}\n{broken}").trim());
     session.press("!");
-    if session.screen(80, 24).contains("repair: Esc closes") {
-        session.press("<esc>");
-    }
     assert_eq!(copied(&mut session, "y <enter>"), valid);
     assert_eq!(copied(&mut session, "u y <enter>"), broken);
+    assert_eq!(copied(&mut session, "! u y <enter>"), broken);
 }
 
 #[test]

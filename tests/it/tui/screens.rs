@@ -86,7 +86,7 @@ fn jumps_to_problems_from_the_list() {
     session.press("N");
     assert!(session.screen(200, 50).contains("packet 9 is cut"), "{}", session.screen(200, 50));
     session.press("<esc> g <enter> e");
-    assert!(session.status().starts_with("this message has no problems"), "{}", session.status());
+    assert!(session.status().starts_with("Frame.size"), "{}", session.status());
 }
 
 #[test]

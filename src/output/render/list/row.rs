@@ -29,6 +29,8 @@ pub struct ExchangeRow {
     /// Whether its only fault is that one of its messages is missing.
     pub(crate) lacks_message: bool,
     has_error_code: bool,
+    /// Whether decoding found a problem in either message.
+    pub(crate) has_problems: bool,
     /// The node id of the server. Only the TUI's list sets this and the next two.
     pub(crate) broker: String,
     /// The names of what TCP did to the messages.
@@ -76,7 +78,8 @@ impl ExchangeRow {
         self.is_stalled = stalls.longest.is_some();
         self.latency_to_last = exchange.latency_to_last();
         self.has_error_code = !index.errors(exchange).is_empty();
-        self.lacks_message = exchange.problems == 0
+        self.has_problems = exchange.problems > 0;
+        self.lacks_message = !self.has_problems
             && !self.has_error_code
             && matches!(
                 exchange.status,

@@ -20,9 +20,9 @@ pub use legend::{LEGEND, legend};
 pub(crate) use log_number::number_line;
 pub use object_tree::object_tree;
 pub use problems::problems;
-pub(super) use problems::{problem_label, receiver_lines};
+pub(crate) use problems::{problem_label, receiver_lines};
 pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
-pub(crate) use tree_row::{EQUALS, JOINT, RowText, ValueText};
+pub(crate) use tree_row::{EQUALS, RowText, ValueText};
 
 use std::fmt::{self, Write};
 

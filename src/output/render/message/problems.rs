@@ -54,10 +54,7 @@ pub(super) fn fitted_problems<'a>(
 }
 
 /// The word that introduces a problem, and the severity whose colour it has.
-pub(in crate::output::render) fn problem_label(
-    tree: &Tree,
-    problem: &Problem,
-) -> (&'static str, Severity) {
+pub(crate) fn problem_label(tree: &Tree, problem: &Problem) -> (&'static str, Severity) {
     match tree.confidence_of(problem) {
         Some(Confidence::High) => ("fault", Severity::Error),
         Some(Confidence::Low) => ("guess", Severity::Warning),
@@ -66,10 +63,7 @@ pub(in crate::output::render) fn problem_label(
 }
 
 /// The escaped lines that say where a receiver fails on a recovered tree. A guess omits none.
-pub(in crate::output::render) fn receiver_lines(
-    tree: &Tree,
-    truncation: Truncation,
-) -> impl Iterator<Item = String> {
+pub(crate) fn receiver_lines(tree: &Tree, truncation: Truncation) -> impl Iterator<Item = String> {
     let shows_all = truncation == Truncation::Wide || tree.is_guess();
     let lines = tree.receiver_failures().take(if shows_all { usize::MAX } else { 1 });
     lines.map(|line| escape_str(&line))

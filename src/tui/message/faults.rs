@@ -1,0 +1,110 @@
+//! The rows and bytes that are at fault in a malformed message, and those that are doubtful.
+
+use super::{leaf_index::LeafIndex, open_message::OpenMessage};
+use crate::analysis::model::MisreadRegion;
+use crate::message::tree::{NodeId, NodeProblem, Tree};
+use crate::protocol::decode::Confidence;
+use crate::protocol::event::{Code, Problem, Role, Severity};
+use crate::protocol::wire::{BufferId, Span};
+
+/// The faults of a recovered tree, or the root cause of the errors in a strict one.
+#[derive(Debug, Default)]
+pub(super) struct Faults {
+    /// In document order.
+    pub rows: Vec<NodeId>,
+    /// Sorted by their end. An empty one is the place of missing bytes.
+    spans: Vec<Span>,
+    /// What a strict tree decoded after the fault.
+    misread: Option<MisreadRegion>,
+}
+
+impl Faults {
+    pub(super) fn of(tree: &Tree, leaves: &LeafIndex) -> Faults {
+        let Some(cause) = root_cause(tree) else {
+            return Faults::default();
+        };
+        if !tree.is_recovered() {
+            let span = cause.problem.span;
+            let rows = Vec::from_iter(leaves.at(tree, span.buffer, span.at));
+            return Faults { rows, spans: vec![span], misread: MisreadRegion::of(tree) };
+        }
+        let (rows, mut spans): (Vec<_>, Vec<_>) =
+            tree.faults().iter().map(|(id, fault)| (*id, fault.span)).unzip();
+        spans.sort_by_key(|span| (span.buffer, span.end(), span.at));
+        Faults { rows, spans, misread: None }
+    }
+
+    pub(super) fn has_byte(&self, buffer: BufferId, at: usize) -> bool {
+        let idx = self.spans.partition_point(|span| (span.buffer, span.end()) <= (buffer, at));
+        self.spans.get(idx).is_some_and(|span| span.contains(buffer, at))
+    }
+
+    pub(super) fn lacks_bytes_before(&self, buffer: BufferId, at: usize) -> bool {
+        let key = |span: &Span| (span.buffer, span.end(), span.at);
+        self.spans.binary_search_by_key(&(buffer, at, at), key).is_ok()
+    }
+}
+
+/// The most likely diagnosis or else the first error. A wrong checksum comes last, because it does
+/// not say which byte is wrong. Bytes that the capture lacks are no fault of the message.
+pub(crate) fn root_cause(tree: &Tree) -> Option<&NodeProblem> {
+    let is_error = |it: &Problem| it.severity == Severity::Error && it.code != Code::Gap;
+    let diagnosis = tree.problems().iter().find(|found| found.problem.code == Code::Diagnosis);
+    let errors = tree.problems().iter().filter(|found| is_error(&found.problem));
+    diagnosis.or_else(|| errors.min_by_key(|found| found.problem.code == Code::Checksum))
+}
+
+/// Each fault of the diagnosis, or else the root cause.
+pub(crate) fn causes(tree: &Tree) -> Vec<&Problem> {
+    let (mut causes, _) = diagnoses(tree);
+    if causes.is_empty() {
+        causes.extend(root_cause(tree).map(|found| &found.problem));
+    }
+    causes
+}
+
+/// The faults of the diagnosis, and the other guesses, which the tree does not follow.
+pub(super) fn diagnoses(tree: &Tree) -> (Vec<&Problem>, Vec<&Problem>) {
+    let (mut faults, mut alternatives) = (Vec::new(), Vec::new());
+    let is_sure = tree.confidence() == Some(Confidence::High);
+    for found in tree.problems().iter().filter(|found| found.problem.code == Code::Diagnosis) {
+        match is_sure || faults.is_empty() || tree.fault(found.node).is_some() {
+            true => faults.push(&found.problem),
+            false => alternatives.push(&found.problem),
+        }
+    }
+    (faults, alternatives)
+}
+
+impl OpenMessage {
+    /// Whether node `id` is at fault, or is folded and hides a node that is.
+    pub(super) fn is_faulty(&self, id: NodeId) -> bool {
+        let rows = &self.faults.rows;
+        rows.get(rows.partition_point(|&row| row < id)).is_some_and(|&next| {
+            self.rows().get(self.folding.row_of(&self.tree, next)) == Some(&id)
+        })
+    }
+
+    /// Whether node `id` may not be what the sender meant. Undecoded bytes claim no meaning.
+    pub(super) fn is_doubtful(&self, id: NodeId) -> bool {
+        let tree = &self.tree;
+        let is_misread = self.faults.misread.as_ref().is_some_and(|region| {
+            self.faults.rows.first().is_some_and(|&fault| id > fault) && region.covers(tree, id)
+        });
+        (is_misread || tree.is_guessed(id)) && !self.is_undecoded(id)
+    }
+
+    pub(super) fn is_undecoded(&self, id: NodeId) -> bool {
+        self.tree.node(id).is_some_and(|node| node.role == Role::Undecoded)
+    }
+
+    /// The node that shows a problem. One after the last byte is shown at that byte.
+    pub(super) fn node_of(&self, found: &NodeProblem) -> NodeId {
+        if self.tree.fault(found.node).is_some() {
+            return found.node;
+        }
+        let Span { buffer, at, .. } = found.problem.span;
+        let leaf = |at| self.leaves.at(&self.tree, buffer, at);
+        leaf(at).or_else(|| leaf(at.checked_sub(1)?)).unwrap_or(found.node)
+    }
+}
