@@ -5,7 +5,7 @@ use std::{borrow::Cow, fmt::Write};
 use super::{
     escape::{escape, escape_str},
     field_context::context_note,
-    hex::push_hex,
+    hex::{hex, push_hex},
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
@@ -110,7 +110,12 @@ fn value_text(tree: &Tree, id: NodeId, wording: Wording, truncation: Truncation)
     }
     // The usual notes on an encoding would describe bytes that were not sent.
     let is_length = matches!(node.role, Role::Length { .. } | Role::Size { .. });
-    let number = tree.value(id).filter(|_| is_length && !tree.is_hidden(id)).and_then(scalar_text);
+    let number = match tree.value(id).filter(|_| !tree.is_hidden(id)) {
+        Some(Value::Bytes(bytes @ [_, ..], Prefix::None)) if bytes.len() <= MAX_HEX_BYTES => {
+            Some(format!("0x{}", hex(bytes)))
+        }
+        value => value.filter(|_| is_length).and_then(scalar_text),
+    };
     let text = number.or(text).unwrap_or_else(|| "field".to_owned());
     let (before, after) = text.rsplit_once(&length_note_of(tree, id)).unwrap_or((&text, ""));
     Some(format!("{before}{after}{note}"))

@@ -81,6 +81,12 @@ impl Tree {
         note.map_or(&[], |note| &note.faults)
     }
 
+    /// Whether `problem` lists the guesses that the diagnosis found less likely.
+    pub(crate) fn is_alternative(&self, problem: &Problem) -> bool {
+        let mut notes = self.strict().readings.notes.iter();
+        notes.any(|note| note.faults.is_empty() && note.summary == *problem)
+    }
+
     /// How sure the diagnosis is; `None` without one.
     pub(crate) fn confidence(&self) -> Option<Confidence> {
         self.readings.confidence
@@ -142,12 +148,8 @@ impl Tree {
                 .is_some_and(|span| span.at >= self.readings.doubt_at)
     }
 
-    /// For a recovered tree, the sentence that says where the strict reading fails.
-    pub(crate) fn receiver_failure(&self) -> Option<String> {
-        self.receiver_failures().next()
-    }
-
-    /// That sentence, followed by one for each further problem that only the strict reading has.
+    /// For a recovered tree, the sentence that says where the strict reading fails, and one for each
+    /// further problem that only that reading has.
     pub(crate) fn receiver_failures(&self) -> impl Iterator<Item = String> {
         let strict = self.strict();
         let consequences = strict.causes.consequences.iter().filter(|_| self.is_recovered());
@@ -215,6 +217,7 @@ impl Tree {
                     && !self.problems.iter().any(is_taken)
             };
             let (severity, row) = match problem.code {
+                Code::Diagnosis if strict.is_alternative(problem) => (problem.severity, None),
                 Code::Diagnosis => (Severity::Error, self.faults().iter().find(is_row)),
                 Code::Orphan => (problem.severity, None),
                 _ => continue,

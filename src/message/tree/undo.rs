@@ -5,7 +5,7 @@
 
 use std::{ops::Range, sync::Arc};
 
-use super::{Builder, NodeId, NodeProblem, RowFault, Tree};
+use super::{Builder, NodeId, NodeProblem, RowFault, Tree, repair::leading_hex};
 use crate::protocol::decode::{Edit, EditEffect, EditMap, EditSite, PlacedEdit, other_field};
 use crate::protocol::event::{
     Code, Meaning, Node, Prefix, Problem, Role, Section, Shape, Sink, Value,
@@ -201,6 +201,11 @@ impl<'a> Undo<'a> {
                     && !placed.range.is_empty() =>
             {
                 (value, RowFault::wrong_length(edit, written))
+            }
+            // The correct number of a compact length is one that was never sent.
+            _ if is_length => {
+                let note = format!("expected {}", leading_hex(&edit.replacement));
+                (Value::Bytes(written, Prefix::None), fault.with_note(note))
             }
             _ => (value, fault),
         };

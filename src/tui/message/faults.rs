@@ -3,7 +3,6 @@
 use super::{leaf_index::LeafIndex, open_message::OpenMessage};
 use crate::analysis::model::MisreadRegion;
 use crate::message::tree::{NodeId, NodeProblem, Tree};
-use crate::protocol::decode::Confidence;
 use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::wire::{BufferId, Span};
 
@@ -65,15 +64,10 @@ pub(crate) fn causes(tree: &Tree) -> Vec<&Problem> {
 
 /// The faults of the diagnosis, and the other guesses, which the tree does not follow.
 pub(super) fn diagnoses(tree: &Tree) -> (Vec<&Problem>, Vec<&Problem>) {
-    let (mut faults, mut alternatives) = (Vec::new(), Vec::new());
-    let is_sure = tree.confidence() == Some(Confidence::High);
-    for found in tree.problems().iter().filter(|found| found.problem.code == Code::Diagnosis) {
-        match is_sure || faults.is_empty() || tree.fault(found.node).is_some() {
-            true => faults.push(&found.problem),
-            false => alternatives.push(&found.problem),
-        }
-    }
-    (faults, alternatives)
+    let problems = tree.problems().iter().map(|found| &found.problem);
+    problems
+        .filter(|problem| problem.code == Code::Diagnosis)
+        .partition(|it| !tree.is_alternative(it))
 }
 
 impl OpenMessage {
