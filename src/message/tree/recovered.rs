@@ -158,11 +158,11 @@ impl Tree {
         problems.into_iter().enumerate().map(|(idx, found)| {
             let Problem { severity, code, span, message, .. } = &found.problem;
             let lead = match (idx, severity) {
-                (0, Severity::Error | Severity::Warning) => "a strict receiver fails".to_owned(),
-                _ => format!("strict reading: {}", severity.name()),
+                (0, Severity::Error | Severity::Warning) => "a strict receiver fails",
+                _ => "in the strict reading",
             };
             let place = format!("0x{:04x} {}", span.at, strict.problem_path(found));
-            format!("{lead} [{code}] at {}: {message}", place.trim_end())
+            format!("{} [{code}] {lead} at {}: {message}", severity.name(), place.trim_end())
         })
     }
 

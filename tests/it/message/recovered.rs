@@ -39,7 +39,7 @@ fn missing_fields_have_rows_and_the_rest_keeps_its_offsets() {
     assert_eq!(row(&text, "ClusterId"), "string missing [0x004a, 0B] versions 2+ have it");
     assert!(row(&text, "ControllerId").contains("[0x004a, 4B]"), "{text}");
     assert!(!text.contains("undecoded"), "{text}");
-    for line in ["fault [diagnosis] [0x0008, 0B]", "fault [diagnosis] [0x004a, 0B]"] {
+    for line in ["note [diagnosis] [0x0008, 0B]", "note [diagnosis] [0x004a, 0B]"] {
         assert!(text.contains(line), "{text}");
     }
     assert_eq!(text.matches("a strict receiver fails").count(), 1, "{text}");

@@ -32,8 +32,10 @@ pub(super) fn fitted_problems<'a>(
 ) -> fmt::Result {
     for found in selected {
         let problem = &found.problem;
-        let (label, severity) = problem_label(tree, problem);
-        let style = palette.severity(severity);
+        let style = palette.severity(problem_label(tree, problem).1);
+        // Scripts match the start of the line, so it has the severity that JSON has.
+        let is_diagnosis = problem.code == Code::Diagnosis;
+        let label = if is_diagnosis { Severity::Note } else { problem.severity }.name();
         let path = tree.problem_path(found);
         write!(out, "{style}{label}{style:#} [{}] {}", problem.code, range(problem.span),)?;
         if let Some(source) = source(found) {
@@ -43,7 +45,7 @@ pub(super) fn fitted_problems<'a>(
             write!(out, " {path}")?;
         }
         let message = escape_str(&problem.message);
-        if problem.code == Code::Diagnosis {
+        if is_diagnosis {
             writeln!(out, ": {style}{message}{style:#}")?;
             caret(out, tree, problem.span, columns)?;
         } else {

@@ -464,6 +464,7 @@ impl<'a> Case<'a> {
                     repair.message
                 ),
                 fixes: Vec::new(),
+                cost: cost::CERTAIN,
                 ..repair
             })
             .collect()
