@@ -346,7 +346,10 @@ impl<S: Sink> EntryReader<'_, S> {
         if batch.attributes.timestamp_type() == TimestampType::CreateTime
             && let Some(latest) = totals.max_timestamp.filter(|&latest| latest != stored)
         {
-            let cause = match latest.checked_sub(batch.base_timestamp) == Some(stored) {
+            // An unset max_timestamp equals a delta of 0, which is too small to be a timestamp.
+            let is_absolute = latest.checked_sub(batch.base_timestamp) == Some(stored)
+                && (1..=stored).contains(&batch.base_timestamp);
+            let cause = match is_absolute {
                 true => ": its timestamp_delta is a timestamp, not relative to base_timestamp",
                 false => "",
             };
