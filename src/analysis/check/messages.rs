@@ -1,7 +1,7 @@
 //! Validates messages and their records against the definitions.
 //!
 //! A message is decoded again if the index counted problems in its exchange, or if it has
-//! records, which indexing does not validate. Only the first message of each finding is diagnosed.
+//! content that indexing does not validate. Only the first message of each finding is diagnosed.
 
 use super::{
     Severity,
@@ -41,7 +41,9 @@ pub(super) fn check(
     let messages = index.exchanges().filter(|exchange| keep(exchange)).flat_map(|exchange| {
         [Direction::Request, Direction::Response]
             .into_iter()
-            .filter(move |&direction| exchange.problems > 0 || has_records(&exchange, direction))
+            .filter(move |&direction| {
+                exchange.problems > 0 || needs_validation(&exchange, direction)
+            })
             .filter_map(move |direction| {
                 let size = exchange.message(direction)?.captured;
                 Some(MessageRef { n: exchange.n, direction, size })
@@ -105,12 +107,12 @@ pub(super) fn check(
     let _ = map_in_order(messages, |message| message.size as usize, decode, report);
 }
 
-/// Whether a message is a Produce request, or a response with records.
-fn has_records(exchange: &Exchange, direction: Direction) -> bool {
-    let is_produce = matches!(exchange.api, Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE);
-    match direction {
-        Direction::Request => is_produce,
-        Direction::Response => !is_produce && exchange.records > 0,
+/// Whether a message has records, or is a request that a broker may reject for its values.
+fn needs_validation(exchange: &Exchange, direction: Direction) -> bool {
+    match (direction, exchange.api_key()) {
+        (Direction::Request, ApiKey::API_VERSIONS) => !exchange.is_accepted(),
+        (Direction::Request, api) => api == ApiKey::PRODUCE,
+        (Direction::Response, api) => api != ApiKey::PRODUCE && exchange.records > 0,
     }
 }
 

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{
     Codec,
-    decompress::linked_lz4_flag,
+    decompress::{Decompressed, linked_lz4_flag},
     header::{
         ATTRIBUTES_AT, BASE_SEQUENCE_AT, BatchHeader, LOG_OVERHEAD, MAGIC_AT, RECORDS_COUNT_AT,
         declared_len,
@@ -134,17 +134,24 @@ impl<S: Sink> Walker<'_, S> {
         }
     }
 
-    /// Checks the produced LZ4 frame `bytes` at `span`, as `Lz4BlockInputStream` does.
-    pub(super) fn check_produced_lz4(&mut self, bytes: &[u8], span: Span) {
+    /// Checks the produced LZ4 data `bytes` at `span`, as `Lz4BlockInputStream` does.
+    pub(super) fn check_produced_lz4(&mut self, bytes: &[u8], span: Span, output: &Decompressed) {
         if let Some(at) = linked_lz4_flag(bytes) {
             let message = "the lz4 frame has linked blocks, but brokers require independent ones \
                            (bit 5 of its flags)";
             let flags = Span { at: span.at + at, len: 1, ..span };
             self.reject_value(FieldRef::Here, flags, message.to_owned());
         }
+        if let Some(frame) = &output.later_lz4_frame {
+            let message =
+                "found records after the first lz4 frame, but brokers read only one frame";
+            let frame = Span { at: span.at + frame.start, len: frame.len(), ..span };
+            self.reject_value(FieldRef::Here, frame, message.to_owned());
+        }
     }
 
-    fn reject_value(&mut self, place: impl Into<FieldRef>, span: Span, message: String) {
+    /// Reports a well-formed value because of which a broker rejects the request.
+    pub(crate) fn reject_value(&mut self, place: impl Into<FieldRef>, span: Span, message: String) {
         let problem = Problem::error(Code::Inconsistent, place, span, message);
         self.rejection(RejectedAt::Content, problem);
     }

@@ -320,8 +320,12 @@ fn smallest_instances_round_trip() {
     for plan in plans() {
         let bytes = smallest(plan);
         let (json, problems) = decoded(plan, &bytes);
-        // Brokers reject a batch without records.
-        let n_rejections = usize::from(plan.name == "ProduceRequest");
+        // Brokers reject a batch without records, and an empty software name and version.
+        let n_rejections = match (plan.name, plan.version) {
+            ("ProduceRequest", _) => 1,
+            ("ApiVersionsRequest", 3..) => 2,
+            _ => 0,
+        };
         assert_eq!(problems, n_rejections, "{} {}", plan.name, plan.version);
         let again = body(plan, &json);
         assert_eq!(again.as_ref(), Ok(&bytes), "{} {}", plan.name, plan.version);

@@ -10,7 +10,7 @@ use lz4_flex::frame::{BlockMode, FrameEncoder, FrameInfo};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    batch_builder::Batch,
+    batch_builder::{Batch, compress},
     capture_builder::{Traffic, lines},
     payload::hex,
     program::kafscope,
@@ -41,6 +41,13 @@ fn frame(request: &Json) -> String {
     ))
 }
 
+/// A batch whose first `len` bytes of records are in one LZ4 frame, and the rest in another.
+fn two_lz4_frames(len: usize) -> Batch {
+    let records = batch().records;
+    let frames = [&records[..len], &records[len..]].map(|part| compress(Codec::Lz4, part));
+    Batch { attributes: 3, records: frames.concat(), ..batch() }
+}
+
 /// Requests that Kafka rejects, each with the end of the path of its faulty field.
 fn rejected() -> Vec<(Json, &'static str)> {
     let with = |batch: Batch| request(1, Some(&batch.bytes()));
@@ -53,6 +60,8 @@ fn rejected() -> Vec<(Json, &'static str)> {
         (with(Batch { attributes: 0x10, ..batch() }), "attributes"),
         (with(Batch::new(0, 0)), "records_count"),
         (with(Batch { attributes: 3, records: linked.finish().unwrap(), ..batch() }), "records"),
+        (with(two_lz4_frames(0)), "records"),
+        (with(two_lz4_frames(5)), "records"),
         (with(batch().compressed(Codec::Zstd)), "Records"),
     ]
 }
@@ -107,4 +116,64 @@ fn only_the_errors_that_follow_from_the_diagnosis_are_one_line() {
     assert!(short.contains("base_offset is 5") && !short.contains("[frame-size] ["), "{short}");
     assert!(decode("--wide").contains("[frame-size] ["));
     assert!(decode("--json").contains("\"frame-size\""));
+}
+
+fn decode_batch(batch: &Batch) -> Json {
+    lines(&kafscope(&["decode", "--json"], frame(&request(1, Some(&batch.bytes()))))).remove(0)
+}
+
+#[test]
+fn an_empty_lz4_frame_after_the_records_is_accepted() {
+    assert_eq!(problems(&decode_batch(&two_lz4_frames(batch().records.len()))), []);
+}
+
+#[test]
+fn a_timestamp_delta_is_called_a_timestamp_only_if_it_can_be_one() {
+    let time = batch().base_timestamp;
+    for (delta, is_timestamp) in [(0, false), (250, false), (time, true), (time + 250, true)] {
+        let batch = Batch::new(0, time).record(delta, None, Some(b"value"), &[]);
+        let said = decode_batch(&Batch { max_timestamp: delta, ..batch })["problems"].to_string();
+        assert!(said.contains(&format!("max_timestamp is {delta},")), "{said}");
+        assert_eq!(said.contains("timestamp_delta"), is_timestamp, "{said}");
+    }
+}
+
+#[test]
+fn invalid_client_software_is_reported_by_decode_show_and_check() {
+    let catalogue = Catalogue::current();
+    let plan = catalogue.plan("ApiVersionsRequest", 3).unwrap();
+    for (name, version, expected) in [
+        ("a", "1.0-RC.1", None),
+        ("my client", "1", Some("ClientSoftwareName contains ' '")),
+        ("café", "1", Some("ClientSoftwareName contains 'é'")),
+        (".net", "1", Some("ClientSoftwareName starts with '.'")),
+        ("lib", "1_0", Some("ClientSoftwareVersion contains '_'")),
+        ("lib", "1-", Some("ClientSoftwareVersion ends with '-'")),
+        ("lib", "", Some("ClientSoftwareVersion is empty")),
+    ] {
+        let request = json!({ "ClientSoftwareName": name, "ClientSoftwareVersion": version });
+        let body = body(plan, &request).unwrap();
+        let frame = request_frame(catalogue, ApiKey::API_VERSIONS, 3, 7, Some("shop"), &body);
+        let [accepted, rejected] = [0, 42].map(|code| {
+            let mut traffic = Traffic::new();
+            traffic.exchange(
+                1,
+                "shop",
+                ("ApiVersions", 3),
+                &request,
+                &json!({ "ErrorCode": code }),
+            );
+            traffic
+        });
+        for run in [
+            kafscope(&["decode", "--json"], hex(&frame)),
+            kafscope(&["show", "-", "1", "--json"], rejected.file()),
+            kafscope(&["check", "-", "--json"], rejected.file()),
+        ] {
+            let is_reported = run.stdout.contains(expected.unwrap_or("but brokers"));
+            assert_eq!(is_reported, expected.is_some(), "{request}: {}", run.stdout);
+        }
+        let findings = accepted.json(&["check"]);
+        assert!(findings.iter().all(|finding| finding["kind"] != "malformed"), "{findings:?}");
+    }
 }

@@ -44,7 +44,7 @@ impl Sample {
         {
             let key = ApiKey::parse(api).unwrap();
             let id = idx as i32;
-            let request = request_frame(
+            let mut request = request_frame(
                 catalogue,
                 key,
                 version,
@@ -52,6 +52,10 @@ impl Sample {
                 Some("console-producer"),
                 body(&format!("{api}Request"), version),
             );
+            if key == ApiKey::API_VERSIONS {
+                // Brokers reject the underscore in the vector's software name.
+                *request.iter_mut().find(|byte| **byte == b'_').unwrap() = b'-';
+            }
             let response = response_frame(
                 catalogue,
                 key,

@@ -160,6 +160,9 @@ impl<S: Sink> Walker<'_, S> {
                 format!("string is not valid UTF-8 at byte {}", error.valid_up_to()),
             );
         }
+        if matches!(node.name, "ClientSoftwareName" | "ClientSoftwareVersion") {
+            self.check_client_software(node, text, span);
+        }
         self.value(node, Value::String(text, prefix), span);
         Ok(())
     }

@@ -4,6 +4,7 @@
 //! The decoders in the sub-modules are mutually recursive, because a bytes field can contain
 //! another structure or message.
 
+mod client_software;
 mod embedded;
 mod field;
 mod gaps;

@@ -116,6 +116,8 @@ impl<'a> FrameReader<'a> {
         }
         if len == 0 {
             out.count_empty_part(from..self.input.end())?;
+        } else if from > 0 {
+            out.later_lz4_frame.get_or_insert(from..self.input.at());
         }
         Ok(())
     }

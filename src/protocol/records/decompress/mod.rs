@@ -65,6 +65,8 @@ pub(super) struct Decompressed {
     pub problems: Vec<CodecProblem>,
     /// The number of empty members, frames or blocks so far.
     empty: u32,
+    /// The input of the first LZ4 frame that has content and follows another frame.
+    pub later_lz4_frame: Option<Range<usize>>,
 }
 
 /// Decompresses `input` to at most `limit` bytes. `magic` is the enclosing record format, which

@@ -92,9 +92,6 @@ impl<S: Sink> EntryReader<'_, S> {
                 ..node
             };
             walker.value(&leaf, Value::Bytes(bytes, Prefix::None), source);
-            if self.source == Source::Produce && field.codec == Codec::Lz4 {
-                walker.check_produced_lz4(bytes, source);
-            }
             self.decompress_into(walker, &field, bytes, source, read)
         });
     }
@@ -119,6 +116,9 @@ impl<S: Sink> EntryReader<'_, S> {
             limits::MAX_DECOMPRESSED_BYTES + limits::DECOMPRESSED_PER_BYTE * self.message_len;
         let limit = max_bytes.saturating_sub(walker.decompression_usage().bytes);
         let output = decompress(field.codec, field.magic, bytes, limit);
+        if self.source == Source::Produce && field.codec == Codec::Lz4 {
+            walker.check_produced_lz4(bytes, source, &output);
+        }
         let is_complete = !output.is_partial();
         let mut has_errors = false;
         for problem in output.problems {
