@@ -1,8 +1,9 @@
 //! Compares the commands that decode messages with `list` on real cluster traffic, and `records`
-//! with Kafka's DumpLogSegments on a log segment, and `decode` of broken and correct messages.
+//! with Kafka's DumpLogSegments on a log segment, and broken messages with correct ones.
 //!
 //! Run `cargo bench --bench commands [-- MEGABYTES]`. `KAFKA_CLASSPATH` names Kafka's jars if
 //! `tests/interop` has not downloaded them. The inputs are cached in `target/bench`.
+//! `-- broken` measures only the broken messages.
 
 #![allow(
     clippy::expect_used,
@@ -13,6 +14,8 @@
     unreachable_pub
 )]
 
+#[path = "messages/broken.rs"]
+mod broken;
 #[allow(dead_code, reason = "shared with other benchmarks")]
 #[path = "traffic/command.rs"]
 mod command;
@@ -23,11 +26,6 @@ mod traffic;
 use std::{env, fs};
 
 use command::{Measurement, kafscope, measure, succeeds};
-use kafscope::{
-    encode::{body, response_frame},
-    schema::{ApiKey, Catalogue},
-};
-use serde_json::json;
 
 /// Runs per kafscope command. The fastest, which had the least interference, is reported.
 const RUNS: usize = 5;
@@ -52,49 +50,13 @@ const DUMP_CLASSES: [&str; 2] =
 
 fn main() {
     let megabytes = command::number_argument().unwrap_or(100);
-    broken_versus_correct();
+    broken::versus_correct();
+    if env::args().any(|argument| argument == "broken") {
+        return;
+    }
     versus_list(megabytes);
     check_small_requests(megabytes);
     versus_dump_log_segments(megabytes);
-}
-
-/// `decode` of a Metadata response of 10 KB with each kind of mistake, and of its correct twin.
-fn broken_versus_correct() {
-    let correct = metadata_response(7);
-    let (len, middle) = (correct.len(), correct.len() / 2);
-    let time = |body: &[u8]| {
-        let frame = response_frame(Catalogue::current(), ApiKey(3), 7, 1, body);
-        let file = tempfile::NamedTempFile::new().unwrap();
-        fs::write(&file, String::from_iter(frame.iter().map(|byte| format!("{byte:02x}"))))
-            .unwrap();
-        let path = file.path().to_str().unwrap();
-        let args = ["decode", path, "--response", "--api", "Metadata", "--version", "7"];
-        measure(RUNS, &kafscope(), &args)
-    };
-    let twin = time(&correct);
-    println!("decode, {len} bytes\n{}", row("correct", &twin));
-    for (name, broken) in [
-        ("fields of version 1", metadata_response(1)),
-        ("the last field missing", correct[..len - 4].to_vec()),
-        ("a byte missing in the middle", [&correct[..middle], &correct[middle + 1..]].concat()),
-        ("the second half overwritten", [&correct[..middle], &vec![0x5a; len - middle]].concat()),
-    ] {
-        let usage = time(&broken);
-        println!("{} {:>6.1}x", row(name, &usage), usage.time.div_duration_f64(twin.time));
-    }
-    println!();
-}
-
-/// The body of a Metadata response with 200 partitions.
-fn metadata_response(version: i16) -> Vec<u8> {
-    let partition = |idx: usize| {
-        let nodes = [1 + idx % 3, 1 + (idx + 1) % 3, 1 + (idx + 2) % 3];
-        json!({"PartitionIndex": idx, "LeaderId": nodes[0], "ReplicaNodes": nodes, "IsrNodes": nodes})
-    };
-    let topic = |idx: usize| json!({"Name": format!("orders-{idx}"), "Partitions": Vec::from_iter((0..20).map(partition))});
-    let broker = json!({"NodeId": 1, "Host": "broker-1.example", "Port": 9092});
-    let values = json!({"Brokers": [broker], "Topics": Vec::from_iter((0..10).map(topic))});
-    body(Catalogue::current().plan("MetadataResponse", version).unwrap(), &values).unwrap()
 }
 
 /// The worst case for `check`: every message is decoded, and `list` has little to do.

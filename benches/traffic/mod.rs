@@ -101,6 +101,15 @@ pub fn write_cached(path: String, write: impl FnOnce(&mut BufWriter<File>)) -> S
     })
 }
 
+/// Writes a capture of one connection with these request and response frames.
+pub fn write_exchanges(file: &str, exchanges: impl Iterator<Item = [Vec<u8>; 2]>) {
+    let mut capture = Capture::create(file);
+    for [request, response] in exchanges {
+        capture.send(0, Direction::Request, &request);
+        capture.send(0, Direction::Response, &response);
+    }
+}
+
 /// A request and its response, encoded once.
 struct Exchange {
     api: ApiKey,

@@ -1,0 +1,145 @@
+//! Compares commands on broken messages with the same commands on their correct twins.
+
+use std::fs::{self, File};
+
+use kafscope::{
+    encode::{body, request_frame, response_frame},
+    schema::{ApiKey, Catalogue},
+};
+use serde::Deserialize;
+use serde_json::json;
+use tempfile::NamedTempFile;
+
+use crate::{
+    RUNS,
+    command::{Measurement, kafscope, measure},
+    row, traffic,
+};
+
+const METADATA: ApiKey = ApiKey(3);
+
+/// The version that the Metadata responses claim. It added LeaderEpoch to each partition.
+const VERSION: i16 = 7;
+
+/// One line of `tests/data/encoder-bugs.jsonl.zst`, with frames in hex.
+#[derive(Deserialize)]
+struct Bug {
+    name: String,
+    args: Vec<String>,
+    input: Vec<String>,
+    correct: Vec<String>,
+}
+
+pub fn versus_correct() {
+    encoder_bugs();
+    kinds_of_mistake();
+    growth();
+    repeated_bug();
+}
+
+fn encoder_bugs() {
+    let lines = zstd::decode_all(File::open("tests/data/encoder-bugs.jsonl.zst").unwrap()).unwrap();
+    let mut ratios = Vec::new();
+    for bug in serde_json::Deserializer::from_slice(&lines).into_iter::<Bug>() {
+        let Bug { name, args, input, correct } = bug.unwrap();
+        let args = Vec::from_iter(args.iter().map(String::as_str));
+        let [broken, twin] = [input, correct].map(|frames| decode(RUNS, &frames.join("\n"), &args));
+        ratios.push((broken.time.div_duration_f64(twin.time), name));
+    }
+    ratios.sort_by(|a, b| a.0.total_cmp(&b.0));
+    println!("decode, {} bugs of real encoders: time relative to the twin", ratios.len());
+    for (rank, percent) in [("median", 50), ("90th percentile", 90), ("worst", 100)] {
+        let (ratio, name) = &ratios[(ratios.len() - 1) * percent / 100];
+        println!("  {rank:<16} {ratio:>6.1}x  {name}");
+    }
+}
+
+fn kinds_of_mistake() {
+    let correct = metadata_response(VERSION, 10);
+    let (len, middle) = (correct.len(), correct.len() / 2);
+    let twin = decode_response(RUNS, &correct);
+    println!("\ndecode, {len} bytes: time and peak memory, and their ratios to the twin");
+    report("correct", &twin, &twin);
+    for (name, broken) in [
+        ("fields of version 1", metadata_response(1, 10)),
+        ("the last field missing", correct[..len - 4].to_vec()),
+        ("a byte missing in the middle", [&correct[..middle], &correct[middle + 1..]].concat()),
+        ("the second half overwritten", [&correct[..middle], &vec![0x5a; len - middle]].concat()),
+        ("three faults", with_three_faults(10)),
+    ] {
+        report(name, &decode_response(RUNS, &broken), &twin);
+    }
+}
+
+/// From 100 KB to 10 MB. The ratios stay level if the diagnosis is linear, as decoding is.
+fn growth() {
+    println!("\ndecode, three faults in larger messages");
+    for (n_topics, runs) in [(100, RUNS), (1_000, 2), (10_000, 1)] {
+        let correct = metadata_response(VERSION, n_topics);
+        let twin = decode_response(runs, &correct);
+        let broken = decode_response(runs, &with_three_faults(n_topics));
+        report(&format!("{} bytes", correct.len()), &broken, &twin);
+    }
+}
+
+fn repeated_bug() {
+    const N_EXCHANGES: i32 = 10_000;
+    let (catalogue, api) = (Catalogue::current(), METADATA);
+    let plan = catalogue.plan("MetadataRequest", VERSION).unwrap();
+    let request = body(plan, &json!({"Topics": [{"Name": "orders-0"}]})).unwrap();
+    let [twin, broken] = [VERSION, VERSION - 1].map(|layout| {
+        let response = metadata_response(layout, 1);
+        let exchange = |id| {
+            [
+                request_frame(catalogue, api, VERSION, id, Some("shop"), &request),
+                response_frame(catalogue, api, VERSION, id, &response),
+            ]
+        };
+        let file = NamedTempFile::new().unwrap();
+        let path = file.path().to_str().unwrap();
+        traffic::write_exchanges(path, (0..N_EXCHANGES).map(exchange));
+        measure(3, &kafscope(), &["list", "--json", path])
+    });
+    println!("\nlist --json, {N_EXCHANGES} exchanges");
+    report("correct", &twin, &twin);
+    report("no LeaderEpoch in any response", &broken, &twin);
+    println!();
+}
+
+/// A body without LeaderEpoch, with an int16 count of Brokers and an int64 NodeId.
+fn with_three_faults(n_topics: usize) -> Vec<u8> {
+    let body = metadata_response(VERSION - 1, n_topics);
+    let (throttle_time, short_count, from_node_id) = (&body[..4], &body[6..8], &body[8..]);
+    [throttle_time, short_count, &[0; 4], from_node_id].concat()
+}
+
+/// The body of a Metadata response, with about 1 KB per topic.
+fn metadata_response(version: i16, n_topics: usize) -> Vec<u8> {
+    let partition = |idx: usize| {
+        let nodes = [1 + idx % 3, 1 + (idx + 1) % 3, 1 + (idx + 2) % 3];
+        json!({"PartitionIndex": idx, "LeaderId": nodes[0], "ReplicaNodes": nodes, "IsrNodes": nodes})
+    };
+    let partitions = Vec::from_iter((0..20).map(partition));
+    let topic = |idx: usize| json!({"Name": format!("orders-{idx}"), "Partitions": partitions});
+    let broker = json!({"NodeId": 1, "Host": "broker-1.example", "Port": 9092});
+    let values = json!({"Brokers": [broker], "Topics": Vec::from_iter((0..n_topics).map(topic))});
+    body(Catalogue::current().plan("MetadataResponse", version).unwrap(), &values).unwrap()
+}
+
+fn decode_response(runs: usize, body: &[u8]) -> Measurement {
+    let frame = response_frame(Catalogue::current(), METADATA, VERSION, 1, body);
+    let text = String::from_iter(frame.iter().map(|byte| format!("{byte:02x}")));
+    decode(runs, &text, &["--response", "--api", "Metadata", "--version", &VERSION.to_string()])
+}
+
+fn decode(runs: usize, text: &str, args: &[&str]) -> Measurement {
+    let file = NamedTempFile::new().unwrap();
+    fs::write(&file, text).unwrap();
+    measure(runs, &kafscope(), &[&["decode", file.path().to_str().unwrap()], args].concat())
+}
+
+fn report(name: &str, usage: &Measurement, twin: &Measurement) {
+    let time = usage.time.div_duration_f64(twin.time);
+    let memory = usage.memory as f64 / twin.memory as f64;
+    println!("{} {time:>6.1}x {memory:>5.1}x", row(name, usage));
+}
