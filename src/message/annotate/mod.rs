@@ -4,11 +4,13 @@
 
 mod repair;
 
+use std::cell::Cell;
+
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    Confidence, DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject,
-    diagnose_fully, diagnose_records, group_type_of, repair_notes, request, request_as, response,
-    response_given, split_messages, structure, structure_from, topic_log,
+    DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_given,
+    diagnose_records, group_type_of, request, request_as, response, response_given, split_messages,
+    structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -186,21 +188,21 @@ pub(crate) fn add_diagnosis(
 pub(crate) fn add_diagnosis_given(
     catalogue: &'static Catalogue,
     subject: Subject,
-    premises: Premises,
+    premises: Premises<'_>,
     bytes: &[u8],
     tree: &mut Tree,
 ) -> bool {
-    let found = diagnose_fully(catalogue, subject, premises, bytes);
-    let is_confident = found.repairs.first().is_some_and(Repair::is_confident);
-    let has_fix = found.repairs.first().is_some_and(|best| best.first_result(bytes).is_some());
+    let repairs = diagnose_given(catalogue, subject, premises, bytes);
+    let is_confident = repairs.first().is_some_and(Repair::is_confident);
     let context = group_context(tree);
-    repair::apply(tree, found.repairs, &|fix, bytes| {
-        examine(catalogue, subject, premises, context, fix.is_several, bytes)
+    // A fix may add a size prefix, which later steps must expect.
+    let subject = Cell::new(subject);
+    repair::apply(tree, repairs, &|fix, bytes| {
+        let (trees, now) = decode_repaired(catalogue, subject.get(), premises, context, fix, bytes);
+        subject.set(now);
+        let is_final = fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
+        (trees, if is_final { Vec::new() } else { diagnose_given(catalogue, now, premises, bytes) })
     });
-    for problem in repair_notes(&found.content_repairs).into_iter().filter(|_| !has_fix) {
-        tree.add_problem(problem);
-        tree.set_confidence(tree.confidence().unwrap_or(Confidence::Low), 0);
-    }
     is_confident
 }
 
@@ -213,32 +215,14 @@ fn group_context(tree: &Tree) -> Context {
     Context { group: group.unwrap_or_default(), ..Context::default() }
 }
 
-/// Decodes and diagnoses the bytes of `subject` after a repair.
-fn examine(
-    catalogue: &'static Catalogue,
-    subject: Subject,
-    premises: Premises,
-    context: Context,
-    is_several: bool,
-    bytes: &[u8],
-) -> (Vec<Tree>, Vec<Repair>) {
-    let (trees, subject) =
-        decode_repaired(catalogue, subject, premises, context, is_several, bytes);
-    let repairs = match !is_several && trees.iter().any(Tree::needs_diagnosis) {
-        true => diagnose_fully(catalogue, subject, premises, bytes).repairs,
-        false => Vec::new(),
-    };
-    (trees, repairs)
-}
-
 /// Decodes the bytes of `subject` after a repair, and returns what they are now: the repair may
 /// have added a size prefix.
 fn decode_repaired(
     catalogue: &'static Catalogue,
     mut subject: Subject,
-    premises: Premises,
+    premises: Premises<'_>,
     context: Context,
-    is_several: bool,
+    fix: &Fix,
     bytes: &[u8],
 ) -> (Vec<Tree>, Subject) {
     let tree = match subject {
@@ -249,16 +233,16 @@ fn decode_repaired(
         Subject::Message(claim, framing) => {
             let decode =
                 |framing, bytes| decode_message_given(catalogue, claim, framing, context, bytes).0;
-            if is_several {
+            if fix.is_several {
                 let frames = split_messages(catalogue, claim, bytes).into_iter();
                 let frames = frames.filter_map(|frame| bytes.get(frame.range));
                 let trees = frames.map(|frame| decode(Framing::Sized, frame));
                 return (trees.collect(), subject);
             }
             let tree = decode(framing, bytes);
-            let sized = (framing == Framing::Bare && tree.has_errors())
+            let sized = (framing == Framing::Bare && (fix.is_sized || tree.has_errors()))
                 .then(|| decode(Framing::Sized, bytes))
-                .filter(|sized| !sized.has_errors());
+                .filter(|sized| fix.is_sized || !sized.has_errors());
             if sized.is_some() {
                 subject = Subject::Message(claim, Framing::Sized);
             }

@@ -8,10 +8,9 @@ use std::sync::Arc;
 
 use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{
-    Choice, Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, choose_repair,
-    diagnosis_notes,
+    Confidence, DiagnosisNote, Edit, EditMap, Fix, Repair, diagnosis_notes,
 };
-use crate::protocol::event::{Role, Value};
+use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Steps for one message. Each faulty record batch takes one.
@@ -25,6 +24,8 @@ const MIN_STEPS: usize = 3;
 
 const WRONG_CHECKSUM: &str = "the CRC does not match the bytes that it covers; if they are \
                               damaged, the new CRC hides that";
+
+const UPDATED_CHECKSUM: &str = "the CRC was right, and is updated for the new bytes";
 
 /// Decodes and diagnoses the result of a fix: one tree for each message in it.
 pub(super) type Examine<'a> = &'a dyn Fn(&Fix, &[u8]) -> (Vec<Tree>, Vec<Repair>);
@@ -51,10 +52,17 @@ struct Steps {
 pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: Examine<'_>) {
     let steps = Steps::take(tree, repairs, examine);
     steps.report(tree);
-    tree.set_repair(steps.repair(tree));
+    let mut repair = steps.repair(tree);
+    let checksum_idx = steps.taken.iter().position(|step| step.repairs.is_empty());
     if let Some(recovery) = steps.into_recovery() {
         tree.set_recovery(recovery);
     }
+    if let Some(step) = checksum_idx.and_then(|idx| repair.as_mut().ok()?.steps.get_mut(idx))
+        && tree.shown().problems().iter().all(|found| found.problem.code != Code::Checksum)
+    {
+        step.reason = UPDATED_CHECKSUM.to_owned();
+    }
+    tree.set_repair(repair);
 }
 
 impl Steps {
@@ -91,12 +99,11 @@ impl Steps {
         let [tree] = self.trees(original) else {
             return None;
         };
-        if let Some(best) = self.remaining.first() {
-            return best.first_result(&self.bytes).map(|(fix, result)| (fix.clone(), result));
-        }
-        let edits = Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)));
-        let result = Edit::apply(&edits, &self.bytes)?;
-        Some((Fix::of(edits), result))
+        let fix = match self.remaining.first() {
+            Some(best) => best.fix.clone()?,
+            None => Fix::of(Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)))),
+        };
+        Edit::apply(&fix.edits, &self.bytes).map(|result| (fix, result))
     }
 
     /// The trees after the last step.
@@ -112,20 +119,21 @@ impl Steps {
     /// Adds each fault at its offset in the original bytes, and marks the errors that it causes.
     fn report(&self, tree: &mut Tree) {
         let drawable = self.drawable();
-        let diagnoses = self.taken.iter().map(|step| (&step.repairs, &step.bytes));
-        let diagnoses = diagnoses.chain([(&self.remaining, &self.bytes)]).take(drawable.len() + 1);
+        let diagnoses = self.taken.iter().map(|step| &step.repairs);
+        let diagnoses = diagnoses.chain([&self.remaining]).take(drawable.len() + 1);
         let maps = Vec::from_iter(drawable.iter().map(|step| EditMap::new(&step.fix.edits)));
         let mut notes: Vec<DiagnosisNote> = Vec::new();
         let mut doubt_at = None;
-        for (n_earlier, (repairs, bytes)) in diagnoses.enumerate() {
+        for (n_earlier, repairs) in diagnoses.enumerate() {
             let original = |span: Span| {
                 maps.iter().take(n_earlier).rev().fold(span, |span, map| map.span(span))
             };
             let Some(best) = repairs.first() else {
                 break;
             };
-            if Confidence::of(repairs, bytes) == Confidence::Low {
-                doubt_at.get_or_insert(original(best.span).at);
+            if best.confidence == Confidence::Low {
+                doubt_at
+                    .get_or_insert(original(Span { at: best.doubt_at, len: 0, ..best.span }).at);
             }
             let confidence = doubt_at.map_or(Confidence::High, |_| Confidence::Low);
             tree.set_confidence(confidence, doubt_at.unwrap_or(0));
@@ -176,15 +184,11 @@ impl Step {
     /// The report of this step, or why it may not be part of a repair.
     fn approved(&self) -> Result<RepairStep, NoRepair> {
         let mut messages = self.repairs.iter().map(|repair| repair.message.clone());
-        match choose_repair(&self.repairs, &self.bytes) {
-            Choice::Ambiguous(tied) => return Err(NoRepair::Ambiguous(tied)),
-            Choice::Doubtful(Doubt::Implausible) => {
-                return Err(NoRepair::Implausible(messages.collect()));
-            }
-            Choice::Doubtful(Doubt::RemovesData) => {
-                return Err(NoRepair::RemovesData(messages.collect()));
-            }
-            Choice::Apply | Choice::Unknown => {}
+        if self.fix.is_partial {
+            return Err(NoRepair::Unknown(messages.next().unwrap_or_default()));
+        }
+        if let Some(doubt) = self.fix.doubt {
+            return Err(NoRepair::Declined(doubt, messages.collect()));
         }
         let changes = self.fix.edits.iter().filter_map(|edit| {
             let old = self.bytes.get(edit.range.clone())?;
@@ -193,7 +197,6 @@ impl Step {
         Ok(RepairStep {
             reason: messages.next().unwrap_or_else(|| WRONG_CHECKSUM.to_owned()),
             changes: changes.collect(),
-            alternatives: messages.collect(),
         })
     }
 }

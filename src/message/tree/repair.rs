@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::Tree;
-use crate::protocol::decode::{Edit, EditEffect};
+use crate::protocol::decode::{Doubt, Edit, EditEffect};
 use crate::protocol::event::{Code, Problem, Severity, n_bytes};
 
 /// Bytes shown of each side of a change.
@@ -25,20 +25,14 @@ pub(crate) struct RepairStep {
     pub reason: String,
     /// Each edit, with the bytes that it replaced.
     pub changes: Vec<(Edit, Vec<u8>)>,
-    /// The explanations that the diagnosis found less likely.
-    pub alternatives: Vec<String>,
 }
 
 /// Why a message is not repaired.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NoRepair {
     Valid,
-    /// These explanations are equally good, or the only one allows different results.
-    Ambiguous(Vec<String>),
-    /// The repair for the first of these explanations leaves an implausible value.
-    Implausible(Vec<String>),
-    /// The repair for the first of these explanations removes bytes that may be a value.
-    RemovesData(Vec<String>),
+    /// With the explanations, of which the first has the doubtful fix.
+    Declined(Doubt, Vec<String>),
     /// With the diagnosis or else the error that remains.
     Unknown(String),
 }
@@ -63,6 +57,7 @@ impl Tree {
 
     pub(crate) fn set_repair(&mut self, repair: Result<Repaired, NoRepair>) {
         self.repair = Some(repair.into());
+        self.update_other_reading(|_| {});
     }
 
     /// The state of a message to which no repair applies.
@@ -85,7 +80,7 @@ impl Tree {
 }
 
 impl Repaired {
-    /// One line for each mistake, change and rejected explanation. With `hides_secrets`, the
+    /// One line for each mistake and change. With `hides_secrets`, the
     /// changes of a message that has secrets give only their lengths.
     pub(crate) fn report(&self, hides_secrets: bool) -> Vec<String> {
         let is_hidden = hides_secrets && self.has_secrets;
@@ -109,8 +104,6 @@ impl Repaired {
                 };
                 lines.push(format!("at 0x{:04x}: {change}{remark}", edit.range.start));
             }
-            let others = step.alternatives.iter();
-            lines.extend(others.map(|other| format!("less likely, not applied: {other}")));
         }
         lines
     }
@@ -132,23 +125,15 @@ impl fmt::Display for NoRepair {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             NoRepair::Valid => f.write_str("no repair is needed"),
-            NoRepair::Ambiguous(reasons) => {
-                let reasons = reasons.join("; or ");
-                write!(f, "several repairs are equally good, so none is made: {reasons}")
-            }
-            NoRepair::Implausible(reasons) => {
-                let reasons = reasons.join("; or ");
-                write!(
-                    f,
-                    "the repair would leave an implausible value, so it is not made: {reasons}"
-                )
-            }
-            NoRepair::RemovesData(reasons) => {
-                let reasons = reasons.join("; or ");
-                write!(
-                    f,
-                    "the repair would remove what may be a value, so it is not made: {reasons}"
-                )
+            NoRepair::Declined(doubt, explanations) => {
+                let why = match doubt {
+                    Doubt::Ambiguous => "several repairs are equally good",
+                    Doubt::Implausible => "a repair would only be a guess",
+                    Doubt::RemovesData => "a repair would remove what may be a value",
+                    Doubt::LostBytes => "a repair would hide that data may have been lost",
+                    Doubt::ContradictsRequest => "a repair would contradict the request",
+                };
+                write!(f, "{why}, so none is made: {}", explanations.join("; or "))
             }
             NoRepair::Unknown(reason) => write!(f, "no repair is known: {reason}"),
         }

@@ -257,6 +257,7 @@ impl<'a> Undo<'a> {
                 }
                 node.name = other.plan.node.name;
             }
+            EditEffect::Unread => node.name = "undecoded",
             _ => self.mark(RowFault::unexpected(edit)),
         }
         let bytes = self.bytes(edit.range.clone());
@@ -290,6 +291,8 @@ impl<'a> Undo<'a> {
     /// Completes the tree with the problems that concern sent bytes.
     fn finish(self) -> Tree {
         let mut tree = self.builder.finish();
+        let is_partial =
+            self.map.removals().any(|removal| removal.edit.effect == EditEffect::Unread);
         tree.problems.clear();
         tree.causes.rejections.clear();
         for (idx, NodeProblem { problem, node }) in self.edited.problems.iter().enumerate() {
@@ -298,6 +301,10 @@ impl<'a> Undo<'a> {
             let Some(node) = copy.filter(|_| span.len > 0 || problem.span.len == 0) else {
                 continue;
             };
+            // The decoder missed the bytes that the diagnosis leaves unread.
+            if is_partial && matches!(problem.code, Code::Short | Code::ImpossibleCount) {
+                continue;
+            }
             if problem.code == Code::Checksum && has_valid_checksum(&tree, node, span) {
                 continue;
             }

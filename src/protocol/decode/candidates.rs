@@ -221,7 +221,7 @@ impl LayoutMatch {
     fn of(interpretation: Interpretation, bytes: &[u8]) -> LayoutMatch {
         /// A longer field that the bytes do not complete is more likely a misread length.
         const MAX_TRUNCATED_FIELD: i64 = 300;
-        let outcome = interpretation.walk(bytes, &[]);
+        let outcome = interpretation.walk(bytes);
         let ends_in_records = outcome.ending == Ending::Truncated
             && outcome.declared.is_some()
             && bytes.get(outcome.at..).is_some_and(looks_like_records);

@@ -48,6 +48,8 @@ pub(crate) enum EditEffect {
     RemovesField(&'static OtherField, String),
     /// It removes bytes that belong to no field, but may be a value.
     RemovesData,
+    /// It removes the rest of a message, which no reading explains.
+    Unread,
 }
 
 impl Edit {

@@ -9,10 +9,12 @@ mod compat;
 mod diagnosis;
 mod edit;
 mod edit_map;
+mod form;
 mod framing;
 mod identify;
 mod limits;
 mod message;
+mod search;
 mod trial;
 
 pub use crate::protocol::payload::StructurePrefix;
@@ -21,8 +23,8 @@ pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans,
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
 pub(crate) use diagnosis::{
-    Choice, Confidence, DiagnosisNote, Doubt, Fix, Premises, choose_repair, diagnose_fully,
-    diagnose_records, diagnosis_notes,
+    Confidence, DiagnosisNote, Doubt, Fix, Precedent, Premises, diagnose_given, diagnose_records,
+    diagnosis_notes,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub(crate) use edit::{Edit, EditEffect, EditSite};
@@ -41,3 +43,4 @@ pub(crate) use message::{
     control_value_format, has_response_context, other_field, response_context, response_given,
     topic_log,
 };
+pub(crate) use search::Anchors;

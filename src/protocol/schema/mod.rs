@@ -34,7 +34,7 @@ pub use nearest::nearest;
 pub use plan::{
     ContextField, FieldContent, FieldPlan, Plan, StructPlan, Surveyor, TypePlan, record_format,
 };
-pub(crate) use plan::{OtherField, OtherFieldKind};
+pub(crate) use plan::{OtherField, OtherFieldKind, Quantity};
 pub use release::{ReleaseDefinition, ReleaseError, load_release};
 pub(crate) use renames::Rename;
 pub use versions::Versions;

@@ -122,7 +122,7 @@ impl MessageDecoder<'_> {
         let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
         let mut message = (frame.claim, frame.framing);
         let request = self.request_of(frame, bytes, chunk);
-        let context = request.map(|request| request.context).unwrap_or_default();
+        let context = request.as_ref().map(|request| request.context).unwrap_or_default();
         let mut item = self.message(message, context, bytes, source);
         let mut hints = Vec::new();
         if frame.known == Identification::EmptyToken {
@@ -189,7 +189,9 @@ impl MessageDecoder<'_> {
         // A gap at the end of the frame already explains its errors.
         if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
             let is_api_confirmed = request.is_some() && message.0 == frame.claim;
-            let premises = Premises { is_api_confirmed, ..Premises::default() };
+            let anchors = request.filter(|_| is_api_confirmed).map(|request| request.anchors());
+            let premises =
+                Premises { is_api_confirmed, request: anchors.as_ref(), ..Premises::default() };
             self.diagnose(message, premises, bytes, &mut item.tree);
         }
         let request = item.header();
@@ -333,7 +335,7 @@ impl MessageDecoder<'_> {
     fn diagnose(
         &mut self,
         (claim, framing): Message,
-        premises: Premises,
+        premises: Premises<'_>,
         bytes: &[u8],
         tree: &mut Tree,
     ) {

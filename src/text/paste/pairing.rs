@@ -1,13 +1,13 @@
 //! Tracks which requests of a paste have been answered, and warns of a response that answers none.
 
-use std::net::SocketAddr;
+use std::{net::SocketAddr, sync::Arc};
 
 use super::{
     item::PasteItem,
     raw_evidence::{header_offset, int32, is_size_prefixed},
 };
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::decode::{Decoded, Framing, has_response_context, response_context};
+use crate::protocol::decode::{Anchors, Decoded, Framing, has_response_context, response_context};
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -18,7 +18,7 @@ pub(super) type Endpoints = Option<(SocketAddr, SocketAddr)>;
 #[derive(Debug, Default)]
 pub(super) struct Requests(Vec<Request>);
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Request {
     correlation_id: i32,
     api: ApiKey,
@@ -26,6 +26,8 @@ pub(super) struct Request {
     /// What the request says about the content of its response.
     pub context: Context,
     pub is_answered: bool,
+    /// Its bytes, and the offset of its header in them.
+    frame: (Arc<Vec<u8>>, usize),
 }
 
 /// Whether the request with this index is answered anywhere in the paste. The response to a
@@ -35,7 +37,7 @@ pub(super) type LookAhead<'a> = &'a dyn Fn(usize) -> bool;
 impl Requests {
     /// The request that a response of `api` with this id refers to, preferably an unanswered one.
     pub(super) fn find(&self, id: i32, api: ApiKey, endpoints: Endpoints) -> Option<Request> {
-        self.position(id, api, endpoints).and_then(|idx| self.0.get(idx)).copied()
+        self.position(id, api, endpoints).and_then(|idx| self.0.get(idx)).cloned()
     }
 
     pub(super) fn is_answered(&self, request_idx: usize) -> bool {
@@ -78,6 +80,10 @@ impl Requests {
                     endpoints,
                     context,
                     is_answered: false,
+                    frame: (
+                        tree.buffers().first().map(|it| Arc::clone(&it.bytes)).unwrap_or_default(),
+                        header_offset(framing),
+                    ),
                 });
             }
             return;
@@ -121,6 +127,15 @@ impl Requests {
 }
 
 impl Request {
+    pub(super) fn anchors(&self) -> Anchors {
+        let (bytes, header_at) = &self.frame;
+        Anchors::of(
+            Catalogue::current(),
+            Framing::Bare,
+            bytes.get(*header_at..).unwrap_or_default(),
+        )
+    }
+
     /// Whether a response with these endpoints may be on the connection of the request.
     fn is_sent_to(&self, response: Endpoints) -> bool {
         let both = self.endpoints.zip(response);

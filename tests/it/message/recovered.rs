@@ -83,7 +83,7 @@ fn a_guess_says_so_and_folds_no_error_away() {
     assert_eq!(guesses.len(), 3);
     for (message, bug) in guesses {
         let text = kafscope(&["decode"], bug.input.join("\n\n")).stdout;
-        assert!(text.contains("low confidence") && text.contains("possibly: "), "{text}");
+        assert!(text.contains("low confidence") && text.contains("possibly "), "{text}");
         for problem in message.problems() {
             assert!(text.contains(&format!("[{}]", problem.code)), "{problem:?}\n{text}");
         }

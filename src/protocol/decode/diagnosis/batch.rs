@@ -9,12 +9,11 @@ mod record_layout;
 
 use std::ops::Range;
 
-use super::{Fix, Repair, cost, fix::size_edit};
+use super::{Fix, Repair, fix::size_edit};
 use crate::protocol::decode::edit::Edit;
 use crate::protocol::records::{
     BATCH_HEADER_LEN, BatchHeader, Extent, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
 };
-use crate::protocol::wire::{BufferId, Span};
 use record_layout::{Evidence, are_records};
 
 /// Number of leading entries that get the costly checks: decompression, pairs of mistakes, and an
@@ -29,9 +28,7 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
         n_entries += 1;
         if let Some(mistake) = entry_mistake(rest, n_entries <= MAX_THOROUGH_ENTRIES) {
             let Mistake { range, message, fixes } = mistake;
-            let span = Span::new(BufferId::FRAME, range.start, range.end);
-            let repair = Repair::new(span, message, cost::RECORD_BATCH);
-            return Some(repair.with_fixes(fixes).shifted(at));
+            return Some(Repair::new(range, message).with_fixes(fixes).shifted(at));
         }
         // After an impossible size, the bytes are more likely something else that contains a batch.
         let Extent::Whole(len) = Extent::of(rest) else {

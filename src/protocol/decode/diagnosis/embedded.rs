@@ -1,19 +1,25 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Budget, Case, Fix, Repair, Subject, cost, diagnose_records_field, diagnose_within};
-use crate::protocol::decode::edit::Edit;
+use super::{Case, Doubt, Fix, Repair, Subject, diagnose_records_field, wording};
 use crate::protocol::decode::{
-    DecodeAs, Framing, request, response, structure_from,
-    trial::{correction, trace::EmbeddedContent, wording},
+    DecodeAs, Framing,
+    edit::Edit,
+    form::Form,
+    limits, request, response,
+    search::{Budget, UNUSUAL},
+    structure_from,
+    trial::EmbeddedContent,
 };
 use crate::protocol::event::{Code, Descend, DynSink, Node, Problem, Severity, Shape, Sink, Value};
 use crate::protocol::payload::{group_data, group_structures};
-use crate::protocol::records::{looks_like_records, why_not_records};
 use crate::protocol::schema::{ApiKey, Direction, FieldContent, Plan, TypePlan};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Length of the version prefix of an embedded structure.
 const VERSION_LEN: usize = 2;
+
+/// The bytes of content that take as long to check as one step of the search.
+const BYTES_PER_STEP: usize = 32;
 
 impl Case<'_> {
     /// Returns the repairs for the first embedded content that has any, within `budget`.
@@ -21,7 +27,7 @@ impl Case<'_> {
         let contents = self.baseline.iter().flat_map(|baseline| &baseline.contents);
         let decoding = self.decoding();
         // The request of a response may state a protocol type that the response does not.
-        let may_be_typed = self.is_api_confirmed && self.direction == Direction::Response;
+        let may_be_typed = self.premises.is_api_confirmed && self.direction == Direction::Response;
         contents
             .map(|content| (*content, decoding.structure_of(content)))
             .filter(|(content, structure)| {
@@ -35,40 +41,10 @@ impl Case<'_> {
                     || decoding.problem_spans.iter().any(is_inside)
             })
             .map_while(|(content, structure)| {
-                let has_remaining = budget.has_remaining();
-                has_remaining.then(|| self.diagnose_content(content, structure, budget))
+                (!budget.is_spent()).then(|| self.diagnose_content(content, structure, budget))
             })
             .find(|repairs| !repairs.is_empty())
             .unwrap_or_default()
-    }
-
-    /// Finds the first `records` field that holds something else, unless the decoder reports it.
-    pub(super) fn foreign_records(&self) -> Option<Repair> {
-        let contents = &self.baseline.as_ref()?.contents;
-        let (content, bytes) = contents.iter().find_map(|content| {
-            let bytes = self.bytes.get(content.span.at..content.span.end())?;
-            // A chunk of a snapshot may start in the middle of a batch, and a fetch may end in one.
-            let is_foreign = matches!(content.plan.ty, TypePlan::Records)
-                && content.plan.inside.is_none()
-                && bytes.iter().take(2).any(|&byte| byte != 0)
-                && !looks_like_records(bytes);
-            is_foreign.then_some((content, bytes))
-        })?;
-        let is_inside =
-            |span: &Span| span.at <= content.span.at && span.end() == content.span.end();
-        let name = wording::name(content.plan);
-        (!self.problem_spans().iter().any(is_inside)).then(|| {
-            Repair::new(
-                content.span,
-                format!("in {name}: {}", why_not_records(bytes)),
-                cost::CERTAIN,
-            )
-        })
-    }
-
-    /// The spans at which the decoder reports errors or undecodable content.
-    pub(super) fn problem_spans(&self) -> Vec<Span> {
-        self.decoding().problem_spans
     }
 
     fn decoding(&self) -> Decoding {
@@ -95,7 +71,7 @@ impl Case<'_> {
     ) -> Vec<Repair> {
         let (at, end) = (content.span.at, content.span.end());
         let bytes = self.bytes.get(at..end).unwrap_or_default();
-        budget.spend(bytes.len());
+        budget.spend(1 + bytes.len() / BYTES_PER_STEP);
         if matches!(content.plan.ty, TypePlan::Records) {
             let found = diagnose_records_field(bytes);
             return Vec::from_iter(found.map(|repair| self.lift(content, repair)));
@@ -106,7 +82,7 @@ impl Case<'_> {
         let repairs = match inside {
             FieldContent::Request if ApiKey(int16(bytes).unwrap_or(-1)) != ApiKey::ENVELOPE => {
                 let subject = Subject::Message(DecodeAs::Requests, Framing::Bare);
-                diagnose_within(self.catalogue, subject, bytes, budget)
+                Case::new(self.catalogue, subject, bytes).diagnose(budget)
             }
             FieldContent::Principal => self.versioned("DefaultPrincipalData", bytes, budget),
             FieldContent::Subscription | FieldContent::Assignment => match structure {
@@ -126,23 +102,19 @@ impl Case<'_> {
     /// Turns a repair of `content` into one of the message, whose lengths change with it.
     fn lift(&self, content: EmbeddedContent, repair: Repair) -> Repair {
         let Span { at, len, .. } = content.span;
+        let form = Form::of(content.plan);
         let with_lengths = |fix: Fix| {
-            let old = correction::length(content.plan, len as i64)?;
-            let new = correction::length(content.plan, Edit::len_after(&fix.edits, len) as i64)?;
-            let length = Edit::new(at.checked_sub(old.len())?..at, new).consequence_if(true);
-            Some(Fix {
-                doubt: fix.doubt,
-                recompresses: fix.recompresses,
-                ..self.fix([vec![length], fix.edits].concat())
-            })
+            let start = at.checked_sub(form.write(len as i64).len()).filter(|_| !fix.is_several)?;
+            let length = Edit::new(start..at, form.write(Edit::len_after(&fix.edits, len) as i64));
+            let edits = self.fix([&[length.consequence_if(true)], &*fix.edits].concat()).edits;
+            Some(Fix { edits, is_sized: false, ..fix })
         };
-        let mut repair = repair.shifted(at);
-        repair.fixes = repair.fixes.into_iter().filter_map(with_lengths).collect();
-        repair
+        let repair = repair.shifted(at);
+        Repair { fix: repair.fix.and_then(with_lengths), ..repair }
     }
 
     /// Diagnoses group metadata as consumer and as Connect protocol and keeps the cheaper result.
-    /// Other group types have their own formats, so expensive repairs are discarded.
+    /// Other group types have their own formats, so a guess is discarded.
     fn untyped_group_data(
         &self,
         inside: FieldContent,
@@ -151,59 +123,31 @@ impl Case<'_> {
     ) -> Vec<Repair> {
         let names = group_structures(inside).into_iter().flatten();
         let found = names.map(|name| self.group_data(name, bytes, budget));
-        let best = found.min_by_key(|repairs| lowest_cost(repairs)).unwrap_or_default();
-        match lowest_cost(&best) {
-            ..=cost::MAX_IN_UNKNOWN_PROTOCOL => best,
-            _ => Vec::new(),
-        }
+        let mut best = found.min_by_key(|repairs| lowest_cost(repairs)).unwrap_or_default();
+        best.retain(|repair| repair.is_confident() && repair.faults.len() <= 2);
+        best
     }
 
     /// Diagnoses group metadata as the structure `name`, whose version prefix may be missing.
     fn group_data(&self, name: &str, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
-        let mut best = self.versioned(name, bytes, budget);
         let definition = self.catalogue.definition(name).and_then(Result::ok);
-        let Some(definition) = definition.filter(|_| group_data(name, bytes).is_none()) else {
-            return best;
-        };
-        let plans = definition.ever.iter().filter_map(|version| self.catalogue.plan(name, version));
+        let definition = definition.filter(|_| group_data(name, bytes).is_none());
+        let versions = definition.into_iter().flat_map(|definition| definition.ever.iter());
+        let plans =
+            Vec::from_iter(versions.filter_map(|version| self.catalogue.plan(name, version)));
+        if let Some(plan) = plans.iter().find(|plan| plan.fits(bytes)) {
+            return vec![missing_version(plan)];
+        }
+        let mut best = self.versioned(name, bytes, budget);
         for plan in plans {
-            if lowest_cost(&best) <= cost::VERSION_PREFIX_MISSING {
-                break;
-            }
-            let found = self.without_version(plan, bytes, budget);
-            if lowest_cost(&found) < lowest_cost(&best) {
-                best = found;
+            let found = self.structure(plan, bytes, budget);
+            if lowest_cost(&found).saturating_add(UNUSUAL as u32) < lowest_cost(&best) {
+                best = Vec::from_iter(
+                    found.into_iter().map(|repair| after_missing_version(plan, repair)),
+                );
             }
         }
         best
-    }
-
-    /// Diagnoses `bytes` as the fields of `plan` without their version prefix.
-    fn without_version(
-        &self,
-        plan: &'static Plan,
-        bytes: &[u8],
-        budget: &mut Budget,
-    ) -> Vec<Repair> {
-        let missing = format!("the int16 version before {} is missing", plan.name);
-        let span = Span::new(BufferId::FRAME, 0, 0);
-        if plan.fits(bytes) {
-            let repair = Repair::new(span, missing, cost::VERSION_PREFIX_MISSING);
-            return vec![
-                repair.with_fixes([Fix::of([Edit::placeholder(0, plan.version.to_be_bytes())])]),
-            ];
-        }
-        let mut repairs = diagnose_within(self.catalogue, Subject::Structure(plan), bytes, budget);
-        // Another layout, or one that only comes close, is no evidence of a missing version.
-        repairs.retain(|repair| !repair.fixes.is_empty());
-        for repair in &mut repairs {
-            repair.span = span;
-            repair.message = format!("{missing}, and {}", repair.message);
-            repair.cost += cost::VERSION_PREFIX_MISSING;
-            // With a further mistake, other versions fit as well.
-            repair.fixes.clear();
-        }
-        repairs
     }
 
     /// Diagnoses a structure that starts with its version.
@@ -212,9 +156,34 @@ impl Case<'_> {
         let (Some(plan), Some(body)) = (plan, bytes.get(VERSION_LEN..)) else {
             return Vec::new();
         };
-        let repairs = diagnose_within(self.catalogue, Subject::Structure(plan), body, budget);
+        let repairs = self.structure(plan, body, budget);
         repairs.into_iter().map(|repair| repair.shifted(VERSION_LEN)).collect()
     }
+
+    fn structure(&self, plan: &'static Plan, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
+        let case = Case::new(self.catalogue, Subject::Structure(plan), bytes);
+        let found = (!case.fits()).then(|| case.search(limits::BEAM_WIDTH, budget));
+        found.flatten().map(|(repairs, _)| repairs).unwrap_or_default()
+    }
+}
+
+fn missing_version(plan: &Plan) -> Repair {
+    let message = format!("the int16 version before {} is missing", plan.name);
+    Repair::new(0..0, message)
+        .with_fixes([Fix::of([Edit::placeholder(0, plan.version.to_be_bytes())])])
+}
+
+/// Adds the missing version to `rest`. With a further fault, other versions fit as well.
+fn after_missing_version(plan: &Plan, rest: Repair) -> Repair {
+    let first = missing_version(plan);
+    let faults = [first.faults, rest.faults].concat();
+    let fix = first
+        .fix
+        .zip(rest.fix)
+        .map(|(first, rest)| Fix { edits: [first.edits, rest.edits].concat(), ..rest });
+    let message = format!("{}; and {}", first.message, rest.message);
+    Repair { message, faults, fix, cost: rest.cost + UNUSUAL as u32, ..first }
+        .doubted(Doubt::Ambiguous)
 }
 
 /// What the decoder makes of the content of a message's fields.
@@ -272,20 +241,17 @@ fn int16(bytes: &[u8]) -> Option<i16> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::decode::limits;
     use crate::protocol::encode::{body, example, request_frame};
     use crate::protocol::schema::Catalogue;
     use serde_json::json;
 
-    /// Content without an explanation consumes the budget of the whole message.
     #[test]
-    fn all_embedded_content_shares_one_budget() {
+    fn embedded_content_shares_the_budget_of_its_message() {
         let catalogue = Catalogue::current();
         let join_group = ApiKey(11);
         let plan = catalogue.api_plan(join_group, Direction::Request, 7).unwrap();
         let mut value = example(plan);
         value["Protocols"] = json!([
-            { "Name": "one", "Metadata": "0001ffff07ffff0505ff0003000000fefefe" },
             { "Name": "two", "Metadata": "000100000001 02 74 ffffffff00000000".replace(' ', "") },
         ]);
         let body = body(plan, &value).unwrap();
@@ -293,9 +259,8 @@ mod tests {
         let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
         let case = Case::new(catalogue, subject, &bytes);
         assert!(case.fits());
-        let found = case.embedded_repairs(&mut Budget::of(limits::MAX_TRIAL_BYTES));
+        let found = case.embedded_repairs(&mut Budget(limits::MAX_SEARCH_STEPS));
         assert!(found[0].message.starts_with("in Metadata: the length of Topics"));
-        assert_eq!(case.embedded_repairs(&mut Budget::of(1)), []);
-        assert_eq!(case.embedded_repairs(&mut Budget::of(0)), []);
+        assert_eq!(case.embedded_repairs(&mut Budget(0)), []);
     }
 }

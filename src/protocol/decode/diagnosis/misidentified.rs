@@ -1,115 +1,222 @@
-//! Diagnoses valid messages that were misidentified: API key and version swapped, little-endian
-//! integers, or a request decoded as a response and vice versa.
+//! Diagnoses valid messages of another version, API or direction than they were supposed to have.
 
-use super::{Case, Fix, Repair, Subject, cost, fix::size_edit};
-use crate::protocol::decode::edit::Edit;
+use std::collections::BTreeMap;
+
+use super::{Case, Confidence, Doubt, Fix, Repair, Subject};
 use crate::protocol::decode::{
     DecodeAs, Framing,
+    candidates::version_list,
     framing::{has_client_id, request_body},
     limits, response_candidates,
-    trial::{
-        Ending, Fitness, Interpretation,
-        mistake::Mistake,
-        scope::{Scope, Tolerance},
-    },
+    trial::{Ending, Fitness, Interpretation},
 };
-use crate::protocol::schema::{ApiKey, Direction};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan};
 
 /// Maximum number of candidate responses to name.
 const MAX_NAMED: usize = 3;
 
 impl Case<'_> {
-    /// Returns the misidentifications that explain every byte.
-    pub(super) fn misidentifications(&self) -> Vec<Repair> {
-        let found = match self.subject {
-            Subject::Message(DecodeAs::Requests, _) => [self.swapped(), self.little_endian()],
-            Subject::Message(DecodeAs::Responses { .. }, _) => [self.as_request(), None],
-            Subject::Structure(_) => [None, None],
+    /// Adds the other types in which the bytes are valid, unless the search has a simple answer.
+    pub(super) fn with_other_types(&self, mut repairs: Vec<Repair>) -> Vec<Repair> {
+        let is_simple = |best: &Repair| {
+            best.faults.len() == 1
+                && best
+                    .fix
+                    .as_ref()
+                    .is_some_and(|fix| !fix.is_partial && fix.doubt != Some(Doubt::Implausible))
         };
-        found.into_iter().flatten().collect()
+        let (is_simple, is_confident) =
+            repairs.first().map_or((false, false), |best| (is_simple(best), best.is_confident()));
+        if is_simple && is_confident {
+            return repairs;
+        }
+        if let Some(repair) = self.expected.is_none().then(|| self.unknown_version()).flatten() {
+            return vec![repair];
+        }
+        if self.premises.is_api_confirmed
+            || is_confident && self.expected.and_then(|it| self.valid_versions(it)).is_some()
+        {
+            return repairs;
+        }
+        let others =
+            self.other_apis().into_iter().chain(self.is_response().filter(|_| !is_confident));
+        let at = if is_simple { repairs.len() } else { 0 };
+        repairs.splice(at..at, others.map(|other| other.doubted(Doubt::Ambiguous)));
+        repairs.iter_mut().skip(1).for_each(|other| other.confidence = Confidence::Low);
+        repairs
     }
 
-    /// Checks whether the version precedes the API key.
-    fn swapped(&self) -> Option<Repair> {
-        let (version, key) = (self.int16(self.start)?, self.int16(self.start + 2)?);
-        let interpretation = self.interpretation(ApiKey(key), version, self.start)?;
-        let header = [key, version].map(i16::to_be_bytes).concat();
-        let edits = [Edit::new(self.start..self.start + 4, header)];
-        let bytes = Edit::apply(&edits, self.bytes)?;
-        let outcome = interpretation.walk(&bytes, &[]);
-        (outcome.ending == Ending::Exact).then(|| {
-            Repair::new(
-                Span::new(BufferId::FRAME, self.start, self.start + 4),
-                format!(
-                    "the API key and version are swapped: with key {key} before version {version}, \
-                 the bytes are a valid {}",
-                    interpretation.body.name
-                ),
-                cost::KEY_AND_VERSION_SWAPPED + outcome.penalty(),
-            )
-            .with_fixes([self.fix(edits)])
+    /// Says in which other versions than that of `expected` the bytes are valid.
+    pub(super) fn valid_versions(&self, expected: Interpretation) -> Option<String> {
+        let definition = self.catalogue.definition(expected.body.name)?.ok()?;
+        let versions = self.fitting_versions(definition, expected.start);
+        (!versions.is_empty()).then(|| {
+            format!("the bytes are a valid {} version {}", definition.name, version_list(&versions))
         })
     }
 
-    /// Checks whether every integer is little-endian, possibly including the size prefix.
-    fn little_endian(&self) -> Option<Repair> {
-        let actual = self.bytes.len().checked_sub(4)?;
-        let size = self.size().and_then(|size| i32::try_from(size).ok())?;
-        let is_sized = self.start == 4 || i64::from(size.swap_bytes()) == actual as i64;
-        let start = if is_sized { 4 } else { 0 };
-        let key = self.int16(start)?.swap_bytes();
-        let version = self.int16(start + 2)?.swap_bytes();
-        let interpretation = self.interpretation(ApiKey(key), version, start)?;
-        let everywhere = Tolerance { mistake: Mistake::Reversed, scope: Scope::Everywhere };
-        let outcome = interpretation.walk(self.bytes, &[everywhere]);
-        // A correct size prefix is not part of the mistake.
-        let from = match i64::from(size) == actual as i64 {
-            true => start,
-            false => 0,
-        };
-        let fix = || {
-            let size = is_sized.then(|| size_edit(0..4, actual));
-            let edits = interpretation.explain(self.bytes, &[everywhere]).edits?;
-            Some(Fix::of(Vec::from_iter(size.into_iter().chain(edits))))
-        };
-        outcome.explains().then(|| {
-            Repair::new(
-                Span::new(BufferId::FRAME, from, start + 4),
-                format!(
-                    "all integers are little-endian, expected big-endian (network byte order); \
-                 otherwise the bytes are a valid {} version {version}",
-                    interpretation.body.name
-                ),
-                cost::LITTLE_ENDIAN + outcome.penalty(),
-            )
-            .with_fixes(fix())
+    /// Checks whether the bytes of an unknown version are valid in known ones.
+    fn unknown_version(&self) -> Option<Repair> {
+        let definition = self.catalogue.api(self.api, self.direction)?;
+        let versions = self.fitting_versions(definition, self.start);
+        let valid =
+            self.valid_versions(self.version(definition, *versions.first()?, self.start)?)?;
+        let (message, at) = (format!("{valid}, not version {}", self.version), self.start + 2);
+        Some(match self.direction {
+            Direction::Request => Repair::new(at..at + 2, message)
+                .with_fixes(versions.iter().rev().map(|&it| self.int16_fix(at, it))),
+            Direction::Response => Repair::new(self.start..self.bytes.len(), message),
         })
+    }
+
+    /// The versions that fit the bytes from `start` on with the most plausible values.
+    fn fitting_versions(&self, definition: &Definition, start: usize) -> Vec<i16> {
+        let fitting = Vec::from_iter(definition.ever.iter().filter_map(|version| {
+            let fitness = self.version(definition, version, start)?.fitness(self.bytes)?;
+            Some((version, fitness.implausibility + fitness.unusual))
+        }));
+        let lowest = fitting.iter().map(|&(_, penalty)| penalty).min();
+        fitting
+            .iter()
+            .filter(|&&(_, penalty)| Some(penalty) == lowest)
+            .map(|&(version, _)| version)
+            .collect()
+    }
+
+    /// The interpretation as `version` of a message or structure.
+    fn version(
+        &self,
+        definition: &Definition,
+        version: i16,
+        start: usize,
+    ) -> Option<Interpretation> {
+        match self.subject {
+            Subject::Message(..) => {
+                self.interpretation(ApiKey(definition.api_key?), version, start)
+            }
+            Subject::Structure(_) => Some(Interpretation {
+                start,
+                header: None,
+                body: self.catalogue.plan(&definition.name, version)?,
+            }),
+        }
+    }
+
+    /// Checks whether the bytes belong to another API or structure, as happens with a wrong API key
+    /// or a response matched to the wrong request.
+    fn other_apis(&self) -> Vec<Repair> {
+        let mut found: BTreeMap<(usize, String), Vec<i16>> = BTreeMap::new();
+        let mut consider = |interpretation: Option<Interpretation>| {
+            // Most interpretations fail within a few bytes, so trying them all is cheap.
+            let outcome = interpretation
+                .map(|interpretation| (interpretation, interpretation.walk(self.bytes)));
+            if let Some((interpretation, outcome)) = outcome
+                && outcome.ending == Ending::Exact
+                && outcome.implausibility == 0
+                // The client id reads the same for every API, so it is not evidence for any.
+                && outcome.text - outcome.header_text >= limits::MIN_TEXT_EVIDENCE
+            {
+                let text_rank = usize::MAX - outcome.text;
+                let key = (text_rank, interpretation.body.name.to_owned());
+                found.entry(key).or_default().push(interpretation.body.version);
+            }
+        };
+        match self.subject {
+            Subject::Message(..) => self.other_messages(&mut consider),
+            Subject::Structure(plan) => self.other_structures(plan, &mut consider),
+        }
+        let span = match (self.direction, self.subject) {
+            (Direction::Request, Subject::Message(..)) => (self.start, self.start + 2),
+            _ => (self.start, self.bytes.len()),
+        };
+        let why = match (self.direction, self.subject) {
+            (_, Subject::Structure(_)) => "",
+            (Direction::Request, _) => "; the API key may be wrong",
+            (Direction::Response, _) => "; it may be the response to a different request",
+        };
+        found
+            .into_iter()
+            .take(limits::MAX_ALTERNATIVES)
+            .map(|((_, name), versions)| {
+                Repair::new(
+                    span.0..span.1,
+                    format!(
+                        "the bytes are a valid {name} version {}{why}",
+                        version_list(&versions)
+                    ),
+                )
+                .with_fixes(self.api_key_fix(&name))
+            })
+            .collect()
+    }
+
+    /// Writes the API key of the message `name` into the header, if this is a request.
+    fn api_key_fix(&self, name: &str) -> Option<Fix> {
+        let plan = match self.subject {
+            Subject::Message(DecodeAs::Requests, _) => self.catalogue.plan(name, self.version),
+            _ => None,
+        };
+        Some(self.int16_fix(self.start, plan?.api_key?))
+    }
+
+    /// Calls `consider` with the interpretation for every other API.
+    fn other_messages(&self, consider: &mut impl FnMut(Option<Interpretation>)) {
+        for api in ApiKey::all().filter(|&api| api != self.api) {
+            let Some(definition) = self.catalogue.api(api, self.direction) else {
+                continue;
+            };
+            match self.direction {
+                // Assume that the version in the header is correct.
+                Direction::Request => consider(self.interpretation(api, self.version, self.start)),
+                Direction::Response => {
+                    for version in definition.ever.iter() {
+                        consider(self.interpretation(api, version, self.start));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Calls `consider` with every other structure of the same kind.
+    fn other_structures(&self, plan: &Plan, consider: &mut impl FnMut(Option<Interpretation>)) {
+        for name in self.catalogue.names().filter(|&name| name != plan.name) {
+            let Some(Ok(definition)) = self.catalogue.definition(name) else {
+                continue;
+            };
+            if definition.kind != plan.kind || plan.kind == Kind::Header {
+                continue;
+            }
+            for version in definition.ever.iter() {
+                consider(self.version(definition, version, self.start));
+            }
+        }
     }
 
     /// Checks whether the supposed response is a request.
-    fn as_request(&self) -> Option<Repair> {
+    pub(super) fn as_request(&self) -> Option<Repair> {
+        if self.direction != Direction::Response || self.premises.is_api_confirmed {
+            return None;
+        }
         [self.start, 4, 0].into_iter().find_map(|start| {
             let content = self.bytes.get(start..)?;
             let (api, version, _) = request_body(self.catalogue, content)?;
             let interpretation =
                 Interpretation::for_api(self.catalogue, Direction::Request, api, version, start)?;
             let Fitness { implausibility, text, .. } = interpretation.fitness(self.bytes)?;
-            (text >= limits::MIN_TEXT_EVIDENCE).then(|| {
+            (text >= limits::MIN_TEXT_EVIDENCE && implausibility == 0).then(|| {
                 Repair::new(
-                    Span::new(BufferId::FRAME, start, start + 4),
+                    start..start + 4,
                     format!(
                         "expected a response, but the bytes are a valid {} version {version}",
                         interpretation.body.name
                     ),
-                    cost::IS_REQUEST + implausibility,
                 )
             })
         })
     }
 
     /// Checks whether the supposed request is a response of one or more APIs.
-    pub(super) fn is_response(&self) -> Option<Repair> {
+    fn is_response(&self) -> Option<Repair> {
         let Subject::Message(DecodeAs::Requests, framing) = self.subject else {
             return None;
         };
@@ -134,17 +241,13 @@ impl Case<'_> {
             more => format!(" and {more} more"),
         };
         Some(Repair::new(
-            Span::new(BufferId::FRAME, self.start, self.bytes.len()),
+            self.start..self.bytes.len(),
             format!(
                 "the bytes are a valid response of {}{more}; try --response --api {} --version {}",
                 names.get(..MAX_NAMED).unwrap_or(&names).join(" or "),
                 first.api,
                 first.version
             ),
-            match first.is_likely() {
-                true => cost::IS_RESPONSE,
-                false => cost::IS_RESPONSE + cost::NO_TEXT,
-            },
         ))
     }
 }

@@ -1,11 +1,10 @@
 //! Diagnoses binary data that was corrupted by being handled as text: newline conversion, or
 //! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
 
-use super::{Case, Fix, Repair, cost};
-use crate::protocol::decode::edit::Edit;
+use super::{Case, Fix, Repair};
+use crate::protocol::decode::{edit::Edit, trial::IMPLAUSIBLE};
 use crate::protocol::event::counted;
 use crate::protocol::records::{Extent, has_valid_checksum};
-use crate::protocol::wire::{BufferId, Span};
 
 /// Larger messages are not copied and restored.
 const MAX_LEN: usize = 1 << 22;
@@ -30,17 +29,10 @@ struct Damage {
 }
 
 impl Damage {
-    fn repair(&self, cost: u32) -> Option<Repair> {
+    fn repair(&self) -> Option<Repair> {
         let first = self.offsets.first().copied()?;
-        let n_occurrences = counted(self.offsets.len(), "place");
-        Some(
-            Repair::new(
-                Span::new(BufferId::FRAME, first, first + self.len),
-                format!("{} (in {n_occurrences})", self.text),
-                cost,
-            )
-            .with_fixes(self.fix()),
-        )
+        let message = format!("{} (in {})", self.text, counted(self.offsets.len(), "place"));
+        Some(Repair::new(first..first + self.len, message).with_fixes(self.fix()))
     }
 
     fn fix(&self) -> Option<Fix> {
@@ -58,13 +50,13 @@ impl Damage {
 pub(super) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
     possible_damage(bytes).find_map(|damage| {
         if verified_len(&damage.restored) > *damage.offsets.first()? {
-            return damage.repair(cost::TEXT_CONVERSION);
+            return damage.repair();
         }
         // Values may contain U+FFFD, but then the entries around them are not text.
         let is_replaced = damage.len == REPLACEMENT.len()
             && damage.offsets.len() > 1
             && std::str::from_utf8(bytes).is_ok();
-        damage.repair(cost::REPLACEMENT_CHARACTERS).filter(|_| is_replaced)
+        damage.repair().filter(|_| is_replaced)
     })
 }
 
@@ -91,18 +83,19 @@ fn possible_damage(bytes: &[u8]) -> impl Iterator<Item = Damage> {
 impl Case<'_> {
     /// Returns the most likely text conversion that corrupted the bytes.
     pub(super) fn text_mode_damage(&self) -> Option<Repair> {
-        possible_damage(self.bytes).find_map(|damage| self.repair(&damage))
+        possible_damage(self.bytes).find(|damage| self.confirms(damage))?.repair()
     }
 
-    fn repair(&self, damage: &Damage) -> Option<Repair> {
-        let cost = match self.restored(&damage.restored).and_then(|case| case.baseline) {
-            Some(outcome) => cost::TEXT_CONVERSION + outcome.penalty(),
-            None if damage.is_reversible || damage.len == 1 => return None,
-            None if is_sized(&damage.restored) => cost::TEXT_CONVERSION_BY_SIZE,
-            None if damage.offsets.len() > 1 => cost::REPLACEMENT_CHARACTERS,
-            None => return None,
-        };
-        damage.repair(cost)
+    fn confirms(&self, damage: &Damage) -> bool {
+        match self.restored(&damage.restored).and_then(|case| case.baseline) {
+            Some(outcome) => outcome.implausibility <= IMPLAUSIBLE,
+            None if damage.is_reversible || damage.len == 1 => false,
+            // Values may contain U+FFFD, but then the fields around them are rarely text.
+            None => {
+                is_sized(&damage.restored)
+                    || damage.offsets.len() > 1 && str::from_utf8(self.bytes).is_ok()
+            }
+        }
     }
 }
 

@@ -11,7 +11,7 @@ use crate::protocol::schema::{ApiKey, FieldContent, error_codes::PLAUSIBLE_CODES
 pub(in crate::protocol::decode) const IMPLAUSIBLE: u32 = 8;
 
 /// Score of a value that occurs mainly in hand-made messages.
-pub(in crate::protocol::decode) const UNUSUAL: u32 = 4;
+const UNUSUAL: u32 = 4;
 
 /// Score of a value that is legitimate but rare.
 const RARE: u32 = 2;
@@ -167,7 +167,7 @@ pub(super) fn records_end(node: &Node, records: &[u8]) -> u32 {
 }
 
 /// The length of the complete batches and messages at the start of `bytes`.
-pub(super) fn whole_entries_len(bytes: &[u8]) -> usize {
+fn whole_entries_len(bytes: &[u8]) -> usize {
     let mut rest = bytes;
     while let Extent::Whole(len) = Extent::of(rest)
         && looks_like_records(rest)

@@ -1,24 +1,11 @@
-//! Trial decoding: a lightweight schema walker that emits no events, scores how plausible the
-//! values are, and can tolerate given encoding mistakes. Candidate ranking and diagnosis are built
-//! on it.
-//!
-//! A mistake can be tolerated at one position, in every element of an array, or throughout the
-//! body.
+//! Trial decoding: a lightweight schema walker that emits no events, and scores how plausible the
+//! values are. It ranks the types that bytes may have.
 
-pub(super) mod correction;
 mod implausibility;
-pub(super) mod length_prefix;
-pub(super) mod mistake;
-pub(super) mod scope;
-pub(super) mod trace;
-pub(super) mod walk;
-pub(super) mod wording;
+mod walk;
 
-pub(super) use implausibility::{IMPLAUSIBLE, UNUSUAL};
-use scope::Tolerance;
-use trace::Trace;
-use walk::Precedent;
-pub(super) use walk::{Ending, Outcome};
+pub(super) use implausibility::IMPLAUSIBLE;
+pub(super) use walk::{EmbeddedContent, Ending, Outcome};
 
 use crate::protocol::schema::{
     ApiKey, Catalogue, Definition, Direction, Plan, request_header_version, response_header_version,
@@ -64,26 +51,16 @@ impl Interpretation {
 
     /// The offset up to which `bytes` are valid.
     pub(super) fn valid_end(self, bytes: &[u8]) -> usize {
-        self.walk(bytes, &[]).valid_end()
+        self.walk(bytes).valid_end()
     }
 
     /// Scores `bytes` if the interpretation consumes them exactly.
     pub(super) fn fitness(self, bytes: &[u8]) -> Option<Fitness> {
-        let outcome = self.walk(bytes, &[]);
+        let outcome = self.walk(bytes);
         (outcome.ending == Ending::Exact).then_some(Fitness {
             implausibility: outcome.implausibility,
             unusual: outcome.unusual,
             text: outcome.text,
         })
-    }
-
-    /// Decodes `bytes`, applying each of `tolerances` throughout its scope.
-    pub(super) fn walk(self, bytes: &[u8], tolerances: &[Tolerance]) -> Outcome {
-        self.run(bytes, tolerances, Precedent::default(), None)
-    }
-
-    /// Like [`Self::walk`], but also records the decisions made.
-    pub(super) fn trace(self, bytes: &[u8], tolerances: &[Tolerance]) -> Outcome {
-        self.run(bytes, tolerances, Precedent::default(), Some(Trace::default()))
     }
 }

@@ -4,6 +4,7 @@ mod contents;
 mod meanings;
 mod measure;
 mod other_fields;
+mod quantity;
 mod survey;
 
 use std::sync::OnceLock;
@@ -15,6 +16,7 @@ use meanings::meaning;
 
 pub use contents::{ContextField, FieldContent};
 pub(crate) use other_fields::{OtherField, OtherFieldKind};
+pub(crate) use quantity::Quantity;
 pub use survey::Surveyor;
 
 /// One version of one message.

@@ -15,6 +15,15 @@ pub(crate) struct OtherField {
     pub kind: OtherFieldKind,
 }
 
+/// Each is compiled once, so its address identifies it.
+impl PartialEq for OtherField {
+    fn eq(&self, other: &OtherField) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+impl Eq for OtherField {}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OtherFieldKind {
     /// An untagged field of other versions.

@@ -7,8 +7,8 @@ use crate::message::annotate::{add_diagnosis_given, is_suspect};
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Framing, Premises, Subject, has_response_context, request, response,
-    response_candidates, response_context, response_given, sasl_token,
+    Anchors, DecodeAs, Decoded, Framing, Premises, Subject, has_response_context, request,
+    response, response_candidates, response_context, response_given, sasl_token,
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -44,7 +44,11 @@ impl Session {
             && let Some(subject) = diagnosis_subject(exchange, direction)
             && is_suspect(message.gathered.framing(), &message.tree)
         {
+            let request = exchange.request.filter(|_| direction == Direction::Response);
+            let request = request.map(|request| self.bytes(&request));
+            let anchors = request.map(|it| Anchors::of(catalogue, it.framing(), &it.bytes));
             let premises = Premises {
+                request: anchors.as_ref(),
                 is_api_confirmed: match direction {
                     Direction::Request => self.has_valid_response(catalogue, exchange),
                     Direction::Response => exchange.request.is_some(),

@@ -1,0 +1,158 @@
+//! One explanation of a malformed message, and the notes that outputs make of it.
+
+use std::ops::Range;
+
+use super::{Doubt, Fault, Fix};
+use crate::protocol::decode::limits;
+use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::wire::{BufferId, Span};
+
+/// The mistakes that would explain a malformed message, and the location of the first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Repair {
+    /// The incorrect bytes; empty if bytes are missing.
+    pub span: Span,
+    /// What was found and what was expected, in one sentence without a full stop.
+    pub message: String,
+    pub(crate) confidence: Confidence,
+    /// With low confidence, the offset from which the fields may be something else.
+    pub(crate) doubt_at: usize,
+    /// `None` if no edit of the bytes is known.
+    pub(crate) fix: Option<Fix>,
+    /// The separate faults that `message` sums up.
+    pub(super) faults: Vec<Fault>,
+    /// The bits of its reading, if the search found it.
+    pub(super) cost: u32,
+}
+
+/// How sure a diagnosis is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Confidence {
+    /// No reading with other values comes close.
+    High,
+    /// A guess.
+    Low,
+}
+
+/// A note of a diagnosis, and the separate faults that it sums up.
+#[derive(Clone, Debug)]
+pub(crate) struct DiagnosisNote {
+    pub summary: Problem,
+    pub faults: Vec<Problem>,
+}
+
+impl Repair {
+    /// Whether the repair explains every byte and is unlikely to do so by chance.
+    pub fn is_confident(&self) -> bool {
+        self.confidence == Confidence::High
+    }
+
+    /// The repair as a note that outputs can display.
+    pub fn problem(&self) -> Problem {
+        note(self.span, self.message.clone())
+    }
+
+    /// One fault, with high confidence.
+    pub(super) fn new(range: Range<usize>, message: String) -> Repair {
+        Repair {
+            span: Span::new(BufferId::FRAME, range.start, range.end),
+            message: message.clone(),
+            confidence: Confidence::High,
+            doubt_at: range.start,
+            fix: None,
+            faults: vec![Fault::new(range, message)],
+            cost: 0,
+        }
+    }
+
+    /// Takes the first of the equally likely `fixes`, which is a guess if there are more.
+    pub(super) fn with_fixes(self, fixes: impl IntoIterator<Item = Fix>) -> Repair {
+        let mut fixes = fixes.into_iter();
+        let repair = Repair { fix: fixes.next(), ..self };
+        if fixes.next().is_some() { repair.doubted(Doubt::Ambiguous) } else { repair }
+    }
+
+    /// Lowers the confidence.
+    pub(super) fn doubted(self, doubt: Doubt) -> Repair {
+        let fix = self.fix.map(|fix| Fix { doubt: Some(doubt), ..fix });
+        Repair { confidence: Confidence::Low, fix, ..self }
+    }
+
+    /// Ends the sentence, and that of the last fault, with `conclusion`.
+    pub(super) fn concluding(mut self, conclusion: &str) -> Repair {
+        let last = self.faults.last_mut().map(|fault| &mut fault.message);
+        for message in last.into_iter().chain([&mut self.message]) {
+            *message = format!("{message}; {conclusion}");
+        }
+        self
+    }
+
+    /// The same repair in a buffer that has `by` more bytes at its start.
+    pub(super) fn shifted(mut self, by: usize) -> Repair {
+        self.span.at += by;
+        self.doubt_at += by;
+        self.faults.iter_mut().for_each(|fault| fault.span.at += by);
+        self.fix.iter_mut().flat_map(|fix| &mut fix.edits).for_each(|edit| edit.shift(by));
+        self
+    }
+}
+
+impl Confidence {
+    /// The name in JSON.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Confidence::High => "high",
+            Confidence::Low => "low",
+        }
+    }
+}
+
+/// Converts repairs to at most two notes: the most likely repair, then a list of the others.
+pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
+    let Some((best, others)) = repairs.split_first() else {
+        return Vec::new();
+    };
+    let mut problems = vec![best.problem()];
+    if let Some(next) = others.first() {
+        let texts: Vec<String> = others
+            .iter()
+            .take(limits::MAX_ALTERNATIVES)
+            .map(|other| format!("{} (at 0x{:04x})", other.message, other.span.at))
+            .collect();
+        let more = match others.len().saturating_sub(limits::MAX_ALTERNATIVES) {
+            0 => String::new(),
+            more => format!("; and {more} more"),
+        };
+        problems.push(Problem {
+            message: format!("also possible: {}{more}", texts.join("; or ")),
+            ..next.problem()
+        });
+    }
+    problems
+}
+
+/// The same with the separate faults. The sentences of a guess say that it is one.
+pub(crate) fn diagnosis_notes(repairs: &[Repair], confidence: Confidence) -> Vec<DiagnosisNote> {
+    let Some(best) = repairs.first() else {
+        return Vec::new();
+    };
+    let hedge = if confidence == Confidence::Low { "possibly " } else { "" };
+    let hedged = |span, message: &str| note(span, format!("{hedge}{message}"));
+    let faults = best.faults.iter().map(|fault| hedged(fault.span, &fault.message)).collect();
+    let first = DiagnosisNote { summary: hedged(best.span, &best.message), faults };
+    let others = repair_notes(repairs).into_iter().skip(1);
+    [first]
+        .into_iter()
+        .chain(others.map(|summary| DiagnosisNote { summary, faults: Vec::new() }))
+        .collect()
+}
+
+fn note(span: Span, message: String) -> Problem {
+    Problem {
+        severity: Severity::Note,
+        code: Code::Diagnosis,
+        span,
+        place: FieldRef::Here,
+        message,
+    }
+}

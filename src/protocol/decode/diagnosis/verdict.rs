@@ -1,0 +1,316 @@
+//! Runs the search from every opening, and decides how far its best reading can be trusted.
+//!
+//! Confidence is high if that reading leads every reading with other values by a margin, and stays
+//! under a ceiling of absurdity.
+
+use std::sync::Arc;
+
+use super::{
+    Case, Confidence, Doubt, Fault, Fix, Repair,
+    changes::{Change, changes},
+    faults::{faults, join_equivalents, summary},
+    openings::{Opening, SizePrefix},
+};
+use crate::protocol::decode::{
+    edit::{Edit, EditEffect},
+    form::Form,
+    limits,
+    search::{Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, Reading, search},
+};
+use crate::protocol::schema::{OtherFieldKind, TypePlan};
+
+/// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
+const MARGIN: f64 = 5.5;
+
+/// Readings with the same values are named together if they cost at most this much more.
+const EQUIVALENCE_MARGIN: f64 = 2.2;
+
+/// The ceiling for high confidence: fields with an absurd value, and bits of deviations.
+const CEILING: (usize, f64) = (1, 70.0);
+
+/// Above this ceiling, only the faults at the start of a reading are believed.
+const GUESS_CEILING: (usize, f64) = (2, 130.0);
+
+/// The deviations of an earlier message of the same API and version, which are tried first.
+#[derive(Debug)]
+pub(crate) struct Precedent {
+    layout: Arc<Layout>,
+    /// Those of its best reading.
+    own: Vec<Habit>,
+    /// Those of all readings that came close.
+    all: Vec<Habit>,
+}
+
+/// A reading and the opening that it follows.
+type Found<'a> = (Reading<'a>, &'a Opening);
+
+impl Case<'_> {
+    /// The repairs for the cheapest readings, best first, and the bits that the best one saves over
+    /// leaving the bytes unexplained.
+    pub(super) fn search(
+        &self,
+        beam_width: usize,
+        budget: &mut Budget,
+    ) -> Option<(Vec<Repair>, f64)> {
+        let effort = Effort { beam_width, habits: None };
+        self.with_readings(effort, budget, |found, _, budget| {
+            let gain = found.first()?.0.gain();
+            Some((self.repairs(found, budget.is_spent()), gain))
+        })
+    }
+
+    /// The repairs, if the best reading with only the deviations of the precedent has the same ones.
+    pub(super) fn follow_precedent(&self, budget: &mut Budget) -> Option<Vec<Repair>> {
+        let precedent = self.premises.precedent?;
+        let effort = Effort { beam_width: limits::BEAM_WIDTH, habits: Some(&precedent.all) };
+        self.with_readings(effort, budget, |found, _, _| {
+            let (best, _) =
+                found.first().filter(|(best, _)| std::ptr::eq(best.layout, &*precedent.layout))?;
+            let is_same = best.is_whole()
+                && best.n_absurd() == 0
+                && best.habits().eq(precedent.own.iter().copied());
+            is_same.then(|| self.repairs(found, false))
+        })
+    }
+
+    pub(super) fn precedent(&self, budget: &mut Budget) -> Option<Precedent> {
+        let effort = Effort { beam_width: limits::BEAM_WIDTH, habits: None };
+        self.with_readings(effort, budget, |found, layouts, _| {
+            let (best, _) = found.first().filter(|(best, _)| best.is_whole())?;
+            let layout = layouts.iter().find(|layout| std::ptr::eq(best.layout, &***layout))?;
+            let is_close = |other: &&Reading<'_>| {
+                let margin = if best.agrees_with(other) { EQUIVALENCE_MARGIN } else { MARGIN };
+                std::ptr::eq(other.layout, best.layout) && other.cost <= best.cost + margin
+            };
+            let all =
+                found.iter().map(|(other, _)| other).filter(is_close).flat_map(Reading::habits);
+            Some(Precedent {
+                layout: Arc::clone(layout),
+                own: best.habits().collect(),
+                all: all.collect(),
+            })
+        })
+    }
+
+    /// Calls `then` with the readings of all layouts, cheapest first.
+    fn with_readings<T>(
+        &self,
+        effort: Effort<'_>,
+        budget: &mut Budget,
+        then: impl FnOnce(Vec<Found<'_>>, &[Arc<Layout>], &Budget) -> T,
+    ) -> T {
+        let mut openings = self.openings();
+        openings.sort_by(|one, other| one.start.cost.total_cmp(&other.start.cost));
+        let mut layouts: Vec<Arc<Layout>> = Vec::new();
+        for Opening { interpretation, .. } in &openings {
+            let is_its = |layout: &Arc<Layout>| std::ptr::eq(layout.body, interpretation.body);
+            if !layouts.iter().any(is_its) {
+                let known = self.premises.precedent.map(|it| Arc::clone(&it.layout)).filter(is_its);
+                layouts.push(
+                    known.unwrap_or_else(|| Arc::new(Layout::new(self.catalogue, *interpretation))),
+                );
+            }
+        }
+        let no_request = Anchors::default();
+        let input = Input::new(self.bytes, self.premises.request.unwrap_or(&no_request));
+        let mut found = Vec::new();
+        for layout in &layouts {
+            let own = Vec::from_iter(
+                openings.iter().filter(|it| std::ptr::eq(it.interpretation.body, layout.body)),
+            );
+            let starts = Vec::from_iter(own.iter().map(|opening| opening.start));
+            for reading in search(&input, layout, &starts, effort, budget) {
+                found.extend(own.get(reading.origin).map(|&opening| (reading, opening)));
+            }
+        }
+        found.sort_by(|(one, _), (other, _)| one.cost.total_cmp(&other.cost));
+        then(found, &layouts, budget)
+    }
+
+    fn repairs(&self, mut found: Vec<Found<'_>>, is_budget_spent: bool) -> Vec<Repair> {
+        let Some(((best, opening), others)) = found.split_first_mut() else {
+            return Vec::new();
+        };
+        let (n_absurd, fault_bits) = (best.n_absurd(), best.fault_bits());
+        let is_under = |(max_absurd, max_bits)| n_absurd <= max_absurd && fault_bits <= max_bits;
+        // However odd its values are, a message that needs few deviations has little else to be.
+        if !best.is_whole() || !is_under(GUESS_CEILING) && fault_bits > CEILING.1 / 2.0 {
+            best.keep_established();
+            return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
+        }
+        let margin = MARGIN * (1 + n_absurd) as f64;
+        let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
+        let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
+            close.partition(|(other, _)| best.agrees_with(other));
+        equivalents.retain(|(other, _)| other.cost <= best.cost + EQUIVALENCE_MARGIN);
+        equivalents.truncate(limits::MAX_ALTERNATIVES - 1);
+        let Some(mut repair) = self.repair(best, opening, &equivalents) else {
+            return Vec::new();
+        };
+        // A wrong size is a fact if the fields end with the bytes.
+        let is_plausible = is_under(CEILING) || fault_bits == 0.0;
+        if is_plausible && rivals.is_empty() {
+            return vec![repair];
+        }
+        let divergence = rivals.iter().map(|(rival, _)| best.divergence(rival)).min();
+        repair.doubt_at = divergence.filter(|_| is_plausible).unwrap_or(repair.span.at);
+        let mut repairs = vec![repair.doubted(if rivals.is_empty() {
+            Doubt::Implausible
+        } else {
+            Doubt::Ambiguous
+        })];
+        for other in rivals.iter().filter_map(|(rival, opening)| self.repair(rival, opening, &[])) {
+            if repairs.len() <= limits::MAX_ALTERNATIVES
+                && repairs.iter().all(|known| known.message != other.message)
+            {
+                repairs.push(other.doubted(Doubt::Ambiguous));
+            }
+        }
+        repairs
+    }
+
+    /// Reports the faults of a reading that stops early, or else that the budget is spent.
+    fn partial_repair(
+        &self,
+        reading: &Reading<'_>,
+        opening: &Opening,
+        is_budget_spent: bool,
+    ) -> Option<Repair> {
+        let end = reading.end();
+        let conclusion = match is_budget_spent {
+            true => format!("the search for faults reached its limit, and ends at 0x{end:04x}"),
+            false => format!("no reading explains the bytes from 0x{end:04x} on"),
+        };
+        let repair = match reading.habits().next().and_then(|_| self.repair(reading, opening, &[]))
+        {
+            Some(repair) => repair.concluding(&conclusion),
+            None if is_budget_spent => Repair::new(end..end, conclusion),
+            None => return None,
+        };
+        Some(Repair { confidence: Confidence::Low, ..repair })
+    }
+
+    /// The repair by `reading`; `None` if it has no fault.
+    fn repair(
+        &self,
+        reading: &Reading<'_>,
+        opening: &Opening,
+        equivalents: &[&Found<'_>],
+    ) -> Option<Repair> {
+        let (changes, plan) = (changes(reading), reading.layout.body);
+        let mut faults = self.faults(reading, opening, &changes);
+        let of_other =
+            |(other, opening): &&Found<'_>| self.faults(other, opening, &self::changes(other));
+        join_equivalents(plan, &mut faults, &Vec::from_iter(equivalents.iter().map(of_other)));
+        // A wrong size moves no field, so the answer points at the first fault that does.
+        let first = faults.iter().find(|fault| fault.span.at >= opening.interpretation.start);
+        let span = first.or(faults.first())?.span;
+        let is_other_layout = |change: &Change| {
+            change.made.deviation.is_none()
+                || matches!(change.made.family, Family::Version | Family::Flexibility)
+        };
+        let conclusion = match opening.size {
+            _ if reading.is_truncated() => {
+                Some("otherwise the bytes are valid up to where they are truncated".to_owned())
+            }
+            SizePrefix::Wrong(size) if changes.is_empty() && size != self.bytes.len() as i64 => {
+                Some("the rest of the message is valid".to_owned())
+            }
+            _ if !changes.is_empty() && changes.iter().all(is_other_layout) => {
+                self.valid_versions(opening.interpretation)
+            }
+            _ => None,
+        };
+        let mut repair = Repair::new(span.at..span.end(), summary(plan, faults.iter()));
+        repair.fix = Some(self.fix_of(reading, opening, changes));
+        repair.faults = faults;
+        repair.cost = reading.cost as u32;
+        Some(conclusion.iter().fold(repair, |repair, conclusion| repair.concluding(conclusion)))
+    }
+
+    fn faults(&self, reading: &Reading<'_>, opening: &Opening, changes: &[Change]) -> Vec<Fault> {
+        let size = self.size_prefix(reading, opening).fault(self.bytes.len());
+        let key = opening.key_fault.iter().map(|(fault, _)| fault.clone());
+        // The fault of a little-endian API key covers the other integers.
+        let is_covered = |change: &Change| {
+            opening.start.is_little_endian && change.made.family == Family::LittleEndian
+        };
+        let rest =
+            if changes.iter().all(is_covered) { Vec::new() } else { faults(reading, changes) };
+        size.into_iter().chain(key).chain(rest).collect()
+    }
+
+    /// The size prefix of `opening`, which is right after all if `reading` is truncated or ends with it.
+    fn size_prefix(&self, reading: &Reading<'_>, opening: &Opening) -> SizePrefix {
+        let ends_with_size =
+            reading.moves.last().map(|last| last.start) == opening.start.declared_end;
+        match opening.size {
+            SizePrefix::Wrong(_)
+                if reading.is_truncated() || reading.is_whole() && ends_with_size =>
+            {
+                SizePrefix::Right
+            }
+            size => size,
+        }
+    }
+
+    fn fix_of(&self, reading: &Reading<'_>, opening: &Opening, changes: Vec<Change>) -> Fix {
+        let (len, size) = (self.bytes.len(), self.size_prefix(reading, opening));
+        let doubt = self.doubt(reading, size, &changes);
+        let key = opening.key_fault.iter().map(|(_, edit)| edit.clone());
+        let mut edits = Vec::from_iter(key.chain(changes.into_iter().map(|change| change.edit)));
+        if !reading.is_whole() {
+            edits.push(Edit { effect: EditEffect::Unread, ..Edit::new(reading.end()..len, []) });
+        }
+        let new_size = Edit::len_after(&edits, len - opening.interpretation.start);
+        let fix = Fix::of([size.edits(new_size), edits].concat());
+        Fix {
+            is_partial: !reading.is_whole() || reading.is_truncated(),
+            is_sized: size != SizePrefix::NotExpected,
+            doubt: fix.doubt.or(doubt),
+            ..fix
+        }
+    }
+
+    /// Why the repair by `reading` is not safe, even if the reading is right.
+    fn doubt(&self, reading: &Reading<'_>, size: SizePrefix, changes: &[Change]) -> Option<Doubt> {
+        let slot = |change: &Change| reading.layout.slot(change.made.slot);
+        let lacks_content = changes.iter().any(|change| {
+            let is_content =
+                |plan| matches!(plan, &TypePlan::Array(_) | &TypePlan::Uuid | &TypePlan::String);
+            change.edit.effect == EditEffect::Placeholder
+                && slot(change).plan().is_some_and(|plan| is_content(&plan.ty))
+        });
+        // This version has another place for the value: a tag, or a field that is missing.
+        let drops_value = changes.iter().any(|change| match change.edit.effect {
+            EditEffect::RemovesField(other, _) => {
+                (lacks_content || matches!(other.kind, OtherFieldKind::TaggedHere(_)))
+                    && self.bytes.get(change.edit.range.clone()) != Some(&slot(change).default.0)
+            }
+            _ => false,
+        });
+        // A length and the size prefix agree on bytes that are not there.
+        let has_lost_bytes = changes.iter().any(|change| {
+            let is_length = matches!(
+                change.made.deviation,
+                Some(Deviation::WrongPrefix(_) | Deviation::Encoded(_))
+            );
+            let plan = slot(change).plan().filter(|plan| is_length && plan.has_length());
+            plan.and_then(|plan| Form::of(plan).read_at(self.bytes, change.made.start)).is_some_and(
+                |(declared, _)| {
+                    declared > change.number
+                        && size
+                            == SizePrefix::Wrong(
+                                self.bytes.len() as i64 - 4 + declared - change.number,
+                            )
+                },
+            )
+        });
+        let doubts = [
+            (drops_value, Doubt::RemovesData),
+            (has_lost_bytes, Doubt::LostBytes),
+            (!changes.is_empty() && reading.contradicts_request(), Doubt::ContradictsRequest),
+        ];
+        doubts.into_iter().find_map(|(applies, doubt)| applies.then_some(doubt))
+    }
+}

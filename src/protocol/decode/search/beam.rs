@@ -1,0 +1,335 @@
+//! The beam search.
+//!
+//! Once the best reading has gone on for long without a new deviation, the search is *settled*: it
+//! tries only the deviations that a reading has had already. If no reading survives that, it returns
+//! to a checkpoint before the failure and tries all deviations again.
+
+use std::{cmp::Ordering, collections::BinaryHeap};
+
+use super::{
+    Budget, Effort, Start,
+    deviation::{Deviation, Family},
+    history::History,
+    layout::{DONE, Layout, SlotKind},
+    moves::Reader,
+    reading::Reading,
+    step::{Level, Move, Step, StepId},
+    values::Input,
+};
+
+/// The bits by which a reading may lag behind the best one.
+const WINDOW: f64 = 42.0;
+
+/// The same among whole readings and readings at one place, which have the same bytes left to pay for.
+const SPREAD: f64 = 14.0;
+
+/// The readings that are kept at one place, and those of them that have the same values.
+const MAX_PER_PLACE: usize = 7;
+const MAX_EQUIVALENT: usize = 3;
+
+/// A reading is abandoned once it has done this much worse than leaving bytes unexplained.
+const HOPELESS: f64 = 120.0;
+
+/// Regular steps after which the search is settled, and offsets between its checkpoints.
+const SETTLING_STEPS: usize = 96;
+
+/// What a step that tries all deviations takes from the budget.
+const FULL_STEP: usize = 4;
+
+/// Returns the cheapest readings of all bytes. If there are none, returns the reading of the leading
+/// bytes that explains the most.
+pub(in crate::protocol::decode) fn search<'a>(
+    input: &'a Input<'a>,
+    layout: &'a Layout,
+    starts: &[Start],
+    effort: Effort<'_>,
+    budget: &mut Budget,
+) -> Vec<Reading<'a>> {
+    let mut beam = Beam::new(input, layout, starts, effort);
+    while !budget.is_spent() {
+        match beam.frontier.queue.peek().map(|next| next.made.end) {
+            Some(at) => beam.advance(at, budget),
+            None if beam.finished.is_empty() && beam.rewind() => {}
+            None => break,
+        }
+    }
+    if beam.finished.is_empty() {
+        beam.finished.push(beam.best_prefix.0);
+    }
+    beam.finished.iter().map(|&last| Reading::new(input, layout, &beam.steps, last)).collect()
+}
+
+struct Beam<'a> {
+    input: &'a Input<'a>,
+    layout: &'a Layout,
+    starts: &'a [Start],
+    effort: Effort<'a>,
+    steps: Vec<Step>,
+    frontier: Frontier,
+    finished: Vec<StepId>,
+    /// The step whose cost is furthest below that of its bytes as unexplained, and the difference.
+    best_prefix: (StepId, f64),
+    /// While the search is settled: the last two checkpoints, and the offsets since the later one.
+    checkpoints: Option<([Frontier; 2], usize)>,
+    /// The highest offset that any step has reached.
+    furthest: usize,
+    /// The place, signature and cost of each step at the current offset.
+    seen: Vec<(u64, u64, f64)>,
+    habits: Vec<Move>,
+    moves: Vec<Move>,
+}
+
+/// The moves that have not been made yet.
+#[derive(Clone, Default)]
+struct Frontier {
+    queue: BinaryHeap<Candidate>,
+    /// For each offset that a move ends at, in order: the lowest cost after and before such a move.
+    leaders: Vec<(usize, f64, f64)>,
+    n_pushed: usize,
+}
+
+#[derive(Clone, Copy)]
+struct Candidate {
+    made: Move,
+    parent: StepId,
+    cost: f64,
+    order: usize,
+}
+
+impl<'a> Beam<'a> {
+    fn new(
+        input: &'a Input<'a>,
+        layout: &'a Layout,
+        starts: &'a [Start],
+        effort: Effort<'a>,
+    ) -> Beam<'a> {
+        let (mut steps, mut frontier) = (Vec::new(), Frontier::default());
+        for (origin, start) in starts.iter().enumerate() {
+            let made = Move::empty(DONE, layout.first, start.at);
+            steps.push(Step {
+                made: Move { family: Family::LittleEndian, is_new: start.is_little_endian, ..made },
+                parent: None,
+                origin,
+                cost: start.cost,
+                level: Level::default(),
+                displaced: None,
+                habit: None,
+                versions: layout.other_versions,
+                follows_missing: false,
+                n_regular: 0,
+                signature: 0,
+            });
+            frontier.push(origin, start.cost, made);
+        }
+        Beam {
+            input,
+            layout,
+            starts,
+            effort,
+            steps,
+            frontier,
+            finished: Vec::new(),
+            best_prefix: (0, f64::INFINITY),
+            checkpoints: None,
+            furthest: 0,
+            seen: Vec::new(),
+            habits: Vec::new(),
+            moves: Vec::new(),
+        }
+    }
+
+    /// Continues the best readings that have reached offset `at`.
+    fn advance(&mut self, at: usize, budget: &mut Budget) {
+        let lowest = self.frontier.lowest_cost(self.input, at);
+        self.settle(at, lowest);
+        let is_at_end = at == self.input.bytes.len();
+        let is_full = self.checkpoints.is_none() && self.effort.habits.is_none();
+        let unexplained = self.input.unexplained(0, at);
+        let mut limit = (unexplained + self.best_prefix.1 + HOPELESS).min(lowest + WINDOW);
+        // At the end, missing fields are all that a reading can add.
+        let mut room = self.effort.beam_width * if is_at_end { 16 } else { 1 };
+        self.seen.clear();
+        while let Some(Candidate { made, parent, cost, .. }) = self.frontier.pop(at) {
+            if cost > limit || room == 0 {
+                continue;
+            }
+            let step = Step::after(&self.steps, parent, made, self.layout);
+            let Some(step) = step.filter(|step| self.admits(step)) else {
+                continue;
+            };
+            let id = self.steps.len();
+            self.steps.push(step);
+            budget.spend(if is_full { FULL_STEP } else { 1 });
+            if made.next == DONE {
+                self.finished.push(id);
+                limit = limit.min(cost + SPREAD);
+                continue;
+            }
+            if cost - unexplained < self.best_prefix.1 {
+                self.best_prefix = (id, cost - unexplained);
+            }
+            let slot = self.layout.slot(made.next);
+            room -= usize::from(
+                slot.is_expected && matches!(slot.kind, SlotKind::Field(_) | SlotKind::Tags),
+            );
+            self.furthest = self.furthest.max(at);
+            self.expand(id, &step, limit);
+        }
+    }
+
+    /// Whether `step` adds to the cheaper ones at its place.
+    fn admits(&mut self, step: &Step) -> bool {
+        let place = step.place();
+        let (mut n_here, mut n_equivalent) = (0, 0);
+        for &(other_place, signature, cost) in &self.seen {
+            if other_place == place {
+                if step.cost > cost + SPREAD {
+                    return false;
+                }
+                n_here += 1;
+                n_equivalent += usize::from(signature == step.signature);
+            }
+        }
+        let is_admitted = n_here < MAX_PER_PLACE && n_equivalent < MAX_EQUIVALENT;
+        if is_admitted {
+            self.seen.push((place, step.signature, step.cost));
+        }
+        is_admitted
+    }
+
+    /// Queues the moves after `step` whose deviation keeps its cost within `limit`.
+    fn expand(&mut self, id: StepId, step: &Step, limit: f64) {
+        let Some(start) = self.starts.get(step.origin) else {
+            return;
+        };
+        let (input, layout, slot_id) = (self.input, self.layout, step.made.next);
+        let history = History::new(layout, &self.steps, step, &mut self.habits, input.bytes.len());
+        let slot = layout.slot(slot_id);
+        let plain = Move::empty(slot_id, slot.next, step.made.end);
+        let mut reader = Reader {
+            input,
+            layout,
+            start,
+            level: step.level,
+            slot,
+            base: plain,
+            has_opposite_lengths: history.has_family(Family::Flexibility),
+            found: &mut self.moves,
+        };
+        if let Some(price) = history.plain_price() {
+            reader.base.price = price;
+            reader.read();
+        }
+        let is_settled = self.checkpoints.is_some();
+        let may_deviate = match self.effort.habits {
+            Some(habits) => habits.iter().any(|&(id, _)| id == slot_id),
+            None => !is_settled || history.has_habit(),
+        };
+        for offer in if may_deviate { slot.offers.as_slice() } else { &[] } {
+            let deviation = offer.deviation;
+            let is_allowed = match self.effort.habits {
+                Some(habits) => habits.contains(&(slot_id, deviation)),
+                None => !is_settled || history.is_habit(deviation),
+            };
+            if is_allowed
+                && let Some(price) = history.price(offer)
+                && step.cost + price <= limit
+            {
+                reader.base = Move {
+                    next: if deviation.precedes_slot() { slot_id } else { slot.next },
+                    deviation: Some(deviation),
+                    family: offer.family,
+                    price,
+                    is_new: deviation != Deviation::Truncated && !history.is_habit(deviation),
+                    ..plain
+                };
+                reader.slot = layout.slot(reader.base.value_slot());
+                reader.read();
+            }
+        }
+        for made in self.moves.drain(..).filter(|made| !(is_settled && made.is_absurd)) {
+            self.frontier.push(id, step.cost, Move { bits: history.bits(&made), ..made });
+        }
+    }
+
+    /// Settles the search if the best reading is regular, or takes the next checkpoint.
+    fn settle(&mut self, at: usize, lowest: f64) {
+        if let Some(([earlier, later], n_offsets)) = &mut self.checkpoints {
+            *n_offsets += 1;
+            if *n_offsets % SETTLING_STEPS == 0 {
+                *earlier = std::mem::replace(later, self.frontier.clone());
+            }
+            return;
+        }
+        let n_regular = |next: &Candidate| match self.steps.get(next.parent) {
+            Some(parent) if !next.made.is_new && !next.made.is_absurd => parent.n_regular,
+            _ => 0,
+        };
+        let is_regular =
+            |best: &Candidate| best.cost <= lowest && n_regular(best) >= SETTLING_STEPS;
+        if at > self.furthest
+            && self.effort.habits.is_none()
+            && self.frontier.queue.peek().is_some_and(is_regular)
+        {
+            self.checkpoints = Some(([self.frontier.clone(), self.frontier.clone()], 0));
+            self.frontier.queue.retain(|next| n_regular(next) >= SETTLING_STEPS / 4);
+        }
+    }
+
+    /// Returns to the earlier checkpoint, if the search is settled.
+    fn rewind(&mut self) -> bool {
+        self.checkpoints.take().map(|([earlier, _], _)| self.frontier = earlier).is_some()
+    }
+}
+
+impl Frontier {
+    /// Queues `made` after a step that costs `before`, unless it lags too far behind.
+    fn push(&mut self, parent: StepId, before: f64, made: Move) {
+        let cost = before + made.price + made.bits;
+        let leader = (made.end, cost, before + made.price);
+        let idx = self.leaders.partition_point(|&(end, ..)| end < made.end);
+        match self.leaders.get_mut(idx).filter(|(end, ..)| *end == made.end) {
+            Some((_, lowest, _)) if cost > *lowest + WINDOW => return,
+            Some(known) if cost < known.1 => *known = leader,
+            Some(_) => {}
+            None => self.leaders.insert(idx, leader),
+        }
+        self.n_pushed += 1;
+        self.queue.push(Candidate { made, parent, cost, order: self.n_pushed });
+    }
+
+    fn pop(&mut self, at: usize) -> Option<Candidate> {
+        self.queue.peek().filter(|next| next.made.end == at)?;
+        self.queue.pop()
+    }
+
+    /// The least that any reading had spent by offset `at`, including those that have passed it.
+    fn lowest_cost(&mut self, input: &Input<'_>, at: usize) -> f64 {
+        self.leaders.retain(|&(end, ..)| end >= at);
+        let spent =
+            |&(end, after, before): &(usize, f64, f64)| before.max(after - input.opaque(at, end));
+        self.leaders.iter().map(spent).fold(f64::INFINITY, f64::min)
+    }
+}
+
+/// The greatest candidate has the lowest offset, and then the lowest cost.
+impl Ord for Candidate {
+    fn cmp(&self, other: &Candidate) -> Ordering {
+        let by_cost = || other.cost.total_cmp(&self.cost).then(other.order.cmp(&self.order));
+        other.made.end.cmp(&self.made.end).then_with(by_cost)
+    }
+}
+
+impl PartialOrd for Candidate {
+    fn partial_cmp(&self, other: &Candidate) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for Candidate {
+    fn eq(&self, other: &Candidate) -> bool {
+        self.cmp(other) == Ordering::Equal
+    }
+}
+
+impl Eq for Candidate {}

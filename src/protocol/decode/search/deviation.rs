@@ -1,0 +1,213 @@
+//! The ways in which bytes can deviate from a slot, and the price of each in bits.
+//!
+//! A price is paid in full once. Encoders repeat their mistakes, so the same deviation at the same
+//! slot is nearly free afterwards, and one of the same family is cheap.
+
+use super::layout::{Layout, Part, Slot, SlotId, SlotKind};
+use crate::protocol::decode::form::{Encoding, Form};
+use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
+
+/// The prices of mistakes that are reported often, sometimes and hardly ever.
+pub(in crate::protocol::decode) const COMMON: f64 = 8.0;
+pub(in crate::protocol::decode) const UNUSUAL: f64 = 12.0;
+pub(in crate::protocol::decode) const RARE: f64 = 16.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in crate::protocol::decode) enum Deviation {
+    Missing,
+    /// A slot that is not expected was sent.
+    Present,
+    /// This many bytes before the slot belong to no field; 0 stands for any other number.
+    Unexpected(u8),
+    /// An integer or a length has another form.
+    Encoded(Form),
+    /// A length, a count or a presence byte is missing.
+    NoPrefix,
+    /// A length, a count or a presence byte of this form is wrong, so the content decides.
+    WrongPrefix(Form),
+    /// An array or a tagged field does not end where its count or size says.
+    Miscount,
+    /// Null where it is not allowed.
+    Null,
+    /// Null is written in another way.
+    NullMarker,
+    /// A string ends with a NUL, which a length does not count.
+    Nul {
+        has_length: bool,
+    },
+    /// Bytes lie between a batch and the length of its records field.
+    Padded,
+    UuidAsText,
+    /// The field is sent at another place in its struct.
+    Elsewhere,
+    /// That place, for the field of this slot.
+    Displaced(SlotId),
+    /// The bytes end here, and the message does not.
+    Truncated,
+}
+
+/// Deviations that have one cause, whichever field they affect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::protocol::decode) enum Family {
+    /// Lengths and tagged fields as in flexible versions, or the reverse.
+    Flexibility,
+    /// Fields that only some versions have.
+    Version,
+    LittleEndian,
+    /// Fields of one type and quantity, with the same deviation.
+    Alike,
+    /// Lengths or tagged-field counts, with the same deviation.
+    Prefixes,
+    Alone,
+}
+
+/// A deviation that a slot may have.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Offer {
+    pub deviation: Deviation,
+    pub price: f64,
+    pub family: Family,
+}
+
+impl Deviation {
+    /// Whether it depends on the value, so that an encoder that makes it is often right too.
+    pub(super) fn is_occasional(self) -> bool {
+        use Deviation::*;
+        matches!(self, WrongPrefix(_) | Miscount | Null | NullMarker | Nul { .. } | Padded)
+    }
+
+    /// Whether the slot is still to be read afterwards.
+    pub(super) fn precedes_slot(self) -> bool {
+        matches!(self, Deviation::Unexpected(_) | Deviation::Displaced(_))
+    }
+
+    fn at(self, price: f64, family: Family) -> Offer {
+        Offer { deviation: self, price, family }
+    }
+}
+
+pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
+    use {Deviation::*, Family::*};
+    let mut offers = match slot.kind {
+        SlotKind::Field(plan) if slot.is_expected => of_field(plan, slot.quantity),
+        SlotKind::Field(_) if slot.is_versioned => return vec![Present.at(COMMON + 2.0, Version)],
+        // A tagged field among the untagged ones.
+        SlotKind::Field(_) => return vec![Present.at(RARE + 2.0, Alone)],
+        SlotKind::Element(_) | SlotKind::TagEnd(_) => vec![Miscount.at(UNUSUAL, Alone)],
+        SlotKind::Tags if slot.is_expected => vec![
+            Missing.at(COMMON, Flexibility),
+            WrongPrefix(Form::fixed(1)).at(UNUSUAL, Prefixes),
+            Encoded(Form::fixed(2)).at(UNUSUAL + 1.0, Prefixes),
+            Encoded(Form::fixed(4)).at(UNUSUAL + 1.0, Prefixes),
+        ],
+        SlotKind::Tags => vec![Present.at(COMMON, Flexibility)],
+        SlotKind::Tag => vec![Present.at(COMMON, Version)],
+        SlotKind::TagSize(_) => vec![NoPrefix.at(UNUSUAL, Alike)],
+        SlotKind::End => Vec::new(),
+    };
+    if slot.is_member() {
+        offers.push(match slot.is_versioned {
+            true => Missing.at(COMMON + 2.0, Version),
+            false => Missing.at(UNUSUAL, Alone),
+        });
+    }
+    if slot.is_member() || matches!(slot.kind, SlotKind::Tags) {
+        offers.extend([1, 2, 4, 8].map(|len| Unexpected(len).at(UNUSUAL, Alone)));
+        offers.push(Unexpected(0).at(RARE, Alone));
+    }
+    offers.push(Truncated.at(0.0, Alone));
+    match slot.part {
+        Part::OtherField => offers.retain(|offer| offer.family == Flexibility),
+        // Choosing the wrong header version is the commonest mistake of all.
+        Part::Header => {
+            offers.iter_mut().filter(|it| it.family == Flexibility).for_each(|it| it.price -= 1.0)
+        }
+        Part::Body => {}
+    }
+    offers
+}
+
+pub(super) fn at_end() -> Vec<Offer> {
+    vec![Deviation::Unexpected(0).at(0.0, Family::Alone)]
+}
+
+fn of_field(plan: &FieldPlan, quantity: Quantity) -> Vec<Offer> {
+    use {Deviation::*, Family::*};
+    let own = plan.width();
+    match plan.ty {
+        _ if plan.has_length() => of_length(plan),
+        TypePlan::Struct(_) if plan.nullable => vec![
+            NullMarker.at(COMMON, Alone),
+            NoPrefix.at(UNUSUAL, Alone),
+            WrongPrefix(Form::of(plan)).at(RARE, Alone),
+        ],
+        TypePlan::Struct(_) | TypePlan::Float64 => Vec::new(),
+        TypePlan::Uuid => vec![UuidAsText.at(COMMON, Alike)],
+        _ => {
+            let widths = [1, 2, 4, 8].into_iter().filter(|&width| width != own).map(|width| {
+                let is_near = width == own * 2 || width == own / 2 || width == 4;
+                let is_likely = is_near && quantity != Quantity::CorrelationId;
+                Encoded(Form::fixed(width)).at(if is_likely { UNUSUAL } else { RARE }, Alike)
+            });
+            let reversed = Encoded(Form(Encoding::LittleEndian(own), 0)).at(RARE, LittleEndian);
+            widths.chain((own > 1).then_some(reversed)).collect()
+        }
+    }
+}
+
+fn of_length(plan: &FieldPlan) -> Vec<Offer> {
+    use {
+        Deviation::*,
+        Encoding::*,
+        Family::{Alike, Alone, Flexibility, Prefixes},
+    };
+    let (own, opposite, width) = (Form::of(plan), Form::opposite(plan), plan.width());
+    let reversed = Form(LittleEndian(width), 0);
+    let mut offers = vec![
+        Encoded(opposite).at(COMMON, Flexibility),
+        Encoded(reversed).at(RARE, Family::LittleEndian),
+        NoPrefix.at(UNUSUAL, Alike),
+        WrongPrefix(own).at(UNUSUAL, Alike),
+        WrongPrefix(opposite).at(UNUSUAL + COMMON, Alone),
+        if plan.nullable {
+            NullMarker.at(COMMON, Prefixes)
+        } else {
+            Null.at(COMMON - 2.0, Prefixes)
+        },
+    ];
+    let forms = [
+        (Form::VARINT, if plan.compact { COMMON } else { RARE }),
+        (Form::fixed(2), UNUSUAL - 1.0),
+        (Form::fixed(4), UNUSUAL - 1.0),
+        (Form::fixed(8), RARE),
+        (Form(Fixed(width), 1), UNUSUAL + 1.0),
+        (Form(Varint, 2), if plan.compact { UNUSUAL + 1.0 } else { RARE + COMMON }),
+        (Form(Zigzag, 1), if plan.compact { RARE } else { RARE + COMMON }),
+        (Form(Zigzag, 0), RARE + 2.0),
+    ];
+    let forms = forms.into_iter().filter(|(form, _)| ![own, opposite].contains(form));
+    offers.extend(forms.map(|(form, price)| Encoded(form).at(price, Prefixes)));
+    match plan.ty {
+        TypePlan::String => {
+            offers.extend([true, false].map(|has_length| Nul { has_length }.at(RARE - 1.0, Alike)))
+        }
+        TypePlan::Records => offers.push(Padded.at(UNUSUAL, Alone)),
+        _ => {}
+    }
+    offers
+}
+
+/// The offers that move a field from or to `members[idx]`, in a struct of these slots.
+pub(super) fn reorderings(layout: &Layout, members: &[SlotId], idx: usize) -> Vec<Offer> {
+    let leaves = members.iter().enumerate().filter(|&(_, &id)| layout.slot(id).is_leaf());
+    let offer = |(other_idx, &id): (usize, &SlotId)| {
+        // It comes first in most responses, but last in some.
+        let price =
+            if layout.slot(id).quantity == Quantity::Throttle { COMMON + 2.0 } else { RARE };
+        match other_idx == idx {
+            true => Deviation::Elsewhere.at(price, Family::Alone),
+            false => Deviation::Displaced(id).at(price + 1.0, Family::Alone),
+        }
+    };
+    leaves.filter(|&(other_idx, _)| other_idx + 1 != idx).map(offer).collect()
+}

@@ -1,0 +1,260 @@
+//! Prices a move by what its reading has seen before: an encoder repeats its mistakes, and the
+//! elements of an array resemble each other.
+
+use super::{
+    deviation::{COMMON, Deviation, Family, Offer, UNUSUAL},
+    layout::{DONE, Layout, Part, Slot, SlotKind},
+    step::{Datum, Displacement, Move, Step, versions_with},
+    values::magnitude,
+};
+use crate::protocol::schema::Quantity;
+
+/// The price of a deviation that the reading has had at the same slot.
+const SAME_SLOT: f64 = 0.3;
+
+/// The price of a deviation that, with the earlier ones, makes up another version.
+const SAME_VERSION: f64 = 1.0;
+
+/// The price of a deviation that has the same cause as an earlier one.
+const SAME_FAMILY: f64 = 3.5;
+
+/// The price of a further field of other versions, if no version has both.
+const MIXED_VERSIONS: f64 = 6.0;
+
+/// Added if a field is written otherwise than in the previous element.
+const INCONSISTENT: f64 = 6.0;
+
+/// Deducted if the whole message has the layout of another version.
+const WHOLE_VERSION: f64 = 2.5;
+
+/// The earlier steps that are searched for the previous element.
+const MAX_LOOK_BACK: usize = 96;
+
+/// The past of a reading that is about to read `slot`.
+pub(super) struct History<'a> {
+    layout: &'a Layout,
+    steps: &'a [Step],
+    step: &'a Step,
+    slot: &'a Slot,
+    /// The step that last read this slot.
+    previous: Option<&'a Step>,
+    /// The first move of each deviation at each slot.
+    habits: &'a [Move],
+    is_at_end: bool,
+}
+
+impl<'a> History<'a> {
+    /// `habits` is a buffer to reuse.
+    pub(super) fn new(
+        layout: &'a Layout,
+        steps: &'a [Step],
+        step: &'a Step,
+        habits: &'a mut Vec<Move>,
+        len: usize,
+    ) -> History<'a> {
+        habits.clear();
+        let mut habit = Some(step);
+        while let Some(found) = habit {
+            if found.made.is_new {
+                habits.push(found.made);
+            }
+            habit = found.habit.and_then(|id| steps.get(id));
+        }
+        let id = step.made.next;
+        let is_at_end = step.made.end == len;
+        let mut history = History {
+            layout,
+            steps,
+            step,
+            slot: layout.slot(id),
+            previous: None,
+            habits,
+            is_at_end,
+        };
+        if step.level.n_items > 0 {
+            history.previous = history.recent(|made| made.slot == id && made.next != id);
+        }
+        history
+    }
+
+    /// The latest of the recent steps whose move matches.
+    fn recent(&self, matches: impl Fn(&Move) -> bool) -> Option<&'a Step> {
+        let mut step = self.step;
+        for _ in 0..MAX_LOOK_BACK {
+            if matches(&step.made) {
+                return Some(step);
+            }
+            step = self.steps.get(step.parent?)?;
+        }
+        None
+    }
+
+    pub(super) fn has_family(&self, family: Family) -> bool {
+        self.habits.iter().any(|habit| habit.family == family)
+    }
+
+    /// Whether the reading has had `deviation` at this slot.
+    pub(super) fn is_habit(&self, deviation: Deviation) -> bool {
+        self.habits
+            .iter()
+            .any(|habit| habit.slot == self.step.made.next && habit.deviation == Some(deviation))
+    }
+
+    /// Whether the reading has had any deviation at this slot.
+    pub(super) fn has_habit(&self) -> bool {
+        self.habits.iter().any(|habit| habit.slot == self.step.made.next)
+    }
+
+    /// The price of reading the slot as defined; `None` while a displaced field is due.
+    pub(super) fn plain_price(&self) -> Option<f64> {
+        self.due().is_none().then(|| self.inconsistency(None))
+    }
+
+    /// The price of `offer`; `None` if it cannot follow.
+    pub(super) fn price(&self, offer: &Offer) -> Option<f64> {
+        let (deviation, last) = (offer.deviation, &self.step.made);
+        if let Some(due) = self.due() {
+            return (deviation == due).then_some(0.0);
+        }
+        match (deviation, self.step.displaced) {
+            (Deviation::Displaced(id), Some(Displacement { slot, is_read: false })) => {
+                return (id == slot).then(|| if self.is_habit(deviation) { 0.0 } else { 1.0 });
+            }
+            // Slots are numbered from the end, so this field has been read already.
+            (Deviation::Displaced(id), None) if id > last.next => return None,
+            (Deviation::Displaced(_) | Deviation::Elsewhere, Some(_)) => return None,
+            (Deviation::Unexpected(_), _)
+                if matches!(last.deviation, Some(Deviation::Unexpected(_))) =>
+            {
+                return None;
+            }
+            _ => {}
+        }
+        if self.is_habit(deviation) {
+            let is_vague = matches!(deviation, Deviation::Miscount | Deviation::Unexpected(0));
+            return Some(if is_vague { SAME_FAMILY } else { SAME_SLOT });
+        }
+        Some(offer.price.min(self.related_price(offer)) + self.inconsistency(Some(deviation)))
+    }
+
+    /// The second half of a displacement, if it must come now.
+    fn due(&self) -> Option<Deviation> {
+        let Displacement { slot, is_read } = self.step.displaced?;
+        let ends_struct = matches!(self.slot.kind, SlotKind::Tags)
+            && std::ptr::eq(self.slot.owner, self.layout.slot(slot).owner);
+        match is_read {
+            true => (slot == self.step.made.next).then_some(Deviation::Elsewhere),
+            false => ends_struct.then_some(Deviation::Displaced(slot)),
+        }
+    }
+
+    /// The price of `offer` as a result of the cause of an earlier deviation.
+    fn related_price(&self, offer: &Offer) -> f64 {
+        let (deviation, family) = (Some(offer.deviation), offer.family);
+        let is_run = offer.deviation == Deviation::Missing && self.step.follows_missing;
+        let is_related = |habit: &Move| {
+            let earlier = self.layout.slot(habit.slot);
+            let ty = |slot: &Slot| slot.plan().map(|plan| std::mem::discriminant(&plan.ty));
+            match family {
+                _ if habit.family != family => false,
+                Family::Flexibility => earlier.part != Part::Header,
+                Family::Version | Family::LittleEndian => true,
+                Family::Prefixes => habit.deviation == deviation,
+                Family::Alike => {
+                    habit.deviation == deviation
+                        && earlier.quantity == self.slot.quantity
+                        && ty(earlier) == ty(self.slot)
+                }
+                Family::Alone => false,
+            }
+        };
+        let is_same_version = matches!(family, Family::Version | Family::Flexibility)
+            && self.is_other_version()
+            && self.step.versions & versions_with(self.layout, self.step.made.next, deviation) != 0;
+        match family {
+            _ if is_run && self.is_at_end => SAME_SLOT,
+            _ if is_same_version => SAME_VERSION,
+            _ if is_run => SAME_FAMILY + 1.0,
+            _ if !self.habits.iter().any(is_related) => f64::INFINITY,
+            Family::Version => MIXED_VERSIONS,
+            Family::LittleEndian => SAME_VERSION,
+            _ => SAME_FAMILY,
+        }
+    }
+
+    /// Whether the reading deviates so far just as another version does.
+    fn is_other_version(&self) -> bool {
+        self.step.versions != 0
+            && (self.has_family(Family::Version) || self.has_family(Family::Flexibility))
+    }
+
+    /// The price of writing the slot otherwise than in the previous element.
+    fn inconsistency(&self, deviation: Option<Deviation>) -> f64 {
+        let Some(previous) =
+            self.previous.filter(|_| matches!(self.slot.kind, SlotKind::Field(_) | SlotKind::Tags))
+        else {
+            return 0.0;
+        };
+        let is_regular =
+            |deviation: Deviation| !deviation.is_occasional() && deviation != Deviation::Truncated;
+        let had_extra = previous
+            .parent
+            .and_then(|id| self.steps.get(id))
+            .is_some_and(|it| it.made.slot == previous.made.slot);
+        let lacks_extra = had_extra && self.step.made.slot != previous.made.slot;
+        let is_run = self.step.follows_missing && deviation == Some(Deviation::Missing);
+        let differs = deviation.or(previous.made.deviation).is_some_and(is_regular);
+        if (differs || lacks_extra) && !is_run { INCONSISTENT } else { 0.0 }
+    }
+
+    /// The cost of the value of `made`, given the values before it.
+    pub(super) fn bits(&self, made: &Move) -> f64 {
+        if made.next == DONE && made.deviation.is_none() && self.is_other_version() {
+            return -WHOLE_VERSION;
+        }
+        let is_integer =
+            self.slot.is_leaf() && self.slot.plan().is_some_and(|plan| !plan.has_length());
+        let (Some(Datum::Number(number)), true) =
+            (made.datum, is_integer && made.end > made.start && made.next != made.slot)
+        else {
+            return made.bits;
+        };
+        let quantity = self.slot.quantity;
+        let before = match self.previous.and_then(|previous| previous.made.datum) {
+            Some(Datum::Number(before)) => Some(before),
+            _ => None,
+        };
+        let is_key =
+            matches!(quantity, Quantity::Partition | Quantity::ApiKey) || !self.slot.is_member();
+        let follows = |datum: Datum| {
+            self.layout.slot(self.step.made.slot).quantity == Quantity::MinVersion
+                && matches!(datum, Datum::Number(min) if min > number)
+        };
+        match before {
+            _ if quantity == Quantity::MaxVersion && self.step.made.datum.is_some_and(follows) => {
+                made.bits + UNUSUAL
+            }
+            Some(before) if before == number && is_key && self.step.level.n_items > 1 => {
+                made.bits + COMMON
+            }
+            Some(before) if before == number && made.is_absurd => COMMON,
+            _ if made.is_absurd => made.bits,
+            Some(before) if before == number => (made.bits / 2.0).min(4.0),
+            Some(before) if before.checked_add(1) == Some(number) && is_key => made.bits.min(1.5),
+            // Ids and offsets recur, also in other fields.
+            _ if made.bits > COMMON
+                && self
+                    .recent(|it| {
+                        it.datum == made.datum && self.layout.slot(it.slot).quantity == quantity
+                    })
+                    .is_some() =>
+            {
+                5.0
+            }
+            Some(before) if before > 0 && number > 0 => {
+                made.bits.min(5.0 + magnitude(number - before))
+            }
+            _ => made.bits,
+        }
+    }
+}

@@ -1,0 +1,508 @@
+//! Reads one slot at one offset, as the definition says or with a deviation.
+
+use uuid::Uuid;
+
+use super::{
+    Start,
+    anchors::is_identity,
+    deviation::{COMMON, Deviation, RARE, UNUSUAL},
+    layout::{DONE, Layout, Slot, SlotKind},
+    step::{Datum, Level, Move, Nesting},
+    values::{Bits, Input, magnitude},
+};
+use crate::protocol::decode::{form::Form, limits};
+use crate::protocol::payload::group_structures;
+use crate::protocol::records::looks_like_records;
+use crate::protocol::schema::{Catalogue, FieldPlan, Quantity, TypePlan};
+use crate::protocol::wire::{BufferId, Cursor};
+
+/// The longest run of unexpected bytes that is not text.
+const MAX_UNEXPECTED_BYTES: usize = 32;
+
+/// How far from its declared end, or from the end of the message, a bytes field is tried to end.
+const MAX_END_DISTANCE: usize = 8;
+
+/// Finds the moves with one deviation, or with none.
+pub(super) struct Reader<'a> {
+    pub input: &'a Input<'a>,
+    pub layout: &'a Layout,
+    pub start: &'a Start,
+    pub level: Level,
+    /// The slot that the value belongs to.
+    pub slot: &'a Slot,
+    /// The move so far: it has its deviation, and reads nothing.
+    pub base: Move,
+    /// Whether the reading has had lengths of the opposite form.
+    pub has_opposite_lengths: bool,
+    pub found: &'a mut Vec<Move>,
+}
+
+impl Reader<'_> {
+    /// Adds the moves to `found`. Here and below, `None` only ends the attempt early.
+    pub(super) fn read(&mut self) -> Option<()> {
+        let base = self.base;
+        match (base.deviation, self.slot.kind) {
+            (_, SlotKind::End) => self.end(),
+            (None, _) if !self.slot.is_expected => self.add(base),
+            (Some(Deviation::Elsewhere), _) | (Some(Deviation::Missing), SlotKind::Tags) => {
+                self.add(base)
+            }
+            (Some(Deviation::Missing), _) => self.missing(),
+            (Some(Deviation::Unexpected(len)), _) => self.unexpected(len.into()),
+            (Some(Deviation::Truncated), _) => self.truncated(),
+            (_, SlotKind::Field(plan)) => match plan.ty {
+                _ if plan.has_length() => self.sized(plan),
+                TypePlan::Struct(_) => self.structure(plan),
+                TypePlan::Uuid | TypePlan::Float64 => self.raw(plan),
+                _ => self.integer(plan),
+            },
+            (_, SlotKind::Element(_)) => self.element(),
+            (_, SlotKind::Tags) => self.tags(),
+            (_, SlotKind::Tag) => self.tag(),
+            (Some(_), SlotKind::TagSize(_)) => {
+                self.add(Move { nesting: Nesting::Open(None), ..base })
+            }
+            (None, SlotKind::TagSize(_)) => {
+                let (size, made) = self.number(Form::VARINT)?;
+                self.add(Move { nesting: Nesting::Open(Some(size as usize)), ..made })
+            }
+            (deviation, SlotKind::TagEnd(_)) => {
+                let error = self
+                    .level
+                    .declared
+                    .map_or(0, |size| size.abs_diff(base.start - self.level.mark));
+                let made = Move { nesting: Nesting::Close, bits: magnitude(error as i64), ..base };
+                self.add_if(deviation.is_some() == (error > 0), made)
+            }
+        }
+    }
+
+    fn end(&mut self) -> Option<()> {
+        let (at, end) = (self.base.start, self.input.bytes.len());
+        if self.base.deviation.is_none() {
+            return self.add_if(at == end, self.base);
+        }
+        // If the size prefix ends the message here, its price has paid for these bytes.
+        let price = if self.start.declared_end == Some(at) { 1.0 } else { UNUSUAL - 1.0 };
+        self.add_if(
+            at < end,
+            Move { next: DONE, end, price, bits: self.input.surplus(at, end), ..self.base },
+        )
+    }
+
+    fn missing(&mut self) -> Option<()> {
+        let (plan, anchors) = (self.slot.plan()?, self.input.anchors);
+        let (datum, bits) = match (self.slot.quantity, anchors.correlation_id) {
+            (Quantity::CorrelationId, Some(id)) => (Datum::Number(id.into()), 4.0),
+            _ if is_identity(plan.node.role) && !self.slot.is_versioned => {
+                (self.slot.default.1, 3.0)
+            }
+            _ => (self.slot.default.1, 1.0),
+        };
+        self.add(Move { datum: Some(datum), bits, ..self.base })
+    }
+
+    fn unexpected(&mut self, len: usize) -> Option<()> {
+        let (input, base, at) = (self.input, self.base, self.base.start);
+        let skip = |end| Move { end, bits: input.surplus(at, end), ..base };
+        if len > 0 {
+            return self.add(skip(at + len));
+        }
+        for len in (3..=MAX_UNEXPECTED_BYTES).filter(|len| !matches!(len, 4 | 8)) {
+            self.add(skip(at + len));
+        }
+        // A string that the definition does not have.
+        let form = if self.slot.owner.flexible { Form::COMPACT } else { Form::fixed(2) };
+        let (len, start) = form.read_at(input.bytes, at).filter(|&(len, _)| len > 2)?;
+        let end = start + len as usize;
+        self.add_if(
+            input.text_end(start, end) == end,
+            Move { end, bits: input.opaque(at, end), ..base },
+        )
+    }
+
+    /// Ends the reading inside a slot, if the missing bytes can hold the rest of the message.
+    fn truncated(&mut self) -> Option<()> {
+        let (input, at, end) = (self.input, self.base.start, self.input.bytes.len());
+        let mut price = self.start.truncation_price?;
+        let mut bits = input.opaque(at, end);
+        let mut is_fixed = true;
+        let needed = match self.slot.kind {
+            SlotKind::Field(plan) if plan.has_length() => {
+                match Form::of(plan).read_at(input.bytes, at) {
+                    Some((len, start)) if self.slot.is_leaf() => {
+                        bits = match plan.ty {
+                            TypePlan::String if input.text_end(start, end) < end => return None,
+                            TypePlan::Records if looks_like_records(input.slice(start, end)) => 0.0,
+                            _ => magnitude(len) + input.opaque(start, end),
+                        };
+                        start + usize::try_from(len).ok()?
+                    }
+                    Some(_) => return None,
+                    None => {
+                        is_fixed = false;
+                        at + self.slot.default.0.len()
+                    }
+                }
+            }
+            SlotKind::Field(plan) => at + usize::from(plan.width()),
+            SlotKind::Tags | SlotKind::Tag | SlotKind::TagSize(_) if self.slot.is_expected => {
+                at + 1
+            }
+            _ => return None,
+        };
+        if let Some(declared_end) = self.start.declared_end.filter(|_| needed > end) {
+            let mut n_spare = declared_end.checked_sub(needed)?;
+            for later in self.layout.after(self.base.slot) {
+                let is_tags = matches!(later.kind, SlotKind::Tags);
+                n_spare = n_spare.checked_sub(later.default.0.len() + usize::from(is_tags))?;
+                is_fixed &= is_tags || later.is_leaf() && !later.plan()?.has_length();
+            }
+            price += if is_fixed && n_spare > 0 { RARE + COMMON } else { 0.0 };
+        }
+        self.add_if(needed > end, Move { next: DONE, end, price, bits, ..self.base })
+    }
+
+    fn integer(&mut self, plan: &FieldPlan) -> Option<()> {
+        let (mut number, made) = self.number(self.form(Form::of(plan)))?;
+        let n_values = 1_i128 << (8 * plan.width());
+        let is_unsigned = matches!(plan.ty, TypePlan::Uint16 | TypePlan::Uint32);
+        if is_unsigned && number < 0 {
+            number += n_values as i64;
+        }
+        let range = if is_unsigned { 0..n_values } else { -n_values / 2..n_values / 2 };
+        let bits = self
+            .input
+            .number(self.slot.quantity, number)
+            .filter(|_| range.contains(&number.into()));
+        self.add_value(made, Datum::Number(number), bits)
+    }
+
+    /// A UUID or a float.
+    fn raw(&mut self, plan: &FieldPlan) -> Option<()> {
+        let at = self.base.start;
+        if self.base.deviation == Some(Deviation::UuidAsText) {
+            let end = at + uuid_as_text(self.input.bytes.get(at..)?)?.1;
+            return self.add_value(Move { end, ..self.base }, Datum::Bytes(at, end), Some(100.0));
+        }
+        self.content(plan, self.base, at, at + usize::from(plan.width()))
+    }
+
+    fn structure(&mut self, plan: &FieldPlan) -> Option<()> {
+        let next = self.slot.inner;
+        let present = |made| Move { next, datum: Some(Datum::Number(1)), bits: 2.0, ..made };
+        if !plan.nullable {
+            return self.add(Move { next, ..self.base });
+        }
+        if self.base.deviation == Some(Deviation::NoPrefix) {
+            return self.add(present(self.base));
+        }
+        let (marker, made) = self.number(Form::of(plan))?;
+        let null = Move { datum: Some(Datum::Null), bits: 1.0, ..made };
+        let is_null = marker == i64::from(plan.null_marker());
+        match self.base.deviation {
+            Some(Deviation::NullMarker) => self.add_if(!is_null && matches!(marker, -1 | 0), null),
+            Some(Deviation::WrongPrefix(_)) => {
+                self.add_if(marker != 1, present(made));
+                self.add_if(!matches!(marker, -1 | 0), null)
+            }
+            _ if is_null => self.add(null),
+            _ => self.add_if(marker == 1, present(made)),
+        }
+    }
+
+    /// A string, bytes, records or the count of an array.
+    fn sized(&mut self, plan: &FieldPlan) -> Option<()> {
+        let (input, own) = (self.input, Form::of(plan));
+        match self.base.deviation {
+            Some(Deviation::NoPrefix) => self.without_length(plan, self.base, None),
+            Some(Deviation::WrongPrefix(form)) => {
+                let declared = self.number(form);
+                // The high bit of a wrong varint may be wrong too.
+                if form == own && plan.compact && input.bytes.get(self.base.start)? >= &0x80 {
+                    self.without_length(plan, self.number(Form::fixed(1))?.1, Some(i64::MAX));
+                }
+                self.without_length(plan, declared?.1, Some(declared?.0))
+            }
+            Some(Deviation::Null) => {
+                let (_, made) = self.number(own).filter(|&(len, _)| len == -1)?;
+                self.with_length(plan, 0, made)
+            }
+            Some(Deviation::NullMarker) if plan.compact => {
+                let padded = Some((Form::fixed(4), 0)).filter(|_| !self.slot.is_leaf());
+                let markers = [(Form::fixed(1), -1), (Form::VARINT, u32::MAX.into())];
+                for (form, marker) in markers.into_iter().chain(padded) {
+                    if let Some((_, made)) =
+                        self.number(form).filter(|&(number, _)| number == marker)
+                    {
+                        self.with_length(plan, -1, made);
+                    }
+                }
+                Some(())
+            }
+            Some(Deviation::NullMarker) => None,
+            Some(Deviation::Nul { has_length }) => {
+                let (len, made) = if has_length { self.number(own)? } else { (0, self.base) };
+                let (start, end) = (made.end, input.text_end(made.end, usize::MAX));
+                let fits = end > start && (!has_length || len == (end - start) as i64);
+                input.bytes.get(end).filter(|&&byte| fits && byte == 0)?;
+                self.add_value(
+                    Move { end: end + 1, ..made },
+                    Datum::Bytes(start, end),
+                    input.content(plan, start, end),
+                )
+            }
+            Some(Deviation::Padded) => {
+                let (len, made) = self.number(own).filter(|&(len, _)| len > 0)?;
+                let is_batch =
+                    |&at: &usize| input.entries(at).next() == Some((at + len as usize, true));
+                let start = (made.end + 1..=made.end + MAX_UNEXPECTED_BYTES).find(is_batch)?;
+                self.content(
+                    plan,
+                    Move { bits: input.surplus(made.end, start), ..made },
+                    start,
+                    start + len as usize,
+                )
+            }
+            deviation => {
+                if deviation == Some(Deviation::Present)
+                    && self.has_opposite_lengths
+                    && let Some((len, made)) = self.number(Form::opposite(plan))
+                {
+                    self.with_length(plan, len, made);
+                }
+                let form = self.form(own);
+                let (len, made) = self.number(form)?;
+                // Taking a legal null or empty value as off by one would turn it into the other.
+                let is_legal_zero =
+                    plan.nullable && form.0 == own.0 && len + i64::from(form.1) == 0;
+                self.with_length(plan, if is_legal_zero { -i64::from(own.1) } else { len }, made)
+            }
+        }
+    }
+
+    /// Continues `made`, which has read the length `len`.
+    fn with_length(&mut self, plan: &FieldPlan, len: i64, made: Move) -> Option<()> {
+        let Ok(len) = usize::try_from(len) else {
+            let bits = if self.input.anchors.lists_all(plan.node.role) { UNUSUAL } else { 1.0 };
+            return self.add_if(
+                len == -1 && plan.nullable,
+                Move { datum: Some(Datum::Null), bits, ..made },
+            );
+        };
+        if self.slot.is_leaf() {
+            return self.content(plan, made, made.end, made.end.saturating_add(len));
+        }
+        // A list of replicas is rarely empty, and one of topics or partitions too.
+        let bits = 1.0 + magnitude(len.max(1) as i64 - 1);
+        let nesting = Nesting::Open(Some(len));
+        self.add_if(len <= self.max_count(), Move { next: self.slot.inner, nesting, bits, ..made })
+    }
+
+    fn max_count(&self) -> usize {
+        let n_left = self.input.bytes.len() - self.base.start;
+        n_left.max(self.start.truncation_price.map_or(0, |_| limits::MAX_TRUNCATED_COUNT))
+    }
+
+    /// Continues `made`, which has read no length, or the wrong length `declared`.
+    fn without_length(
+        &mut self,
+        plan: &FieldPlan,
+        made: Move,
+        declared: Option<i64>,
+    ) -> Option<()> {
+        let (start, wrong_bits) = (made.end, self.input.unexplained(made.start, made.end));
+        if !self.slot.is_leaf() {
+            // A count that is possible turns out to be wrong where the elements end.
+            let is_possible =
+                declared.is_some_and(|count| (0..=self.max_count() as i64).contains(&count));
+            let made = Move {
+                next: self.slot.inner,
+                nesting: Nesting::Open(None),
+                bits: wrong_bits,
+                ..made
+            };
+            return self.add_if(!is_possible, made);
+        }
+        let declared_end = declared.and_then(|len| start.checked_add(usize::try_from(len).ok()?));
+        let mut ends = self.content_ends(plan, start, declared_end);
+        ends.extend(declared.map(|_| start));
+        ends.retain(|&end| {
+            Some(end) != declared_end && end >= start + usize::from(declared.is_none())
+        });
+        ends.sort_unstable();
+        ends.dedup();
+        for end in ends {
+            let error = declared.map_or(0, |len| len.saturating_sub((end - start) as i64));
+            self.content(
+                plan,
+                Move { bits: wrong_bits.min(1.0 + magnitude(error)), ..made },
+                start,
+                end,
+            );
+        }
+        Some(())
+    }
+
+    /// Where content that starts at `start` may end, if its length does not say.
+    fn content_ends(
+        &self,
+        plan: &FieldPlan,
+        start: usize,
+        declared_end: Option<usize>,
+    ) -> Vec<usize> {
+        let input = self.input;
+        if matches!(plan.ty, TypePlan::Records) {
+            // Another entry would belong to the same field.
+            let mut ends = Vec::from_iter(input.entries(start).map(|(end, _)| end));
+            return ends.split_off(ends.len().saturating_sub(2));
+        }
+        let text_end = input.text_end(start, usize::MAX);
+        if matches!(plan.ty, TypePlan::String) {
+            // The next field may start with readable bytes: a number, or a long string's length.
+            let starts_string = |at: usize| {
+                Form::COMPACT
+                    .read_at(input.bytes, at)
+                    .is_some_and(|(len, from)| from as i64 + len == text_end as i64)
+            };
+            let inner =
+                (start..text_end.min(start + 256)).filter(|&at| plan.compact && starts_string(at));
+            return inner.chain(text_end.saturating_sub(3)..=text_end).collect();
+        }
+        let mut ends = vec![text_end];
+        for end in declared_end
+            .into_iter()
+            .chain([input.bytes.len()])
+            .filter(|&end| end <= 2 * input.bytes.len())
+        {
+            ends.extend(end.saturating_sub(MAX_END_DISTANCE)..=end + MAX_END_DISTANCE);
+        }
+        let structures = plan.inside.and_then(group_structures).into_iter().flatten();
+        ends.extend(structures.filter_map(|name| {
+            let mut cursor = Cursor::new(input.bytes.get(start..)?, BufferId::FRAME);
+            Catalogue::current().plan(name, cursor.i16().ok()?)?.measure(&mut cursor)?;
+            Some(start + cursor.at())
+        }));
+        ends
+    }
+
+    fn content(&mut self, plan: &FieldPlan, made: Move, start: usize, end: usize) -> Option<()> {
+        let bytes = self.input.bytes.get(start..end)?;
+        let is_zero = bytes.is_empty() || !plan.has_length() && bytes.iter().all(|&byte| byte == 0);
+        let datum = if is_zero { Datum::Number(0) } else { Datum::Bytes(start, end) };
+        self.add_value(Move { end, ..made }, datum, self.input.content(plan, start, end))
+    }
+
+    /// Decides whether an array has another element.
+    fn element(&mut self) -> Option<()> {
+        let (Level { declared, n_items, mark, .. }, base) = (self.level, self.base);
+        if n_items > 0 && mark == base.start {
+            return None;
+        }
+        let more = Move { next: self.slot.inner, nesting: Nesting::Advance(base.start), ..base };
+        let exit =
+            Move { nesting: Nesting::Close, datum: Some(Datum::Number(n_items as i64)), ..base };
+        match (declared.map(|count| count - n_items), base.deviation) {
+            (Some(0), None) => self.add(exit),
+            (Some(_), None) => self.add(more),
+            (Some(0), Some(_)) => self.add(Move { bits: 1.0, ..more }),
+            (Some(n_left), Some(_)) => {
+                self.add(Move { bits: 1.0 + magnitude(n_left as i64), ..exit })
+            }
+            (None, None) => {
+                // Together, the elements cost about as much as their count would.
+                self.add(Move { bits: 1.5 / (n_items as f64 + 1.0), ..more });
+                self.add(Move { bits: if n_items == 0 { 4.0 } else { 1.0 }, ..exit })
+            }
+            (None, Some(_)) => None,
+        }
+    }
+
+    /// The count of tagged fields.
+    fn tags(&mut self) -> Option<()> {
+        let (count, made) = self.number(self.form(Form::VARINT))?;
+        match (self.base.deviation, count) {
+            (Some(Deviation::WrongPrefix(_)), _) => {
+                self.add_if(count != 0, Move { bits: 2.0 + magnitude(count), ..made })
+            }
+            (_, 0) => self.add(made),
+            (None, _) => {
+                let nesting = Nesting::Open(Some(count as usize));
+                self.add(Move { next: self.slot.inner, nesting, bits: 3.0 + count as f64, ..made })
+            }
+            _ => None,
+        }
+    }
+
+    fn tag(&mut self) -> Option<()> {
+        let (level, is_plain) = (self.level, self.base.deviation.is_none());
+        if level.declared == Some(level.n_items) {
+            return self.add_if(is_plain, Move { nesting: Nesting::Close, ..self.base });
+        }
+        let (tag, made) = self
+            .number(Form::VARINT)
+            .filter(|&(tag, _)| level.n_items == 0 || tag as usize > level.mark)?;
+        let made = Move { nesting: Nesting::Advance(tag as usize), ..made };
+        if let Some(&(_, next)) =
+            self.slot.tagged.iter().find(|(known, _)| i64::from(*known) == tag)
+        {
+            return self.add_if(is_plain, Move { next, bits: 1.0, ..made });
+        }
+        let (size, start) = Form::VARINT.read_at(self.input.bytes, made.end)?;
+        let made = Move { next: made.slot, end: start + size as usize, ..made };
+        let mut content = Cursor::new(self.input.bytes.get(start..made.end)?, BufferId::FRAME);
+        match self.layout.body.tag_of_other_version(self.slot.owner, tag as u32) {
+            Some(other) => {
+                let fits = other.plan.measure(&mut content).is_some() && content.left() == 0;
+                self.add_if(
+                    fits && !is_plain,
+                    Move { bits: 0.7 * self.input.opaque(start, made.end), ..made },
+                )
+            }
+            None => self.add_value(made, Datum::Bytes(made.start, made.end), None),
+        }
+    }
+
+    /// The form that the deviation names, or else `own`.
+    fn form(&self, own: Form) -> Form {
+        match self.base.deviation {
+            Some(Deviation::Encoded(form) | Deviation::WrongPrefix(form)) => form,
+            _ => own,
+        }
+    }
+
+    /// The next number, and the move that reads it.
+    fn number(&self, form: Form) -> Option<(i64, Move)> {
+        let (number, end) = form.read_at(self.input.bytes, self.base.start)?;
+        Some((number, Move { prefix_end: end, end, ..self.base }))
+    }
+
+    /// No new deviation is assumed for the sake of an absurd value.
+    fn add_value(&mut self, made: Move, datum: Datum, bits: Bits) -> Option<()> {
+        let absurd = self.input.absurd(made.start, made.end);
+        let is_absurd = bits.is_none();
+        let bits = made.bits + bits.map_or(absurd, |bits| bits.min(absurd));
+        self.add_if(
+            !is_absurd || made.deviation.is_none(),
+            Move { datum: Some(datum), bits, is_absurd, ..made },
+        )
+    }
+
+    fn add(&mut self, made: Move) -> Option<()> {
+        self.add_if(true, made)
+    }
+
+    fn add_if(&mut self, is_possible: bool, made: Move) -> Option<()> {
+        (is_possible && made.end <= self.input.bytes.len()).then(|| self.found.push(made))
+    }
+}
+
+/// The textual UUID at the start of `bytes`, and its length with a prefix of zero, one or two bytes.
+pub(in crate::protocol::decode) fn uuid_as_text(bytes: &[u8]) -> Option<(Uuid, usize)> {
+    const LEN: usize = 36;
+    let lengths: [&[u8]; 4] = [&[LEN as u8 + 1], &[LEN as u8], &[0, LEN as u8], &[]];
+    lengths.into_iter().find_map(|length| {
+        let text = bytes.strip_prefix(length)?.get(..LEN)?;
+        Some((Uuid::try_parse_ascii(text).ok()?, length.len() + LEN))
+    })
+}

@@ -1,0 +1,171 @@
+//! A result of the search, and how it compares with others and with the request.
+
+use super::{
+    Habit,
+    anchors::is_identity,
+    deviation::{COMMON, Deviation, UNUSUAL},
+    layout::{DONE, Layout, SlotId},
+    step::{Datum, Move, Step, StepId},
+    values::Input,
+};
+use crate::protocol::event::Role;
+
+/// One way to read the bytes, or their start.
+#[derive(Clone)]
+pub(in crate::protocol::decode) struct Reading<'a> {
+    pub input: &'a Input<'a>,
+    pub layout: &'a Layout,
+    /// The index of its start.
+    pub origin: usize,
+    pub moves: Vec<Move>,
+    /// In bits, including those of any bytes that it leaves unread.
+    pub cost: f64,
+}
+
+impl<'a> Reading<'a> {
+    pub(super) fn new(
+        input: &'a Input<'a>,
+        layout: &'a Layout,
+        steps: &[Step],
+        last: StepId,
+    ) -> Reading<'a> {
+        let path = std::iter::successors(steps.get(last), |step| steps.get(step.parent?));
+        let mut moves = Vec::from_iter(path.map(|step| step.made).filter(|made| made.slot != DONE));
+        moves.reverse();
+        let (origin, cost) = steps.get(last).map_or((0, 0.0), |step| (step.origin, step.cost));
+        let mut reading = Reading { input, layout, origin, moves, cost };
+        if !reading.is_whole() {
+            reading.cost += input.absurd(reading.end(), input.bytes.len()) + 4.0 * UNUSUAL;
+        } else if reading.miscounts_partitions() {
+            reading.cost += COMMON;
+        }
+        reading
+    }
+
+    /// Whether it accounts for every byte.
+    pub(in crate::protocol::decode) fn is_whole(&self) -> bool {
+        self.moves.last().is_some_and(|last| last.next == DONE)
+    }
+
+    pub(in crate::protocol::decode) fn is_truncated(&self) -> bool {
+        self.moves.last().is_some_and(|last| last.deviation == Some(Deviation::Truncated))
+    }
+
+    /// The offset after the last byte that it reads.
+    pub(in crate::protocol::decode) fn end(&self) -> usize {
+        self.moves.last().map_or(0, |last| last.end)
+    }
+
+    /// The bits that it saves over leaving all bytes unexplained.
+    pub(in crate::protocol::decode) fn gain(&self) -> f64 {
+        self.input.unexplained(0, self.input.bytes.len()) - self.cost
+    }
+
+    pub(in crate::protocol::decode) fn habits(&self) -> impl Iterator<Item = Habit> {
+        self.moves
+            .iter()
+            .filter(|made| made.is_new)
+            .filter_map(|made| Some((made.slot, made.deviation?)))
+    }
+
+    /// The bits of its distinct deviations, with the unexpected bytes inside the message.
+    pub(in crate::protocol::decode) fn fault_bits(&self) -> f64 {
+        let bits = |made: &Move| match made.deviation {
+            Some(Deviation::Unexpected(_)) if made.price > 1.0 => made.price + made.bits,
+            _ => made.price,
+        };
+        self.moves.iter().filter(|made| made.is_new).map(bits).sum()
+    }
+
+    /// The number of fields that have an absurd value in any element.
+    pub(in crate::protocol::decode) fn n_absurd(&self) -> usize {
+        let mut slots =
+            Vec::from_iter(self.moves.iter().filter(|made| made.is_absurd).map(|made| made.slot));
+        slots.sort_unstable();
+        slots.dedup();
+        slots.len()
+    }
+
+    /// Keeps the moves up to the first deviation that the values after it do not pay for.
+    pub(in crate::protocol::decode) fn keep_established(&mut self) {
+        let (mut n_kept, mut saved, mut needed) = (0, 0.0, 0.0);
+        for (idx, made) in self.moves.iter().enumerate() {
+            let is_unread = matches!(made.deviation, Some(Deviation::Unexpected(_)))
+                && made.bits > 4.0 * UNUSUAL;
+            if made.is_absurd || is_unread || made.next == DONE || saved < -2.0 * UNUSUAL {
+                break;
+            }
+            needed = if made.is_new { UNUSUAL } else { needed };
+            saved += self.input.unexplained(made.start, made.end) - made.bits - made.price;
+            if saved >= needed && made.end > made.start {
+                (n_kept, saved, needed) = (idx + 1, 0.0, 0.0);
+            }
+        }
+        self.moves.truncate(n_kept);
+    }
+
+    /// Whether a repair by this reading keeps every value that `other` finds, and adds no other
+    /// values than defaults.
+    pub(in crate::protocol::decode) fn agrees_with(&self, other: &Reading<'_>) -> bool {
+        let (own, others) = (self.values(), other.values());
+        std::ptr::eq(self.layout, other.layout)
+            && own.len() == others.len()
+            && own.into_iter().zip(others).all(
+                |((slot, datum, _), (its_slot, its_datum, is_sent))| {
+                    let is_default = matches!(datum, Datum::Null | Datum::Number(-1 | 0));
+                    slot == its_slot && (datum == its_datum || !is_sent && is_default)
+                },
+            )
+    }
+
+    /// Each value of a repair by slot, and whether it was sent.
+    fn values(&self) -> Vec<(SlotId, Datum, bool)> {
+        let mut values = Vec::from_iter(self.moves.iter().filter_map(|made| {
+            let (slot, datum) = made.kept_value(self.layout)?;
+            Some((slot, datum, made.deviation != Some(Deviation::Missing)))
+        }));
+        values.sort_by_key(|&(slot, ..)| slot);
+        values
+    }
+
+    /// The offset from which `other` reads the bytes otherwise.
+    pub(in crate::protocol::decode) fn divergence(&self, other: &Reading<'_>) -> usize {
+        let key = |made: &Move| (made.slot, made.end, made.deviation);
+        let mut pairs = self.moves.iter().zip(&other.moves);
+        pairs
+            .find(|(own, its)| key(own) != key(its))
+            .map_or(0, |(own, its)| own.start.min(its.start))
+    }
+
+    /// Whether a repair would name a topic, group or partition that the request does not have.
+    pub(in crate::protocol::decode) fn contradicts_request(&self) -> bool {
+        let anchors = self.input.anchors;
+        let is_unknown = |(role, made): (Role, &Move)| match made.datum {
+            _ if !anchors.lists_all(role) => false,
+            Some(Datum::Bytes(start, end)) if made.deviation != Some(Deviation::UuidAsText) => {
+                anchors.text_bits(self.input.slice(start, end)).is_none()
+            }
+            _ if made.deviation == Some(Deviation::Missing) => true,
+            Some(Datum::Number(number)) if role == Role::Partition => {
+                anchors.partition_bits(number).is_none()
+            }
+            _ => false,
+        };
+        self.miscounts_partitions() || self.identities().any(is_unknown)
+    }
+
+    /// Whether it has partitions, but not as many as the request.
+    fn miscounts_partitions(&self) -> bool {
+        self.input.anchors.n_partitions().is_some_and(|expected| {
+            let n_found = self.identities().filter(|&(role, _)| role == Role::Partition).count();
+            n_found > 0 && n_found != expected && !self.is_truncated()
+        })
+    }
+
+    fn identities(&self) -> impl Iterator<Item = (Role, &Move)> {
+        self.moves.iter().filter_map(|made| {
+            let role = self.layout.slot(made.kept_value(self.layout)?.0).plan()?.node.role;
+            is_identity(role).then_some((role, made))
+        })
+    }
+}

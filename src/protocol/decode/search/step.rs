@@ -1,0 +1,234 @@
+//! One decision of a reading, and the state after it.
+
+use std::hash::{BuildHasher, Hash};
+
+use foldhash::fast::FixedState;
+
+use super::{
+    deviation::{Deviation, Family},
+    layout::{Layout, Part, SlotId, SlotKind, VersionSet},
+};
+use crate::protocol::decode::form::Form;
+
+/// An index into the steps of a search.
+pub(super) type StepId = usize;
+
+/// A value that a reading finds. An empty string and a nil UUID are the number 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in crate::protocol::decode) enum Datum {
+    Null,
+    Number(i64),
+    /// The bytes between these offsets.
+    Bytes(usize, usize),
+}
+
+/// One way to read on from a slot.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::protocol::decode) struct Move {
+    pub slot: SlotId,
+    pub next: SlotId,
+    pub start: usize,
+    /// The offset after any length or count.
+    pub prefix_end: usize,
+    pub end: usize,
+    pub deviation: Option<Deviation>,
+    pub family: Family,
+    /// For the end of an array, its number of elements.
+    pub datum: Option<Datum>,
+    pub nesting: Nesting,
+    /// The cost of the value, and that of the deviation.
+    pub bits: f64,
+    pub price: f64,
+    /// Whether the reading has not had this deviation at this slot before.
+    pub is_new: bool,
+    /// Whether the value is one that real messages do not have.
+    pub is_absurd: bool,
+}
+
+/// What a move does to the innermost array, list of tagged fields or tagged field.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::protocol::decode) enum Nesting {
+    Same,
+    /// Enters one with this count or size, if that is known.
+    Open(Option<usize>),
+    /// Starts its next item, and sets [`Level::mark`].
+    Advance(usize),
+    Close,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Level {
+    pub declared: Option<usize>,
+    pub n_items: usize,
+    /// The offset of the current element or of the content. Among tagged fields, the last tag.
+    pub mark: usize,
+    /// The step before this level was entered, and a hash of its levels.
+    outer: (StepId, u64),
+}
+
+/// A field that is out of order: one of its two places has been passed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Displacement {
+    pub slot: SlotId,
+    pub is_read: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Step {
+    pub made: Move,
+    pub parent: Option<StepId>,
+    /// The index of the start that the reading began with.
+    pub origin: usize,
+    pub cost: f64,
+    pub level: Level,
+    pub displaced: Option<Displacement>,
+    /// The latest earlier step with a new deviation.
+    pub habit: Option<StepId>,
+    /// The other versions whose layout the reading has had so far.
+    pub versions: VersionSet,
+    /// Whether the last expected slot was missing.
+    pub follows_missing: bool,
+    /// Steps since the last new deviation or absurd value.
+    pub n_regular: usize,
+    /// A hash of the values that a repair would have.
+    pub signature: u64,
+}
+
+impl Move {
+    /// A move from `slot` to `next` that reads nothing.
+    pub(super) fn empty(slot: SlotId, next: SlotId, at: usize) -> Move {
+        Move {
+            slot,
+            next,
+            start: at,
+            prefix_end: at,
+            end: at,
+            deviation: None,
+            family: Family::Alone,
+            datum: None,
+            nesting: Nesting::Same,
+            bits: 0.0,
+            price: 0.0,
+            is_new: false,
+            is_absurd: false,
+        }
+    }
+
+    /// The slot that the value belongs to.
+    pub(in crate::protocol::decode) fn value_slot(&self) -> SlotId {
+        match self.deviation {
+            Some(Deviation::Displaced(id)) => id,
+            _ => self.slot,
+        }
+    }
+
+    /// The value that a repair keeps or inserts, and its slot.
+    pub(super) fn kept_value(&self, layout: &Layout) -> Option<(SlotId, Datum)> {
+        let (id, datum) = (self.value_slot(), self.datum?);
+        let slot = layout.slot(id);
+        let id = match slot.plan() {
+            // An array that has elements gets its value where they end.
+            Some(plan)
+                if plan.has_length()
+                    && !slot.is_leaf()
+                    && matches!(slot.kind, SlotKind::Field(_)) =>
+            {
+                slot.inner
+            }
+            _ => id,
+        };
+        (slot.is_expected && slot.part != Part::OtherField).then_some((id, datum))
+    }
+}
+
+impl Level {
+    fn hash(&self) -> u64 {
+        hash((self.outer.1, self.declared.map(|declared| declared.wrapping_sub(self.n_items))))
+    }
+}
+
+impl Step {
+    /// The step that follows `steps[parent]` with `made`.
+    pub(super) fn after(
+        steps: &[Step],
+        parent: StepId,
+        made: Move,
+        layout: &Layout,
+    ) -> Option<Step> {
+        let before = steps.get(parent)?;
+        let mut step = Step {
+            made,
+            parent: Some(parent),
+            cost: before.cost + made.price + made.bits,
+            ..*before
+        };
+        step.level = match made.nesting {
+            Nesting::Same => before.level,
+            Nesting::Open(declared) => {
+                Level { declared, n_items: 0, mark: made.end, outer: (parent, before.level.hash()) }
+            }
+            Nesting::Advance(mark) => Level {
+                declared: before
+                    .level
+                    .declared
+                    .filter(|_| made.deviation != Some(Deviation::Miscount)),
+                n_items: before.level.n_items + 1,
+                mark,
+                ..before.level
+            },
+            Nesting::Close => steps.get(before.level.outer.0)?.level,
+        };
+        if let Some(half @ (Deviation::Elsewhere | Deviation::Displaced(_))) = made.deviation {
+            let first_half =
+                Displacement { slot: made.value_slot(), is_read: half != Deviation::Elsewhere };
+            step.displaced = before.displaced.is_none().then_some(first_half);
+        }
+        if before.made.is_new {
+            step.habit = Some(parent);
+        }
+        step.versions &= versions_with(layout, made.slot, made.deviation);
+        step.follows_missing = made.start == made.end
+            && (before.follows_missing
+                || made.deviation == Some(Deviation::Missing) && made.datum.is_some());
+        step.n_regular = if made.is_new || made.is_absurd { 0 } else { before.n_regular + 1 };
+        if let Some(value) = made.kept_value(layout) {
+            step.signature = step.signature.wrapping_add(hash((value, step.level.n_items)));
+        }
+        Some(step)
+    }
+
+    /// Equal for readings that have the same slots left to read.
+    pub(super) fn place(&self) -> u64 {
+        hash((self.made.next, self.level.hash(), self.displaced))
+    }
+}
+
+/// The versions in which slot `id` is written with `deviation`, as far as versions differ in it.
+pub(super) fn versions_with(
+    layout: &Layout,
+    id: SlotId,
+    deviation: Option<Deviation>,
+) -> VersionSet {
+    let slot = layout.slot(id);
+    let is_sent = match deviation {
+        Some(deviation) if deviation.precedes_slot() => return VersionSet::MAX,
+        Some(deviation) => deviation != Deviation::Missing,
+        None => slot.is_expected,
+    };
+    match slot.kind {
+        _ if !is_sent => !slot.versions,
+        SlotKind::Field(plan)
+            if plan.has_length() && slot.part == Part::Body && slot.is_expected =>
+        {
+            let is_compact =
+                plan.compact != (deviation == Some(Deviation::Encoded(Form::opposite(plan))));
+            slot.versions
+                & if is_compact { layout.flexible_versions } else { !layout.flexible_versions }
+        }
+        _ => slot.versions,
+    }
+}
+
+fn hash(value: impl Hash) -> u64 {
+    FixedState::default().hash_one(value)
+}
