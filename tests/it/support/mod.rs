@@ -13,6 +13,7 @@ pub(crate) mod id_traffic;
 pub(crate) mod network_scene;
 pub(crate) mod parquet;
 pub(crate) mod payload;
+pub(crate) mod planted_mistakes;
 pub(crate) mod planted_secrets;
 pub(crate) mod program;
 pub(crate) mod pty;
