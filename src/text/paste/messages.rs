@@ -189,7 +189,8 @@ impl MessageDecoder<'_> {
         // A gap at the end of the frame already explains its errors.
         if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
             let is_api_confirmed = request.is_some() && message.0 == frame.claim;
-            let anchors = request.filter(|_| is_api_confirmed).map(|request| request.anchors());
+            let anchors =
+                request.as_ref().filter(|_| is_api_confirmed).map(|request| request.anchors());
             let premises =
                 Premises { is_api_confirmed, request: anchors.as_ref(), ..Premises::default() };
             self.diagnose(message, premises, bytes, &mut item.tree);
@@ -226,7 +227,7 @@ impl MessageDecoder<'_> {
         let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
         let request = self.request_of(frame, bytes, chunk);
         // A broker that always sends the same id is responding to a later request.
-        let is_stale = request.is_some_and(|request| request.is_answered)
+        let is_stale = request.as_ref().is_some_and(|request| request.is_answered)
             && self.requests.has_unanswered(chunk.way);
         let (request_framing, paired) = match frame.claim {
             DecodeAs::Requests => (frame.framing, None),

@@ -51,7 +51,7 @@ fn a_mistake_in_every_element_is_named() {
     for (mistake, rewrite, share) in MISTAKES {
         let (mut n_diagnosed, mut n_named) = (0, 0);
         for _ in 0..n_planted {
-            let planted = plant(&messages, &mut random, &[rewrite]);
+            let planted = plant(&messages, &mut random, &[rewrite]).unwrap();
             let diagnosis = planted.broken.diagnosis();
             n_diagnosed += usize::from(diagnosis.is_some());
             n_named += usize::from(diagnosis.is_some_and(|text| text.contains(planted.fields[0])));
@@ -82,7 +82,9 @@ fn a_repair_of_one_to_six_faults_keeps_the_values() {
             let mut mistakes = vec![MISTAKES[nth / 2 % MISTAKES.len()]];
             mistakes.resize_with(n_faults, || MISTAKES[random.below(MISTAKES.len())]);
             let rewrites = Vec::from_iter(mistakes.iter().map(|mistake| mistake.1));
-            let planted = plant([&recorded, &large][nth % 2], &mut random, &rewrites);
+            let Some(planted) = plant([&recorded, &large][nth % 2], &mut random, &rewrites) else {
+                continue;
+            };
             let faults =
                 Vec::from_iter(mistakes.iter().map(|mistake| mistake.0).zip(planted.fields));
             score.add_repair(&planted.broken, &planted.sent, &format!("{faults:?}"));
@@ -129,10 +131,10 @@ fn a_missing_field_is_found_beside_a_missing_final_tagged_field_count() {
     let mut random = Random(2);
     let mut unexplained = Vec::new();
     for _ in 0..60 {
-        let mut broken = plant(&messages, &mut random, &[MISTAKES[0].1]).broken;
+        let mut broken = plant(&messages, &mut random, &[MISTAKES[0].1]).unwrap().broken;
         broken.frame = sized(&broken.frame[4..broken.frame.len() - 1]);
         let diagnosis = broken.diagnosis();
-        if diagnosis.is_none_or(|text| text.contains("closest match")) {
+        if diagnosis.is_none_or(|text| text.contains("no reading explains")) {
             unexplained.push(broken.repair().1);
         }
     }

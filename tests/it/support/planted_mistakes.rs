@@ -344,11 +344,14 @@ pub(crate) struct Planted {
     pub(crate) fields: Vec<&'static str>,
 }
 
-/// Plants each of `rewrites` at a different random field of one random message.
-pub(crate) fn plant(messages: &[Message], random: &mut Random, rewrites: &[Rewrite]) -> Planted {
-    (0..10_000)
-        .find_map(|_| plant_in(&messages[random.below(messages.len())], random, rewrites))
-        .expect("a message with a field for each mistake")
+/// Plants each of `rewrites` at a different random field of one random message, if any has
+/// enough fields.
+pub(crate) fn plant(
+    messages: &[Message],
+    random: &mut Random,
+    rewrites: &[Rewrite],
+) -> Option<Planted> {
+    (0..1000).find_map(|_| plant_in(&messages[random.below(messages.len())], random, rewrites))
 }
 
 fn plant_in(message: &Message, random: &mut Random, rewrites: &[Rewrite]) -> Option<Planted> {
@@ -363,15 +366,21 @@ fn plant_in(message: &Message, random: &mut Random, rewrites: &[Rewrite]) -> Opt
         };
         let candidates: Vec<&Leaf> = intact.iter().filter(|leaf| edit(leaf).is_some()).collect();
         let chosen = (*candidates.get(random.below(candidates.len().max(1)))?).clone();
-        for leaf in intact.iter().filter(|leaf| leaf.path == chosen.path) {
-            edits.push(edit(leaf)?);
-        }
+        let site = intact.iter().filter(|leaf| leaf.path == chosen.path);
+        edits.push(site.map(edit).collect::<Option<Vec<_>>>()?);
         intact.retain(|leaf| leaf.path != chosen.path);
         if is_integer(&chosen) && edit(&chosen)?.1.is_empty() {
             sent.retain(|leaf| leaf.path != chosen.path);
         }
         fields.push(chosen.name());
     }
-    let broken = message.edited(edits);
+    // Two mistakes can cancel out, and nothing can tell the result from a correct message.
+    for (idx, one) in edits.iter().enumerate() {
+        let mut pairs = edits[..idx].iter().map(|other| [&one[..], other].concat());
+        if pairs.any(|pair| !message.edited(pair).leaves().has_errors) {
+            return None;
+        }
+    }
+    let broken = message.edited(edits.concat());
     broken.leaves().has_errors.then_some(Planted { broken, sent, fields })
 }

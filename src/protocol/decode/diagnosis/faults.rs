@@ -35,6 +35,7 @@ enum Cause {
     /// Consecutive missing fields, from this slot on.
     Run(SlotId),
     Everywhere(Family, Option<Deviation>),
+    Named(&'static str, Option<Deviation>),
     At(SlotId, Option<Deviation>),
 }
 
@@ -91,6 +92,7 @@ fn cause(reading: &Reading<'_>, made: &Move, usage: &Flexibility) -> Cause {
         Family::Flexibility if slot.part == Part::Body => {
             usage.sentence(is_tags, slot.owner.flexible).map_or(here, Cause::Throughout)
         }
+        Family::Alike => Cause::Named(slot.plan().map_or("", wording::name), made.deviation),
         Family::Prefixes => Cause::Everywhere(made.family, made.deviation),
         _ => here,
     }

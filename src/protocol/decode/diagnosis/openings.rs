@@ -54,12 +54,10 @@ impl Case<'_> {
                     let is_rejection = self.int16(start.at + 4) == Some(35);
                     let lowest =
                         fallback_version(api).filter(|&lowest| is_rejection && lowest != version);
-                    let versions = lowest.into_iter().chain([version]);
-                    openings.extend(
-                        versions
-                            .filter_map(|it| self.interpretation(api, it, start.at))
-                            .map(opening),
-                    );
+                    let of_version = |it| self.interpretation(api, it, start.at).map(opening);
+                    let start = Start { cost: start.cost + COMMON, ..start };
+                    openings.extend(of_version(version));
+                    openings.extend(lowest.and_then(of_version).map(|it| Opening { start, ..it }));
                 }
             }
         }

@@ -15,12 +15,17 @@ use crate::protocol::decode::{
     edit::{Edit, EditEffect},
     form::Form,
     limits,
-    search::{Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, Reading, search},
+    search::{
+        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, RARE, Reading, search,
+    },
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
 /// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
 const MARGIN: f64 = 5.5;
+
+/// Added to that lead for each bit of deviations beyond one rare mistake.
+const MARGIN_PER_BIT: f64 = 0.15;
 
 /// Readings with the same values are named together if they cost at most this much more.
 const EQUIVALENCE_MARGIN: f64 = 2.2;
@@ -138,7 +143,7 @@ impl Case<'_> {
             best.keep_established();
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
-        let margin = MARGIN * (1 + n_absurd) as f64;
+        let margin = MARGIN * (1 + n_absurd) as f64 + MARGIN_PER_BIT * (fault_bits - RARE).max(0.0);
         let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
@@ -205,10 +210,6 @@ impl Case<'_> {
         // A wrong size moves no field, so the answer points at the first fault that does.
         let first = faults.iter().find(|fault| fault.span.at >= opening.interpretation.start);
         let span = first.or(faults.first())?.span;
-        let is_other_layout = |change: &Change| {
-            change.made.deviation.is_none()
-                || matches!(change.made.family, Family::Version | Family::Flexibility)
-        };
         let conclusion = match opening.size {
             _ if reading.is_truncated() => {
                 Some("otherwise the bytes are valid up to where they are truncated".to_owned())
@@ -216,7 +217,7 @@ impl Case<'_> {
             SizePrefix::Wrong(size) if changes.is_empty() && size != self.bytes.len() as i64 => {
                 Some("the rest of the message is valid".to_owned())
             }
-            _ if !changes.is_empty() && changes.iter().all(is_other_layout) => {
+            _ if !changes.is_empty() && changes.iter().all(|it| it.made.is_of_a_version()) => {
                 self.valid_versions(opening.interpretation)
             }
             _ => None,
@@ -306,8 +307,17 @@ impl Case<'_> {
                 },
             )
         });
+        // After another fault, a number that is overruled may have been a value in the wrong place.
+        let overrules_number = reading.habits().count() > 1
+            && changes.iter().any(|change| match change.made.deviation {
+                Some(Deviation::WrongPrefix(form)) => form
+                    .read_at(self.bytes, change.made.start)
+                    .is_none_or(|(sent, _)| sent.abs_diff(change.number) > 1),
+                _ => false,
+            });
         let doubts = [
-            (drops_value, Doubt::RemovesData),
+            (drops_value || overrules_number, Doubt::RemovesData),
+            (reading.lacks_identity(), Doubt::Implausible),
             (has_lost_bytes, Doubt::LostBytes),
             (!changes.is_empty() && reading.contradicts_request(), Doubt::ContradictsRequest),
         ];

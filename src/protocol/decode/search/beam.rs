@@ -4,11 +4,10 @@
 //! tries only the deviations that a reading has had already. If no reading survives that, it returns
 //! to a checkpoint before the failure and tries all deviations again.
 
-use std::{cmp::Ordering, collections::BinaryHeap};
-
 use super::{
     Budget, Effort, Start,
-    deviation::{Deviation, Family},
+    deviation::{COMMON, Deviation, Family},
+    frontier::{Candidate, Frontier, WINDOW},
     history::History,
     layout::{DONE, Layout, SlotKind},
     moves::Reader,
@@ -17,10 +16,10 @@ use super::{
     values::Input,
 };
 
-/// The bits by which a reading may lag behind the best one.
-const WINDOW: f64 = 42.0;
+/// The bits by which a reading may lag behind the best one after the price of a new deviation.
+const DEVIATION_WINDOW: f64 = 33.0;
 
-/// The same among whole readings and readings at one place, which have the same bytes left to pay for.
+/// The same among readings at one place, which have the same bytes left to pay for.
 const SPREAD: f64 = 14.0;
 
 /// The readings that are kept at one place, and those of them that have the same values.
@@ -47,7 +46,7 @@ pub(in crate::protocol::decode) fn search<'a>(
 ) -> Vec<Reading<'a>> {
     let mut beam = Beam::new(input, layout, starts, effort);
     while !budget.is_spent() {
-        match beam.frontier.queue.peek().map(|next| next.made.end) {
+        match beam.frontier.offset() {
             Some(at) => beam.advance(at, budget),
             None if beam.finished.is_empty() && beam.rewind() => {}
             None => break,
@@ -79,23 +78,6 @@ struct Beam<'a> {
     moves: Vec<Move>,
 }
 
-/// The moves that have not been made yet.
-#[derive(Clone, Default)]
-struct Frontier {
-    queue: BinaryHeap<Candidate>,
-    /// For each offset that a move ends at, in order: the lowest cost after and before such a move.
-    leaders: Vec<(usize, f64, f64)>,
-    n_pushed: usize,
-}
-
-#[derive(Clone, Copy)]
-struct Candidate {
-    made: Move,
-    parent: StepId,
-    cost: f64,
-    order: usize,
-}
-
 impl<'a> Beam<'a> {
     fn new(
         input: &'a Input<'a>,
@@ -115,11 +97,12 @@ impl<'a> Beam<'a> {
                 displaced: None,
                 habit: None,
                 versions: layout.other_versions,
+                brokers: 0,
                 follows_missing: false,
                 n_regular: 0,
                 signature: 0,
             });
-            frontier.push(origin, start.cost, made);
+            frontier.push(origin, start.cost, &made);
         }
         Beam {
             input,
@@ -145,14 +128,15 @@ impl<'a> Beam<'a> {
         let is_at_end = at == self.input.bytes.len();
         let is_full = self.checkpoints.is_none() && self.effort.habits.is_none();
         let unexplained = self.input.unexplained(0, at);
-        let mut limit = (unexplained + self.best_prefix.1 + HOPELESS).min(lowest + WINDOW);
+        let mut limit = (unexplained + self.best_prefix.1 + HOPELESS)
+            .min(lowest + WINDOW * if is_at_end { 2.0 } else { 1.0 });
         // At the end, missing fields are all that a reading can add.
         let mut room = self.effort.beam_width * if is_at_end { 16 } else { 1 };
         self.seen.clear();
-        while let Some(Candidate { made, parent, cost, .. }) = self.frontier.pop(at) {
-            if cost > limit || room == 0 {
-                continue;
-            }
+        while room > 0
+            && let Some(Candidate { made, parent, cost }) = self.frontier.pop()
+            && cost <= limit
+        {
             let step = Step::after(&self.steps, parent, made, self.layout);
             let Some(step) = step.filter(|step| self.admits(step)) else {
                 continue;
@@ -173,8 +157,10 @@ impl<'a> Beam<'a> {
                 slot.is_expected && matches!(slot.kind, SlotKind::Field(_) | SlotKind::Tags),
             );
             self.furthest = self.furthest.max(at);
-            self.expand(id, &step, limit);
+            let lag = if is_at_end { 0.0 } else { cost - lowest };
+            self.expand(id, &step, lag);
         }
+        self.frontier.advance();
     }
 
     /// Whether `step` adds to the cheaper ones at its place.
@@ -197,8 +183,8 @@ impl<'a> Beam<'a> {
         is_admitted
     }
 
-    /// Queues the moves after `step` whose deviation keeps its cost within `limit`.
-    fn expand(&mut self, id: StepId, step: &Step, limit: f64) {
+    /// Queues the moves after `step`, which lags behind the best reading by `lag` bits.
+    fn expand(&mut self, id: StepId, step: &Step, lag: f64) {
         let Some(start) = self.starts.get(step.origin) else {
             return;
         };
@@ -223,23 +209,28 @@ impl<'a> Beam<'a> {
         let is_settled = self.checkpoints.is_some();
         let may_deviate = match self.effort.habits {
             Some(habits) => habits.iter().any(|&(id, _)| id == slot_id),
-            None => !is_settled || history.has_habit(),
+            None => !is_settled || history.has_habit,
         };
         for offer in if may_deviate { slot.offers.as_slice() } else { &[] } {
             let deviation = offer.deviation;
             let is_allowed = match self.effort.habits {
                 Some(habits) => habits.contains(&(slot_id, deviation)),
-                None => !is_settled || history.is_habit(deviation),
+                None if is_settled => history.is_habit(deviation),
+                // This one tries many lengths.
+                None => deviation != Deviation::Unexpected(0) || lag <= SPREAD || slot.next == DONE,
             };
             if is_allowed
                 && let Some(price) = history.price(offer)
-                && step.cost + price <= limit
+                && let rebate = history.rebate(offer, price)
+                && lag + price - rebate
+                    <= if price < COMMON / 2.0 { WINDOW } else { DEVIATION_WINDOW }
             {
                 reader.base = Move {
                     next: if deviation.precedes_slot() { slot_id } else { slot.next },
                     deviation: Some(deviation),
                     family: offer.family,
-                    price,
+                    price: price - rebate,
+                    rebate,
                     is_new: deviation != Deviation::Truncated && !history.is_habit(deviation),
                     ..plain
                 };
@@ -247,9 +238,13 @@ impl<'a> Beam<'a> {
                 reader.read();
             }
         }
-        for made in self.moves.drain(..).filter(|made| !(is_settled && made.is_absurd)) {
-            self.frontier.push(id, step.cost, Move { bits: history.bits(&made), ..made });
+        for made in &mut self.moves {
+            if !(is_settled && made.is_absurd) {
+                made.bits = history.bits(made);
+                self.frontier.push(id, step.cost, made);
+            }
         }
+        self.moves.clear();
     }
 
     /// Settles the search if the best reading is regular, or takes the next checkpoint.
@@ -269,10 +264,10 @@ impl<'a> Beam<'a> {
             |best: &Candidate| best.cost <= lowest && n_regular(best) >= SETTLING_STEPS;
         if at > self.furthest
             && self.effort.habits.is_none()
-            && self.frontier.queue.peek().is_some_and(is_regular)
+            && self.frontier.peek().is_some_and(is_regular)
         {
             self.checkpoints = Some(([self.frontier.clone(), self.frontier.clone()], 0));
-            self.frontier.queue.retain(|next| n_regular(next) >= SETTLING_STEPS / 4);
+            self.frontier.retain(|next| n_regular(next) >= SETTLING_STEPS / 4);
         }
     }
 
@@ -281,55 +276,3 @@ impl<'a> Beam<'a> {
         self.checkpoints.take().map(|([earlier, _], _)| self.frontier = earlier).is_some()
     }
 }
-
-impl Frontier {
-    /// Queues `made` after a step that costs `before`, unless it lags too far behind.
-    fn push(&mut self, parent: StepId, before: f64, made: Move) {
-        let cost = before + made.price + made.bits;
-        let leader = (made.end, cost, before + made.price);
-        let idx = self.leaders.partition_point(|&(end, ..)| end < made.end);
-        match self.leaders.get_mut(idx).filter(|(end, ..)| *end == made.end) {
-            Some((_, lowest, _)) if cost > *lowest + WINDOW => return,
-            Some(known) if cost < known.1 => *known = leader,
-            Some(_) => {}
-            None => self.leaders.insert(idx, leader),
-        }
-        self.n_pushed += 1;
-        self.queue.push(Candidate { made, parent, cost, order: self.n_pushed });
-    }
-
-    fn pop(&mut self, at: usize) -> Option<Candidate> {
-        self.queue.peek().filter(|next| next.made.end == at)?;
-        self.queue.pop()
-    }
-
-    /// The least that any reading had spent by offset `at`, including those that have passed it.
-    fn lowest_cost(&mut self, input: &Input<'_>, at: usize) -> f64 {
-        self.leaders.retain(|&(end, ..)| end >= at);
-        let spent =
-            |&(end, after, before): &(usize, f64, f64)| before.max(after - input.opaque(at, end));
-        self.leaders.iter().map(spent).fold(f64::INFINITY, f64::min)
-    }
-}
-
-/// The greatest candidate has the lowest offset, and then the lowest cost.
-impl Ord for Candidate {
-    fn cmp(&self, other: &Candidate) -> Ordering {
-        let by_cost = || other.cost.total_cmp(&self.cost).then(other.order.cmp(&self.order));
-        other.made.end.cmp(&self.made.end).then_with(by_cost)
-    }
-}
-
-impl PartialOrd for Candidate {
-    fn partial_cmp(&self, other: &Candidate) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl PartialEq for Candidate {
-    fn eq(&self, other: &Candidate) -> bool {
-        self.cmp(other) == Ordering::Equal
-    }
-}
-
-impl Eq for Candidate {}

@@ -111,7 +111,7 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
             false => Missing.at(UNUSUAL, Alone),
         });
     }
-    if slot.is_member() || matches!(slot.kind, SlotKind::Tags) {
+    if matches!(slot.kind, SlotKind::Field(_) | SlotKind::Tags) {
         offers.extend([1, 2, 4, 8].map(|len| Unexpected(len).at(UNUSUAL, Alone)));
         offers.push(Unexpected(0).at(RARE, Alone));
     }
@@ -147,7 +147,7 @@ fn of_field(plan: &FieldPlan, quantity: Quantity) -> Vec<Offer> {
             let widths = [1, 2, 4, 8].into_iter().filter(|&width| width != own).map(|width| {
                 let is_near = width == own * 2 || width == own / 2 || width == 4;
                 let is_likely = is_near && quantity != Quantity::CorrelationId;
-                Encoded(Form::fixed(width)).at(if is_likely { UNUSUAL } else { RARE }, Alike)
+                Encoded(Form::fixed(width)).at(if is_likely { UNUSUAL } else { RARE + 3.0 }, Alike)
             });
             let reversed = Encoded(Form(Encoding::LittleEndian(own), 0)).at(RARE, LittleEndian);
             widths.chain((own > 1).then_some(reversed)).collect()
@@ -180,7 +180,7 @@ fn of_length(plan: &FieldPlan) -> Vec<Offer> {
         (Form::fixed(2), UNUSUAL - 1.0),
         (Form::fixed(4), UNUSUAL - 1.0),
         (Form::fixed(8), RARE),
-        (Form(Fixed(width), 1), UNUSUAL + 1.0),
+        (Form(Fixed(width), 1), if plan.compact { UNUSUAL + 1.0 } else { RARE }),
         (Form(Varint, 2), if plan.compact { UNUSUAL + 1.0 } else { RARE + COMMON }),
         (Form(Zigzag, 1), if plan.compact { RARE } else { RARE + COMMON }),
         (Form(Zigzag, 0), RARE + 2.0),
@@ -209,5 +209,10 @@ pub(super) fn reorderings(layout: &Layout, members: &[SlotId], idx: usize) -> Ve
             false => Deviation::Displaced(id).at(price + 1.0, Family::Alone),
         }
     };
-    leaves.filter(|&(other_idx, _)| other_idx + 1 != idx).map(offer).collect()
+    // Of two swapped neighbours, the first is the one that moves.
+    let is_leaf = members.get(idx).is_some_and(|&id| layout.slot(id).is_leaf());
+    leaves
+        .filter(|&(other_idx, _)| other_idx + 1 != idx && !(is_leaf && other_idx == idx + 1))
+        .map(offer)
+        .collect()
 }

@@ -4,9 +4,10 @@
 use super::{
     deviation::{COMMON, Deviation, Family, Offer, UNUSUAL},
     layout::{DONE, Layout, Part, Slot, SlotKind},
-    step::{Datum, Displacement, Move, Step, versions_with},
+    step::{Datum, Displacement, Move, Nesting, Step, broker_bit, versions_with},
     values::magnitude,
 };
+use crate::protocol::event::Role;
 use crate::protocol::schema::Quantity;
 
 /// The price of a deviation that the reading has had at the same slot.
@@ -40,6 +41,10 @@ pub(super) struct History<'a> {
     previous: Option<&'a Step>,
     /// The first move of each deviation at each slot.
     habits: &'a [Move],
+    /// Whether the reading has had any deviation at this slot.
+    pub has_habit: bool,
+    /// Whether the reading deviates so far just as another version does.
+    is_other_version: bool,
     is_at_end: bool,
 }
 
@@ -62,6 +67,10 @@ impl<'a> History<'a> {
         }
         let id = step.made.next;
         let is_at_end = step.made.end == len;
+        let has_habit = habits.iter().any(|habit| habit.slot == id);
+        let is_of_version =
+            |habit: &Move| matches!(habit.family, Family::Version | Family::Flexibility);
+        let is_other_version = step.versions != 0 && habits.iter().any(is_of_version);
         let mut history = History {
             layout,
             steps,
@@ -69,6 +78,8 @@ impl<'a> History<'a> {
             slot: layout.slot(id),
             previous: None,
             habits,
+            has_habit,
+            is_other_version,
             is_at_end,
         };
         if step.level.n_items > 0 {
@@ -95,14 +106,10 @@ impl<'a> History<'a> {
 
     /// Whether the reading has had `deviation` at this slot.
     pub(super) fn is_habit(&self, deviation: Deviation) -> bool {
-        self.habits
-            .iter()
-            .any(|habit| habit.slot == self.step.made.next && habit.deviation == Some(deviation))
-    }
-
-    /// Whether the reading has had any deviation at this slot.
-    pub(super) fn has_habit(&self) -> bool {
-        self.habits.iter().any(|habit| habit.slot == self.step.made.next)
+        self.has_habit
+            && self.habits.iter().any(|habit| {
+                habit.slot == self.step.made.next && habit.deviation == Some(deviation)
+            })
     }
 
     /// The price of reading the slot as defined; `None` while a displaced field is due.
@@ -137,6 +144,18 @@ impl<'a> History<'a> {
         Some(offer.price.min(self.related_price(offer)) + self.inconsistency(Some(deviation)))
     }
 
+    /// What is deducted from the `price` of `offer` while the deviations make up another version.
+    pub(super) fn rebate(&self, offer: &Offer, price: f64) -> f64 {
+        let is_same_version = matches!(offer.family, Family::Version | Family::Flexibility)
+            && self.is_other_version
+            && self.keeps_version(Some(offer.deviation));
+        if is_same_version { (price - SAME_VERSION).max(0.0) } else { 0.0 }
+    }
+
+    fn keeps_version(&self, deviation: Option<Deviation>) -> bool {
+        self.step.versions & versions_with(self.layout, self.step.made.next, deviation) != 0
+    }
+
     /// The second half of a displacement, if it must come now.
     fn due(&self) -> Option<Deviation> {
         let Displacement { slot, is_read } = self.step.displaced?;
@@ -168,24 +187,14 @@ impl<'a> History<'a> {
                 Family::Alone => false,
             }
         };
-        let is_same_version = matches!(family, Family::Version | Family::Flexibility)
-            && self.is_other_version()
-            && self.step.versions & versions_with(self.layout, self.step.made.next, deviation) != 0;
         match family {
             _ if is_run && self.is_at_end => SAME_SLOT,
-            _ if is_same_version => SAME_VERSION,
             _ if is_run => SAME_FAMILY + 1.0,
             _ if !self.habits.iter().any(is_related) => f64::INFINITY,
             Family::Version => MIXED_VERSIONS,
             Family::LittleEndian => SAME_VERSION,
             _ => SAME_FAMILY,
         }
-    }
-
-    /// Whether the reading deviates so far just as another version does.
-    fn is_other_version(&self) -> bool {
-        self.step.versions != 0
-            && (self.has_family(Family::Version) || self.has_family(Family::Flexibility))
     }
 
     /// The price of writing the slot otherwise than in the previous element.
@@ -207,10 +216,38 @@ impl<'a> History<'a> {
         if (differs || lacks_extra) && !is_run { INCONSISTENT } else { 0.0 }
     }
 
-    /// The cost of the value of `made`, given the values before it.
+    /// The cost of `made` apart from its price.
     pub(super) fn bits(&self, made: &Move) -> f64 {
-        if made.next == DONE && made.deviation.is_none() && self.is_other_version() {
-            return -WHOLE_VERSION;
+        let adjustment = match self.is_other_version {
+            true if !self.keeps_version(made.deviation) => {
+                self.habits.iter().map(|it| it.rebate).sum()
+            }
+            true if made.next == DONE
+                && self.habits.iter().chain([made]).all(Move::is_of_a_version) =>
+            {
+                -WHOLE_VERSION
+            }
+            _ => 0.0,
+        };
+        self.value_bits(made) + adjustment
+    }
+
+    /// The cost of the value of `made`, given the values before it.
+    fn value_bits(&self, made: &Move) -> f64 {
+        if matches!(made.deviation, Some(Deviation::Unexpected(_))) && !made.is_new {
+            let is_same = |it: &Move| (it.slot, it.datum) == (made.slot, made.datum);
+            return if made.datum.is_some() && self.recent(is_same).is_some() {
+                made.bits.min(2.0)
+            } else {
+                made.bits
+            };
+        }
+        if let (Nesting::Open(Some(_)), Some(previous)) = (made.nesting, self.previous) {
+            return if previous.made.nesting == made.nesting {
+                made.bits.min(0.4)
+            } else {
+                made.bits + 1.0
+            };
         }
         let is_integer =
             self.slot.is_leaf() && self.slot.plan().is_some_and(|plan| !plan.has_length());
@@ -239,6 +276,7 @@ impl<'a> History<'a> {
             }
             Some(before) if before == number && made.is_absurd => COMMON,
             _ if made.is_absurd => made.bits,
+            _ if self.is_unlisted_broker(number) => made.bits + 2.0,
             Some(before) if before == number => (made.bits / 2.0).min(4.0),
             Some(before) if before.checked_add(1) == Some(number) && is_key => made.bits.min(1.5),
             // Ids and offsets recur, also in other fields.
@@ -256,5 +294,18 @@ impl<'a> History<'a> {
             }
             _ => made.bits,
         }
+    }
+
+    /// Whether the slot refers to a broker, and the message has listed brokers without this `id`.
+    fn is_unlisted_broker(&self, id: i64) -> bool {
+        let precedes_host = || {
+            self.layout.slot(self.slot.next).plan().is_some_and(|next| next.node.role == Role::Host)
+        };
+        let brokers = self.step.brokers;
+        self.slot.quantity == Quantity::BrokerId
+            && id >= 0
+            && brokers != 0
+            && brokers & broker_bit(id) == 0
+            && !precedes_host()
     }
 }

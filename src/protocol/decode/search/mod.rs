@@ -7,6 +7,7 @@
 mod anchors;
 mod beam;
 mod deviation;
+mod frontier;
 mod history;
 mod layout;
 mod moves;

@@ -99,17 +99,20 @@ impl Reader<'_> {
             }
             _ => (self.slot.default.1, 1.0),
         };
+        let bits = if self.base.is_new { bits } else { 0.0 };
         self.add(Move { datum: Some(datum), bits, ..self.base })
     }
 
     fn unexpected(&mut self, len: usize) -> Option<()> {
         let (input, base, at) = (self.input, self.base, self.base.start);
-        let skip = |end| Move { end, bits: input.surplus(at, end), ..base };
         if len > 0 {
-            return self.add(skip(at + len));
+            // These may be an integer that the definition does not have.
+            let (number, made) = self.number(Form::fixed(len as u8))?;
+            let bits = input.surplus(at, made.end).min(3.0 + magnitude(number));
+            return self.add(Move { datum: Some(Datum::Number(number)), bits, ..made });
         }
         for len in (3..=MAX_UNEXPECTED_BYTES).filter(|len| !matches!(len, 4 | 8)) {
-            self.add(skip(at + len));
+            self.add(Move { end: at + len, bits: input.surplus(at, at + len), ..base });
         }
         // A string that the definition does not have.
         let form = if self.slot.owner.flexible { Form::COMPACT } else { Form::fixed(2) };
@@ -293,7 +296,6 @@ impl Reader<'_> {
         if self.slot.is_leaf() {
             return self.content(plan, made, made.end, made.end.saturating_add(len));
         }
-        // A list of replicas is rarely empty, and one of topics or partitions too.
         let bits = 1.0 + magnitude(len.max(1) as i64 - 1);
         let nesting = Nesting::Open(Some(len));
         self.add_if(len <= self.max_count(), Move { next: self.slot.inner, nesting, bits, ..made })
@@ -333,13 +335,14 @@ impl Reader<'_> {
         ends.sort_unstable();
         ends.dedup();
         for end in ends {
-            let error = declared.map_or(0, |len| len.saturating_sub((end - start) as i64));
-            self.content(
-                plan,
-                Move { bits: wrong_bits.min(1.0 + magnitude(error)), ..made },
-                start,
-                end,
-            );
+            let len = (end - start) as i64;
+            let bits = match declared {
+                Some(declared) => wrong_bits.min(1.0 + magnitude(declared.saturating_sub(len))),
+                // A number often has a readable byte or two.
+                None if len <= 2 => COMMON,
+                None => 0.0,
+            };
+            self.content(plan, Move { bits, ..made }, start, end);
         }
         Some(())
     }
@@ -365,8 +368,12 @@ impl Reader<'_> {
                     .read_at(input.bytes, at)
                     .is_some_and(|(len, from)| from as i64 + len == text_end as i64)
             };
-            let inner =
-                (start..text_end.min(start + 256)).filter(|&at| plan.compact && starts_string(at));
+            let is_requested = |at| {
+                is_identity(plan.node.role)
+                    && input.anchors.text_bits(input.slice(start, at)).is_some()
+            };
+            let inner = (start..text_end.min(start + 256))
+                .filter(|&at| plan.compact && starts_string(at) || is_requested(at));
             return inner.chain(text_end.saturating_sub(3)..=text_end).collect();
         }
         let mut ends = vec![text_end];
@@ -402,17 +409,23 @@ impl Reader<'_> {
         let more = Move { next: self.slot.inner, nesting: Nesting::Advance(base.start), ..base };
         let exit =
             Move { nesting: Nesting::Close, datum: Some(Datum::Number(n_items as i64)), ..base };
+        let lists_partitions = self.layout.slot(self.slot.inner).quantity == Quantity::Partition;
+        let exit_bits = if n_items == 0 { 4.0 } else { 1.0 };
         match (declared.map(|count| count - n_items), base.deviation) {
+            // A topic is rarely named without partitions.
+            (Some(0), None) if n_items == 0 && lists_partitions => {
+                self.add(Move { bits: 4.0, ..exit })
+            }
             (Some(0), None) => self.add(exit),
             (Some(_), None) => self.add(more),
             (Some(0), Some(_)) => self.add(Move { bits: 1.0, ..more }),
             (Some(n_left), Some(_)) => {
-                self.add(Move { bits: 1.0 + magnitude(n_left as i64), ..exit })
+                self.add(Move { bits: exit_bits + magnitude(n_left as i64), ..exit })
             }
             (None, None) => {
                 // Together, the elements cost about as much as their count would.
                 self.add(Move { bits: 1.5 / (n_items as f64 + 1.0), ..more });
-                self.add(Move { bits: if n_items == 0 { 4.0 } else { 1.0 }, ..exit })
+                self.add(Move { bits: exit_bits, ..exit })
             }
             (None, Some(_)) => None,
         }

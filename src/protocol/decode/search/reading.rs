@@ -9,6 +9,7 @@ use super::{
     values::Input,
 };
 use crate::protocol::event::Role;
+use crate::protocol::schema::TypePlan;
 
 /// One way to read the bytes, or their start.
 #[derive(Clone)]
@@ -109,10 +110,11 @@ impl<'a> Reading<'a> {
     pub(in crate::protocol::decode) fn agrees_with(&self, other: &Reading<'_>) -> bool {
         let (own, others) = (self.values(), other.values());
         std::ptr::eq(self.layout, other.layout)
+            && self.is_truncated() == other.is_truncated()
             && own.len() == others.len()
             && own.into_iter().zip(others).all(
                 |((slot, datum, _), (its_slot, its_datum, is_sent))| {
-                    let is_default = matches!(datum, Datum::Null | Datum::Number(-1 | 0));
+                    let is_default = matches!(datum, Datum::Number(-1 | 0));
                     slot == its_slot && (datum == its_datum || !is_sent && is_default)
                 },
             )
@@ -154,11 +156,31 @@ impl<'a> Reading<'a> {
         self.miscounts_partitions() || self.identities().any(is_unknown)
     }
 
-    /// Whether it has partitions, but not as many as the request.
+    /// Whether a default would have to stand in for a partition, or for a name that every version has.
+    pub(in crate::protocol::decode) fn lacks_identity(&self) -> bool {
+        self.identities().any(|(role, made)| {
+            made.deviation == Some(Deviation::Missing)
+                && (role == Role::Partition || !self.layout.slot(made.slot).is_versioned)
+        })
+    }
+
+    /// Whether it has fewer or more partitions than the request. A response with an error has none.
     fn miscounts_partitions(&self) -> bool {
+        let empties_array = |made: &Move| {
+            matches!(
+                made.deviation,
+                Some(Deviation::Missing | Deviation::Miscount | Deviation::NoPrefix)
+            ) && self
+                .layout
+                .slot(made.slot)
+                .plan()
+                .is_some_and(|plan| matches!(plan.ty, TypePlan::Array(_)))
+        };
         self.input.anchors.n_partitions().is_some_and(|expected| {
             let n_found = self.identities().filter(|&(role, _)| role == Role::Partition).count();
-            n_found > 0 && n_found != expected && !self.is_truncated()
+            (n_found > 0 || self.moves.iter().any(empties_array))
+                && n_found != expected
+                && !self.is_truncated()
         })
     }
 

@@ -9,6 +9,7 @@ use super::{
     layout::{Layout, Part, SlotId, SlotKind, VersionSet},
 };
 use crate::protocol::decode::form::Form;
+use crate::protocol::event::Role;
 
 /// An index into the steps of a search.
 pub(super) type StepId = usize;
@@ -39,6 +40,8 @@ pub(in crate::protocol::decode) struct Move {
     /// The cost of the value, and that of the deviation.
     pub bits: f64,
     pub price: f64,
+    /// The part of the price that is due only if the message turns out not to be another version.
+    pub rebate: f64,
     /// Whether the reading has not had this deviation at this slot before.
     pub is_new: bool,
     /// Whether the value is one that real messages do not have.
@@ -86,6 +89,8 @@ pub(super) struct Step {
     pub habit: Option<StepId>,
     /// The other versions whose layout the reading has had so far.
     pub versions: VersionSet,
+    /// The ids, modulo 64, of the brokers whose hosts the message has given.
+    pub brokers: u64,
     /// Whether the last expected slot was missing.
     pub follows_missing: bool,
     /// Steps since the last new deviation or absurd value.
@@ -109,9 +114,15 @@ impl Move {
             nesting: Nesting::Same,
             bits: 0.0,
             price: 0.0,
+            rebate: 0.0,
             is_new: false,
             is_absurd: false,
         }
+    }
+
+    /// Whether a correct encoder of some version may write this.
+    pub(in crate::protocol::decode) fn is_of_a_version(&self) -> bool {
+        self.deviation.is_none() || matches!(self.family, Family::Version | Family::Flexibility)
     }
 
     /// The slot that the value belongs to.
@@ -137,7 +148,8 @@ impl Move {
             }
             _ => id,
         };
-        (slot.is_expected && slot.part != Part::OtherField).then_some((id, datum))
+        let is_unexpected = matches!(self.deviation, Some(Deviation::Unexpected(_)));
+        (slot.is_expected && slot.part != Part::OtherField && !is_unexpected).then_some((id, datum))
     }
 }
 
@@ -186,6 +198,11 @@ impl Step {
         if before.made.is_new {
             step.habit = Some(parent);
         }
+        if let Some(Datum::Number(id)) = before.made.datum
+            && layout.slot(made.slot).plan().is_some_and(|plan| plan.node.role == Role::Host)
+        {
+            step.brokers |= broker_bit(id);
+        }
         step.versions &= versions_with(layout, made.slot, made.deviation);
         step.follows_missing = made.start == made.end
             && (before.follows_missing
@@ -227,6 +244,10 @@ pub(super) fn versions_with(
         }
         _ => slot.versions,
     }
+}
+
+pub(super) fn broker_bit(id: i64) -> u64 {
+    1 << (id & 63)
 }
 
 fn hash(value: impl Hash) -> u64 {

@@ -110,7 +110,7 @@ impl<'a> Input<'a> {
                 self.opaque(start, end) / 2.0
             }
             TypePlan::Float64 => return None,
-            _ => self.unexplained(start, end) + 6.0,
+            _ => self.opaque(start, end) + 10.0,
         };
         Some(self.anchored(plan.node.role, self.anchors.text_bits(bytes), bits))
     }
@@ -127,7 +127,12 @@ impl<'a> Input<'a> {
     fn string(&self, plan: &FieldPlan, start: usize, end: usize) -> Bits {
         let is_name = matches!(plan.node.role, Role::TopicName | Role::Host);
         if start == end {
-            return Some(if is_name || plan.node.name == "Name" { 8.0 } else { 2.0 });
+            let is_element = plan.node.name != plan.field.name;
+            let is_needed = is_name
+                || is_element
+                || plan.node.name == "Name"
+                || plan.node.role == Role::TransactionalId;
+            return Some(if is_needed { 9.0 } else { 2.0 });
         }
         let mut at = self.text_end(start, end);
         let mut n_unusual = 0;
