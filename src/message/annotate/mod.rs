@@ -8,9 +8,9 @@ use std::cell::Cell;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Fix, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_given,
-    diagnose_records, group_type_of, request, request_as, response, response_given, split_messages,
-    structure, structure_from, topic_log,
+    DecodeAs, Decoded, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
+    diagnose_given, diagnose_records, group_type_of, request, request_as, response, response_given,
+    split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -86,8 +86,10 @@ pub(crate) fn annotate_with(
             (tree, None, subject)
         }
     };
-    if let Some(subject) = subject {
-        diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+    if let Some(subject) = subject
+        && is_suspect(framing, &tree)
+    {
+        add_diagnosis(catalogue, subject, bytes, &mut tree);
     }
     Some(Annotated { tree, decoded })
 }
@@ -160,19 +162,6 @@ pub(crate) fn is_suspect(framing: Framing<'_>, tree: &Tree) -> bool {
     !matches!(framing, Framing::Cut { .. }) && tree.needs_diagnosis()
 }
 
-/// Attaches a diagnosis if `tree` looks malformed and no bytes are missing from the capture.
-pub(crate) fn diagnose_if_suspect(
-    catalogue: &'static Catalogue,
-    subject: Subject,
-    framing: Framing<'_>,
-    bytes: &[u8],
-    tree: &mut Tree,
-) {
-    if is_suspect(framing, tree) {
-        add_diagnosis(catalogue, subject, bytes, tree);
-    }
-}
-
 /// Searches for the encoding mistakes that explain the errors in `tree` and adds them as problems.
 /// Returns whether the best explanation is certain.
 pub(crate) fn add_diagnosis(
@@ -194,6 +183,39 @@ pub(crate) fn add_diagnosis_given(
 ) -> bool {
     let repairs = diagnose_given(catalogue, subject, premises, bytes);
     let is_confident = repairs.first().is_some_and(Repair::is_confident);
+    apply_diagnosis(catalogue, subject, premises, repairs, tree);
+    is_confident
+}
+
+/// Adds the same problems as [`add_diagnosis_given`] to the tree of a size-prefixed message. The
+/// repair and its tree are built only if the repaired bytes have a further fault.
+pub(crate) fn add_diagnosis_problems(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises<'_>,
+    bytes: &[u8],
+    tree: &mut Tree,
+) {
+    let repairs = diagnose_given(catalogue, subject, premises, bytes);
+    let has_further_fault = repairs
+        .first()
+        .and_then(|best| best.fix.as_ref())
+        .filter(|fix| fix.is_drawable() && !fix.is_partial)
+        .and_then(|fix| Edit::apply(&fix.edits, bytes))
+        .is_some_and(|fixed| !diagnose_given(catalogue, subject, premises, &fixed).is_empty());
+    match has_further_fault {
+        true => apply_diagnosis(catalogue, subject, premises, repairs, tree),
+        false => repair::report(tree, repairs),
+    }
+}
+
+fn apply_diagnosis(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises<'_>,
+    repairs: Vec<Repair>,
+    tree: &mut Tree,
+) {
     let context = group_context(tree);
     // A fix may add a size prefix, which later steps must expect.
     let subject = Cell::new(subject);
@@ -203,7 +225,6 @@ pub(crate) fn add_diagnosis_given(
         let is_final = fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
         (trees, if is_final { Vec::new() } else { diagnose_given(catalogue, now, premises, bytes) })
     });
-    is_confident
 }
 
 /// The protocol type with which `tree` was decoded, which may have come from its request.

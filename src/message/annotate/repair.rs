@@ -65,6 +65,11 @@ pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: Examine<'_>)
     tree.set_repair(repair);
 }
 
+/// Adds the diagnosis `repairs` to `tree` without applying it.
+pub(super) fn report(tree: &mut Tree, repairs: Vec<Repair>) {
+    Steps { taken: Vec::new(), bytes: Arc::default(), remaining: repairs }.report(tree);
+}
+
 impl Steps {
     fn take(tree: &Tree, repairs: Vec<Repair>, examine: Examine<'_>) -> Steps {
         let bytes =

@@ -22,6 +22,7 @@ mod misread;
 mod packet_scan;
 mod pipeline;
 mod position;
+mod precedents;
 mod record_counter;
 mod redaction;
 mod retrieve;
@@ -83,6 +84,7 @@ use indexer::Indexer;
 use pipeline::{
     MorePackets, OrderedPackets, PacketOrder, ReadAhead, Scheduler, SegmentReader, SummaryQueue,
 };
+use precedents::Precedents;
 use retrieve::NatAliases;
 use summary::SummaryWorker;
 use tls::DecryptedRecords;
@@ -129,6 +131,7 @@ pub struct Session {
     nat_aliases: NatAliases,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
+    precedents: Arc<Precedents>,
     bytes_read: AtomicU64,
     finished: AtomicBool,
     stopped: AtomicBool,
@@ -154,11 +157,13 @@ impl Session {
 
     /// A session over an open capture.
     pub fn new(capture: Capture, options: Options) -> Session {
+        let index = Index::default();
         Session {
             capture,
             options,
             rules: Rules::Current,
-            index: RwLock::default(),
+            precedents: Arc::clone(&index.precedents),
+            index: RwLock::new(index),
             reader_gate: RwLock::default(),
             decrypted: DecryptedRecords::default(),
             nat_aliases: NatAliases::default(),

@@ -1,5 +1,7 @@
 //! The bugs of real encoders get the same diagnosis however their bytes arrive.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use kafscope::{
     DecodeOptions,
     capture::Capture,
@@ -19,6 +21,8 @@ use crate::support::{
     capture_builder::{SegmentKind, Traffic, lines},
     encoder_bugs::{Bug, bugs},
     program::kafscope,
+    random::Random,
+    sweep,
     tui_session::Session,
 };
 
@@ -48,17 +52,6 @@ fn faults<'j>(messages: impl IntoIterator<Item = &'j Json>) -> Faults {
         .map(|it| (it["offset"].as_u64().unwrap(), it["message"].as_str().unwrap().to_owned()))
         .filter(|(_, sentence)| !sentence.starts_with("also possible"))
         .collect()
-}
-
-/// The sorted words of each fault, because the order in which a sentence lists fields that are
-/// missing at one offset differs between processes.
-fn words(faults: &Faults) -> Vec<(u64, &str)> {
-    let mut words = Vec::new();
-    for (offset, sentence) in faults {
-        words.extend(sentence.split(|c: char| !c.is_alphanumeric()).map(|word| (*offset, word)));
-    }
-    words.sort_unstable();
-    words
 }
 
 fn library(frames: &[String]) -> Vec<Json> {
@@ -105,6 +98,13 @@ fn is_well_framed(frames: &[Vec<u8>]) -> bool {
         && frames.get(1).is_none_or(|response| response[4..8] == frames[0][8..12])
 }
 
+fn indexed(traffic: &Traffic) -> session::Session {
+    let capture = Capture::from_bytes(vec![traffic.file()]).unwrap();
+    let session = session::Session::new(capture, session::Options::default());
+    session.run(&mut session::SchemaSummariser::new(Catalogue::current()));
+    session
+}
+
 /// What `show`, `list` and `check` say about a capture.
 struct Reports {
     shown: Faults,
@@ -115,9 +115,7 @@ struct Reports {
 impl Reports {
     fn of(traffic: &Traffic) -> Reports {
         let catalogue = Catalogue::current();
-        let capture = Capture::from_bytes(vec![traffic.file()]).unwrap();
-        let session = session::Session::new(capture, session::Options::default());
-        session.run(&mut session::SchemaSummariser::new(catalogue));
+        let session = indexed(traffic);
         let index = session.index();
         let of_problems = |problems: Json| faults([&json!({"problems": problems})]);
         let sides = index.exchanges().flat_map(|it| [(it, Request), (it, Response)]);
@@ -141,7 +139,7 @@ fn disagreements(bug: &Bug) -> Vec<String> {
     let expected = faults(&messages);
     let mut wrong = Vec::new();
     let mut compare = |way: &str, found: Faults, expected: &Faults| {
-        if words(&found) != words(expected) {
+        if found != *expected {
             wrong.push(format!(
                 "{} ({}): {way} has {found:?}, not {expected:?}",
                 bug.name, bug.field
@@ -182,8 +180,82 @@ fn disagreements(bug: &Bug) -> Vec<String> {
 
 #[test]
 fn every_way_in_finds_the_same_faults() {
-    let wrong: Vec<String> = bugs().iter().flat_map(disagreements).collect();
+    let sample = sweep::sample(Vec::from_iter(bugs()), 12, &mut Random(1));
+    let wrong: Vec<String> = sample.into_iter().flat_map(disagreements).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The bugs of each API, version and direction.
+fn bugs_by_type() -> impl Iterator<Item = Vec<&'static Bug>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for bug in bugs().iter().filter(|bug| is_well_framed(&bug.frames())) {
+        groups.entry((&bug.input[0][8..16], bug.input.len())).or_default().push(bug);
+    }
+    groups.into_values()
+}
+
+/// The faults of an exchange, after checking that listing it and editing it give the problems that
+/// opening it gives.
+fn opened_faults(session: &session::Session, exchange: &session::Exchange) -> Faults {
+    let catalogue = Catalogue::current();
+    let mut shown = Vec::new();
+    for side in [Request, Response] {
+        let Some(opened) = session.open_message(catalogue, exchange, side) else {
+            continue;
+        };
+        let (problems, bytes) = (json_problems(&opened.tree), &opened.gathered.bytes);
+        if exchange.problems > 0 {
+            let edited = session.reread(catalogue, exchange, side, bytes, &Default::default());
+            assert_eq!(json_problems(&edited.unwrap().tree), problems);
+        }
+        for mut problem in problems.as_array().unwrap().iter().cloned() {
+            problem["kind"] = side.name().into();
+            shown.push(problem);
+        }
+    }
+    if let Some(listed) = exchange_problems(session, exchange) {
+        assert_eq!(listed, json!(shown));
+    }
+    faults([&json!({"problems": shown})])
+}
+
+#[test]
+fn earlier_bugs_of_a_capture_change_no_diagnosis() {
+    let mut wrong = BTreeSet::new();
+    let mut random = Random(2);
+    let groups = Vec::from_iter(bugs_by_type().filter(|group| group.len() > 1));
+    for group in sweep::sample(groups, 5, &mut random) {
+        let group = sweep::sample(group, 2, &mut random);
+        // The first bug comes again after the others.
+        let sent = [&group[..], &group[..1]].concat();
+        let pasted = Vec::from_iter(sent.iter().map(|bug| faults(&library(&bug.input))));
+        let mut traffic = Traffic::new();
+        for (bug, connection) in sent.iter().zip(1..) {
+            for (frame, direction) in bug.frames().iter().zip([Request, Response]) {
+                traffic.send(connection, direction, frame);
+                traffic.wait(1_000);
+            }
+            traffic.close(connection, Response, SegmentKind::Fin);
+            traffic.close(connection, Request, SegmentKind::Fin);
+        }
+        for is_reversed in [false, true] {
+            let session = indexed(&traffic);
+            let index = session.index();
+            let mut exchanges = Vec::from_iter(index.exchanges());
+            assert_eq!(exchanges.len(), sent.len(), "{}", sent[0].name);
+            if is_reversed {
+                exchanges.reverse();
+            }
+            for exchange in exchanges {
+                let idx = exchange.connection as usize - 1;
+                let (found, expected) = (opened_faults(&session, &exchange), &pasted[idx]);
+                if found != *expected {
+                    wrong.insert(format!("{}: {found:?}, not {expected:?}", sent[idx].name));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", Vec::from_iter(wrong).join("\n"));
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! The decoding problems of an exchange, as JSON.
 
-use serde_json::{Map, Value as Json};
+use serde_json::Value as Json;
 
 use crate::analysis::model::json::json_problems;
-use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Session};
 
 /// Decodes both messages and returns their problems, each tagged with its direction. Returns `None`
@@ -14,17 +14,15 @@ pub fn exchange_problems(session: &Session, exchange: &Exchange) -> Option<Json>
     }
     let mut all = Vec::new();
     for direction in [Direction::Request, Direction::Response] {
-        let opened = session.open_message(Catalogue::current(), exchange, direction);
-        let Some(Json::Array(problems)) = opened.map(|opened| json_problems(&opened.tree)) else {
+        let tree = session.problem_tree(exchange, direction);
+        let Some(Json::Array(problems)) = tree.as_ref().map(json_problems) else {
             continue;
         };
-        for problem in problems {
-            let mut with_direction = Map::new();
-            with_direction.insert("kind".into(), direction.name().into());
-            if let Json::Object(problem) = problem {
-                with_direction.extend(problem);
+        for mut problem in problems {
+            if let Json::Object(members) = &mut problem {
+                members.shift_insert(0, "kind".into(), direction.name().into());
             }
-            all.push(Json::Object(with_direction));
+            all.push(problem);
         }
     }
     Some(Json::Array(all))

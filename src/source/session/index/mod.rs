@@ -35,6 +35,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
+use super::precedents::Precedents;
 use crate::protocol::schema::Direction;
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
@@ -82,6 +83,7 @@ pub struct Index {
     errors: Vec<Arc<[i16]>>,
     throttles: Throttles,
     order: ServiceOrder,
+    pub(super) precedents: Arc<Precedents>,
     notes: Vec<Note>,
     n_notes: usize,
     n_packets: u64,
@@ -320,7 +322,9 @@ impl Index {
 
     /// Empties the index. Exchange and connection numbers will be reused.
     pub(super) fn clear(&mut self) {
-        *self = Index { revision: self.revision + 1, ..Index::default() };
+        self.precedents.clear();
+        let precedents = Arc::clone(&self.precedents);
+        *self = Index { revision: self.revision + 1, precedents, ..Index::default() };
     }
 
     /// Records that more packets were indexed.
@@ -477,6 +481,11 @@ impl Index {
         let set = summary.topics.checked_sub(1);
         let set = set.and_then(|set| self.topic_set_numbers.get(set as usize)).copied();
         self.throttles.insert(summary.row, summary.throttle_ms);
+        if summary.problems > 0
+            && let Some(exchange) = self.exchange(summary.row as usize + 1)
+        {
+            self.precedents.note(exchange, summary.direction);
+        }
         let Some(row) = self.row_mut(summary.row) else {
             return;
         };

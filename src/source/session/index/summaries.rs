@@ -9,6 +9,7 @@ use crate::protocol::schema::Direction;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MessageSummary {
     pub(crate) row: u32,
+    pub(crate) direction: Direction,
     /// The name id plus one; 0 if there is no client id.
     pub(crate) client_id: u32,
     /// The one-based number of the topic set; 0 if it is empty.

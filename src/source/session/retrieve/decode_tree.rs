@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use super::reassembly::ReassembledMessage;
-use crate::message::annotate::{add_diagnosis_given, is_suspect};
+use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    Anchors, DecodeAs, Decoded, Framing, Premises, Subject, has_response_context, request,
-    response, response_candidates, response_context, response_given, sasl_token,
+    Decoded, Framing, has_response_context, request, response, response_candidates,
+    response_context, response_given, sasl_token,
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -39,32 +39,11 @@ impl Session {
         direction: Direction,
     ) -> Option<DecodedMessage> {
         let mut message = self.decode_message(catalogue, exchange, direction)?;
-        if !self.is_redacting
-            && exchange.api.is_some()
-            && let Some(subject) = diagnosis_subject(exchange, direction)
-            && is_suspect(message.gathered.framing(), &message.tree)
-        {
-            let request = exchange.request.filter(|_| direction == Direction::Response);
-            let request = request.map(|request| self.bytes(&request));
-            let anchors = request.map(|it| Anchors::of(catalogue, it.framing(), &it.bytes));
-            let premises = Premises {
-                request: anchors.as_ref(),
-                is_api_confirmed: match direction {
-                    Direction::Request => self.has_valid_response(catalogue, exchange),
-                    Direction::Response => exchange.request.is_some(),
-                },
-                ..Premises::default()
-            };
+        if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
             let bytes = &message.gathered.bytes;
-            add_diagnosis_given(catalogue, subject, premises, bytes, &mut message.tree);
+            self.diagnose(catalogue, exchange, direction, bytes, &mut message.tree);
         }
         Some(message)
-    }
-
-    /// Whether the broker responded in the API that the request's header names.
-    fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
-        self.decode_original(catalogue, exchange, Direction::Response)
-            .is_some_and(|response| !response.tree.has_errors())
     }
 
     /// Like [`Session::open_message`], without the diagnosis.
@@ -146,20 +125,6 @@ impl Session {
         let framing = Framing::Cut { holes: &gathered.missing };
         Some(response_context(catalogue, framing, &gathered.bytes))
     }
-}
-
-/// What to diagnose a message as; `None` for a response whose API is unknown.
-pub(super) fn diagnosis_subject(exchange: &Exchange, direction: Direction) -> Option<Subject> {
-    let claim = match direction {
-        Direction::Request => DecodeAs::Requests,
-        Direction::Response => {
-            let (key, version) = exchange.api?;
-            let api = ApiKey(key);
-            let version = exchange.response_version.unwrap_or(version);
-            DecodeAs::Responses { api, version }
-        }
-    };
-    Some(Subject::Message(claim, Framing::Sized))
 }
 
 /// Decodes a response without its request as the first API and version that consumes exactly its

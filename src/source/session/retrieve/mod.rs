@@ -2,6 +2,7 @@
 
 mod decode_sink;
 mod decode_tree;
+mod diagnosis;
 mod entities;
 mod frame;
 mod nat_aliases;

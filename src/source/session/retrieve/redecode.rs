@@ -1,8 +1,7 @@
 //! Decodes a message again, with edited bytes or under a different interpretation. The capture and
 //! the index are not modified.
 
-use super::decode_tree::diagnosis_subject;
-use crate::message::annotate::{Annotated, Interpretation, annotate_with, diagnose_if_suspect};
+use crate::message::annotate::{Annotated, Interpretation, annotate_with, is_suspect};
 use crate::message::tree::Builder;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Session};
@@ -32,10 +31,8 @@ impl Session {
         }
         let (mut tree, decoded) =
             self.decode_bytes(catalogue, exchange, direction, framing, bytes.to_vec());
-        if decoded.is_some()
-            && let Some(subject) = diagnosis_subject(exchange, direction)
-        {
-            diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+        if decoded.is_some() && is_suspect(framing, &tree) {
+            self.diagnose(catalogue, exchange, direction, bytes, &mut tree);
         }
         Some(Annotated { tree, decoded })
     }

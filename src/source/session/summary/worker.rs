@@ -79,6 +79,10 @@ impl<'a> SummaryWorker<'a> {
             self.facts.resolve_placeholders(&mut summaries.resolved);
             summaries.messages.push(MessageSummary {
                 row: message.row,
+                direction: match message.kind {
+                    MessageKind::Request(_) => Direction::Request,
+                    MessageKind::Response { .. } | MessageKind::Orphan => Direction::Response,
+                },
                 client_id,
                 topics: self.intern_topics(),
                 errors: match self.facts.errors() {

@@ -1,0 +1,126 @@
+//! Diagnoses a message with what its capture knows: the other half of its exchange, and the
+//! mistakes of an earlier message.
+
+use crate::message::annotate::{add_diagnosis_given, add_diagnosis_problems, is_suspect};
+use crate::message::tree::Tree;
+use crate::protocol::decode::{Anchors, DecodeAs, Framing, Precedent, Premises, Subject};
+use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Role, Sink, Value};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::session::{Exchange, Session};
+
+impl Session {
+    /// A tree with the problems that [`Session::open_message`] finds, or `None` if there are none.
+    /// Read only its problems: it may lack the repair, and the secrets that the repair reveals.
+    pub(crate) fn problem_tree(&self, exchange: &Exchange, direction: Direction) -> Option<Tree> {
+        if !self.is_redacting && self.is_flawless(exchange, direction) {
+            return None;
+        }
+        let catalogue = Catalogue::current();
+        let mut message = self.decode_message(catalogue, exchange, direction)?;
+        if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
+            self.with_premises(catalogue, exchange, direction, |subject, premises| {
+                let bytes = &message.gathered.bytes;
+                add_diagnosis_problems(catalogue, subject, premises, bytes, &mut message.tree);
+            });
+        }
+        Some(message.tree).filter(|tree| !tree.problems().is_empty())
+    }
+
+    /// Whether a message is known to have no problem without building its tree.
+    fn is_flawless(&self, exchange: &Exchange, direction: Direction) -> bool {
+        let mut check = FlawCheck::default();
+        exchange.message(direction).is_some_and(|message| self.frame(message).missing.is_empty())
+            && self.decode_dyn(exchange, direction, &mut check).is_some()
+            && !check.needs_tree
+    }
+
+    /// Attaches to `tree` the diagnosis of `bytes` as one direction of an exchange.
+    pub(super) fn diagnose(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        bytes: &[u8],
+        tree: &mut Tree,
+    ) {
+        self.with_premises(catalogue, exchange, direction, |subject, premises| {
+            add_diagnosis_given(catalogue, subject, premises, bytes, tree)
+        });
+    }
+
+    /// Searches for the deviations of a message.
+    pub(in crate::source::session) fn learn_precedent(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<Precedent> {
+        let catalogue = self.options.catalogue;
+        let frame = self.frame(exchange.message(direction)?);
+        self.with_premises(catalogue, exchange, direction, |subject, premises| {
+            Precedent::of(catalogue, subject, premises, &frame.bytes)
+        })?
+    }
+
+    /// Calls `then` with what is known about a message, unless its API is unknown.
+    fn with_premises<T>(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        then: impl FnOnce(Subject, Premises<'_>) -> T,
+    ) -> Option<T> {
+        let (key, version) = exchange.api?;
+        let (claim, is_api_confirmed) = match direction {
+            Direction::Request => {
+                (DecodeAs::Requests, self.has_valid_response(catalogue, exchange))
+            }
+            Direction::Response => {
+                let version = exchange.response_version.unwrap_or(version);
+                (DecodeAs::Responses { api: ApiKey(key), version }, exchange.request.is_some())
+            }
+        };
+        let request = exchange.request.filter(|_| direction == Direction::Response);
+        let request = request.map(|request| self.frame(&request));
+        let anchors = request.map(|it| Anchors::of(catalogue, it.framing(), &it.bytes));
+        let precedent = self.precedents.get(self, exchange, direction);
+        let premises = Premises {
+            request: anchors.as_ref(),
+            is_api_confirmed,
+            precedent: precedent.as_deref(),
+            ..Premises::default()
+        };
+        Some(then(Subject::Message(claim, Framing::Sized), premises))
+    }
+
+    /// Whether the broker responded in the API that the request's header names.
+    fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
+        self.decode_original(catalogue, exchange, Direction::Response)
+            .is_some_and(|response| !response.tree.has_errors())
+    }
+}
+
+/// Stops at the first problem, or at records, whose format may depend on the name of their topic.
+#[derive(Default)]
+struct FlawCheck {
+    needs_tree: bool,
+}
+
+impl Sink for FlawCheck {
+    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
+        self.needs_tree |= node.role == Role::Records;
+        if self.needs_tree { Descend::Skip } else { Descend::Into }
+    }
+
+    fn value(&mut self, _: &Node, _: Value<'_>, _: Span) {}
+
+    fn leave(&mut self, _: usize) {}
+
+    fn problem(&mut self, _: Problem) {
+        self.needs_tree = true;
+    }
+
+    fn rejection(&mut self, _: RejectedAt, problem: Problem) {
+        self.problem(problem);
+    }
+}
