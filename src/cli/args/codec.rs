@@ -23,7 +23,7 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(long, conflicts_with_all = ["response", "structure"])]
     pub request: bool,
 
-    /// Decode the bytes as responses; requires --api and --version
+    /// Decode the bytes as responses; requires --api
     #[arg(long, requires = "api", conflicts_with = "structure")]
     pub response: bool,
 

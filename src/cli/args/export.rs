@@ -66,8 +66,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, conflicts_with_all = ["response", "structure"])]
     pub request: bool,
 
-    /// Only responses; decodes hex text and raw bytes as responses, which requires --api and
-    /// --version
+    /// Only responses; decodes hex text and raw bytes as responses, which requires --api
     #[arg(long, conflicts_with = "structure")]
     pub response: bool,
 

@@ -209,7 +209,7 @@ pub(crate) fn add_diagnosis_problems(
     }
 }
 
-fn apply_diagnosis(
+pub(crate) fn apply_diagnosis(
     catalogue: &'static Catalogue,
     subject: Subject,
     premises: Premises<'_>,

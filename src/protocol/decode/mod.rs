@@ -27,6 +27,7 @@ pub(crate) use diagnosis::{
     diagnosis_notes,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
+pub(crate) use diagnosis::{ResponseGuess, diagnose_guess, guess_response};
 pub(crate) use edit::{Edit, EditEffect, EditSite};
 pub(crate) use edit_map::{EditMap, PlacedEdit};
 pub use framing::{DecodeAs, Framing};

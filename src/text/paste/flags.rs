@@ -76,7 +76,8 @@ impl<'a> DecodeFlags<'a> {
                 (Some(name), Some(version)) if request || response => {
                     return message_mode(request, api(name)?, version);
                 }
-                _ if response => "--response requires --api and --version to identify the request",
+                (Some(name), None) if !request => return Ok(DecodeMode::Api(api(name)?)),
+                _ if response => "--response requires --api to identify the request",
                 (None, None) if request => return Ok(DecodeMode::Messages(DecodeAs::Requests)),
                 (None, None) => return Ok(DecodeMode::Auto),
                 _ if request => "--request takes both --api and --version, or neither",

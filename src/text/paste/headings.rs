@@ -113,7 +113,8 @@ impl Splitter {
             return false;
         };
         // Any bytes are a malformed message of a stated type, and a body can pass for a response.
-        let is_identified = !trial.has_guess && matches!(self.options.mode, DecodeMode::Auto);
+        let is_identified =
+            !trial.has_guess && matches!(self.options.mode, DecodeMode::Auto | DecodeMode::Api(_));
         trial.are_messages
             && (is_identified || is_valid(trial) && (frame_end.is_some() || !trial.has_guess))
     }

@@ -19,7 +19,7 @@ use super::{
     signatures,
 };
 use crate::protocol::decode::{
-    COMMON_APIS, Coverage, DecodeAs, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
+    COMMON_APIS, Coverage, DecodeAs, Doubt, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
     VERSIONED, content, diagnose, request, response, structure, structure_plans,
 };
 use crate::protocol::event::DynSink;
@@ -327,7 +327,16 @@ impl Ranking<'_> {
             let subject = Subject::Message(DecodeAs::Requests, framing);
             let repairs = diagnose(catalogue, subject, self.bytes);
             let best = repairs.first();
-            if best.is_some_and(Repair::is_confident) || best.is_some() && names_layout {
+            // The search finds some reading of almost any bytes, and no fault in truncated ones.
+            let is_explained = match best {
+                Some(best) => {
+                    best.fix.as_ref().is_none_or(|fix| fix.doubt != Some(Doubt::Implausible))
+                }
+                None => {
+                    matched.coverage == Coverage::Truncated && matched.end >= UNKNOWN_LAYOUT.end
+                }
+            };
+            if best.is_some_and(Repair::is_confident) || is_explained && names_layout {
                 score.add(diagnosed - score.bits, KNOWN_MISTAKE);
             }
         }

@@ -7,6 +7,8 @@ use super::{
     identify::rank_readings,
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     label::{LABEL, noted_response},
+    lone_response::{guess_api, guess_version, is_suggested, resembles_response},
+    options::DecodeMode,
     pairing::{LookAhead, Request, Requests, response_ids},
     raw_evidence::{SIGNATURE, first_credential, is_size_prefixed},
     reading::{Reading, Scored},
@@ -17,11 +19,11 @@ use super::{
     structure::{decode_content, decode_records},
     verdict::{Verdict, paired_response, winner},
 };
-use crate::message::annotate::{add_diagnosis_given, decode_message_given, decode_plan};
+use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
-    Subject, sasl_token, split_messages,
+    Subject, diagnose_given, diagnose_guess, sasl_token, split_messages,
 };
 use crate::protocol::event::{self, Code, Context, Problem, Role, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -32,12 +34,16 @@ use crate::text::hextext::Part;
 /// An input with more either repeats one mistake or is not Kafka traffic.
 const MAX_DIAGNOSED: usize = 1000;
 
+/// Maximum number of responses per input whose type is searched for.
+const MAX_GUESSED: usize = 32;
+
 /// The closest readings of unrecognised bytes that are searched for secrets.
 const MAX_SEARCHED_FOR_SECRETS: usize = 8;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
 const EMPTY_FRAME: &str = "empty frame";
 const AROUND_BATCHES: &str = "bytes outside a batch";
+const POSSIBLE_RESPONSE: &str = "possibly a response";
 const UNRECOGNISED: &str = "not recognised as Kafka";
 
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
@@ -45,6 +51,8 @@ pub(super) struct MessageDecoder<'a> {
     catalogue: &'static Catalogue,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
+    /// The API of responses, if the caller gave it without a version.
+    api: Option<ApiKey>,
     correlator: PasteCorrelator,
     requests: Requests,
     /// `None` in a trial, which needs no warnings about unanswered requests.
@@ -53,19 +61,27 @@ pub(super) struct MessageDecoder<'a> {
     previous_request: Option<(ApiKey, i16)>,
     n_malformed: usize,
     n_ranked: usize,
+    n_guessed: usize,
 }
 
 impl MessageDecoder<'_> {
-    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<DecodeAs>) -> Self {
+    pub(super) fn new(catalogue: &'static Catalogue, mode: DecodeMode) -> Self {
+        let (claim, api) = match mode {
+            DecodeMode::Messages(claim) => (Some(claim), None),
+            DecodeMode::Api(api) => (None, Some(api)),
+            _ => (None, None),
+        };
         MessageDecoder {
             catalogue,
             claim,
+            api,
             correlator: PasteCorrelator::new(catalogue),
             requests: Requests::default(),
             look_ahead: None,
             previous_request: None,
             n_malformed: 0,
             n_ranked: 0,
+            n_guessed: 0,
         }
     }
 
@@ -125,6 +141,7 @@ impl MessageDecoder<'_> {
         let context = request.as_ref().map(|request| request.context).unwrap_or_default();
         let mut item = self.message(message, context, bytes, source);
         let mut hints = Vec::new();
+        let mut is_layout_guessed = false;
         if frame.known == Identification::EmptyToken {
             item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
         } else if self.claim.is_some() {
@@ -143,11 +160,29 @@ impl MessageDecoder<'_> {
             let may_search = self.n_ranked <= MAX_DIAGNOSED;
             let surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
             let mut ranking = rank_readings(self.catalogue, bytes, surroundings);
+            if let Some(api) = self.api {
+                guess_version(self.catalogue, api, bytes, may_search, &mut ranking);
+            } else if winner(&ranking).is_none()
+&& self.n_guessed < MAX_GUESSED
+&& resembles_response(bytes)
+// A wrong guess would show the secret.
+&& self.first_secret(&ranking, bytes, source).is_none()
+            {
+                self.n_guessed += 1;
+                guess_api(self.catalogue, bytes, &mut ranking);
+            }
+            let is_searched = ranking.first().is_some_and(is_suggested);
+            is_layout_guessed = is_searched
+                || self.previous_request.is_none()
+                    && winner(&ranking).is_some_and(is_partial_guess);
             let reading = winner(&ranking).map(|best| best.reading);
             item = match reading {
                 Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
                 Some(Reading::Response { is_paired: true, .. }) => item,
                 Some(reading) => self.item(reading, bytes, source),
+                None if is_searched => {
+                    self.unrecognised(POSSIBLE_RESPONSE, &ranking, bytes, source)
+                }
                 None => {
                     let label = Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name());
                     self.unrecognised(label, &ranking, bytes, source)
@@ -193,7 +228,7 @@ impl MessageDecoder<'_> {
                 request.as_ref().filter(|_| is_api_confirmed).map(|request| request.anchors());
             let premises =
                 Premises { is_api_confirmed, request: anchors.as_ref(), ..Premises::default() };
-            self.diagnose(message, premises, bytes, &mut item.tree);
+            self.diagnose(message, premises, is_layout_guessed, bytes, &mut item.tree);
         }
         let request = item.header();
         let request = request.filter(|header| header.direction == Direction::Request);
@@ -337,6 +372,7 @@ impl MessageDecoder<'_> {
         &mut self,
         (claim, framing): Message,
         premises: Premises<'_>,
+        is_guess: bool,
         bytes: &[u8],
         tree: &mut Tree,
     ) {
@@ -345,7 +381,11 @@ impl MessageDecoder<'_> {
             tree.add_problem(diagnosis_limit_problem());
         } else {
             let subject = Subject::Message(claim, framing);
-            add_diagnosis_given(self.catalogue, subject, premises, bytes, tree);
+            let repairs = match is_guess {
+                true => diagnose_guess(self.catalogue, subject, bytes),
+                false => diagnose_given(self.catalogue, subject, premises, bytes),
+            };
+            apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
         }
     }
 }
@@ -364,6 +404,13 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
         _ => false,
     };
     is_named && !item.tree.has_errors()
+}
+
+/// Whether `best` is a response whose API and version rest only on the fields before a fault.
+fn is_partial_guess(best: &Scored) -> bool {
+    matches!(best.reading, Reading::Response { is_paired: false, .. })
+        && best.score.coverage == Coverage::Malformed
+        && !best.score.is_settled
 }
 
 /// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
@@ -386,7 +433,11 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
         {
             false
         }
-        Reading::Records if best.score.reasons.contains(&KNOWN_MISTAKE) => false,
+        Reading::Records | Reading::Response { api: ApiKey::FETCH, .. }
+            if best.score.reasons.contains(&KNOWN_MISTAKE) =>
+        {
+            false
+        }
         Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
             // A partial or malformed batch fits any bytes.
             let is_doubtful = |problem: &Problem| {

@@ -22,6 +22,7 @@ mod join;
 mod label;
 mod leftovers;
 mod log_numbers;
+mod lone_response;
 mod messages;
 mod options;
 mod packets;

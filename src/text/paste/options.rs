@@ -19,6 +19,8 @@ pub(crate) enum DecodeMode {
     Auto,
     /// Requests, or responses of one API and version.
     Messages(DecodeAs),
+    /// Like `Auto`, but bytes that nothing identifies are a response of this API, in any version.
+    Api(ApiKey),
     /// Requests of one API and version, whatever their headers say, or the body of one.
     Request { api: ApiKey, version: i16 },
     /// A message body or data structure, without frame or header.

@@ -33,14 +33,10 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         options: PasteOptions,
         visitor: &'v mut V,
     ) -> Self {
-        let claim = match options.mode {
-            DecodeMode::Messages(claim) => Some(claim),
-            _ => None,
-        };
         PartDecoder {
             catalogue,
             mode: options.mode,
-            messages: MessageDecoder::new(catalogue, claim),
+            messages: MessageDecoder::new(catalogue, options.mode),
             visitor: WithSecrecy {
                 inner: visitor,
                 show_secrets: options.show_secrets,
@@ -71,7 +67,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         for (idx, chunk) in split_at_gaps(part).iter().enumerate() {
             let start = match (idx, self.mode) {
                 (0, _) => 0,
-                (_, DecodeMode::Auto | DecodeMode::Messages(_)) => remaining
+                (_, DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)) => remaining
                     .or_else(|| self.messages.find_boundary(&chunk.bytes))
                     .unwrap_or(chunk.bytes.len()),
                 // Only messages have framing to resynchronise on.
@@ -119,10 +115,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         let source = SourceMap::new(std::mem::take(&mut chunk.places));
         let mode = self.mode;
         let item = match mode {
-            DecodeMode::Auto | DecodeMode::Messages(_) if chunk.bytes.is_empty() => {
+            DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)
+                if chunk.bytes.is_empty() =>
+            {
                 return Err(PasteError::Empty.into());
             }
-            DecodeMode::Auto | DecodeMode::Messages(_) => {
+            DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_) => {
                 return self.messages.decode(&chunk, &source, &mut self.visitor);
             }
             DecodeMode::Request { api, version } => {

@@ -89,7 +89,7 @@ pub(super) fn rank(
     for (parser_rank, parsed) in candidates.into_iter().enumerate() {
         let (fit, first_error, score) = match mode {
             _ if !is_ambiguous => (Fit::Sound, None, 0),
-            DecodeMode::Auto => {
+            DecodeMode::Auto | DecodeMode::Api(_) => {
                 let worst = WorstItem::of(catalogue, &parsed.parts);
                 (worst.fit, worst.first_error, worst.score.unwrap_or(0))
             }
@@ -182,7 +182,9 @@ pub fn measure_fit(
 /// Decodes `bytes` in `mode` and returns the first error.
 fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -> Option<String> {
     match mode {
-        DecodeMode::Auto => first_message_error(catalogue, DecodeAs::Requests, bytes),
+        DecodeMode::Auto | DecodeMode::Api(_) => {
+            first_message_error(catalogue, DecodeAs::Requests, bytes)
+        }
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Request { api, version } => {
             let source = SourceMap::new(Vec::new());

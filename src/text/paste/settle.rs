@@ -92,7 +92,7 @@ impl Facts<'_> {
         let is_distinctive = id.is_some_and(|id| !is_ambiguous_id(id));
         let is_located = match framing {
             Framing::Bare => is_distinctive && !is_size_prefixed(self.bytes),
-            _ => is_distinctive || self.has_size(),
+            _ => is_distinctive || has_size(self.bytes),
         };
         // A second response with one of the first ids may belong to another connection.
         let is_early = self.header(framing).is_some_and(|header| header.is_version_known);
@@ -107,7 +107,7 @@ impl Facts<'_> {
         if matches!(leader.reading, Reading::Request(_)) && leader.score.bits >= CONVINCING {
             return header.is_distinctive() || self.names_version_and_client();
         }
-        let is_framed = framing == Framing::Sized && self.has_size();
+        let is_framed = framing == Framing::Sized && has_size(self.bytes);
         // Any other reading would show the secret.
         let is_secret = carries_secrets(header.api, Direction::Request);
         header.is_distinctive()
@@ -134,7 +134,7 @@ impl Facts<'_> {
             repairs.first().is_some_and(Repair::is_confident)
         };
         let is_part = is_valid(leader) && leader.reading.message().is_none();
-        self.has_size() || !is_part && stated.reading.message().is_some_and(is_diagnosed)
+        has_size(self.bytes) || !is_part && stated.reading.message().is_some_and(is_diagnosed)
     }
 
     /// Whether the bytes start with a request header that has a known version and a readable client id.
@@ -142,21 +142,21 @@ impl Facts<'_> {
         self.header(self.surroundings.request_framing).is_some_and(|header| {
             // Without a size, the zeros of version 0 may as well be an offset or a throttle time.
             let is_zeros = (header.api, header.version) == (ApiKey::PRODUCE, 0);
-            header.is_complete() && (!is_zeros || self.has_size())
+            header.is_complete() && (!is_zeros || has_size(self.bytes))
         })
     }
 
     fn header(&self, framing: Framing<'_>) -> Option<RequestHeader<'_>> {
         RequestHeader::read(self.catalogue, self.bytes.get(header_offset(framing)..)?)
     }
+}
 
-    /// Whether the bytes start with a size prefix that is correct or nearly so.
-    fn has_size(&self) -> bool {
-        self.bytes.split_first_chunk().is_some_and(|(size, rest)| {
-            let size = u32::from_be_bytes(*size) as usize;
-            size >= 4 && size.abs_diff(rest.len()) <= MAX_SIZE_ERROR
-        })
-    }
+/// Whether the bytes start with a size prefix that is correct or nearly so.
+pub(super) fn has_size(bytes: &[u8]) -> bool {
+    bytes.split_first_chunk().is_some_and(|(size, rest)| {
+        let size = u32::from_be_bytes(*size) as usize;
+        size >= 4 && size.abs_diff(rest.len()) <= MAX_SIZE_ERROR
+    })
 }
 
 fn is_valid(found: &Scored) -> bool {

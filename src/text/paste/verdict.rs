@@ -4,7 +4,8 @@ use serde::Serialize;
 
 use super::{
     evidence::{CONVINCING, POSSIBLE},
-    raw_evidence::KNOWN_VERSION,
+    lone_response::is_suggested,
+    raw_evidence::{KNOWN_VERSION, int32},
     reading::{Reading, Scored},
     signatures::Printable,
     standalone::RECORD_VALUE,
@@ -38,6 +39,9 @@ pub(crate) struct Verdict {
     /// Readable text in bytes that are not recognised, without any that is masked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub strings: Vec<String>,
+    /// Whether the best reading is a malformed response whose type the search has guessed.
+    #[serde(skip)]
+    is_lone_response: bool,
 }
 
 /// One reading, with all its versions that match equally.
@@ -91,6 +95,7 @@ impl Verdict {
             alternatives,
             more_alternatives: described.len(),
             strings: Vec::new(),
+            is_lone_response: ranking.first().is_some_and(is_suggested),
         }
     }
 
@@ -119,6 +124,10 @@ impl Verdict {
             // The tree already shows the header that identifies it.
             Reading::Request(_) if self.alternatives.is_empty() => return Vec::new(),
             Reading::Response { api, is_paired: true, .. } => paired_response(api),
+            _ if self.is_lone_response => format!(
+                "the type is a guess: decoded as {what}{}; paste its request before it to be sure",
+                flags(chosen)
+            ),
             Reading::Foreign(_) => {
                 format!("not recognised as Kafka: the signature is that of {}", with_article(what))
             }
@@ -163,6 +172,16 @@ impl Verdict {
 
     fn unrecognised_hints(&self, tree: &Tree, advice: &str) -> Vec<String> {
         let bytes = public_bytes(tree);
+        if self.is_lone_response
+            && let Some((size, id)) = int32(bytes, 0).zip(int32(bytes, 4))
+        {
+            let hint = format!(
+                "possibly a malformed response with size {size} and correlation id {id}; paste its \
+                 request before it, or name its API with --api; candidates: {}",
+                self.alternative_list()
+            );
+            return [hint].into_iter().chain(self.strings_hint()).collect();
+        }
         let printable = Printable::of(tree.bytes(tree.span(NodeId::ROOT)));
         let reason = match printable {
             None => "no message or structure is convincing".to_owned(),

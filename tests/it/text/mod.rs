@@ -3,6 +3,7 @@
 mod conversation_dumps;
 mod identification;
 mod line_endings;
+mod lone_responses;
 mod paste_agreement;
 mod paste_evidence;
 mod paste_pairing;

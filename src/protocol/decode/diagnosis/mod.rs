@@ -9,6 +9,7 @@ mod changes;
 mod embedded;
 mod faults;
 mod fix;
+mod guess;
 mod misidentified;
 mod openings;
 mod repair;
@@ -19,6 +20,7 @@ mod wording;
 
 use faults::Fault;
 pub(crate) use fix::{Doubt, Fix};
+pub(crate) use guess::{ResponseGuess, diagnose_guess, guess_response};
 pub(crate) use repair::{Confidence, DiagnosisNote, diagnosis_notes};
 pub use repair::{Repair, repair_notes};
 pub(crate) use verdict::Precedent;
