@@ -83,7 +83,9 @@ impl<'a> Undo<'a> {
         }
         match (insertion, tree.value(id)) {
             (Some(edit), _) if !is_moved => {
-                return self.missing(node, RowFault::missing(edit, tree.bytes(span)));
+                let size = (self.sent.len() as u32).to_be_bytes();
+                let due = if node.role == Role::FrameSize { &size } else { tree.bytes(span) };
+                return self.missing(node, RowFault::missing(edit, due));
             }
             (Some(edit), _)
                 if self.faults.last().is_none_or(|(_, last)| !last.span.covers(sent_span)) =>
@@ -153,7 +155,7 @@ impl<'a> Undo<'a> {
             *content = self.bytes(end - len..end);
         }
         if let Some(placed) = self.map.first_inside(span)
-            && self.bytes(self.at..end) != self.edited.bytes(span)
+            && (self.bytes(self.at..end) != self.edited.bytes(span) || node.role == Role::FrameSize)
         {
             value = self.edited_value(id, placed, value, end);
         }
@@ -186,6 +188,14 @@ impl<'a> Undo<'a> {
             return as_sent.unwrap_or(value);
         }
         let is_length = self.edited.node(id).is_some_and(|node| is_length(node.role));
+        // The size that was due is that of the sent bytes, not that of their repair.
+        let size = (self.sent.len() - end) as i32;
+        let (value, edit) = match self.edited.node(id).map(|node| node.role) {
+            Some(Role::FrameSize) => {
+                (Value::Int32(size), &Edit::new(edit.range.clone(), size.to_be_bytes()))
+            }
+            _ => (value, edit),
+        };
         let fault = RowFault::replaced(edit, written);
         let (value, fault) = match (value, as_sent.zip(integer(value))) {
             (_, Some((as_sent, expected))) if is_length => {

@@ -2,12 +2,12 @@
 
 use kafscope::{
     decode::{DecodeAs, Framing, Subject, diagnose},
-    encode::{request_frame, response_frame, smallest},
+    encode::{request_frame, response_frame},
     schema::{ApiKey, Catalogue, Definition, Direction},
 };
 
 use crate::support::{
-    random::Random,
+    random::{Random, example_body},
     sweep,
     vectors::{unhex, vectors},
 };
@@ -34,18 +34,18 @@ fn diagnose_response(api: &str, version: i16, hex: &str) -> String {
 fn header_mistakes_are_diagnosed() {
     // DeleteGroups 2 of client "me" with group "g".
     assert_eq!(
-        diagnose_request("00000012 002a 0002 00000007 0002 6d65 02 02 67 00"),
+        diagnose_request("00000010 002a 0002 00000007 0002 6d65 02 02 67 00"),
         "0x0010+0 the request header is missing the tagged-fields byte (00) that follows \
          client_id in header version 2"
     );
     assert_eq!(
-        diagnose_request("00000012 002a 0002 00000007 03 6d65 00 02 02 67 00"),
+        diagnose_request("00000010 002a 0002 00000007 03 6d65 00 02 02 67 00"),
         "0x000c+1 the length of client_id is compact, but it is an int16 in every header \
          version"
     );
     // DeleteGroups 1 with the tagged-fields byte of version 2.
     assert_eq!(
-        diagnose_request("00000016 002a 0001 00000007 0002 6d65 00 00000001 0001 67"),
+        diagnose_request("00000014 002a 0001 00000007 0002 6d65 00 00000001 0001 67"),
         "0x0010+1 the request header ends with a tagged-fields byte, which header version 1 does \
          not have"
     );
@@ -108,9 +108,12 @@ fn truncated_message_gets_no_diagnosis() {
     let response = "00000009 00000000 00000001 000a 636b2d746f7069632d62";
     assert_eq!(diagnose_response("DeleteTopics", 1, &format!("0000001a {response}")), "nothing");
     // One extra byte cannot hold a length, so the field is missing whichever size is right.
-    let missing = "0x0017+0 MemberId of HeartbeatRequest is missing";
-    assert_eq!(diagnose_request(&format!("00000014 {heartbeat}")), missing);
-    assert_eq!(diagnose_request(&format!("00000013 {heartbeat}")), missing);
+    let missing = "MemberId of HeartbeatRequest is missing";
+    assert_eq!(
+        diagnose_request(&format!("00000014 {heartbeat}")),
+        format!("0x0017+0 the size prefix is 20, expected 19 (0x13); and {missing}")
+    );
+    assert_eq!(diagnose_request(&format!("00000013 {heartbeat}")), format!("0x0017+0 {missing}"));
     assert_eq!(
         diagnose_request(&format!("{heartbeat} 0001 6d")),
         "0x0000+0 the size prefix is missing: expected 4 bytes with the value 22 (0x16) before \
@@ -129,8 +132,7 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
     let header = "000a 0004 00000007 0002 6d65 00";
     assert_eq!(
         diagnose_request(&format!("00000014 {header} 00 ff 04672d31 00")),
-        "0x0012+1 the count of CoordinatorKeys is 638 elements (a varint of 2 bytes), but the \
-         message is valid with the single byte 02 (1 element)"
+        "0x0012+1 the count of CoordinatorKeys is the byte ff, expected an unsigned varint of n+1 (2)"
     );
     // 80 00 is null, which makes everything after it trailing bytes.
     let id = "00".repeat(16);
@@ -138,22 +140,21 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
         diagnose_request(&format!(
             "00000028 0003 000c 00000007 0002 6d65 00 80 {id} 026f 00 01 00 00"
         )),
-        "0x0011+1 the count of Topics is null (a varint of 2 bytes), but the message is valid \
-         with the single byte 02 (1 element)"
+        "0x0011+1 the count of Topics is the byte 80, expected an unsigned varint of n+1 (2)"
     );
     // AlterConfigs 2 with a null of ff, which reads as a length that runs past the end.
     assert_eq!(
         diagnose_response(
             "AlterConfigs",
             2,
-            "00000014 00000007 00 00000000 02 0000 ff 02 036f72 00 00"
+            "00000013 00000007 00 00000000 02 0000 ff 02 036f72 00 00"
         ),
         "0x0010+1 ErrorMessage is null with the length -1, but a compact null is written as 00"
     );
     // More elements than there are bytes, in Metadata 1 with topics "a" and "b".
     assert_eq!(
         diagnose_request("00000016 0003 0001 00000007 0002 6d65 00000102 0001 61 0001 62"),
-        "0x0010+4 the count of Topics is 258 elements, but the message is valid with 2 elements"
+        "0x0010+4 the count of Topics is 258 elements, expected 2 elements"
     );
 }
 
@@ -174,14 +175,13 @@ fn values_of_the_wrong_type_are_diagnosed() {
         diagnose_request(&format!("000000{size} 0013 0001 00000007 0002 6d65 {topic} {validate}"))
     };
     assert_eq!(
-        create("29", "00000000"),
+        create("29", "00000001"),
         "0x0029+4 validateOnly is an int32, expected a 1-byte bool"
     );
     // Trailing bytes are not reported as a match for the version being decoded.
     assert_eq!(
         create("2b", "00 ffeeddccbb"),
-        "0x002a+5 no known mistake explains every byte; closest match: the message ends at \
-         0x002a, leaving 5 bytes unread"
+        "0x002a+5 5 bytes of unexpected data after the last field of CreateTopicsRequest"
     );
 }
 
@@ -203,12 +203,12 @@ fn wrong_length_encodings_are_diagnosed() {
         "0x0014+2 the length of GroupsNames is 2, one too high: only compact lengths are n+1"
     );
     assert_eq!(
-        diagnose_request("00000015 002a 0002 00000007 0002 6d65 00 00000001 0001 67"),
+        diagnose_request("00000014 002a 0002 00000007 0002 6d65 00 00000001 0001 67"),
         "0x0011+4 the body uses the non-flexible encoding (int16 and int32 lengths, no tagged \
          fields), but this version is flexible"
     );
     assert_eq!(
-        diagnose_request("0000000f 002a 0001 00000007 0002 6d65 02 02 67 00"),
+        diagnose_request("00000010 002a 0001 00000007 0002 6d65 02 02 67 00"),
         "0x0010+1 the body uses the flexible encoding (compact lengths and tagged fields), but \
          this version is not flexible"
     );
@@ -234,7 +234,7 @@ fn repeated_mistake_is_reported_once() {
         diagnose_response(
             "DescribeGroups",
             5,
-            "0000001c 00000007 00 00000000 02 0000 02 67 01 01 01 02 02 6d 00 01 01 01 01 80000000"
+            "0000001d 00000007 00 00000000 02 0000 02 67 01 01 01 02 02 6d 00 01 01 01 01 80000000"
         ),
         "0x001d+0 every struct in the body is missing its final tagged-fields byte (00)"
     );
@@ -246,7 +246,8 @@ fn the_cheapest_combination_of_mistakes_is_found() {
     assert_eq!(
         diagnose_response("ApiVersions", 3, "00000011 00000001 0023 01 0012 0000 0002 00000000"),
         "0x000a+1 the count of ApiKeys is written as 1, expected 2: compact lengths are n+1; and \
-         every struct in the body is missing its final tagged-fields byte (00)"
+         either every struct in the body is missing its final tagged-fields byte (00), or \
+         ThrottleTimeMs is written as 2 bytes, expected an int32"
     );
 }
 
@@ -258,7 +259,7 @@ fn null_in_a_non_nullable_field_is_diagnosed() {
          written as 01"
     );
     assert_eq!(
-        diagnose_request("00000012 002a 0001 00000007 0002 6d65 ffffffff"),
+        diagnose_request("00000010 002a 0001 00000007 0002 6d65 ffffffff"),
         "0x0010+4 GroupsNames is null, which this version does not allow; an empty array is \
          written as 00 00 00 00"
     );
@@ -288,12 +289,12 @@ fn missing_size_or_header_is_diagnosed() {
     let body = "00000000 02 02 67 0000 00 00";
     assert_eq!(
         diagnose_response("DeleteGroups", 2, &format!("0000000b {body}")),
-        "0x0004+0 the response header is missing: the bytes are a valid body"
+        "0x0004+0 the response header is missing"
     );
     assert_eq!(
         diagnose_response("DeleteGroups", 2, body),
-        "0x0000+0 the size prefix and the response header are missing: the bytes are a valid \
-         body"
+        "0x0000+0 the size prefix is missing: expected 4 bytes with the value 11 (0xb) before the \
+         header; and the response header is missing"
     );
 }
 
@@ -325,7 +326,7 @@ fn wrong_version_or_api_is_diagnosed() {
         0,
         "00000023 00000007 0000 00000001 0007 67726f75702d61 0008 636f6e73756d6572 0000",
     );
-    assert!(repairs.contains("nothing"), "{repairs}");
+    assert!(!repairs.contains("ListGroups"), "{repairs}");
     assert_eq!(
         diagnose_response(
             "Heartbeat",
@@ -370,8 +371,8 @@ fn mistake_before_a_truncation_is_diagnosed() {
     let claim = DecodeAs::Responses { api: ApiKey::API_VERSIONS, version: 0 };
     assert_eq!(
         best_repair(Subject::Message(claim, Framing::Bare), &bytes),
-        "0x0004+0 ErrorCode of ApiVersionsResponse is missing; otherwise the bytes are valid \
-         up to where they are truncated"
+        "0x0006+2 either the count of ApiKeys is an int16, expected an int32, or ErrorCode of \
+         ApiVersionsResponse is missing; otherwise the bytes are valid up to where they are truncated"
     );
 }
 
@@ -385,7 +386,7 @@ fn missing_or_extra_final_tagged_fields_byte_is_diagnosed() {
             let definition: &Definition = catalogue.api(api, direction).unwrap();
             let versions = Vec::from_iter(definition.flexible.and(definition.ever).iter());
             for version in sweep::sample(versions, 1, &mut random) {
-                let body = smallest(catalogue.api_plan(api, direction, version).unwrap());
+                let body = example_body(catalogue.api_plan(api, direction, version).unwrap());
                 let frame = |body: &[u8]| match direction {
                     Direction::Request => {
                         request_frame(catalogue, api, version, 7, Some("client"), body)

@@ -87,16 +87,19 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     swapped[4..8].rotate_left(2);
     assert_eq!(
         first_diagnosis(DecodeAs::Requests, &swapped),
-        "0x0004 the API key and version are swapped: with key 11 before version 5, the \
-         bytes are a valid JoinGroupRequest"
+        "0x0004 the API key and version are swapped: expected key 11 before version 5"
     );
     // DeleteGroups v1 from client "me" for group "g", with all integers little-endian.
     let bytes =
         unhex("15000000 2a00 0100 07000000 0200 6d65 01000000 0100 67".replace(' ', "").as_str());
     let mut bytes = [&[0x13], &bytes[1..]].concat();
-    let little = "all integers are little-endian, expected big-endian (network byte order); \
-         otherwise the bytes are a valid DeleteGroupsRequest version 1";
-    assert_eq!(first_diagnosis(DecodeAs::Requests, &bytes), format!("0x0000 {little}"));
+    let little = "the integers are little-endian, expected big-endian (network byte order)";
+    assert_eq!(
+        first_diagnosis(DecodeAs::Requests, &bytes),
+        format!(
+            "0x0004 the size prefix is little-endian, expected 19 (0x13) in big-endian; and {little}"
+        )
+    );
     // A correct size prefix is not part of the diagnosis.
     bytes[..4].reverse();
     assert_eq!(first_diagnosis(DecodeAs::Requests, &bytes), format!("0x0004 {little}"));
@@ -146,10 +149,7 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     let bytes = request_frame(catalogue, ApiKey(58), 0, 7, Some("client"), &body);
     let repair = first_diagnosis(DecodeAs::Requests, &bytes);
     assert!(
-        repair.contains(
-            "in RequestData: either the tagged-fields byte (00) at the end of HeartbeatRequest is \
-         missing"
-        ),
+        repair.contains("the tagged-fields byte (00) at the end of HeartbeatRequest is missing"),
         "{repair}"
     );
 }
@@ -327,7 +327,9 @@ fn misread_error_codes_are_not_explained() {
     let right = kafscope(&args("6"), &bytes);
     assert!(right.stdout.contains("note [error 29]"), "{}", right.stdout);
     assert_eq!(right.status, 0);
-    let wrong = kafscope(&args("5"), &bytes);
+    let recovered = kafscope(&args("5"), &bytes).stdout;
+    assert!(recovered.contains("note [error 29]"), "{recovered}");
+    let wrong = kafscope(&[&args("5")[..], &["--strict"]].concat(), &bytes);
     assert!(wrong.stdout.contains("a valid DeleteTopicsResponse version 6"), "{}", wrong.stdout);
     assert!(!wrong.stdout.contains("note [error"), "{}", wrong.stdout);
     // Decoding succeeds unless `--fail-on` is given.
@@ -370,7 +372,7 @@ fn error_codes_unaffected_by_a_mistake_are_explained() {
     // The first four bytes of a bare body are not a size prefix.
     let plan = catalogue.api_plan(ApiKey(20), Direction::Response, 1).unwrap();
     let content = body(plan, &example(plan)).unwrap();
-    let run = kafscope(&["decode", "--as", "DeleteTopicsResponse:1"], &content[4..]);
+    let run = kafscope(&["decode", "--strict", "--as", "DeleteTopicsResponse:1"], &content[4..]);
     assert!(run.stdout.contains("ThrottleTimeMs"), "{}", run.stdout);
     assert!(!run.stdout.contains("note [error"), "{}", run.stdout);
 }
@@ -423,9 +425,9 @@ fn diagnoses_two_requests_without_size_prefixes() {
 /// The likeliest diagnosis gets its own line; the others share one.
 #[test]
 fn alternative_diagnoses_share_one_line() {
-    let bytes = response_without_leading_bytes(ApiKey(10), 2, 2);
-    let args = ["decode", "--response", "--api", "FindCoordinator", "--version", "2"];
-    let output = kafscope(&args, &bytes).stdout;
+    // A JoinGroup request with one of its two timeouts.
+    let body = "0005 67726f7570 0000afc8 0000 0008 636f6e73756d6572 00000000 00";
+    let output = kafscope(&["decode", "--strict"], request_of("000b 0001", 7, body)).stdout;
     assert_eq!(output.matches("note [diagnosis]").count(), 2, "{output}");
     assert_eq!(output.matches("also possible: ").count(), 1, "{output}");
 }
@@ -533,7 +535,7 @@ fn diagnoses_swapped_fields() {
     let body = "00000001 00000001 00000000 0000000000000009 0001 74 00007530";
     assert_eq!(
         first_diagnosis(DecodeAs::Requests, &request_of("0015 0000", 7, body)),
-        "0x0014 Partitions comes before Name, but should come after it"
+        "0x0024 Name is the last field, but should come before Partitions"
     );
 }
 

@@ -15,7 +15,7 @@ use crate::support::{
     program::{Run, kafscope},
     random::{Random, api_plans, example_body},
     sweep,
-    vectors::{Vector, unhex, vectors},
+    vectors::unhex,
 };
 
 /// Collects the fields of a message at which a mistake can be injected.
@@ -146,7 +146,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 }
                 push(
                     "count one more",
-                    "is valid with|n+1",
+                    ", expected|n+1",
                     at,
                     splice(frame, at, 1, &[length as u8 + 2]),
                 );
@@ -160,10 +160,10 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 );
                 let mut more = vec![0; fixed];
                 more[fixed - 1] = length as u8 + 1;
-                push("plus one", "one too high|is valid with", at, splice(frame, at, fixed, &more));
+                push("plus one", "one too high|, expected", at, splice(frame, at, fixed, &more));
                 if length > 0 {
                     more[fixed - 1] = length as u8 - 1;
-                    push("count one less", "is valid with", at, splice(frame, at, fixed, &more));
+                    push("count one less", ", expected", at, splice(frame, at, fixed, &more));
                 }
             }
             LeafKind::Int if at >= 12 => {
@@ -178,7 +178,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                     ),
                     &[high, ..] if field.len() == 4 => push(
                         "int32 as int64",
-                        "written as 8 bytes|is valid with|unexpected data|extra 00 byte|one too high",
+                        "written as 8 bytes|, expected|unexpected data|extra 00 byte|one too high",
                         at,
                         splice(frame, at, 0, &[if high < 0x80 { 0 } else { 0xff }; 4]),
                     ),
@@ -195,11 +195,6 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
     push("size truncated", "2 of its 4 bytes", 0, frame[2..].to_vec());
     push("concatenated", "is followed by", frame.len(), [frame, frame].concat());
     mutants
-}
-
-/// The vector as a message, unless it is a data structure or large.
-fn small_frame(vector: &Vector) -> Option<(Vec<u8>, DecodeAs)> {
-    frame_of(vector.plan(), &vector.body).filter(|(frame, _)| frame.len() <= 1_000)
 }
 
 fn frame_of(plan: &Plan, body: &[u8]) -> Option<(Vec<u8>, DecodeAs)> {
@@ -246,22 +241,16 @@ fn repair(claim: DecodeAs, bytes: &[u8]) -> (Run, String) {
     (kafscope(&args, &text), format!("{command} {text}"))
 }
 
-/// For each mistake, the vectors in which it was injected and causes an error.
-fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Vector, DecodeAs, Mutant)>> {
+/// For each mistake, the examples in which it was injected and causes an error.
+fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Plan, DecodeAs, Mutant)>> {
     let mut mutants: BTreeMap<&str, Vec<_>> = BTreeMap::new();
-    for vector in vectors().iter().step_by(5) {
-        let Some((frame, claim)) = small_frame(vector) else {
-            continue;
-        };
-        let valid = leaves(claim, &frame);
-        if valid.errors > 0 {
-            // Its records are arbitrary bytes, which a broker rejects.
-            assert_eq!(vector.message, "ProduceRequest");
-            continue;
-        }
-        for mutant in inject_mistakes(&frame, &valid.found) {
+    for plan in all_api_plans().into_iter().step_by(2) {
+        let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
+        let mut found = leaves(claim, &frame).found;
+        found.retain(|leaf| !matches!(leaf.section, Section::Record | Section::RecordBatch));
+        for mutant in inject_mistakes(&frame, &found) {
             if leaves(claim, &mutant.bytes).errors > 0 {
-                mutants.entry(mutant.mistake).or_default().push((vector, claim, mutant));
+                mutants.entry(mutant.mistake).or_default().push((plan, claim, mutant));
             }
         }
     }
@@ -275,7 +264,7 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
         assert!(mutants.len() >= sample_len, "{mistake}: {} injected", mutants.len());
         let (mut n_first, mut n_diagnosed, mut misses) = (0, 0, Vec::new());
         for idx in 0..sample_len {
-            let (vector, claim, mutant) = &mutants[idx * mutants.len() / sample_len];
+            let (plan, claim, mutant) = &mutants[idx * mutants.len() / sample_len];
             let subject = Subject::Message(*claim, Framing::Sized);
             let repairs = diagnose(Catalogue::current(), subject, &mutant.bytes);
             let identifies = |repair: &Repair| {
@@ -287,10 +276,7 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
                 n_first += 1;
             } else {
                 let found = repairs.first().map(|repair| (repair.span.at, &repair.message));
-                misses.push(format!(
-                    "{} {} at {}: {found:?}",
-                    vector.message, vector.version, mutant.at
-                ));
+                misses.push(format!("{} {} at {}: {found:?}", plan.name, plan.version, mutant.at));
             }
         }
         // A missing field is ambiguous among neighbours of the same type, and so are runs of zeros.
@@ -316,7 +302,6 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     let plans = all_api_plans();
     let (mut n_planted, mut n_repaired, mut n_restored, mut n_misled) = (0, 0, 0, 0);
     while n_planted < 120 {
-        // The random values of the vectors are implausible, which prevents a repair.
         let plan = plans[random.below(plans.len())];
         let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
         let mut found = leaves(claim, &frame).found;
@@ -340,8 +325,7 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
         n_repaired += 1;
         n_restored += usize::from(repaired == frame);
         // The value of a missing field is lost, so its repair is not unique either.
-        let doubts = ["less likely", "intended value is unknown"];
-        if repaired != frame && !doubts.iter().any(|doubt| run.stderr.contains(doubt)) {
+        if repaired != frame && !run.stderr.contains("intended value is unknown") {
             // A likelier mistake elsewhere in another message gives the same bytes.
             assert!(!run.stderr.contains(&format!("at {at:#06x}:")), "{context}");
             n_misled += 1;
@@ -388,9 +372,7 @@ fn a_damaged_length_byte_is_restored_or_declined() {
         let (run, command) = repair(claim, &damaged);
         let context = format!("at {at:#06x}: {command}\n{}", run.stderr);
         if run.status != 0 {
-            // A response that is valid in another version has no single repair either.
-            let reasons = ["several repairs are equally good", ", not version "];
-            assert!(reasons.iter().any(|reason| run.stderr.contains(reason)), "{context}");
+            assert!(run.stderr.contains("is not printed: "), "{context}");
             n_declined += 1;
             continue;
         }

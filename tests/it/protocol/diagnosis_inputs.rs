@@ -106,7 +106,7 @@ fn a_client_id_is_not_evidence_for_another_api() {
     let frame = request("ApiVersions", 0, 42, &json!({}));
     let output = decode("--request", &insert(&frame, frame.len(), &[0; 4]));
     let first = problems(&output, "diagnosis")[0];
-    assert!(first.contains("the rest is a valid ApiVersionsRequest version 0"), "{output}");
+    assert!(first.contains("(zeros) after the last field of ApiVersionsRequest"), "{output}");
     assert!(!output.contains("API key may be wrong"), "{output}");
 }
 
@@ -132,7 +132,7 @@ fn invalid_records_are_reported_with_or_without_a_later_error() {
     let frame = produce(7, &records);
     let output = decode("", &insert(&frame, frame.len(), &[0; 3]));
     assert_problem(&output, "diagnosis", "it includes base_offset and itself");
-    assert_problem(&output, "diagnosis", "ends with a tagged-fields byte");
+    assert_problem(&output, "diagnosis", "after the last field");
 }
 
 #[test]
@@ -257,7 +257,7 @@ fn a_surplus_throttle_time_is_named_with_or_without_a_size_prefix() {
         let frame = insert(&response(api, version, 541, &Json::Null), 8, &[0; 4]);
         let flags = response_flags(api, version);
         let output = decode(&flags, &frame[4..]);
-        assert_problem(&output, "diagnosis", "no size prefix and correlation id 541");
+        assert_problem(&output, "diagnosis", "the size prefix is missing");
         assert_problem(&output, "diagnosis", "the response has ThrottleTimeMs");
     }
     let frame = insert(&response("Metadata", 1, 541, &Json::Null), 8, &[0; 4]);

@@ -112,9 +112,9 @@ fn only_the_errors_that_follow_from_the_diagnosis_are_one_line() {
     text.replace_range(..8, &format!("{:08x}", size + 4));
     let decode = |flag| kafscope(&["decode", "--request", flag], &text).stdout;
     let short = decode("--only=tree");
-    assert!(short.contains("error [frame-size] follows from the diagnosis"), "{short}");
+    assert!(short.contains("error [frame-size] a strict receiver fails"), "{short}");
     assert!(short.contains("base_offset is 5") && !short.contains("[frame-size] ["), "{short}");
-    assert!(decode("--wide").contains("[frame-size] ["));
+    assert!(decode("--strict").contains("[frame-size] ["));
     assert!(decode("--json").contains("\"frame-size\""));
 }
 

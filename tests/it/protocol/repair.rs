@@ -109,7 +109,8 @@ fn the_diagnosis_blames_the_wrong_byte_and_is_printed_last() {
     assert_eq!((&diagnosis["offset"], &diagnosis["size"]), (&json!(name_at), &json!(1)));
     for args in [&["decode"][..], &["decode", "--only", "tree"]] {
         let text = kafscope(args, &broken).stdout;
-        let last: Vec<&str> = text.lines().rev().take(3).collect();
+        let last: Vec<&str> = text.lines().rev().skip(1).take(3).collect();
+        assert!(text.lines().last().unwrap().contains("a strict receiver fails"), "{text}");
         assert!(last[2].starts_with("note [diagnosis] [0x0018, 1B]"), "{text}");
         assert_eq!(last[0].trim(), "^^", "{text}");
     }

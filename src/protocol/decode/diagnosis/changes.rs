@@ -91,8 +91,7 @@ impl Editor<'_> {
             (Deviation::Present, SlotKind::Tag, Nesting::Advance(tag)) => {
                 self.reading.layout.body.tag_of_other_version(slot.owner, tag as u32)
             }
-            (Deviation::Present, ..) => slot.other,
-            _ => None,
+            _ => slot.other,
         }
     }
 

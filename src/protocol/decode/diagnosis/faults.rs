@@ -202,15 +202,18 @@ impl Flexibility {
     }
 }
 
-/// All `faults` of a message of `plan` in one sentence. Fields of other versions share a clause.
-pub(super) fn summary<'f>(plan: &Plan, faults: impl Iterator<Item = &'f Fault> + Clone) -> String {
+/// The clauses that describe `faults` in one sentence. Fields of other versions share one.
+pub(super) fn clauses<'f>(
+    plan: &Plan,
+    faults: impl Iterator<Item = &'f Fault> + Clone,
+) -> Vec<String> {
     let fields = Vec::from_iter(faults.clone().filter_map(|fault| fault.field.as_ref()));
     let mut fields_clause = Some(describe_fields(plan, &fields));
     let clauses = faults.filter_map(|fault| match fault.field {
         Some(_) => fields_clause.take(),
         None => Some(fault.message.clone()),
     });
-    Vec::from_iter(clauses).join("; and ")
+    clauses.collect()
 }
 
 /// Replaces the faults that any of the `equivalents` lacks with one that names each possibility.
@@ -219,7 +222,7 @@ pub(super) fn join_equivalents(plan: &Plan, faults: &mut Vec<Fault>, equivalents
     let differs =
         |fault: &&Fault| !all().all(|other| other.iter().any(|it| it.message == fault.message));
     let mut causes: Vec<String> = Vec::new();
-    for cause in all().map(|faults| summary(plan, faults.iter().filter(differs))) {
+    for cause in all().map(|faults| clauses(plan, faults.iter().filter(differs)).join(" and ")) {
         if !cause.is_empty() && !causes.contains(&cause) {
             causes.push(cause);
         }
@@ -229,7 +232,7 @@ pub(super) fn join_equivalents(plan: &Plan, faults: &mut Vec<Fault>, equivalents
     };
     let joined = Fault {
         span: first.span,
-        message: format!("either {}", causes.join("; or ")),
+        message: format!("either {}", causes.join(", or ")),
         field: None,
     };
     let common = faults.iter().filter(|fault| !differs(fault)).cloned();

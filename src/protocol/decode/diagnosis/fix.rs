@@ -30,6 +30,8 @@ pub(crate) enum Doubt {
     Implausible,
     /// It removes bytes that may be a value.
     RemovesData,
+    /// It would have to make up a name, a partition or an offset.
+    InventsValue,
     /// It shortens a field by as much as the size prefix says is missing.
     LostBytes,
     /// The result has other topics or partitions than the request.

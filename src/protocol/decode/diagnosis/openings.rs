@@ -95,9 +95,7 @@ impl Case<'_> {
             found.push((SizePrefix::Right, start(4, if self.start == 0 { COMMON } else { 0.0 })));
             return found;
         }
-        let is_typical =
-            size.abs_diff(actual) <= MAX_SMALL_ERROR || size == 0 || is_reversed(size, actual);
-        let error_bits = if is_typical { 0.0 } else { 2.0 + magnitude(size - actual) };
+        let error_bits = if self.has_typical_size() { 0.0 } else { 2.0 + magnitude(size - actual) };
         let wrong = Start {
             declared_end: usize::try_from(size + 4).ok(),
             truncation_price: (actual..MAX_TRUNCATED_SIZE).contains(&size).then_some(-error_bits),
@@ -112,6 +110,14 @@ impl Case<'_> {
             (SizePrefix::Short(n), start(n, if n == 0 { COMMON - 4.0 } else { UNUSUAL }))
         }));
         found
+    }
+
+    /// Whether the size prefix is right, or wrong in a way in which it often is.
+    pub(super) fn has_typical_size(&self) -> bool {
+        let actual = self.bytes.len() as i64 - 4;
+        self.size().is_some_and(|size| {
+            size.abs_diff(actual) <= MAX_SMALL_ERROR || size == 0 || is_reversed(size, actual)
+        })
     }
 
     /// The layouts that the header at `start` may name.

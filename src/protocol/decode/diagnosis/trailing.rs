@@ -69,7 +69,7 @@ impl Case<'_> {
                 ),
             ));
         }
-        is_sized.then(|| {
+        (is_sized && baseline.penalty() < IMPLAUSIBLE).then(|| {
             repair(
                 removal(),
                 match size {

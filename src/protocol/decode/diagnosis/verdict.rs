@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{
     Case, Confidence, Doubt, Fault, Fix, Repair,
     changes::{Change, changes},
-    faults::{faults, join_equivalents, summary},
+    faults::{clauses, faults, join_equivalents},
     openings::{Opening, SizePrefix},
 };
 use crate::protocol::decode::{
@@ -24,11 +24,14 @@ use crate::protocol::schema::{OtherFieldKind, TypePlan};
 /// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
 const MARGIN: f64 = 5.5;
 
-/// Added to that lead for each bit of deviations beyond one rare mistake.
-const MARGIN_PER_BIT: f64 = 0.15;
+/// Added to that lead for each bit of deviations beyond one rare mistake, up to as much again.
+const MARGIN_PER_BIT: f64 = 0.4;
 
 /// Readings with the same values are named together if they cost at most this much more.
 const EQUIVALENCE_MARGIN: f64 = 2.2;
+
+/// The most such readings that are named beside the best one.
+const MAX_EQUIVALENTS: usize = 2;
 
 /// The ceiling for high confidence: fields with an absurd value, and bits of deviations.
 const CEILING: (usize, f64) = (1, 70.0);
@@ -57,7 +60,10 @@ impl Case<'_> {
         beam_width: usize,
         budget: &mut Budget,
     ) -> Option<(Vec<Repair>, f64)> {
-        let effort = Effort { beam_width, habits: None };
+        // Plausible fields that end with the bytes are not reinterpreted for a slip in the size.
+        let is_valid = self.fits() && self.baseline.as_ref().is_some_and(|it| it.penalty() == 0);
+        let effort =
+            Effort { beam_width, habits: (is_valid && self.has_typical_size()).then_some(&[]) };
         self.with_readings(effort, budget, |found, _, budget| {
             let gain = found.first()?.0.gain();
             Some((self.repairs(found, budget.is_spent()), gain))
@@ -84,7 +90,8 @@ impl Case<'_> {
             let (best, _) = found.first().filter(|(best, _)| best.is_whole())?;
             let layout = layouts.iter().find(|layout| std::ptr::eq(best.layout, &***layout))?;
             let is_close = |other: &&Reading<'_>| {
-                let margin = if best.agrees_with(other) { EQUIVALENCE_MARGIN } else { MARGIN };
+                let margin =
+                    if best.agrees_with(other) { EQUIVALENCE_MARGIN } else { margin(best) };
                 std::ptr::eq(other.layout, best.layout) && other.cost <= best.cost + margin
             };
             let all =
@@ -143,17 +150,21 @@ impl Case<'_> {
             best.keep_established();
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
-        let margin = MARGIN * (1 + n_absurd) as f64 + MARGIN_PER_BIT * (fault_bits - RARE).max(0.0);
+        let margin = margin(best);
         let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
         equivalents.retain(|(other, _)| other.cost <= best.cost + EQUIVALENCE_MARGIN);
-        equivalents.truncate(limits::MAX_ALTERNATIVES - 1);
+        equivalents.truncate(if is_under(CEILING) && !best.is_loose() {
+            MAX_EQUIVALENTS
+        } else {
+            0
+        });
         let Some(mut repair) = self.repair(best, opening, &equivalents) else {
             return Vec::new();
         };
         // A wrong size is a fact if the fields end with the bytes.
-        let is_plausible = is_under(CEILING) || fault_bits == 0.0;
+        let is_plausible = is_under(CEILING) && !best.is_loose() || fault_bits == 0.0;
         if is_plausible && rivals.is_empty() {
             return vec![repair];
         }
@@ -183,13 +194,17 @@ impl Case<'_> {
     ) -> Option<Repair> {
         let end = reading.end();
         let conclusion = match is_budget_spent {
-            true => format!("the search for faults reached its limit, and ends at 0x{end:04x}"),
+            true => {
+                format!("the search reached its limit, so the bytes from 0x{end:04x} on are unread")
+            }
             false => format!("no reading explains the bytes from 0x{end:04x} on"),
         };
         let repair = match reading.habits().next().and_then(|_| self.repair(reading, opening, &[]))
         {
             Some(repair) => repair.concluding(&conclusion),
-            None if is_budget_spent => Repair::new(end..end, conclusion),
+            None if is_budget_spent => {
+                Repair::new(end..end, format!("a later field is wrong; {conclusion}"))
+            }
             None => return None,
         };
         Some(Repair { confidence: Confidence::Low, ..repair })
@@ -217,12 +232,13 @@ impl Case<'_> {
             SizePrefix::Wrong(size) if changes.is_empty() && size != self.bytes.len() as i64 => {
                 Some("the rest of the message is valid".to_owned())
             }
-            _ if !changes.is_empty() && changes.iter().all(|it| it.made.is_of_a_version()) => {
+            _ if !changes.is_empty() && reading.is_other_version => {
                 self.valid_versions(opening.interpretation)
             }
             _ => None,
         };
-        let mut repair = Repair::new(span.at..span.end(), summary(plan, faults.iter()));
+        let mut repair =
+            Repair::new(span.at..span.end(), clauses(plan, faults.iter()).join("; and "));
         repair.fix = Some(self.fix_of(reading, opening, changes));
         repair.faults = faults;
         repair.cost = reading.cost as u32;
@@ -307,20 +323,18 @@ impl Case<'_> {
                 },
             )
         });
-        // After another fault, a number that is overruled may have been a value in the wrong place.
-        let overrules_number = reading.habits().count() > 1
-            && changes.iter().any(|change| match change.made.deviation {
-                Some(Deviation::WrongPrefix(form)) => form
-                    .read_at(self.bytes, change.made.start)
-                    .is_none_or(|(sent, _)| sent.abs_diff(change.number) > 1),
-                _ => false,
-            });
         let doubts = [
-            (drops_value || overrules_number, Doubt::RemovesData),
-            (reading.lacks_identity(), Doubt::Implausible),
+            (drops_value, Doubt::RemovesData),
+            (reading.lacks_identity(), Doubt::InventsValue),
             (has_lost_bytes, Doubt::LostBytes),
             (!changes.is_empty() && reading.contradicts_request(), Doubt::ContradictsRequest),
         ];
         doubts.into_iter().find_map(|(applies, doubt)| applies.then_some(doubt))
     }
+}
+
+/// The lead over readings with other values that `reading` needs for high confidence.
+fn margin(reading: &Reading<'_>) -> f64 {
+    MARGIN * (1 + reading.n_absurd()) as f64
+        + (MARGIN_PER_BIT * (reading.fault_bits() - RARE)).clamp(0.0, MARGIN)
 }

@@ -9,6 +9,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Section, counted, listed, n_bytes};
 use crate::protocol::schema::{FieldPlan, Kind, OtherField, OtherFieldKind, Plan, TypePlan};
+use crate::protocol::wire::{BufferId, Cursor};
 
 pub(super) fn describe(reading: &Reading<'_>, change: &Change) -> String {
     let (made, slot) = (&change.made, reading.layout.slot(change.made.slot));
@@ -155,7 +156,7 @@ fn field(
     let (name, number, correct) = (name(plan), change.number, hex(&change.edit.replacement));
     match (deviation, &plan.ty) {
         (Deviation::Missing, _) => format!("{name} of {} is missing", slot.owner.name),
-        (Deviation::Present, _) => {
+        _ if !slot.is_expected => {
             let tag = plan.field.tagged.map_or(0, |(_, tag)| tag);
             format!("{name} is written as an ordinary field, but is tagged field {tag}")
         }
@@ -328,6 +329,9 @@ pub(super) fn assignment(other: &OtherField, bytes: &[u8]) -> String {
         if let OtherFieldKind::Tagged(_) = other.kind { skip_varint(skip_varint(0)) } else { 0 };
     let rest = |at: usize| bytes.get(at..).unwrap_or_default();
     let value = match (&plan.ty, Form::of(plan).read_at(bytes, start)) {
+        _ if plan.measure(&mut Cursor::new(rest(start), BufferId::FRAME)).is_none() => {
+            hex(rest(start))
+        }
         (TypePlan::Uuid, _) => Uuid::from_slice(rest(start)).unwrap_or_default().to_string(),
         (TypePlan::Struct(_) | TypePlan::Float64, _) | (_, None) => hex(rest(start)),
         (TypePlan::Bool, Some((flag, _))) => (flag != 0).to_string(),

@@ -29,8 +29,14 @@ const MAX_EQUIVALENT: usize = 3;
 /// A reading is abandoned once it has done this much worse than leaving bytes unexplained.
 const HOPELESS: f64 = 120.0;
 
+/// With more bits of distinct deviations, random bytes fit as well.
+const MAX_TOTAL_PRICE: f64 = 180.0;
+
 /// Regular steps after which the search is settled, and offsets between its checkpoints.
 const SETTLING_STEPS: usize = 96;
+
+/// After so many settled offsets, a reading with one deviation more than the best is dropped.
+const LONG_SETTLED: usize = 8 * SETTLING_STEPS;
 
 /// What a step that tries all deviations takes from the budget.
 const FULL_STEP: usize = 4;
@@ -130,6 +136,11 @@ impl<'a> Beam<'a> {
         let unexplained = self.input.unexplained(0, at);
         let mut limit = (unexplained + self.best_prefix.1 + HOPELESS)
             .min(lowest + WINDOW * if is_at_end { 2.0 } else { 1.0 });
+        match self.checkpoints {
+            Some((_, ..LONG_SETTLED)) => limit = limit.min(lowest + WINDOW / 2.0),
+            Some(_) => limit = limit.min(lowest + COMMON - 0.5),
+            None => {}
+        }
         // At the end, missing fields are all that a reading can add.
         let mut room = self.effort.beam_width * if is_at_end { 16 } else { 1 };
         self.seen.clear();
@@ -190,6 +201,9 @@ impl<'a> Beam<'a> {
         };
         let (input, layout, slot_id) = (self.input, self.layout, step.made.next);
         let history = History::new(layout, &self.steps, step, &mut self.habits, input.bytes.len());
+        if history.total_price() > MAX_TOTAL_PRICE {
+            return;
+        }
         let slot = layout.slot(slot_id);
         let plain = Move::empty(slot_id, slot.next, step.made.end);
         let mut reader = Reader {
@@ -199,7 +213,6 @@ impl<'a> Beam<'a> {
             level: step.level,
             slot,
             base: plain,
-            has_opposite_lengths: history.has_family(Family::Flexibility),
             found: &mut self.moves,
         };
         if let Some(price) = history.plain_price() {
@@ -273,6 +286,11 @@ impl<'a> Beam<'a> {
 
     /// Returns to the earlier checkpoint, if the search is settled.
     fn rewind(&mut self) -> bool {
-        self.checkpoints.take().map(|([earlier, _], _)| self.frontier = earlier).is_some()
+        let Some(([earlier, _], _)) = self.checkpoints.take() else {
+            return false;
+        };
+        self.frontier = earlier;
+        self.best_prefix.1 = f64::INFINITY;
+        true
     }
 }

@@ -90,7 +90,13 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     use {Deviation::*, Family::*};
     let mut offers = match slot.kind {
         SlotKind::Field(plan) if slot.is_expected => of_field(plan, slot.quantity),
-        SlotKind::Field(_) if slot.is_versioned => return vec![Present.at(COMMON + 2.0, Version)],
+        SlotKind::Field(plan) if slot.is_versioned => {
+            let recoded = Encoded(Form::opposite(plan)).at(RARE + 2.0, Version);
+            return [Present.at(COMMON + 2.0, Version)]
+                .into_iter()
+                .chain(plan.has_length().then_some(recoded))
+                .collect();
+        }
         // A tagged field among the untagged ones.
         SlotKind::Field(_) => return vec![Present.at(RARE + 2.0, Alone)],
         SlotKind::Element(_) | SlotKind::TagEnd(_) => vec![Miscount.at(UNUSUAL, Alone)],

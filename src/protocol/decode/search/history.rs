@@ -19,14 +19,14 @@ const SAME_VERSION: f64 = 1.0;
 /// The price of a deviation that has the same cause as an earlier one.
 const SAME_FAMILY: f64 = 3.5;
 
-/// The price of a further field of other versions, if no version has both.
-const MIXED_VERSIONS: f64 = 6.0;
+/// Deducted for a further field of other versions, even if no version has both.
+const MIXED_VERSIONS: f64 = 4.0;
 
 /// Added if a field is written otherwise than in the previous element.
 const INCONSISTENT: f64 = 6.0;
 
 /// Deducted if the whole message has the layout of another version.
-const WHOLE_VERSION: f64 = 2.5;
+const WHOLE_VERSION: f64 = 4.0;
 
 /// The earlier steps that are searched for the previous element.
 const MAX_LOOK_BACK: usize = 96;
@@ -100,16 +100,17 @@ impl<'a> History<'a> {
         None
     }
 
-    pub(super) fn has_family(&self, family: Family) -> bool {
-        self.habits.iter().any(|habit| habit.family == family)
-    }
-
     /// Whether the reading has had `deviation` at this slot.
     pub(super) fn is_habit(&self, deviation: Deviation) -> bool {
         self.has_habit
             && self.habits.iter().any(|habit| {
                 habit.slot == self.step.made.next && habit.deviation == Some(deviation)
             })
+    }
+
+    /// The sum of the prices of its distinct deviations.
+    pub(super) fn total_price(&self) -> f64 {
+        self.habits.iter().map(|habit| habit.price).sum()
     }
 
     /// The price of reading the slot as defined; `None` while a displaced field is due.
@@ -139,7 +140,13 @@ impl<'a> History<'a> {
         }
         if self.is_habit(deviation) {
             let is_vague = matches!(deviation, Deviation::Miscount | Deviation::Unexpected(0));
-            return Some(if is_vague { SAME_FAMILY } else { SAME_SLOT });
+            return Some(if self.is_other_version && offer.family == Family::Version {
+                0.0
+            } else if is_vague {
+                SAME_FAMILY
+            } else {
+                SAME_SLOT
+            });
         }
         Some(offer.price.min(self.related_price(offer)) + self.inconsistency(Some(deviation)))
     }
@@ -191,7 +198,7 @@ impl<'a> History<'a> {
             _ if is_run && self.is_at_end => SAME_SLOT,
             _ if is_run => SAME_FAMILY + 1.0,
             _ if !self.habits.iter().any(is_related) => f64::INFINITY,
-            Family::Version => MIXED_VERSIONS,
+            Family::Version => offer.price - MIXED_VERSIONS,
             Family::LittleEndian => SAME_VERSION,
             _ => SAME_FAMILY,
         }
@@ -277,7 +284,9 @@ impl<'a> History<'a> {
             Some(before) if before == number && made.is_absurd => COMMON,
             _ if made.is_absurd => made.bits,
             _ if self.is_unlisted_broker(number) => made.bits + 2.0,
-            Some(before) if before == number => (made.bits / 2.0).min(4.0),
+            Some(before) if before == number => {
+                made.bits.min(if made.bits > COMMON { 3.0 } else { 0.8 })
+            }
             Some(before) if before.checked_add(1) == Some(number) && is_key => made.bits.min(1.5),
             // Ids and offsets recur, also in other fields.
             _ if made.bits > COMMON

@@ -172,7 +172,12 @@ impl Layout {
             let tagged = plan.field.tagged.map_or(0, |(versions, _)| set_of(versions));
             slot.versions = set_of(plan.field.versions) & !tagged;
             let differing = if slot.is_expected { !slot.versions } else { slot.versions };
-            slot.is_versioned = self.other_versions & differing != 0;
+            // A field that every version of its struct has is no difference between versions.
+            let of_owner =
+                owner.fields.iter().fold(slot.versions, |all, it| all | set_of(it.field.versions));
+            let of_owner =
+                if std::ptr::eq(owner, &self.body.body) { VersionSet::MAX } else { of_owner };
+            slot.is_versioned = self.other_versions & of_owner & differing != 0;
         }
         let bytes = default_bytes(self.body, plan).unwrap_or_default();
         let number = Form::of(plan).read_at(&bytes, 0).map_or(0, |(number, _)| number);

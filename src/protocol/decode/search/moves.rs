@@ -10,7 +10,10 @@ use super::{
     step::{Datum, Level, Move, Nesting},
     values::{Bits, Input, magnitude},
 };
-use crate::protocol::decode::{form::Form, limits};
+use crate::protocol::decode::{
+    form::{Encoding, Form},
+    limits,
+};
 use crate::protocol::payload::group_structures;
 use crate::protocol::records::looks_like_records;
 use crate::protocol::schema::{Catalogue, FieldPlan, Quantity, TypePlan};
@@ -32,8 +35,6 @@ pub(super) struct Reader<'a> {
     pub slot: &'a Slot,
     /// The move so far: it has its deviation, and reads nothing.
     pub base: Move,
-    /// Whether the reading has had lengths of the opposite form.
-    pub has_opposite_lengths: bool,
     pub found: &'a mut Vec<Move>,
 }
 
@@ -83,7 +84,7 @@ impl Reader<'_> {
             return self.add_if(at == end, self.base);
         }
         // If the size prefix ends the message here, its price has paid for these bytes.
-        let price = if self.start.declared_end == Some(at) { 1.0 } else { UNUSUAL - 1.0 };
+        let price = if self.start.declared_end == Some(at) { 1.0 } else { UNUSUAL - 2.0 };
         self.add_if(
             at < end,
             Move { next: DONE, end, price, bits: self.input.surplus(at, end), ..self.base },
@@ -267,13 +268,7 @@ impl Reader<'_> {
                     start + len as usize,
                 )
             }
-            deviation => {
-                if deviation == Some(Deviation::Present)
-                    && self.has_opposite_lengths
-                    && let Some((len, made)) = self.number(Form::opposite(plan))
-                {
-                    self.with_length(plan, len, made);
-                }
+            _ => {
                 let form = self.form(own);
                 let (len, made) = self.number(form)?;
                 // Taking a legal null or empty value as off by one would turn it into the other.
@@ -374,7 +369,7 @@ impl Reader<'_> {
             };
             let inner = (start..text_end.min(start + 256))
                 .filter(|&at| plan.compact && starts_string(at) || is_requested(at));
-            return inner.chain(text_end.saturating_sub(3)..=text_end).collect();
+            return inner.chain(text_end.saturating_sub(4)..=text_end).collect();
         }
         let mut ends = vec![text_end];
         for end in declared_end
@@ -487,12 +482,19 @@ impl Reader<'_> {
     /// The next number, and the move that reads it.
     fn number(&self, form: Form) -> Option<(i64, Move)> {
         let (number, end) = form.read_at(self.input.bytes, self.base.start)?;
-        Some((number, Move { prefix_end: end, end, ..self.base }))
+        // No encoder pads a varint with a zero byte.
+        let is_varint = matches!(form.0, Encoding::Varint | Encoding::Zigzag);
+        let is_padded = is_varint && matches!(self.input.slice(self.base.start, end), [_, .., 0]);
+        let price = self.base.price + if is_padded { RARE } else { 0.0 };
+        Some((number, Move { prefix_end: end, end, price, ..self.base }))
     }
 
     /// No new deviation is assumed for the sake of an absurd value.
     fn add_value(&mut self, made: Move, datum: Datum, bits: Bits) -> Option<()> {
-        let absurd = self.input.absurd(made.start, made.end);
+        let absurd = match self.slot.plan().map(|plan| &plan.ty) {
+            Some(TypePlan::Records) => RARE + self.input.opaque(made.start, made.end),
+            _ => self.input.absurd(made.start, made.end),
+        };
         let is_absurd = bits.is_none();
         let bits = made.bits + bits.map_or(absurd, |bits| bits.min(absurd));
         self.add_if(

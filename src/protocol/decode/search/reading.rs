@@ -3,13 +3,13 @@
 use super::{
     Habit,
     anchors::is_identity,
-    deviation::{COMMON, Deviation, UNUSUAL},
+    deviation::{COMMON, Deviation, Family, UNUSUAL},
     layout::{DONE, Layout, SlotId},
     step::{Datum, Move, Step, StepId},
     values::Input,
 };
 use crate::protocol::event::Role;
-use crate::protocol::schema::TypePlan;
+use crate::protocol::schema::{Quantity, TypePlan};
 
 /// One way to read the bytes, or their start.
 #[derive(Clone)]
@@ -21,6 +21,8 @@ pub(in crate::protocol::decode) struct Reading<'a> {
     pub moves: Vec<Move>,
     /// In bits, including those of any bytes that it leaves unread.
     pub cost: f64,
+    /// Whether its only deviations are those with which another version differs.
+    pub is_other_version: bool,
 }
 
 impl<'a> Reading<'a> {
@@ -34,7 +36,9 @@ impl<'a> Reading<'a> {
         let mut moves = Vec::from_iter(path.map(|step| step.made).filter(|made| made.slot != DONE));
         moves.reverse();
         let (origin, cost) = steps.get(last).map_or((0, 0.0), |step| (step.origin, step.cost));
-        let mut reading = Reading { input, layout, origin, moves, cost };
+        let is_other_version = steps.get(last).is_some_and(|step| step.versions != 0)
+            && moves.iter().all(Move::is_of_a_version);
+        let mut reading = Reading { input, layout, origin, moves, cost, is_other_version };
         if !reading.is_whole() {
             reading.cost += input.absurd(reading.end(), input.bytes.len()) + 4.0 * UNUSUAL;
         } else if reading.miscounts_partitions() {
@@ -76,6 +80,35 @@ impl<'a> Reading<'a> {
             _ => made.price,
         };
         self.moves.iter().filter(|made| made.is_new).map(bits).sum()
+    }
+
+    /// Whether it combines deviations that only redraw the boundaries between numbers. One of those
+    /// fits almost anywhere, so it can stand in for several others and still leave plausible values.
+    pub(in crate::protocol::decode) fn is_loose(&self) -> bool {
+        // A deviation that is cheap has the cause of an earlier one.
+        let is_cause = |made: &Move| {
+            made.price >= COMMON - 3.0 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
+        };
+        let causes = || self.moves.iter().filter(|made| made.is_new && is_cause(made));
+        let looseness = |made: &Move| {
+            let ty = self.layout.slot(made.slot).plan().map(|plan| &plan.ty);
+            match (made.deviation, made.family, ty) {
+                _ if made.next == DONE || made.start == self.end() || made.is_of_a_version() => 0,
+                (Some(Deviation::Unexpected(_) | Deviation::Miscount), ..) => 2,
+                (Some(Deviation::Elsewhere | Deviation::Displaced(_)), ..) => 2,
+                (
+                    Some(Deviation::WrongPrefix(_)),
+                    _,
+                    Some(TypePlan::Array(_) | TypePlan::Records),
+                ) => 2,
+                (_, _, None | Some(TypePlan::Int64)) => 2,
+                (Some(Deviation::Encoded(_)), Family::Alike, _)
+                | (Some(Deviation::Missing), ..) => 1,
+                (Some(Deviation::NoPrefix), _, Some(TypePlan::Array(_))) => 1,
+                _ => 0,
+            }
+        };
+        causes().count() > 1 && causes().map(looseness).sum::<usize>() >= 2
     }
 
     /// The number of fields that have an absurd value in any element.
@@ -156,11 +189,14 @@ impl<'a> Reading<'a> {
         self.miscounts_partitions() || self.identities().any(is_unknown)
     }
 
-    /// Whether a default would have to stand in for a partition, or for a name that every version has.
+    /// Whether a default would have to stand in for a value that says which data is meant: a
+    /// partition, or a name or offset that every version has.
     pub(in crate::protocol::decode) fn lacks_identity(&self) -> bool {
-        self.identities().any(|(role, made)| {
-            made.deviation == Some(Deviation::Missing)
-                && (role == Role::Partition || !self.layout.slot(made.slot).is_versioned)
+        let missing = self.moves.iter().filter(|made| made.deviation == Some(Deviation::Missing));
+        missing.map(|made| self.layout.slot(made.slot)).any(|slot| {
+            let is_name = slot.plan().is_some_and(|plan| is_identity(plan.node.role));
+            slot.quantity == Quantity::Partition
+                || !slot.is_versioned && (is_name || slot.quantity == Quantity::Offset)
         })
     }
 

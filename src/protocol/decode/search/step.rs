@@ -121,7 +121,7 @@ impl Move {
     }
 
     /// Whether a correct encoder of some version may write this.
-    pub(in crate::protocol::decode) fn is_of_a_version(&self) -> bool {
+    pub(super) fn is_of_a_version(&self) -> bool {
         self.deviation.is_none() || matches!(self.family, Family::Version | Family::Flexibility)
     }
 
@@ -234,9 +234,7 @@ pub(super) fn versions_with(
     };
     match slot.kind {
         _ if !is_sent => !slot.versions,
-        SlotKind::Field(plan)
-            if plan.has_length() && slot.part == Part::Body && slot.is_expected =>
-        {
+        SlotKind::Field(plan) if plan.has_length() && slot.part == Part::Body => {
             let is_compact =
                 plan.compact != (deviation == Some(Deviation::Encoded(Form::opposite(plan))));
             slot.versions

@@ -147,12 +147,15 @@ impl<'a> Input<'a> {
         (at == end).then(|| 3.0 + self.opaque(start, end) + 6.0 * n_unusual.min(2) as f64)
     }
 
-    /// Group metadata that parses costs half of other data.
+    /// Group metadata that parses costs less than other data.
     fn data(&self, plan: &FieldPlan, start: usize, end: usize) -> f64 {
         let bytes = self.slice(start, end);
         let is_valid = |name| matches!(bytes, [0, 0..=3, ..]) && group_data(name, bytes).is_some();
         match plan.inside.and_then(group_structures) {
-            Some(names) if names.into_iter().any(is_valid) => self.opaque(start, end) / 2.0,
+            Some(names) if names.into_iter().any(is_valid) => {
+                let bits = self.opaque(start, end);
+                (bits - RARE).max(bits / 2.0)
+            }
             Some(_) => 8.0 + self.opaque(start, end),
             None => 4.0 + self.opaque(start, end),
         }
@@ -235,7 +238,7 @@ fn ranges(quantity: Quantity) -> &'static [(i64, i64, f64)] {
         Quantity::MaxVersion => &[(0, 15, 0.5), (-1, 63, 1.0)],
         Quantity::Partition => &[(0, 15, 0.0), (16, 50_000, 2.0), (-1, -1, 9.0)],
         Quantity::BrokerId => {
-            &[(-1, 3, 0.5), (4, 65_535, 1.0), (-2, 1 << 24, 4.0), (0, INT32_MAX, 9.0)]
+            &[(-1, 3, 0.0), (4, 65_535, 1.0), (-2, 1 << 24, 4.0), (0, INT32_MAX, 9.0)]
         }
         Quantity::Port => &[(9092, 9099, 1.0), (-1, 0, 4.0), (80, 65_535, 1.0)],
         Quantity::Operations => {
