@@ -129,6 +129,7 @@ impl fmt::Display for NoRepair {
                 let why = match doubt {
                     Doubt::Ambiguous => "several repairs are equally good",
                     Doubt::Implausible => "a repair would only be a guess",
+                    Doubt::GuessedType => "a repair needs the request, or the API and version",
                     Doubt::RemovesData => "a repair would remove what may be a value",
                     Doubt::InventsValue => "a repair would have to make up the missing value",
                     Doubt::LostBytes => "a repair would hide that data may have been lost",

@@ -25,7 +25,7 @@ impl Case<'_> {
     /// Returns the repairs for the first embedded content that has any, within `budget`.
     pub(super) fn embedded_repairs(&self, budget: &mut Budget) -> Vec<Repair> {
         let contents = self.baseline.iter().flat_map(|baseline| &baseline.contents);
-        let decoding = self.decoding();
+        let decoding = std::cell::LazyCell::new(|| self.decoding());
         // The request of a response may state a protocol type that the response does not.
         let may_be_typed = self.premises.is_api_confirmed && self.direction == Direction::Response;
         contents

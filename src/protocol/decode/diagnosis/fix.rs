@@ -28,6 +28,8 @@ pub(crate) enum Doubt {
     Ambiguous,
     /// It needs very many deviations, or leaves values that real messages do not have.
     Implausible,
+    /// The API and version of the message are not known.
+    GuessedType,
     /// It removes bytes that may be a value.
     RemovesData,
     /// It would have to make up a name, a partition or an offset.

@@ -90,7 +90,7 @@ pub(crate) fn diagnose_guess(
     bytes: &[u8],
 ) -> Vec<Repair> {
     let repairs = diagnose(catalogue, subject, bytes);
-    repairs.into_iter().map(|repair| repair.doubted(Doubt::Ambiguous)).collect()
+    repairs.into_iter().map(|repair| repair.doubted(Doubt::GuessedType)).collect()
 }
 
 /// The gain of reading text as strings. Every protocol has those, so it is not evidence of Kafka.

@@ -22,7 +22,7 @@ use crate::protocol::decode::{
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
 /// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
-const MARGIN: f64 = 5.5;
+const MARGIN: f64 = 6.0;
 
 /// Added to that lead for each bit of deviations beyond one rare mistake, up to as much again.
 const MARGIN_PER_BIT: f64 = 0.4;
@@ -151,7 +151,11 @@ impl Case<'_> {
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
         let margin = margin(best);
-        let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
+        // Fields that end exactly with the bytes outweigh any reading that runs past them.
+        let close = others.iter().filter(|(other, _)| {
+            other.cost < best.cost + margin
+                && !(fault_bits == 0.0 && other.is_truncated() && !best.is_truncated())
+        });
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
         equivalents.retain(|(other, _)| other.cost <= best.cost + EQUIVALENCE_MARGIN);

@@ -215,7 +215,9 @@ impl<'a> Beam<'a> {
             base: plain,
             found: &mut self.moves,
         };
-        if let Some(price) = history.plain_price() {
+        // After a precedent, every element must be written like the one before it.
+        let is_replay = self.effort.habits.is_some();
+        if let Some(price) = history.plain_price().filter(|&price| !is_replay || price == 0.0) {
             reader.base.price = price;
             reader.read();
         }
@@ -227,7 +229,9 @@ impl<'a> Beam<'a> {
         for offer in if may_deviate { slot.offers.as_slice() } else { &[] } {
             let deviation = offer.deviation;
             let is_allowed = match self.effort.habits {
-                Some(habits) => habits.contains(&(slot_id, deviation)),
+                Some(habits) => {
+                    habits.contains(&(slot_id, deviation)) && history.is_consistent(deviation)
+                }
                 None if is_settled => history.is_habit(deviation),
                 // This one tries many lengths.
                 None => deviation != Deviation::Unexpected(0) || lag <= SPREAD || slot.next == DONE,

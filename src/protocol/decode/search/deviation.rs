@@ -172,7 +172,9 @@ fn of_length(plan: &FieldPlan) -> Vec<Offer> {
     let mut offers = vec![
         Encoded(opposite).at(COMMON, Flexibility),
         Encoded(reversed).at(RARE, Family::LittleEndian),
-        NoPrefix.at(UNUSUAL, Alike),
+        // Older versions often have one element where newer ones have an array.
+        NoPrefix
+            .at(if matches!(plan.ty, TypePlan::Array(_)) { COMMON + 2.0 } else { UNUSUAL }, Alike),
         WrongPrefix(own).at(UNUSUAL, Alike),
         WrongPrefix(opposite).at(UNUSUAL + COMMON, Alone),
         if plan.nullable {

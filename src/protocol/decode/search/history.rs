@@ -108,6 +108,11 @@ impl<'a> History<'a> {
             })
     }
 
+    /// Whether `deviation` agrees with the way that the previous element was written.
+    pub(super) fn is_consistent(&self, deviation: Deviation) -> bool {
+        self.is_habit(deviation) || self.inconsistency(Some(deviation)) == 0.0
+    }
+
     /// The sum of the prices of its distinct deviations.
     pub(super) fn total_price(&self) -> f64 {
         self.habits.iter().map(|habit| habit.price).sum()

@@ -9,7 +9,7 @@ use super::{
     values::Input,
 };
 use crate::protocol::event::Role;
-use crate::protocol::schema::{Quantity, TypePlan};
+use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
 /// One way to read the bytes, or their start.
 #[derive(Clone)]
@@ -85,14 +85,28 @@ impl<'a> Reading<'a> {
     /// Whether it combines deviations that only redraw the boundaries between numbers. One of those
     /// fits almost anywhere, so it can stand in for several others and still leave plausible values.
     pub(in crate::protocol::decode) fn is_loose(&self) -> bool {
+        // No content confirms such a length or terminator.
+        let is_unconfirmed = |made: &Move| match made.deviation {
+            Some(Deviation::Encoded(_) | Deviation::WrongPrefix(_)) => {
+                made.is_void()
+                    && self.layout.slot(made.slot).plan().is_some_and(FieldPlan::has_length)
+            }
+            deviation => deviation == Some(Deviation::Nul { has_length: false }),
+        };
         // A deviation that is cheap has the cause of an earlier one.
         let is_cause = |made: &Move| {
-            made.price >= COMMON - 3.0 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
+            made.price >= COMMON - 3.0
+                || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
+                || is_unconfirmed(made)
+                    && made.family != Family::LittleEndian
+                    && !self.is_other_version
         };
         let causes = || self.moves.iter().filter(|made| made.is_new && is_cause(made));
         let looseness = |made: &Move| {
             let ty = self.layout.slot(made.slot).plan().map(|plan| &plan.ty);
             match (made.deviation, made.family, ty) {
+                (Some(Deviation::Unexpected(_)), ..) if made.next == DONE => 1,
+                _ if is_unconfirmed(made) && !self.is_other_version => 2,
                 _ if made.next == DONE || made.start == self.end() || made.is_of_a_version() => 0,
                 (Some(Deviation::Unexpected(_) | Deviation::Miscount), ..) => 2,
                 (Some(Deviation::Elsewhere | Deviation::Displaced(_)), ..) => 2,
@@ -104,11 +118,20 @@ impl<'a> Reading<'a> {
                 (_, _, None | Some(TypePlan::Int64)) => 2,
                 (Some(Deviation::Encoded(_)), Family::Alike, _)
                 | (Some(Deviation::Missing), ..) => 1,
-                (Some(Deviation::NoPrefix), _, Some(TypePlan::Array(_))) => 1,
+                (
+                    Some(Deviation::NoPrefix | Deviation::WrongPrefix(_) | Deviation::Nul { .. }),
+                    ..,
+                ) => 1,
                 _ => 0,
             }
         };
-        causes().count() > 1 && causes().map(looseness).sum::<usize>() >= 2
+        let n_slots = self
+            .moves
+            .iter()
+            .filter(|made| made.is_new && made.family != Family::Version && made.start < self.end())
+            .count();
+        let has_many = n_slots >= 3 && !self.is_other_version;
+        causes().count() > 1 && causes().map(looseness).sum::<usize>() + usize::from(has_many) >= 2
     }
 
     /// The number of fields that have an absurd value in any element.
@@ -203,14 +226,12 @@ impl<'a> Reading<'a> {
     /// Whether it has fewer or more partitions than the request. A response with an error has none.
     fn miscounts_partitions(&self) -> bool {
         let empties_array = |made: &Move| {
-            matches!(
-                made.deviation,
-                Some(Deviation::Missing | Deviation::Miscount | Deviation::NoPrefix)
-            ) && self
-                .layout
-                .slot(made.slot)
-                .plan()
-                .is_some_and(|plan| matches!(plan.ty, TypePlan::Array(_)))
+            made.deviation.is_some()
+                && self
+                    .layout
+                    .slot(made.slot)
+                    .plan()
+                    .is_some_and(|plan| matches!(plan.ty, TypePlan::Array(_)))
         };
         self.input.anchors.n_partitions().is_some_and(|expected| {
             let n_found = self.identities().filter(|&(role, _)| role == Role::Partition).count();

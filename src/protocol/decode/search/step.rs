@@ -100,6 +100,12 @@ pub(super) struct Step {
 }
 
 impl Move {
+    /// Whether it reads null, or a length of 0.
+    pub(super) fn is_void(&self) -> bool {
+        matches!(self.datum, Some(Datum::Null | Datum::Number(0)))
+            || self.nesting == Nesting::Open(Some(0))
+    }
+
     /// A move from `slot` to `next` that reads nothing.
     pub(super) fn empty(slot: SlotId, next: SlotId, at: usize) -> Move {
         Move {
