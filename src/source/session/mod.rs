@@ -22,7 +22,6 @@ mod misread;
 mod packet_scan;
 mod pipeline;
 mod position;
-mod precedents;
 mod record_counter;
 mod redaction;
 mod retrieve;
@@ -80,11 +79,11 @@ use std::time::Duration;
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::Catalogue;
 use crate::traffic::kafka::Rules;
+use index::Precedents;
 use indexer::Indexer;
 use pipeline::{
     MorePackets, OrderedPackets, PacketOrder, ReadAhead, Scheduler, SegmentReader, SummaryQueue,
 };
-use precedents::Precedents;
 use retrieve::NatAliases;
 use summary::SummaryWorker;
 use tls::DecryptedRecords;

@@ -84,12 +84,6 @@ pub(super) fn guess_version(
     }
 }
 
-/// Whether the search has suggested this reading.
-pub(super) fn is_suggested(found: &Scored) -> bool {
-    matches!(found.reading, Reading::Response { .. })
-        && found.score.reasons.contains(&KNOWN_MISTAKE)
-}
-
 /// The readings of `guesses`, of which the first scores `best_bits`.
 fn scored(guesses: &[ResponseGuess], framing: Framing<'static>, best_bits: f32) -> Vec<Scored> {
     let tied = guesses.first().map_or(0.0, |best| best.gain - TIE);

@@ -7,7 +7,7 @@ use super::{
     identify::rank_readings,
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     label::{LABEL, noted_response},
-    lone_response::{guess_api, guess_version, is_suggested, resembles_response},
+    lone_response::{guess_api, guess_version, resembles_response},
     options::DecodeMode,
     pairing::{LookAhead, Request, Requests, response_ids},
     raw_evidence::{SIGNATURE, first_credential, is_size_prefixed},
@@ -17,7 +17,7 @@ use super::{
     signatures::Printable,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
-    verdict::{Verdict, paired_response, winner},
+    verdict::{Verdict, is_suggested, paired_response, winner},
 };
 use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
 use crate::message::tree::{Builder, Tree};

@@ -3,8 +3,7 @@
 use serde::Serialize;
 
 use super::{
-    evidence::{CONVINCING, POSSIBLE},
-    lone_response::is_suggested,
+    evidence::{CONVINCING, KNOWN_MISTAKE, POSSIBLE},
     raw_evidence::{KNOWN_VERSION, int32},
     reading::{Reading, Scored},
     signatures::Printable,
@@ -223,6 +222,12 @@ impl Verdict {
 /// The best reading, if it is convincing.
 pub(super) fn winner(ranking: &[Scored]) -> Option<&Scored> {
     ranking.first().filter(|best| best.score.bits >= CONVINCING)
+}
+
+/// Whether the search has suggested this reading.
+pub(super) fn is_suggested(found: &Scored) -> bool {
+    matches!(found.reading, Reading::Response { .. })
+        && found.score.reasons.contains(&KNOWN_MISTAKE)
 }
 
 pub(super) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {

@@ -138,7 +138,7 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
     let id = "00".repeat(16);
     assert_eq!(
         diagnose_request(&format!(
-            "00000028 0003 000c 00000007 0002 6d65 00 80 {id} 026f 00 01 00 00"
+            "00000024 0003 000c 00000007 0002 6d65 00 80 {id} 026f 00 01 00 00"
         )),
         "0x0011+1 the count of Topics is the byte 80, expected an unsigned varint of n+1 (2)"
     );

@@ -27,6 +27,18 @@ impl Case<'_> {
         };
         let (is_simple, is_confident) =
             repairs.first().map_or((false, false), |best| (is_simple(best), best.is_confident()));
+        let has_text = self
+            .bytes
+            .windows(limits::MIN_TEXT_EVIDENCE)
+            .any(|run| run.iter().all(u8::is_ascii_graphic));
+        let is_produce = self.api == ApiKey::PRODUCE && !self.premises.is_api_confirmed;
+        // The high bytes of a small correlation id read as the API key of Produce, which has text.
+        if is_produce
+            && !has_text
+            && let Some(response) = self.is_response()
+        {
+            return vec![response.doubted(Doubt::Ambiguous)];
+        }
         if is_simple && is_confident {
             return repairs;
         }

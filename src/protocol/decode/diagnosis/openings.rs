@@ -96,9 +96,10 @@ impl Case<'_> {
             return found;
         }
         let error_bits = if self.has_typical_size() { 0.0 } else { 2.0 + magnitude(size - actual) };
+        let may_be_truncated = (actual..MAX_TRUNCATED_SIZE).contains(&size) && !self.fits();
         let wrong = Start {
             declared_end: usize::try_from(size + 4).ok(),
-            truncation_price: (actual..MAX_TRUNCATED_SIZE).contains(&size).then_some(-error_bits),
+            truncation_price: may_be_truncated.then_some(-error_bits),
             ..start(4, COMMON + error_bits)
         };
         found.push((SizePrefix::Wrong(size), wrong));

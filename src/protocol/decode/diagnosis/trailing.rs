@@ -9,7 +9,8 @@ use crate::protocol::decode::{
     trial::{Ending, Fitness, IMPLAUSIBLE, Interpretation},
 };
 use crate::protocol::event::{counted, n_bytes};
-use crate::protocol::schema::Direction;
+use crate::protocol::records::looks_like_records;
+use crate::protocol::schema::{Direction, TypePlan};
 
 impl Case<'_> {
     /// Checks for a complete message followed by unrelated bytes or further messages.
@@ -69,7 +70,14 @@ impl Case<'_> {
                 ),
             ));
         }
-        (is_sized && baseline.penalty() < IMPLAUSIBLE).then(|| {
+        // Surplus bytes before a batch push as many of its bytes past the end.
+        let has_shifted_batch = baseline.contents.iter().any(|content| {
+            let bytes = self.bytes.get(content.span.at..content.span.end()).unwrap_or_default();
+            matches!(content.plan.ty, TypePlan::Records)
+                && !bytes.is_empty()
+                && !looks_like_records(bytes)
+        });
+        (is_sized && baseline.penalty() < IMPLAUSIBLE && !has_shifted_batch).then(|| {
             repair(
                 removal(),
                 match size {

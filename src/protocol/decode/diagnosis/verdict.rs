@@ -151,11 +151,7 @@ impl Case<'_> {
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
         let margin = margin(best);
-        // Fields that end exactly with the bytes outweigh any reading that runs past them.
-        let close = others.iter().filter(|(other, _)| {
-            other.cost < best.cost + margin
-                && !(fault_bits == 0.0 && other.is_truncated() && !best.is_truncated())
-        });
+        let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
         equivalents.retain(|(other, _)| other.cost <= best.cost + EQUIVALENCE_MARGIN);

@@ -10,6 +10,7 @@ mod names;
 mod note;
 mod order;
 mod packed;
+mod precedents;
 mod row;
 mod summaries;
 mod table;
@@ -24,6 +25,7 @@ pub(super) use extent::{Extent, MAX_UNCAPTURED_BYTES};
 pub(super) use names::{Dictionary, Interner};
 pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
+pub(super) use precedents::Precedents;
 pub(super) use row::{IndexRow, RowFlags};
 pub(super) use summaries::{MessageSummary, Summaries};
 pub(crate) use tcp_analysis::TcpTrouble;
@@ -35,7 +37,6 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use super::precedents::Precedents;
 use crate::protocol::schema::Direction;
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
@@ -461,43 +462,5 @@ impl Index {
             true => connection.client,
             false => connection.server,
         })
-    }
-
-    /// Merges message summaries into their rows.
-    pub(super) fn apply_summaries(&mut self, summaries: Summaries) {
-        self.names.extend(summaries.names);
-        self.errors.extend(summaries.errors);
-        self.topics.add_placeholders(&summaries.placeholders);
-        self.topics.resolve(&summaries.resolved);
-        for set in summaries.topics {
-            self.topic_set_numbers.push(self.topics.add(&set));
-        }
-        for summary in &summaries.messages {
-            self.apply_summary(summary);
-        }
-    }
-
-    fn apply_summary(&mut self, summary: &MessageSummary) {
-        let set = summary.topics.checked_sub(1);
-        let set = set.and_then(|set| self.topic_set_numbers.get(set as usize)).copied();
-        self.throttles.insert(summary.row, summary.throttle_ms);
-        if summary.problems > 0
-            && let Some(exchange) = self.exchange(summary.row as usize + 1)
-        {
-            self.precedents.note(exchange, summary.direction);
-        }
-        let Some(row) = self.row_mut(summary.row) else {
-            return;
-        };
-        row.apply(summary);
-        match (row.topics, set) {
-            (_, None) => {}
-            (0, Some(set)) => row.topics = set,
-            (before, Some(set)) if before == set => {}
-            (before, Some(set)) => {
-                let union = self.topics.union(before, set);
-                self.row_mut(summary.row).into_iter().for_each(|row| row.topics = union);
-            }
-        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::names::NameId;
+use super::{Index, names::NameId};
 use crate::protocol::schema::Direction;
 
 /// The summary of one message.
@@ -37,4 +37,44 @@ pub(crate) struct Summaries {
     pub(crate) placeholders: Vec<NameId>,
     /// Placeholders, each with the topic name that replaces it.
     pub(crate) resolved: Vec<(NameId, NameId)>,
+}
+
+impl Index {
+    /// Merges message summaries into their rows.
+    pub(in crate::source::session) fn apply_summaries(&mut self, summaries: Summaries) {
+        self.names.extend(summaries.names);
+        self.errors.extend(summaries.errors);
+        self.topics.add_placeholders(&summaries.placeholders);
+        self.topics.resolve(&summaries.resolved);
+        for set in summaries.topics {
+            self.topic_set_numbers.push(self.topics.add(&set));
+        }
+        for summary in &summaries.messages {
+            self.apply_summary(summary);
+        }
+    }
+
+    fn apply_summary(&mut self, summary: &MessageSummary) {
+        let set = summary.topics.checked_sub(1);
+        let set = set.and_then(|set| self.topic_set_numbers.get(set as usize)).copied();
+        self.throttles.insert(summary.row, summary.throttle_ms);
+        if summary.problems > 0
+            && let Some(exchange) = self.exchange(summary.row as usize + 1)
+        {
+            self.precedents.note(exchange, summary.direction);
+        }
+        let Some(row) = self.row_mut(summary.row) else {
+            return;
+        };
+        row.apply(summary);
+        match (row.topics, set) {
+            (_, None) => {}
+            (0, Some(set)) => row.topics = set,
+            (before, Some(set)) if before == set => {}
+            (before, Some(set)) => {
+                let union = self.topics.union(before, set);
+                self.row_mut(summary.row).into_iter().for_each(|row| row.topics = union);
+            }
+        }
+    }
 }

@@ -6,8 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use super::{Direction, Exchange, Session};
-use crate::protocol::decode::Precedent;
+use super::Exchange;
+use crate::protocol::{decode::Precedent, schema::Direction};
+use crate::source::session::Session;
 
 /// Corrupt headers can name any number of APIs and versions.
 const MAX_PRECEDENTS: usize = 256;
@@ -21,7 +22,7 @@ type MessageType = (i16, i16, Direction);
 /// Written by the index and read by its session. It has a lock of its own, because messages are
 /// decoded with the index locked.
 #[derive(Debug, Default)]
-pub(super) struct Precedents(Mutex<BTreeMap<MessageType, Arc<FirstMalformed>>>);
+pub(crate) struct Precedents(Mutex<BTreeMap<MessageType, Arc<FirstMalformed>>>);
 
 #[derive(Debug)]
 struct FirstMalformed {
@@ -50,7 +51,7 @@ impl Precedents {
     }
 
     /// The precedent for a message, if an earlier one has set it.
-    pub(super) fn get(
+    pub(crate) fn get(
         &self,
         session: &Session,
         exchange: &Exchange,
@@ -64,7 +65,7 @@ impl Precedents {
     }
 
     /// Learns all precedents now, before a live window discards their messages.
-    pub(super) fn learn_all(&self, session: &Session) {
+    pub(crate) fn learn_all(&self, session: &Session) {
         let firsts = self.lock().clone();
         for first in firsts.values() {
             first.learn(session);
