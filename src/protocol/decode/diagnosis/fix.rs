@@ -32,7 +32,7 @@ pub(crate) enum Doubt {
     GuessedType,
     /// It removes bytes that may be a value.
     RemovesData,
-    /// It would have to make up a name, a partition or an offset.
+    /// It would have to make up a name, an array, a partition or an offset.
     InventsValue,
     /// It shortens a field by as much as the size prefix says is missing.
     LostBytes,

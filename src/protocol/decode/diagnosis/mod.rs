@@ -235,7 +235,7 @@ impl<'a> Case<'a> {
             let case = Case::with_premises(self.catalogue, subject, premises, bytes);
             let has_wrong_size =
                 case.start == 4 && case.size().is_some() && !text_mode::may_be_sized(bytes);
-            (case.fits() && !has_wrong_size).then_some(case)
+            (case.fits() && !has_wrong_size && !case.has_shifted_batch()).then_some(case)
         })
     }
 

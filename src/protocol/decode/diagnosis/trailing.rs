@@ -71,13 +71,7 @@ impl Case<'_> {
             ));
         }
         // Surplus bytes before a batch push as many of its bytes past the end.
-        let has_shifted_batch = baseline.contents.iter().any(|content| {
-            let bytes = self.bytes.get(content.span.at..content.span.end()).unwrap_or_default();
-            matches!(content.plan.ty, TypePlan::Records)
-                && !bytes.is_empty()
-                && !looks_like_records(bytes)
-        });
-        (is_sized && baseline.penalty() < IMPLAUSIBLE && !has_shifted_batch).then(|| {
+        (is_sized && baseline.penalty() < IMPLAUSIBLE && !self.has_shifted_batch()).then(|| {
             repair(
                 removal(),
                 match size {
@@ -91,6 +85,16 @@ impl Case<'_> {
                     ),
                 },
             )
+        })
+    }
+
+    /// Whether a records field, read strictly, does not start with a batch.
+    pub(super) fn has_shifted_batch(&self) -> bool {
+        self.baseline.iter().flat_map(|baseline| &baseline.contents).any(|content| {
+            let bytes = self.bytes.get(content.span.at..content.span.end()).unwrap_or_default();
+            matches!(content.plan.ty, TypePlan::Records)
+                && !bytes.is_empty()
+                && !looks_like_records(bytes)
         })
     }
 

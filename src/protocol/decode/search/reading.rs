@@ -213,13 +213,15 @@ impl<'a> Reading<'a> {
     }
 
     /// Whether a default would have to stand in for a value that says which data is meant: a
-    /// partition, or a name or offset that every version has.
+    /// partition, or a name, an array or an offset that every version has.
     pub(in crate::protocol::decode) fn lacks_identity(&self) -> bool {
         let missing = self.moves.iter().filter(|made| made.deviation == Some(Deviation::Missing));
         missing.map(|made| self.layout.slot(made.slot)).any(|slot| {
-            let is_name = slot.plan().is_some_and(|plan| is_identity(plan.node.role));
+            let is_content = slot.plan().is_some_and(|plan| {
+                is_identity(plan.node.role) || matches!(plan.ty, TypePlan::Array(_))
+            });
             slot.quantity == Quantity::Partition
-                || !slot.is_versioned && (is_name || slot.quantity == Quantity::Offset)
+                || !slot.is_versioned && (is_content || slot.quantity == Quantity::Offset)
         })
     }
 
