@@ -9,7 +9,9 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use crate::files::read_limited;
-use crate::traffic::capture::{Codec, InputFiles, LimitReport, MappedFile, SNIFF_LEN};
+use crate::traffic::capture::{
+    Codec, InputFiles, LimitReport, MappedFile, SNIFF_LEN, StandardInput,
+};
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
 /// and stops an endless device from exhausting memory. Captures are not subject to it.
@@ -26,7 +28,7 @@ pub(in crate::cli) fn is_compressed(path: &Path) -> bool {
 /// Reads a file, or standard input for `-`.
 pub(in crate::cli) fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
     if path == Path::new("-") {
-        read_all(path, Ok(io::stdin().lock()))
+        read_all(path, Ok(StandardInput))
     } else if path.is_dir() {
         Err(anyhow!("{} is a directory, expected a file", name(path)))
     } else {

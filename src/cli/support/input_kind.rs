@@ -6,7 +6,6 @@
 
 use std::{
     fs::File,
-    io::{self, BufRead, Read},
     path::{Path, PathBuf},
 };
 
@@ -17,7 +16,7 @@ use crate::cli::args::{ExchangeOptions, InputArgs, TopicArg, hex_argument};
 use crate::source::log_segment::{Logs, index::IndexFile};
 use crate::text::hextext;
 use crate::text::paste::DumpCapture;
-use crate::traffic::capture::{SNIFF_LEN, may_be_capture};
+use crate::traffic::capture::{Peeked, SNIFF_LEN, StandardInput, may_be_capture};
 
 /// Fewer bytes from a pipe may be the beginning of a capture's magic number.
 const MIN_TEXT_BYTES: usize = 4;
@@ -163,9 +162,10 @@ impl Sniffed {
         }
         paste_input::prompt(path);
         let start = peek(path).unwrap_or_default();
+        let first = start.get(..SNIFF_LEN as usize).unwrap_or(&start);
         if start.is_empty() || may_be_capture(&start) {
             Sniffed::Capture
-        } else if start.len() >= MIN_TEXT_BYTES && hextext::is_text(&start) {
+        } else if start.len() >= MIN_TEXT_BYTES && hextext::is_text(first) {
             Sniffed::Text
         } else {
             Sniffed::Binary
@@ -178,17 +178,13 @@ impl Sniffed {
     }
 }
 
-/// Up to [`SNIFF_LEN`] leading bytes of a regular file or of standard input.
+/// The leading bytes of a regular file or of standard input.
 fn peek(path: &Path) -> Option<Vec<u8>> {
-    let mut start = Vec::new();
     if path == Path::new("-") {
-        // The bytes stay in the buffer shared by all readers of standard input.
-        let mut stdin = io::stdin().lock();
-        let buffered = stdin.fill_buf().ok()?;
-        buffered.take(SNIFF_LEN).read_to_end(&mut start).ok()?;
+        StandardInput::peek().ok()
     } else if path.is_file() {
-        let file = File::open(path).ok()?;
-        file.take(SNIFF_LEN).read_to_end(&mut start).ok()?;
+        Peeked::default().fill(File::open(path).ok()?).ok()
+    } else {
+        None
     }
-    Some(start)
 }

@@ -9,7 +9,7 @@ use super::FileOffset;
 pub struct Note {
     /// Where it occurred.
     pub place: FileOffset,
-    /// Number of the next packet at that position.
+    /// Number of the next packet at that position, or 0 for a comment on the file as a whole.
     pub packet: u64,
     /// What occurred.
     pub trouble: CaptureWarning,
@@ -31,7 +31,7 @@ pub enum CaptureWarning {
     Skipped { len: u64 },
     /// The file ends with invalid bytes.
     Garbage { len: u64 },
-    /// A packet comment; `is_last` if no further comments are reported.
+    /// A comment on a packet or on the file; `is_last` if no further comments are reported.
     Comment { text: String, is_last: bool },
     /// A packet on an undeclared interface was skipped.
     UnknownInterface { interface: u32 },
@@ -46,6 +46,9 @@ pub enum CaptureWarning {
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let (0, CaptureWarning::Comment { text, .. }) = (self.packet, &self.trouble) {
+            return f.write_str(text);
+        }
         write!(f, "packet {} at offset {}: ", self.packet, self.place.offset())?;
         match &self.trouble {
             CaptureWarning::Cut { needed, found } => {

@@ -1,6 +1,7 @@
 //! Input selection: directories, glob patterns, rotated files and files that are still growing.
 
 mod limits;
+mod transit;
 
 use std::{fs, path::Path};
 

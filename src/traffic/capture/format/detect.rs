@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use super::{broker_text_file, codec::Codec, file_type};
+use super::transit::{self, Start};
+use super::{broker_text_file, codec::Codec, file_type, pcap, pcapng};
 
 /// Leading bytes that identify any input: one tar header.
 pub(crate) const SNIFF_LEN: u64 = 512;
@@ -56,19 +57,9 @@ impl Format {
 
     /// The format of an uncompressed input that starts with `prefix`.
     pub fn detect(prefix: &[u8]) -> Option<Format> {
-        match prefix.first_chunk::<4>()? {
-            [0xa1, 0xb2, 0xc3, 0xd4]
-            | [0xd4, 0xc3, 0xb2, 0xa1]
-            | [0xa1, 0xb2, 0x3c, 0x4d]
-            | [0x4d, 0x3c, 0xb2, 0xa1]
-            | [0xa1, 0xb2, 0xcd, 0x34]
-            | [0x34, 0xcd, 0xb2, 0xa1] => Some(Format::Pcap),
-            [0x0a, 0x0d, 0x0d, 0x0a] => {
-                // The byte-order magic distinguishes it from text that starts with blank lines.
-                matches!(prefix.get(8..12)?, [0x1a, 0x2b, 0x3c, 0x4d] | [0x4d, 0x3c, 0x2b, 0x1a])
-                    .then_some(Format::Pcapng)
-            }
-            _ => None,
+        match pcap::has_magic(prefix) {
+            true => Some(Format::Pcap),
+            false => pcapng::has_magic(prefix).then_some(Format::Pcapng),
         }
     }
 
@@ -84,6 +75,11 @@ impl Format {
             [0x52, 0x54, 0x53, 0x53] | [0x47, 0x4d, 0x42, 0x55] => {
                 "a Microsoft Network Monitor capture, expected pcap or pcapng; \
                  convert it with editcap"
+            }
+            _ if transit::is_reencoded(prefix) => {
+                "a capture that was re-encoded as text, as > and | do in PowerShell before 7.4, \
+                 and cannot be restored; capture again with cmd /c \"COMMAND > FILE\", or with \
+                 tcpdump -w FILE and then kubectl cp or scp"
             }
             _ => return None,
         })
@@ -116,7 +112,8 @@ impl ArchiveFormat {
 /// contain one. A tar archive is recognised only from 265 bytes.
 pub fn may_be_capture(prefix: &[u8]) -> bool {
     Codec::detect(prefix).is_some()
-        || Format::detect(prefix).is_some()
+        || Start::detect(prefix, true) != Some(Start::Other)
+        || transit::is_reencoded(prefix)
         || ArchiveFormat::detect(prefix).is_some()
 }
 

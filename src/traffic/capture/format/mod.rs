@@ -12,6 +12,7 @@ pub(super) mod options;
 pub(super) mod pcap;
 pub(super) mod pcapng;
 pub(super) mod recovery;
+pub(super) mod transit;
 
 pub(crate) use broker_text::broker_text_file;
 pub(crate) use codec::Codec;

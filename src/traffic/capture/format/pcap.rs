@@ -48,6 +48,13 @@ pub(crate) struct RecordHeader {
     pub(crate) original_len: u32,
 }
 
+/// Whether `bytes` start with the magic number of any variant, in either byte order.
+pub(super) fn has_magic(bytes: &[u8]) -> bool {
+    let is_magic = |magic| matches!(magic, 0xa1b2_c3d4_u32 | 0xa1b2_3c4d | 0xa1b2_cd34);
+    let first = bytes.first_chunk().copied().map(u32::from_be_bytes);
+    first.is_some_and(|magic| is_magic(magic) || is_magic(magic.swap_bytes()))
+}
+
 impl PcapLayout {
     /// Parses the file header at the start of `bytes`.
     pub(crate) fn parse(bytes: &[u8]) -> Option<PcapLayout> {

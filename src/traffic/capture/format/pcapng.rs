@@ -105,6 +105,11 @@ pub(crate) fn starts_section(bytes: &[u8]) -> bool {
     bytes.starts_with(&SHB_MAGIC.to_le_bytes())
 }
 
+/// Whether `bytes` start a file. The byte-order magic distinguishes it from blank lines of text.
+pub(super) fn has_magic(bytes: &[u8]) -> bool {
+    starts_section(bytes) && Section::new(bytes, 0).is_some()
+}
+
 impl BlockHeader {
     /// Whether the length is aligned and covers at least an empty block.
     #[inline]

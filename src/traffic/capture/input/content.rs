@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::map::{Map, Window};
+use super::peek::StandardInput;
 use super::spool::{SpoolEnd, SpoolFailure, SpoolMode, SpoolProgress, SpoolScheduler};
 use crate::traffic::capture::{
     Error, Format,
-    format::{Codec, LeadingBytes, SNIFF_LEN},
+    format::{Codec, LeadingBytes, SNIFF_LEN, transit},
 };
 
 /// Where packets are read from.
@@ -65,7 +66,7 @@ impl Content {
         let name = input.name();
         let path = match input {
             Input::File(path) | Input::Found(path) => path,
-            Input::Stdin => return Content::live(name, io::stdin(), scheduler),
+            Input::Stdin => return Content::live(name, StandardInput, scheduler),
         };
         let failed = |source| Error::Open { name: name.clone(), source };
         let file = File::open(path).map_err(failed)?;
@@ -81,7 +82,7 @@ impl Content {
             at: 0,
             source,
         })?;
-        if Codec::detect(map.bytes()).is_some() {
+        if Content::needs_spool(map.bytes()) {
             return Content::spool(name, file, scheduler, SpoolMode::Queued(rank));
         }
         Ok(Content { file: Some(file), ..Content::mapped(name, map) })
@@ -99,7 +100,7 @@ impl Content {
         bytes: Vec<u8>,
         scheduler: &Arc<SpoolScheduler>,
     ) -> Result<Content, Error> {
-        if Codec::detect(&bytes).is_some() {
+        if Content::needs_spool(&bytes) {
             let from = io::Cursor::new(bytes);
             return Content::spool(name, from, scheduler, SpoolMode::Immediate);
         }
@@ -116,6 +117,11 @@ impl Content {
             is_live: true,
             ..Content::spool(name, from, scheduler, SpoolMode::Immediate)?
         })
+    }
+
+    /// Whether an entire input has to be decompressed or restored, and so cannot be read in place.
+    pub(super) fn needs_spool(bytes: &[u8]) -> bool {
+        Codec::detect(bytes).is_some() || transit::needs_restoring(bytes)
     }
 
     /// Wraps bytes that need no decompression.

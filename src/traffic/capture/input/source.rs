@@ -13,6 +13,7 @@ use super::followed_file::FollowedFile;
 use super::limits::{self, LimitReport};
 use super::map::Map;
 use super::readahead::SharedReadahead;
+use super::restore::Repairs;
 use super::resync::Resync;
 use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolMode, SpoolProgress, SpoolScheduler};
 use crate::traffic::capture::{
@@ -238,6 +239,10 @@ impl Source {
     /// Records that a limit truncated this input.
     pub(crate) fn report_limit(&self, cause: &dyn fmt::Display) {
         self.limit_report.record(&self.name, cause);
+    }
+
+    pub(crate) fn repairs(&self) -> &Repairs {
+        &self.progress.repairs
     }
 
     pub(crate) fn resync(&self) -> &Resync {

@@ -10,6 +10,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use super::restore::{Repairs, Restorer};
 use super::{limits::LimitReport, map::Map, quota::SpoolQuota, spool_file::SpoolFile};
 use crate::traffic::capture::{WindowSize, format::Codec};
 
@@ -35,6 +36,7 @@ pub(crate) struct SpoolProgress {
     /// How much the reader had used when it last ran out of bytes.
     consumed: AtomicU64,
     requested: Condvar,
+    pub(super) repairs: Repairs,
 }
 
 /// How spooling ended.
@@ -269,7 +271,9 @@ impl SpoolWriter {
     }
 
     /// Copies all of `from`, publishing the progress after each chunk.
-    fn copy(&mut self, mut from: impl Read, failure: fn(io::Error) -> SpoolFailure) -> SpoolEnd {
+    fn copy(&mut self, from: impl Read, failure: fn(io::Error) -> SpoolFailure) -> SpoolEnd {
+        let progress = Arc::clone(&self.progress);
+        let mut from = Restorer::new(from, &progress.repairs);
         let mut chunk = vec![0; CHUNK_LEN];
         let mut has_slot = false;
         let end = loop {

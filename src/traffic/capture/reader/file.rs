@@ -7,7 +7,7 @@ use crate::traffic::capture::{
     format::{
         pcap::{FILE_HEADER_LEN, MAX_PACKET_LEN, PcapLayout, RecordHeader},
         pcapng::{PacketBlock, Section},
-        recovery,
+        recovery, transit,
     },
     input::{Readahead, Scan, Source},
 };
@@ -19,6 +19,9 @@ pub(super) use fast_path::BatchBounds;
 
 /// Notes reported per file; further ones would add no information.
 const MAX_NOTES: usize = 1000;
+
+/// How far from a damaged record tcpdump's summary is looked for: the length of a large packet.
+const SUMMARY_DISTANCE: usize = 1 << 16;
 
 /// A position between two packets of a file. It borrows nothing, so it can be kept while a pipe
 /// grows.
@@ -38,6 +41,10 @@ pub(super) struct FileReader {
     n_comments: usize,
     reported_no_time: bool,
     reported_truncation: bool,
+    /// Bytes of status messages that were skipped between and after the records.
+    text_len: usize,
+    /// Whether tcpdump's summary was found next to a damaged record.
+    has_summary_in_packet: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -112,6 +119,8 @@ impl FileReader {
             n_comments: 0,
             reported_no_time: false,
             reported_truncation: false,
+            text_len: 0,
+            has_summary_in_packet: false,
         }
     }
 
@@ -176,8 +185,10 @@ impl FileReader {
             };
             source.finish();
             if let Some(warning) = warning {
+                self.look_for_summary(source);
                 self.note(warning);
             }
+            self.report_transit(source);
             self.is_finished = true;
             if let Some(readahead) = &self.readahead {
                 readahead.release(source);
@@ -275,6 +286,9 @@ impl FileReader {
         rest: &'a [u8],
         complete: bool,
     ) -> Item<'a> {
+        if let Some(item) = self.skip_text(rest, complete) {
+            return item;
+        }
         let needs_header = Item::Needs(layout.header_len() as u64);
         let Some(header) = recovery::record_header(layout, rest) else {
             return needs_header;
@@ -317,6 +331,52 @@ impl FileReader {
         }
     }
 
+    /// Skips status messages that stand in place of a record or block; `None` if there are none.
+    fn skip_text(&mut self, rest: &[u8], complete: bool) -> Option<Item<'static>> {
+        let Some(len) = transit::status_text_len(rest, complete) else {
+            return Some(Item::Needs(rest.len() as u64 + 1));
+        };
+        self.text_len += len;
+        self.offset += len as u64;
+        (len > 0).then_some(Item::Other)
+    }
+
+    /// Checks whether tcpdump's summary explains the damage at the current offset. Without `-U`,
+    /// tcpdump prints it while a part of a packet is still buffered.
+    fn look_for_summary(&mut self, source: &Source) {
+        /// The summary may straddle the end that the record claims.
+        const OVERHANG: usize = 64;
+
+        if self.n_notes < MAX_NOTES {
+            let from = self.offset.saturating_sub(SUMMARY_DISTANCE as u64);
+            let near = source.bytes_from(from);
+            let near = near.get(..(self.offset - from) as usize + OVERHANG).unwrap_or(near);
+            self.has_summary_in_packet |=
+                memchr::memmem::find(near, transit::SUMMARY.as_bytes()).is_some();
+        }
+    }
+
+    /// Adds one note on all that happened to the file in transit.
+    fn report_transit(&mut self, source: &Source) {
+        let text_len = self.text_len + source.repairs().text_len();
+        let skipped = format!("skipped {text_len} bytes of text outside the packets");
+        let parts = [
+            (text_len > 0).then_some(skipped.as_str()),
+            source.repairs().has_line_endings().then_some(
+                "undid a conversion of LF to CRLF, as by a terminal (omit -t from kubectl or ssh)",
+            ),
+            self.has_summary_in_packet.then_some(
+                "tcpdump's standard error is mixed in where a packet is damaged (capture with \
+                 tcpdump -U -w - 2>/dev/null)",
+            ),
+        ];
+        let text = Vec::from_iter(parts.into_iter().flatten()).join("; ");
+        if !text.is_empty() {
+            let trouble = CaptureWarning::Comment { text, is_last: false };
+            self.notes.push(Note { place: FileOffset::new(self.file, 0), packet: 0, trouble });
+        }
+    }
+
     /// Skips invalid bytes up to the next record or block; `None` if the file ends without one.
     fn resync(
         &mut self,
@@ -327,6 +387,7 @@ impl FileReader {
     ) -> Option<Item<'static>> {
         match source.resync().scan(self.offset, rest, complete, is_start) {
             Scan::Found(len) => {
+                self.look_for_summary(source);
                 self.note(CaptureWarning::Skipped { len });
                 self.offset += len;
                 Some(Item::Other)

@@ -68,7 +68,7 @@ impl Member {
         let name = self.name.clone();
         match self.method {
             Method::Unsupported(why) => Err(Error::Refused { name, why }),
-            Method::Stored if self.crc.is_none() && Codec::detect(self.data.as_ref()).is_none() => {
+            Method::Stored if self.crc.is_none() && !Content::needs_spool(self.data.as_ref()) => {
                 Ok(Content::mapped(name, Map::Window(self.data)))
             }
             _ => match self.reader() {

@@ -48,7 +48,8 @@ impl FileReader {
         };
         if let Some(warning) = length_warning(header) {
             return self
-                .skip_to_block(section, source, rest, complete)
+                .skip_text(rest, complete)
+                .or_else(|| self.skip_to_block(section, source, rest, complete))
                 .unwrap_or(Item::Stop(warning));
         }
         let Some(block) = rest.get(..header.len as usize) else {

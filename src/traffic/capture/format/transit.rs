@@ -1,0 +1,190 @@
+//! Recognises what `2>&1`, a terminal or PowerShell did to a capture on its way to kafscope.
+//!
+//! `complete` says that the input has ended. Until then, a function that takes it returns `None`
+//! if it needs more bytes, so its answer does not depend on how the bytes arrive.
+
+use memchr::{memchr, memchr_iter, memmem};
+
+use super::pcap::{self, FILE_HEADER_LEN, PcapLayout};
+use super::{pcapng, recovery};
+
+/// The longest run of text that is skipped. A login banner fits.
+const MAX_TEXT_LEN: usize = 16 << 10;
+
+/// Enough bytes to detect either format, even with added carriage returns.
+const MAGIC_LEN: usize = 20;
+
+/// A shorter line of text could be the first bytes of a record header.
+const MIN_LINE_LEN: usize = 12;
+
+/// Each terminal adds a CR before every LF. `ssh -t host kubectl exec -t` can involve two.
+const MAX_TERMINALS: usize = 2;
+
+/// How much of a pcap file is searched for the first LF and the record that follows it.
+const MAX_PROBE_LEN: usize = 4 << 20;
+
+/// A part of the summary that tcpdump prints when it exits.
+pub(crate) const SUMMARY: &str = " received by filter";
+
+/// Phrases that tcpdump, dumpcap, ssh and kubectl write to standard error.
+const STATUS_PHRASES: [&str; 7] = [
+    SUMMARY,
+    "tcpdump: ",
+    "ackets captured",
+    "packet captured",
+    "onnection to ",
+    "command terminated with exit code",
+    "listening on ",
+];
+
+/// What follows any lines of text at the start of an input.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Start {
+    Capture { text_len: usize },
+    Other,
+}
+
+impl Start {
+    pub(crate) fn detect(bytes: &[u8], complete: bool) -> Option<Start> {
+        let text = leading_text(bytes);
+        let mut line_starts = [0].into_iter().chain(memchr_iter(b'\n', text).map(|at| at + 1));
+        let has_magic = |bytes: &[u8]| pcap::has_magic(bytes) || pcapng_returns(bytes).is_some();
+        match line_starts.find(|&at| bytes.get(at..).is_some_and(has_magic)) {
+            Some(text_len) => Some(Start::Capture { text_len }),
+            None => (complete || bytes.len() >= text.len() + MAGIC_LEN).then_some(Start::Other),
+        }
+    }
+}
+
+fn leading_text(bytes: &[u8]) -> &[u8] {
+    let is_text = |byte: &&u8| matches!(byte, b' '..|b'\t'| b'\n' | b'\r' | 0x1b);
+    let len = bytes.iter().take(MAX_TEXT_LEN).take_while(is_text).count();
+    bytes.get(..len).unwrap_or_default()
+}
+
+/// The number of CRs to remove before each LF for `bytes` to start a pcapng file.
+fn pcapng_returns(bytes: &[u8]) -> Option<usize> {
+    let bytes = bytes.get(..MAGIC_LEN).unwrap_or(bytes);
+    (0..=MAX_TERMINALS).find(|&n| pcapng::has_magic(&remove_returns(bytes, n)))
+}
+
+/// Removes up to `n` CRs before each LF.
+pub(crate) fn remove_returns(bytes: &[u8], n: usize) -> Vec<u8> {
+    let mut restored = Vec::with_capacity(bytes.len());
+    let mut from = 0;
+    for at in memchr_iter(b'\n', bytes) {
+        restored.extend_from_slice(trim_returns(bytes.get(from..at).unwrap_or_default(), n));
+        from = at;
+    }
+    restored.extend_from_slice(bytes.get(from..).unwrap_or_default());
+    restored
+}
+
+/// `bytes` without up to `n` final CRs.
+pub(crate) fn trim_returns(bytes: &[u8], n: usize) -> &[u8] {
+    (0..n).fold(bytes, |bytes, _| bytes.strip_suffix(b"\r").unwrap_or(bytes))
+}
+
+/// The leading bytes that are the same whether or not a terminal has added CRs.
+pub(crate) fn before_line_ending(bytes: &[u8]) -> &[u8] {
+    let line = memchr(b'\n', bytes).and_then(|at| bytes.get(..at));
+    trim_returns(line.unwrap_or(bytes), MAX_TERMINALS)
+}
+
+/// Whether an entire input is a capture that has to be restored before it can be read.
+pub(crate) fn needs_restoring(bytes: &[u8]) -> bool {
+    match Start::detect(bytes, true) {
+        Some(Start::Capture { text_len }) => text_len > 0 || added_returns(bytes, true) > Some(0),
+        _ => false,
+    }
+}
+
+/// The number of CRs that terminals have provably added before each LF of a capture.
+///
+/// The magic number of pcapng contains LFs for this purpose. In pcap, the record with the first LF
+/// must have the wrong length as it is, and the right one without the CRs.
+pub(crate) fn added_returns(bytes: &[u8], complete: bool) -> Option<usize> {
+    if let Some(n) = pcapng_returns(bytes) {
+        return Some(n);
+    }
+    let complete = complete || bytes.len() >= MAX_PROBE_LEN;
+    let bytes = bytes.get(..MAX_PROBE_LEN).unwrap_or(bytes);
+    let n_returns = match memchr(b'\n', bytes) {
+        Some(at) => at - before_line_ending(bytes).len(),
+        None => return complete.then_some(0),
+    };
+    if n_returns == 0 {
+        return Some(0);
+    }
+    for n in 0..=n_returns {
+        let settled = if complete { bytes } else { trim_returns(bytes, n) };
+        match lengths_hold(&remove_returns(settled, n), complete) {
+            Some(true) => return Some(n),
+            None if !complete => return None,
+            _ => {}
+        }
+    }
+    Some(0)
+}
+
+/// Whether pcap records follow each other up to the one after the first LF, or to the end. `None`
+/// if the bytes end inside a record.
+fn lengths_hold(bytes: &[u8], complete: bool) -> Option<bool> {
+    let layout = PcapLayout::parse(bytes)?;
+    let (mut previous, mut rest) = bytes.split_at_checked(FILE_HEADER_LEN)?;
+    let mut last_time = 0;
+    loop {
+        // Bytes that are left over from a lengthened record must not pass for a line of text.
+        if rest.first().is_none_or(|&byte| byte.is_ascii_graphic() || !previous.ends_with(b"\r")) {
+            rest = rest.get(status_text_len(rest, complete)?..)?;
+        }
+        if rest.is_empty() {
+            return complete.then_some(true);
+        }
+        let header = recovery::record_header(layout, rest)?;
+        let is_trusted = layout.is_trusted(&header, last_time);
+        if !is_trusted || previous.contains(&b'\n') {
+            return Some(is_trusted);
+        }
+        (previous, rest) = rest.split_at_checked(layout.record_len(&header))?;
+        last_time = header.time;
+    }
+}
+
+/// The length of the status messages at the start of `bytes`, or 0 if there are none.
+pub(crate) fn status_text_len(bytes: &[u8], complete: bool) -> Option<usize> {
+    let mut text = leading_text(bytes);
+    if text.len() < bytes.len() {
+        let lines = text.split_inclusive(|&byte| byte == b'\n').rev();
+        let binary = lines.take_while(|line| line.len() < MIN_LINE_LEN || !line.ends_with(b"\n"));
+        text = text.get(..text.len() - binary.map(<[u8]>::len).sum::<usize>())?;
+    } else if !complete {
+        return None;
+    }
+    let has = |phrase: &&str| memmem::find(text, phrase.as_bytes()).is_some();
+    let is_status = !text.is_empty() && text.is_ascii() && STATUS_PHRASES.iter().any(has);
+    Some(if is_status { text.len() } else { 0 })
+}
+
+/// Whether `prefix` starts a little-endian capture that was decoded as text and written as UTF-16,
+/// UTF-8 or ASCII. The magic number is then lost, but the version after it survives.
+pub(crate) fn is_reencoded(prefix: &[u8]) -> bool {
+    const PCAP_VERSION: &[u8] = b"\x02\0\x04\0\0\0\0\0\0\0\0\0";
+    const PCAPNG_VERSION: &[u8] = b"\0\0M<+\x1a\x01\0\0\0";
+
+    if Start::detect(prefix, true) != Some(Start::Other) {
+        return false;
+    }
+    let prefix = prefix.get(..MAX_TEXT_LEN).unwrap_or(prefix);
+    let to_ascii = |&[low, high]: &[u8; 2]| if high == 0 && low.is_ascii() { low } else { b'?' };
+    let bytes = match prefix.strip_prefix(b"\xff\xfe") {
+        Some(units) => units.as_chunks().0.iter().map(to_ascii).collect(),
+        None => prefix.to_vec(),
+    };
+    let text = leading_text(&bytes);
+    let rest = bytes.get(text.len()..).unwrap_or_default();
+    let is_replaced = |text: &str| text.ends_with(|last: char| last == '?' || !last.is_ascii());
+    let is_pcap = rest.starts_with(PCAP_VERSION) && str::from_utf8(text).is_ok_and(is_replaced);
+    let has_blank_lines = memmem::find(&remove_returns(text, 1), b"\n\n\n").is_some();
+    is_pcap || has_blank_lines && memmem::find(rest, PCAPNG_VERSION).is_some_and(|at| at <= 2)
+}
