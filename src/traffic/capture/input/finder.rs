@@ -14,7 +14,7 @@ use crate::files::{is_pattern, matching_paths};
 use crate::platform::{FileId, file_id};
 use crate::traffic::capture::{
     Error, Format,
-    format::{ArchiveFormat, Codec, SNIFF_LEN},
+    format::{ArchiveFormat, Codec, SNIFF_LEN, transit::Start},
     may_be_capture,
 };
 
@@ -57,7 +57,7 @@ impl From<&[Input]> for FoundInputs {
 
 /// Prefix length that distinguishes files of the same name. It reaches the first packet's
 /// timestamp.
-const PREFIX_LEN: u64 = 40;
+const PREFIX_LEN: usize = 40;
 
 /// The extension appended to a capture's file name to name its bookmark file.
 pub const BOOKMARKS_EXTENSION: &str = "bookmarks";
@@ -133,12 +133,15 @@ impl Finder {
                 name => name.files().map(|(paths, _)| paths).unwrap_or_default(),
             };
             for path in paths {
-                let Ok((prefix, file)) = read_prefix(&path, PREFIX_LEN) else {
+                let Ok((mut prefix, file)) = read_prefix(&path, SNIFF_LEN) else {
                     continue;
                 };
-                let (Some(_), Ok(metadata)) = (Format::detect(&prefix), file.metadata()) else {
+                let (Some(Start::Capture { text_len }), Ok(metadata)) =
+                    (Start::detect(&prefix, true), file.metadata())
+                else {
                     continue;
                 };
+                prefix.truncate(text_len + PREFIX_LEN);
                 let (id, len) = (file_id(&file).ok(), metadata.len());
                 let is_known = self.known.get(&path).is_some_and(|known| {
                     id == known.id && len >= known.len && prefix.starts_with(&known.prefix)

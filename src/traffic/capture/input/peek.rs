@@ -48,9 +48,10 @@ impl StandardInput {
 impl Read for StandardInput {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut peeked = StandardInput::peeked();
-        match peeked.bytes.is_empty() && !peeked.complete {
-            true => io::stdin().read(buffer),
-            false => peeked.bytes.read(buffer),
+        if peeked.complete || !peeked.bytes.is_empty() {
+            return peeked.bytes.read(buffer);
         }
+        drop(peeked);
+        io::stdin().read(buffer)
     }
 }

@@ -347,7 +347,9 @@ impl FileReader {
         /// The summary may straddle the end that the record claims.
         const OVERHANG: usize = 64;
 
-        if self.n_notes < MAX_NOTES {
+        // A window may discard the bytes behind the reader at any time.
+        let has_window = source.max_record_len() < u64::MAX;
+        if self.n_notes < MAX_NOTES && !has_window {
             let from = self.offset.saturating_sub(SUMMARY_DISTANCE as u64);
             let near = source.bytes_from(from);
             let near = near.get(..(self.offset - from) as usize + OVERHANG).unwrap_or(near);
