@@ -36,7 +36,8 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         };
         let is_complete = connection.from_start
             && connection.counts.a.lost == 0
-            && connection.counts.a.packets > 0;
+            && connection.counts.a.packets > 0
+            && (connection.first.is_some() || connection.counts.b.lost == 0);
         if protocol == Protocol::Unknown && !is_complete {
             report_undetermined(client, n, findings);
             continue;

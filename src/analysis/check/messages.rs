@@ -61,8 +61,8 @@ pub(super) fn check(
         if !problems.is_empty()
             && let Some(exchange) = &index.exchange(n as usize)
         {
-            let is_accepted =
-                direction == Direction::Request && tolerated.accepts(index, exchange, &problems);
+            let is_accepted = direction == Direction::Request
+                && tolerated.accepts(session, index, exchange, &problems);
             let has_defect = !is_accepted && move_cause_to_front(&mut problems);
             let mut described = Vec::with_capacity(problems.len());
             for problem in problems {

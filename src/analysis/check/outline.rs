@@ -28,6 +28,10 @@ impl Outline {
         outline
     }
 
+    pub(super) fn is_null(&self, name: &str) -> bool {
+        self.0.iter().any(|(other, field)| *other == name && matches!(field, Field::Null))
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use super::{outline::Outline, problems::PathProblem};
 use crate::protocol::event::Code;
-use crate::protocol::schema::error_codes::*;
+use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::{Connection, Exchange, Index, Session};
 
 /// What a broker answers to a request that it cannot parse.
@@ -22,9 +22,11 @@ pub(super) struct Tolerated(HashSet<Deviation>);
 
 impl Tolerated {
     /// Whether all `problems` of a request are harmless and the broker accepted it. A request whose
-    /// response was not captured counts if the same deviations were accepted earlier.
+    /// response was not captured counts if the same deviations were accepted earlier, or are
+    /// librdkafka's padding.
     pub(super) fn accepts(
         &mut self,
+        session: &Session,
         index: &Index,
         exchange: &Exchange,
         problems: &[PathProblem],
@@ -38,7 +40,8 @@ impl Tolerated {
         if exchange.response.is_none() {
             let connection = index.connection(exchange.connection);
             return !connection.is_some_and(Connection::is_closed_by_server)
-                && keys.all(|key| self.0.contains(&key));
+                && (keys.all(|key| self.0.contains(&key))
+                    || is_padded_metadata(session, exchange, problems));
         }
         if index.errors(exchange).iter().any(|code| REJECTIONS.contains(code)) {
             return false;
@@ -48,12 +51,23 @@ impl Tolerated {
     }
 }
 
+/// Whether the only problem is the three bytes that remain when a null compact array of topics is
+/// written as an int32.
+fn is_padded_metadata(session: &Session, exchange: &Exchange, problems: &[PathProblem]) -> bool {
+    exchange.api_key() == ApiKey::METADATA
+        && matches!(problems, [only] if only.code == Code::TrailingBytes && only.span.len == 3)
+        && Outline::of_request(session, exchange).is_null("Topics")
+}
+
 /// Explains how the broker parsed an accepted request.
 pub(super) fn explanation(
     session: &Session,
     exchange: &Exchange,
     problem: &PathProblem,
 ) -> Option<String> {
+    if exchange.response.is_none() {
+        return Some(format!("Kafka {}", leniency(problem)?));
+    }
     let accepted = format!("the broker accepted the request: Kafka {}", leniency(problem)?);
     let outline = Outline::of_request(session, exchange);
     Some(if outline.is_empty() { accepted } else { format!("{accepted}, so it read {outline}") })

@@ -367,7 +367,7 @@ impl Overlap {
                 let _ = UNMARKED.exchange(session, index, &exchange, &mut |record: &Record<'_>| {
                     let from = record.provenance;
                     if from.partition == own.partition && from.topic == own.topic {
-                        hashes.push(record.content_hash());
+                        hashes.push(record.retry_hash());
                     }
                     ControlFlow::Continue(())
                 });

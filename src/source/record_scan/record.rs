@@ -40,6 +40,13 @@ impl Record<'_> {
     pub(crate) fn content_hash(&self) -> u64 {
         FixedState::default().hash_one((self.key, self.value))
     }
+
+    /// A hash of the key, value and headers. A client's own retry keeps the headers, whereas an
+    /// application that sends a record again may renew some, such as a trace id.
+    pub(crate) fn retry_hash(&self) -> u64 {
+        let add = |hash, header| FixedState::default().hash_one((hash, header));
+        self.headers.iter().fold(self.content_hash(), add)
+    }
 }
 
 /// What the records of one partition in a message, or of one segment, have in common.

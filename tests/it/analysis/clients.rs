@@ -200,7 +200,9 @@ fn a_record_counts_once_however_it_is_retried() {
             if sequence.is_some() && random.below(2) == 0 {
                 let is_lost = seed > 4 && random.below(2) == 0;
                 let again = values.iter().map(|value| value + 5 * usize::from(is_lost));
-                produce(&mut traffic, &Vec::from_iter(again), sequence, stored);
+                for _ in 0..=round % 3 {
+                    produce(&mut traffic, &Vec::from_iter(again.clone()), sequence, stored.clone());
+                }
                 n_lost += values.len() * usize::from(is_lost);
             }
         }
@@ -252,11 +254,27 @@ fn an_error_is_healed_only_by_a_success_for_its_partition() {
 }
 
 #[test]
+fn records_that_differ_only_in_a_header_are_not_retries() {
+    for (ids, n_lost) in [(["01", "01"], 0), (["01", "02"], 1)] {
+        let mut traffic = Traffic::new();
+        for id in ids {
+            let batch = json!({"producer_id": 7, "producer_epoch": 0, "base_sequence": 0,
+                "records": [{"value": "00", "headers": [{"key": "ce_id", "value": id}]}]});
+            let request = json!({"Acks": -1, "TopicData": [
+                {"Name": "orders", "PartitionData": [{"Records": [batch]}]}]});
+            let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [{}]}]});
+            traffic.exchange(1, "shop", ("Produce", 9), &request, &response);
+        }
+        assert_eq!(count(&only_account(&traffic), "records_lost"), n_lost);
+    }
+}
+
+#[test]
 fn a_line_starts_with_what_the_client_did_not_achieve() {
     let find = ("FindCoordinator", 3);
     for (requests, key_type, start) in [
         (&[METADATA][..], 0, "wrote nothing and read nothing"),
-        (&[find], 0, "never joined its group"),
+        (&[find], 0, "had not yet joined its group"),
         (&[find], 1, "wrote nothing"),
         (&[find, ("DescribeGroups", 3)], 0, "sent "),
         (&[find, ("JoinGroup", 5)], 0, "read nothing"),

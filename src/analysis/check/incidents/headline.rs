@@ -5,7 +5,7 @@
 
 use super::{
     incident::{Incident, RecordHarm},
-    kind::IncidentKind::*,
+    kind::{Impact, IncidentKind::*},
 };
 use crate::protocol::event::counted;
 
@@ -41,6 +41,9 @@ fn client_harm(incident: &Incident) -> Option<String> {
     Some(match incident.kind {
         Tls => format!("connections of {subject} failed"),
         SecurityMismatch => "connections were rejected".to_owned(),
+        AdvertisedListener if incident.impact == Impact::Waste => {
+            format!("{subject} may not have reached its brokers")
+        }
         AdvertisedListener => "requests did not reach their broker".to_owned(),
         NotForwarded => format!("connections to {subject} failed"),
         SkippedBroker => format!("a broker behind {subject} was not used"),

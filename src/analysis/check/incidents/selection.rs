@@ -51,7 +51,8 @@ pub(super) fn retain(
     let selected = selected_periods(affected, session, index, keep)
         .unwrap_or_else(|| window.map(|window| (Subject::Capture, window)).into_iter().collect());
     let is_affected = |incident: &Incident| {
-        let period = incident.period().unwrap_or(Period::ALWAYS);
+        let cited = incident.period().unwrap_or(Period::ALWAYS);
+        let period = incident.periods.iter().copied().fold(cited, Period::union);
         let mut periods = subjects_of(incident).filter_map(|subject| selected.get(&subject));
         periods.any(|selected| selected.overlaps(period))
     };

@@ -10,6 +10,8 @@ mod reasons;
 mod restarts;
 mod tls;
 
+use std::cell::OnceCell;
+
 use foldhash::HashSet;
 
 pub(crate) use connection::TcpConnection;
@@ -18,7 +20,10 @@ pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
-use crate::analysis::history::periods::{Period, Periods};
+use crate::analysis::history::{
+    periods::{Period, Periods},
+    topology::Topology,
+};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Close, Exchange, Index, Session};
 
@@ -69,9 +74,11 @@ impl<'a> Endings<'a> {
     pub(crate) fn of(session: &Session, index: &'a Index) -> Endings<'a> {
         let mut connections = TcpConnection::all(session, index);
         let mut restarts: Vec<Period> = Vec::new();
+        let topology = OnceCell::new();
+        let brokers = || topology.get_or_init(|| Topology::of_brokers(session, index));
         connections.sort_by_key(|connection| (connection.info.server, connection.tcp.start));
         for connections in connections.chunk_by_mut(|a, b| a.info.server == b.info.server) {
-            restarts.extend(restarts::explain(connections));
+            restarts.extend(restarts::explain(connections, brokers));
             declared::explain(session, connections);
             mismatch::explain(session, connections);
             reasons::explain(connections);

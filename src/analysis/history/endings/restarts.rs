@@ -4,9 +4,10 @@
 use std::collections::BTreeSet;
 
 use super::{Reason, TcpConnection};
-use crate::analysis::history::{defaults::REQUEST_TIMEOUT, periods::Period};
+use crate::analysis::history::{defaults::REQUEST_TIMEOUT, periods::Period, topology::Topology};
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
+use crate::source::session::Endpoint;
 
 /// The errors with which a running broker gives up a partition or group.
 pub(crate) const HANDOVER_ERRORS: &[&str] =
@@ -51,7 +52,10 @@ fn is_among(code: i16, names: &[&str]) -> bool {
 
 /// Marks the connections that a broker's controlled shutdowns closed or refused, and returns the
 /// periods of those restarts. `connections` are those to one server, in time order.
-pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
+pub(super) fn explain<'t>(
+    connections: &mut [TcpConnection<'_>],
+    topology: impl Fn() -> &'t Topology,
+) -> Vec<Period> {
     let stops = stops(connections);
     if stops.is_empty() {
         return Vec::new();
@@ -81,7 +85,16 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
         })
     };
     let shutdowns: Vec<_> = stops.into_iter().filter(is_controlled).collect();
+    let last_failed = connections.iter().rfind(|connection| connection.has_failed());
+    let moved = shutdowns
+        .last()
+        .filter(|stop| stop.back.is_none())
+        .zip(last_failed)
+        .and_then(|(stop, attempt)| relisted(topology(), attempt.server(), stop.time));
     for connection in connections {
+        if connection.has_failed() && moved.is_some_and(|time| connection.tcp.end > time + SPREAD) {
+            continue;
+        }
         let failed = connection.has_failed().then_some(connection.tcp.start);
         let time = connection.server_close().map(|(time, _)| time).or(failed);
         let earlier = shutdowns.partition_point(|stop| Some(stop.time) <= time);
@@ -97,6 +110,25 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) -> Vec<Period> {
         Period::new(stop.time - MAX_HANDOVER, stop.back.unwrap_or(stop.time) + MAX_HANDOVER)
     };
     shutdowns.iter().map(period).collect()
+}
+
+/// When Metadata again lists the broker that stopped at `server`, which may have a new address. If
+/// its node id is unknown, all brokers that were missing after the stop must be back.
+fn relisted(topology: &Topology, server: Endpoint, stopped: i64) -> Option<i64> {
+    let known = topology.broker_at(server, stopped);
+    let cluster = topology.first_listing(server)?.cluster();
+    let later = topology.snapshots_from(stopped - SPREAD).iter();
+    let mut later = later.filter(|snapshot| snapshot.cluster() == cluster);
+    let missing = later.find_map(|snapshot| {
+        let nodes = topology.brokers.addresses.keys().copied();
+        let candidates = nodes
+            .filter(|&node| node.cluster == cluster && known.is_none_or(|known| known == node));
+        let missing: Vec<_> = candidates.filter(|&node| snapshot.omits(node)).collect();
+        (!missing.is_empty()).then_some(missing)
+    })?;
+    let complete =
+        later.find(|snapshot| missing.iter().all(|&node| snapshot.listener(node).is_some()))?;
+    Some(complete.time)
 }
 
 /// Finds each time that a server closed a connection and fell silent on all other connections.

@@ -4,7 +4,7 @@
 //! A broker compares only the producer id, the epoch and the sequence numbers, and answers a match
 //! with the offset of the first batch. If the second has other records, they are lost.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     batches::{batches, partition_of, visit_records},
@@ -21,7 +21,7 @@ pub(crate) struct RepeatedAck {
     pub(crate) original: Position,
     pub(crate) at: Position,
     pub(crate) header: BatchOverview,
-    /// How many of its records the stored batch lacks; 0 for a retry.
+    /// How many of its records no earlier batch at this offset had; 0 for a retry.
     pub(crate) n_lost: usize,
 }
 
@@ -35,8 +35,10 @@ impl Offsets<'_> {
             acks.sort_by_key(|ack| (ack.offset, ack.time, ack.n));
             for same_offset in acks.chunk_by(|a, b| a.offset == b.offset) {
                 if let [original, later @ ..] = same_offset {
+                    let mut lost = BTreeSet::new();
                     for &at in later {
-                        let found = self.repeated_ack(session, index, partition, *original, at);
+                        let found =
+                            self.repeated_ack(session, index, partition, *original, at, &mut lost);
                         self.repeated_acks.extend(found);
                     }
                 }
@@ -44,6 +46,7 @@ impl Offsets<'_> {
         }
     }
 
+    /// `lost` collects the hashes of the lost records, so that their retries are not counted again.
     fn repeated_ack(
         &mut self,
         session: &Session,
@@ -51,6 +54,7 @@ impl Offsets<'_> {
         partition: Partition,
         original: Position,
         at: Position,
+        lost: &mut BTreeSet<u64>,
     ) -> Option<RepeatedAck> {
         let header = self.idempotent_header(index, partition, at)?;
         if self.idempotent_header(index, partition, original)? != header {
@@ -60,14 +64,17 @@ impl Offsets<'_> {
             let mut hashes = Vec::new();
             visit_records(session, index, ack.n, |record| {
                 if partition_of(&self.reader, record) == Some(partition) {
-                    hashes.push(record.content_hash());
+                    hashes.push(record.retry_hash());
                 }
             });
             hashes.sort_unstable();
             hashes
         });
-        let missing = sent.iter().filter(|hash| stored.binary_search(hash).is_err());
-        let n_lost = if stored.len() == sent.len() { missing.count() } else { 0 };
+        let is_new = |hash: &&u64| stored.binary_search(hash).is_err() && !lost.contains(*hash);
+        let is_comparable = stored.len() == sent.len();
+        let missing: Vec<_> = sent.iter().filter(|_| is_comparable).filter(is_new).collect();
+        let n_lost = missing.len();
+        lost.extend(missing);
         Some(RepeatedAck { partition, original, at, header, n_lost })
     }
 

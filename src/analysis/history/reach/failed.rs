@@ -74,6 +74,7 @@ impl<'a> Attempts<'_, 'a> {
         let earlier = snapshots.iter().copied().take_while(|snapshot| snapshot.time <= start);
         let mut snapshot = earlier.filter(names_server).last()?;
         let mut listeners = snapshot.listeners_at(server);
+        let mut since = snapshot.time;
         if let Some(node) = self.history.topology.broker_at(server, start) {
             // The broker may have been missing from the last response.
             snapshot = snapshots.iter().copied().rfind(|snapshot| {
@@ -81,6 +82,17 @@ impl<'a> Attempts<'_, 'a> {
                     && snapshot.listeners_at(server).iter().any(|listener| listener.node == node)
             })?;
             listeners = snapshot.listener(node).into_iter().collect();
+            since = snapshot.time;
+        } else if self.was_reached {
+            // The address may belong to a broker that returns to Metadata during the attempts.
+            let end = self.failed.last()?.tcp.start;
+            let mut later = snapshots.iter().filter(|later| (start..=end).contains(&later.time));
+            if let Some(fuller) =
+                later.find(|later| later.listeners_at(server).len() > listeners.len())
+            {
+                snapshot = fuller;
+                listeners = snapshot.listeners_at(server);
+            }
         }
         if listeners.iter().any(|listener| listener.address.is_none()) {
             listeners = self.unreached(listeners, start)?;
@@ -94,7 +106,7 @@ impl<'a> Attempts<'_, 'a> {
                 return None;
             }
         }
-        self.drop_excused(&listeners, snapshot.time)?;
+        self.drop_excused(&listeners, since)?;
         let has_timeout =
             self.failed.iter().any(|attempt| attempt.tcp.handshake == Handshake::TimedOut);
         (has_timeout || self.failed.len() >= MIN_REFUSALS).then(|| Miss {
@@ -165,8 +177,14 @@ impl<'a> Attempts<'_, 'a> {
         if served.any(|other| other.server() == self.server && other.last_heard() > Some(back)) {
             return None;
         }
-        self.failed.retain(|attempt| attempt.tcp.start > back);
-        let times = self.failed.iter().map(|attempt| attempt.tcp.start);
+        self.failed.retain(|attempt| attempt.tcp.end > back);
+        // An attempt that timed out ends with a retransmitted SYN, which is a retry too.
+        let mut times = BTreeSet::new();
+        for attempt in &self.failed {
+            times.insert(attempt.tcp.start);
+            times.extend((attempt.tcp.handshake == Handshake::TimedOut).then_some(attempt.tcp.end));
+        }
+        let times = times.into_iter().filter(|&time| time > back);
         let elapsed = self.failed.last()?.tcp.end.saturating_sub(back);
         outlasts_retries(times, elapsed, Resolution::Unresolved).then_some(())
     }

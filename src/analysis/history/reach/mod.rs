@@ -1,13 +1,14 @@
 //! Whether each client reached the brokers that it needs, reached others, failed or never tried.
 //!
 //! Invariant: a port that several brokers advertise identifies none of them, and a missing attempt
-//! counts only if the capture would have shown it.
+//! is certain only if the capture would have shown it.
 
 mod failed;
 mod misrouted;
 mod rejections;
 mod served;
 mod untried;
+mod wrong_node;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -56,8 +57,12 @@ pub(crate) enum MissKind<'a> {
     SharedAddress { rejected: Vec<Exchange> },
     /// The brokers' host names led the client to another broker, which rejected its requests.
     ReachedAnother { rejected: Vec<Exchange> },
-    /// The client kept looking the brokers up, and opened no connection to them.
-    NeverTried { lookups: Vec<Exchange> },
+    /// The client kept looking the brokers up, and the capture has no connection to them.
+    NeverTried {
+        lookups: Vec<Exchange>,
+        /// Whether a capture filter, or the place of the capture, could hide such a connection.
+        may_be_filtered: bool,
+    },
 }
 
 impl<'a> Reach<'a> {
@@ -71,6 +76,7 @@ impl<'a> Reach<'a> {
         let mut rejections = rejections::collect(history, &rejected);
         let mut misses = failed::find(history, &served, &clients);
         misses.extend(misrouted::find(history, &served, &clients, &rejected, &mut rejections));
+        misses.extend(wrong_node::find(history, &served, &clients));
         misses.extend(untried::find(history, &served, &clients));
         Reach { served, misses, rejections }
     }

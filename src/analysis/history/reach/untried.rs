@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use foldhash::HashMap;
 
-use super::{Clients, Miss, MissKind, Served, is_for_any_broker, named_coordinator};
+use super::{Clients, Miss, MissKind, Served, is_for_any_broker, named_coordinator, wrong_node};
 use crate::analysis::history::{
     Absence, History,
     endings::TcpConnection,
@@ -58,13 +58,31 @@ pub(super) fn find<'a>(
                 && listeners.iter().any(|listener| listener.port == other.server().port)
         });
         let gaps = history.capture_gaps();
-        let would_be_seen = (gaps.is_taken_on(host)
-            || brokers.iter().all(|&node| served.is_captured(node)))
-            && !gaps.hides_most_of(&Absence { period, client: Some(host), server: None });
-        let kind = MissKind::NeverTried { lookups };
-        (would_be_seen && !may_have_tried).then_some(Miss { listing, listeners, kind })
+        let may_be_filtered =
+            !gaps.is_taken_on(host) && !brokers.iter().all(|&node| served.is_captured(node));
+        let is_hidden = gaps.hides_most_of(&Absence { period, client: Some(host), server: None })
+            || may_have_worked(history, connections, &brokers, lookups.len());
+        let kind = MissKind::NeverTried { lookups, may_be_filtered };
+        (!is_hidden && !may_have_tried).then_some(Miss { listing, listeners, kind })
     });
     misses.collect()
+}
+
+/// Whether a client's uncaptured requests may be work for one of `brokers`, rather than a few more
+/// lookups at a bootstrap address.
+fn may_have_worked(
+    history: &History<'_>,
+    connections: &[&TcpConnection<'_>],
+    brokers: &BTreeSet<Node>,
+    n_lookups: usize,
+) -> bool {
+    let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
+    let unknown: Vec<_> = exchanges.filter(|exchange| exchange.api.is_none()).collect();
+    unknown.len() * MIN_LOOKUPS > n_lookups
+        || unknown.iter().any(|sent| {
+            let node = history.topology.broker_of(sent.connection, sent.server(), sent.time());
+            node.is_some_and(|node| brokers.contains(&node))
+        })
 }
 
 /// The brokers that a client needs and its successful lookups of them, in time order. Returns `None`
@@ -74,14 +92,21 @@ fn needs(
     clients: &Clients<'_, '_>,
     connections: &[&TcpConnection<'_>],
 ) -> Option<(BTreeSet<Node>, Vec<Exchange>)> {
-    let exchanges = || connections.iter().flat_map(|connection| connection.exchanges());
+    let exchanges = || {
+        connections
+            .iter()
+            .flat_map(|connection| connection.exchanges())
+            .filter(|sent| sent.api.is_some())
+    };
     // Any broker gives out a producer id, but a transactional id needs its coordinator.
     let is_idempotent_start = |exchange: &Exchange| {
         exchange.api_key() == ApiKey::INIT_PRODUCER_ID
             && fields(history.session, exchange, Direction::Request)
                 .is_some_and(|request| request.text("TransactionalId").is_none())
     };
-    if !exchanges().all(|sent| is_for_any_broker(sent.api_key()) || is_idempotent_start(&sent)) {
+    if !exchanges().all(|sent| is_for_any_broker(sent.api_key()) || is_idempotent_start(&sent))
+        || exchanges().any(|sent| wrong_node::is_rejected(history, &sent))
+    {
         return None;
     }
     let (mut brokers, mut lookups): (BTreeSet<_>, Vec<_>) = exchanges()

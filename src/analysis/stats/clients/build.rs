@@ -17,6 +17,7 @@ use crate::analysis::history::{
     offsets::{ClientKey, JumpCause},
     periods::{Period, Periods},
 };
+use crate::protocol::event::SECOND;
 use crate::protocol::event::{Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, NameId, PartitionReader, PartitionRules, Session};
@@ -62,6 +63,10 @@ struct Draft {
     membership: Membership,
     connected: Vec<Period>,
 }
+
+/// How long a healthy client may take to join its group, whose members must each notice the
+/// rebalance at a heartbeat and then rejoin.
+const MAX_STARTUP: i64 = 10 * SECOND;
 
 /// How far a client got with a group.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -361,6 +366,9 @@ impl Draft {
             Membership::AskedToJoin => true,
             Membership::None | Membership::Served => false,
         };
+        let appeared = self.requests.first().map_or(i64::MIN, |&(time, _)| time);
+        let is_starting = reader.capture_end.saturating_sub(appeared) < MAX_STARTUP
+            && self.connected.iter().any(|period| period.end == i64::MAX);
         let mut finish =
             |transfer, direction| reader.finish(transfer, direction, client, &self.requests);
         let connected: Periods = self.connected.into_iter().collect();
@@ -370,6 +378,7 @@ impl Draft {
             fates,
             errors: self.errors.finish(|code| !unhealed.contains(&code)),
             has_failed_to_join: has_failed_to_join && is_complete,
+            is_starting,
             requests,
             last_request: self.requests.last().map(|&(_, api)| api),
             connected: connected.within(Period::ALWAYS).collect(),

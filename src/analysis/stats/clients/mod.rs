@@ -57,6 +57,8 @@ pub(crate) struct Activity {
     pub(crate) groups: BTreeSet<String>,
     /// Whether the client looked for a group's coordinator or asked to join, and was never a member.
     pub(crate) has_failed_to_join: bool,
+    /// Whether the client appeared shortly before the capture ended, and was still connected.
+    pub(crate) is_starting: bool,
     /// How often the client fetched from before the offset that it or its group had reached.
     pub(crate) n_rewinds: u64,
     /// By how many offsets in total.

@@ -16,6 +16,7 @@ const BALANCER: u8 = 100;
 const BYSTANDER: u8 = 2;
 const NOT_LEADER_OR_FOLLOWER: i16 = 6;
 const NOT_COORDINATOR: i16 = 16;
+const REBOOTSTRAP_REQUIRED: i16 = 129;
 
 /// Broker N advertises `kafka-N`, starts at 10.0.1.N and leads partition N - 1 of `orders`.
 struct Cluster {
@@ -282,4 +283,85 @@ fn list_and_coverage_count_neither_the_balancer_nor_a_controller() {
         brokers,
         [("10.0.1.100:9092", None), ("10.0.1.1:9092", Some(1)), ("10.0.1.3:9092", Some(3))]
     );
+}
+
+#[test]
+fn a_capture_of_the_bootstrap_address_alone_names_both_explanations() {
+    let mut cluster = Cluster::new(3, &[]);
+    for _ in 0..2 {
+        cluster.bootstrap_repeatedly(BALANCER, 1_000);
+    }
+    cluster.net.assert_healthy();
+    let report = kafscope(&["check", "-"], &cluster.net.file).stdout;
+    assert!(report.starts_with("note [advertised-listener]"), "{report}");
+    assert!(report.contains("never tried, or the capture's filter"), "{report}");
+    assert!(!report.contains("create one producer"), "{report}");
+}
+
+#[test]
+fn a_lost_lookup_does_not_hide_that_a_client_never_tried() {
+    let mut cluster = Cluster::new(2, &[1, 2]);
+    cluster.bootstrap_repeatedly(BALANCER, 1_000);
+    let mut socket = cluster.bootstrap(BALANCER);
+    let len = cluster.net.file.len();
+    let response = cluster.net.ask(&mut socket, METADATA, &json!({}));
+    cluster.net.file.truncate(len);
+    cluster.net.packet(&mut socket, SERVER, ".", &response);
+    cluster.net.close(&mut socket, CLIENT);
+    let findings = cluster.net.findings();
+    assert!(findings.iter().any(|found| found["kind"] == "advertised-listener"), "{findings:#?}");
+}
+
+#[test]
+fn a_rejected_node_id_is_reported_unless_the_client_recovers() {
+    for (next, is_recovery) in [(("shop", 1), false), (("shop", 2), true), (("standby", 1), true)] {
+        let mut cluster = Cluster::new(2, &[1, 2]);
+        cluster.bootstrap(BALANCER);
+        for (server, (name, id), error) in
+            [(1, ("shop", 2), REBOOTSTRAP_REQUIRED), (next.1, next, 0)]
+        {
+            let mut socket = cluster.net.connect(server, PORT);
+            let request = json!({"ClientSoftwareName": "app", "ClientSoftwareVersion": "1",
+                "ClusterId": name, "NodeId": id});
+            cluster.net.call(
+                &mut socket,
+                ("ApiVersions", 5),
+                &request,
+                &json!({"ErrorCode": error}),
+            );
+            cluster.run(3);
+        }
+        if is_recovery {
+            cluster.net.assert_healthy();
+        } else {
+            cluster.assert_says("1 request meant for kafka-2:9092 reached the wrong broker:");
+        }
+    }
+}
+
+#[test]
+fn timeouts_at_a_brokers_old_address_are_not_part_of_its_shutdown() {
+    let mut cluster = Cluster::new(2, &[1]);
+    let mut other = cluster.bootstrap(1);
+    cluster.write(&mut other, 1, 0);
+    let mut socket = cluster.net.connect(2, PORT);
+    cluster.write(&mut socket, 2, NOT_LEADER_OR_FOLLOWER);
+    cluster.running.pop();
+    cluster.net.close(&mut socket, SERVER);
+    cluster.metadata(&mut other);
+    cluster.run(5);
+    cluster.running.push(2);
+    for _ in 0..2 {
+        let attempt = cluster.net.socket(2, PORT);
+        for mut retransmission in [attempt; 5] {
+            cluster.net.packet(&mut retransmission, CLIENT, "S", &[]);
+            cluster.run(1);
+            cluster.metadata(&mut other);
+        }
+    }
+    cluster.assert_says("cannot reach kafka-2:9092");
+    let endings = cluster.json(&["stats", "--by", "endings"]);
+    assert_eq!(endings.iter().filter(|row| row["reason"] == "shutdown").count(), 1, "{endings:#?}");
+    let report = kafscope(&["check", "-"], &cluster.net.file).stdout;
+    assert!(report.contains("timed out connecting to 10.0.1.2:9092 twice"), "{report}");
 }

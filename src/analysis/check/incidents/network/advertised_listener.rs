@@ -8,13 +8,19 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        incident::Incident,
+        kind::{Impact, IncidentKind},
+        phrases::list,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
     defaults::BROKER_SESSION_TIMEOUT,
     reach::{Miss, MissKind},
 };
 use crate::protocol::event::{MILLISECOND, counted, duration, times};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange};
 
 pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<Incident> {
@@ -36,7 +42,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<
             MissKind::ReachedAnother { rejected } => {
                 incidents.push(reached_another(traffic, miss, rejected));
             }
-            MissKind::NeverTried { lookups } => incidents.push(never_tried(traffic, miss, lookups)),
+            MissKind::NeverTried { lookups, may_be_filtered } => {
+                incidents.push(never_tried(traffic, miss, lookups, *may_be_filtered));
+            }
         }
     }
     incidents.extend(failed.values().map(|misses| failed_attempts(traffic, misses)));
@@ -141,12 +149,15 @@ fn shared_address(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange])
 
 fn reached_another(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange]) -> Incident {
     let servers = rejected.iter().map(Exchange::server).collect();
+    let (within, them) = match rejected {
+        [_] => (String::new(), "it"),
+        _ => (format!(" in {}", duration(span(rejected))), "them"),
+    };
     Incident {
         summary: format!(
-            "{} meant for {} reached the wrong broker in {}: {} rejected them",
+            "{} meant for {} reached the wrong broker{within}: {} rejected {them}",
             counted(rejected.len(), "request"),
             list(addresses(miss)),
-            duration(span(rejected)),
             broker_names(traffic, &servers, miss.listing.time()),
         ),
         advice: "make each broker's name resolve to that broker on the client's host: check its \
@@ -156,7 +167,12 @@ fn reached_another(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange]
     }
 }
 
-fn never_tried(traffic: &Traffic<'_>, miss: &Miss<'_>, lookups: &[Exchange]) -> Incident {
+fn never_tried(
+    traffic: &Traffic<'_>,
+    miss: &Miss<'_>,
+    lookups: &[Exchange],
+    may_be_filtered: bool,
+) -> Incident {
     let check = if miss.listeners.iter().any(|listener| listener.address.is_none()) {
         "resolve those names"
     } else {
@@ -167,17 +183,28 @@ fn never_tried(traffic: &Traffic<'_>, miss: &Miss<'_>, lookups: &[Exchange]) -> 
         Evidence::field(exchange, field, "no connection to the broker follows".to_owned())
     };
     let mut incident = of_exchanges(traffic, miss, lookups, lookup);
+    let brokers = list(addresses(miss));
+    let outcome = if may_be_filtered {
+        format!(
+            "the capture has no connection to {brokers}: either the client never tried, or the \
+             capture's filter or location hides that traffic"
+        )
+    } else {
+        format!("never connected to {brokers}, and neither wrote nor read anything")
+    };
     incident.summary = format!(
-        "looked up its brokers {} in {}, but never connected to {}, and neither wrote nor \
-         read anything",
+        "looked up its brokers {} in {}, but {outcome}",
         times(lookups.len()),
         duration(span(lookups)),
-        list(addresses(miss)),
     );
     incident.advice = format!(
         "check that the client's host can {check}; if it cannot, set advertised.listeners on the \
          brokers to addresses that it can use"
     );
+    if may_be_filtered {
+        incident.impact = Impact::Waste;
+        incident.advice += "; to rule out the capture, take it on that host with no address filter";
+    }
     incident.figures = figures(miss.listeners.len(), 0, span(lookups));
     incident
 }
@@ -214,7 +241,10 @@ fn cite_listing(
 }
 
 fn rejection(exchange: &Exchange) -> Evidence {
-    let detail = "rejected by a broker that is not the leader or coordinator";
+    let detail = match exchange.api_key() {
+        ApiKey::API_VERSIONS => "rejected by a broker with another node id or cluster id",
+        _ => "rejected by a broker that is not the leader or coordinator",
+    };
     Evidence::field(exchange, FieldRef::error(None), detail.to_owned())
 }
 

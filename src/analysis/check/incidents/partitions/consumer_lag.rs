@@ -311,11 +311,16 @@ fn lag(
     // A total over several partitions is wrong if the capture missed a rebalance that moved one of
     // them to another member.
     let is_total = affected.len() > lagging.len();
-    let other_commits = (is_marginal || is_total).then_some(Absence {
-        period: Period::new(start, end),
-        client: None,
-        server: None,
-    });
+    // Either would show between the consumer and the brokers that it told its positions.
+    let connections =
+        evidence.iter().filter_map(|piece| traffic.index.connection(piece.connection?));
+    let paths: BTreeSet<_> = connections.map(|info| (info.client.addr, info.server)).collect();
+    let other_commits =
+        paths.into_iter().filter(|_| is_marginal || is_total).map(|(client, server)| Absence {
+            period: Period::new(start, end),
+            client: Some(client),
+            server: Some(server),
+        });
     let consumed = consumed.round() as i64;
     let produced = produced.round() as i64;
     let mut scope = traffic.scope_without_topics(&exchanges);
@@ -344,7 +349,7 @@ fn lag(
             ("produced_per_second", produced),
             ("consumed_per_second", consumed),
         ],
-        absences: other_commits.into_iter().collect(),
+        absences: other_commits.collect(),
         ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence).naming(worst?.1)
     };
     Some(Lag { incident, partitions: affected, gained: to.saturating_sub(from) })

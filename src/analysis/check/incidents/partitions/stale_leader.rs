@@ -13,7 +13,10 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     defaults::RETRY_BACKOFF,
+    offsets::latest,
+    periods::Period,
     reach::{LeaderHistory, LeaderUpdate},
+    retries::Resolution,
     topology::TopicPartition,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
@@ -86,8 +89,11 @@ fn episodes(
             }
         }
         let mut numbers: Vec<u32> = rejected.iter().map(|exchange| exchange.n).collect();
-        for (update, stale) in stale.into_values() {
-            if stale.len() >= MIN_REQUESTS {
+        for (next_idx, (update, stale)) in stale {
+            let returned = changes
+                .get(next_idx)
+                .filter(|next| node.is_some_and(|node| next.leader == Some(node.id)));
+            if stale.len() >= MIN_REQUESTS && !is_early(traffic, partition, &stale, returned) {
                 episodes.push(StaleRequests {
                     partition: partition.clone(),
                     update,
@@ -98,6 +104,30 @@ fn episodes(
         }
     }
     episodes
+}
+
+/// Whether the `rejected` requests came just before their broker led the partition again, as a
+/// response (`returned`) or an accepted write shows. A client can learn of an election before the
+/// elected broker does.
+fn is_early(
+    traffic: &Traffic<'_>,
+    partition: &TopicPartition,
+    rejected: &[Exchange],
+    returned: Option<&LeaderUpdate>,
+) -> bool {
+    let [first, .., last] = rejected else { return false };
+    let soon = Period::new(
+        last.time(),
+        first.time().saturating_add(Resolution::Unresolved.min_duration()),
+    );
+    let offsets = traffic.history.offsets();
+    let server = first.server();
+    returned.is_some_and(|update| soon.contains(update.time))
+        || offsets.logs.iter().any(|(&(broker, at), log)| {
+            (broker, at.index) == ((server.addr, server.port), partition.index)
+                && latest(&log.appends, soon.end).is_some_and(|append| soon.contains(append.time))
+                && offsets.identity(at) == *partition
+        })
 }
 
 /// The leader updates that change which broker the client should use, in time order.

@@ -9,13 +9,17 @@ use super::{
     outcomes::Target,
     recent_requests::RecentRequests,
     refusals::{Diagnosis, diagnose},
-    streaks::{Failure, Streak, absence, incident, longest, streaks},
+    streaks::{Failure, Streak, absence, incident, longest, persist, streaks},
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, libraries::Library, settings::Setting, traffic::Traffic,
 };
-use crate::analysis::history::defaults::MAX_IN_FLIGHT;
+use crate::analysis::history::{
+    defaults::MAX_IN_FLIGHT,
+    endings::{Reason, is_handover},
+    retries::Resolution,
+};
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -43,7 +47,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers { traffic, requests: RecentRequests::default() };
     let mut by_code: BTreeMap<_, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
-    for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
+    for mut streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
+        drop_handover(traffic, &mut streak);
         // Errors from a restarting broker are ignored: the successful retry goes to another broker,
         // which the capture may lack.
         let is_restart = |failure: &Failure| {
@@ -62,6 +67,32 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         .into_iter()
         .map(|((code, _), (verdict, streaks))| report(traffic, code, verdict, streaks))
         .collect()
+}
+
+/// Drops the first failures of a streak if they sent the producer to a broker that may not have been
+/// captured. A broker that rejects writes as it gives up a partition at 5 s, and again as it takes
+/// it back at 40 s, has not rejected them for 35 s.
+fn drop_handover(traffic: &Traffic<'_>, streak: &mut Streak<'_>) {
+    let is_retry = |earlier: &Failure, later: &Failure| {
+        later.sent.saturating_sub(earlier.answered) < Resolution::Unresolved.min_duration()
+    };
+    let first = streak.failures.chunk_by(is_retry).next().unwrap_or_default();
+    let n_first = first.len();
+    if n_first == streak.failures.len()
+        || persist(first, false)
+        || !first.iter().all(|failure| is_handover(failure.code))
+    {
+        return;
+    }
+    let exchange = first.last().and_then(|last| last.exchange(traffic));
+    let connection = exchange.and_then(|last| traffic.endings.connection(last.connection));
+    let served = &traffic.history.reach().served;
+    if served.n_seen < served.n_listed
+        || connection.is_some_and(|connection| connection.ending.reason == Some(Reason::Shutdown))
+    {
+        streak.failures.drain(..n_first);
+        streak.message = None;
+    }
 }
 
 /// The error code under which a partition's consecutive failures are reported; `None` if the

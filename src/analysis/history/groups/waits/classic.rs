@@ -29,11 +29,18 @@ pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
     // Do not blame the session timeout of a member whose LeaveGroup may be among uncaptured bytes.
     waits.retain(|wait| {
         let member = wait.member.and_then(|member_idx| group.members.get(member_idx));
-        wait.holdup != Holdup::Session || member.is_some_and(|member| !member.has_gaps)
+        wait.holdup != Holdup::Session || member.is_some_and(|member| !may_have_left(member, index))
     });
     let generations = group.epoch_events();
     waits.extend(generations.filter_map(|(epoch, events, _)| search.for_leader(epoch, events)));
     waits
+}
+
+/// Whether a member's connection may lack bytes after the member's last captured request.
+fn may_have_left(member: &Member, index: &Index) -> bool {
+    let timeline = member.last_request.and_then(|(connection, _)| index.timeline(connection));
+    let last_gap = timeline.and_then(|timeline| timeline.jumps.last());
+    member.has_gaps && last_gap.is_none_or(|gap| *gap.end() > member.last)
 }
 
 struct WaitSearch<'g> {

@@ -214,6 +214,8 @@ impl<'s> UnreadSearch<'s> {
             // If the group keeps fetching, the broker is withholding records that are not committed
             // or replicated yet.
             _ if self.is_fetched(partition, middle) => return None,
+            // A response that was only partly captured may have delivered the records.
+            OwnershipState::Assigned if self.is_requested(partition, middle) => return None,
             OwnershipState::Assigned if self.is_delegated(partition) => return None,
             OwnershipState::Assigned if self.is_own_output(partition, ownership, last) => {
                 return None;
@@ -385,6 +387,16 @@ impl<'s> UnreadSearch<'s> {
         connections.any(|&(_, connection)| {
             let mut times = [period.start, period.end].into_iter();
             times.any(|time| self.offsets.is_fetching(connection, partition, time))
+        })
+    }
+
+    /// Whether the group asked for the partition in the last [`MIN_WAIT`] of `period`.
+    fn is_requested(&self, partition: Partition, period: Period) -> bool {
+        let since = period.start.max(period.end.saturating_sub(MIN_WAIT));
+        self.attribution.fetches_of(self.group, partition).iter().any(|&(_, connection)| {
+            let positions = self.offsets.fetched.get(&(connection, partition));
+            let last = positions.and_then(|positions| latest(positions, period.end));
+            last.is_some_and(|last| last.time >= since)
         })
     }
 

@@ -1,6 +1,9 @@
 //! Sums up a client in one line: what it achieved, then the facts that are least ordinary.
 
-use std::cmp::Reverse;
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::clients::{
@@ -60,6 +63,9 @@ type Fact = (Rank, String);
 impl Summary {
     pub(super) fn of(activity: &Activity, length: Length) -> Summary {
         let mut facts = errors(activity, length);
+        // A client that cannot connect also gets errors, which matter less.
+        let worst = facts.iter().map(|&(rank, _)| rank).max().unwrap_or(Rank::Common);
+        facts.splice(..0, failed_attempts(activity).map(|(rank, text)| (rank.max(worst), text)));
         facts.extend(backward_moves(activity, length));
         facts.extend(repeats(activity, length));
         facts.extend(pauses(activity));
@@ -171,6 +177,8 @@ fn other_work(activity: &Activity, length: Length) -> Fact {
     let has_sent = |api| activity.requests.contains_key(&api);
     let (rank, outcome) = if activity.is_incomplete {
         return (Rank::Steady, format!("sent {requests}"));
+    } else if activity.has_failed_to_join && activity.is_starting {
+        (Rank::Common, "had not yet joined its group".to_owned())
     } else if activity.has_failed_to_join {
         (Rank::Unusual, "never joined its group".to_owned())
     } else if !activity.groups.is_empty() {
@@ -335,34 +343,84 @@ fn is_notable(activity: &Activity, pause: &Pause) -> bool {
     length >= MIN_PAUSE && (is_irregular || is_asking) && !activity.is_follower
 }
 
+fn is_failed_attempt(end: ConnectionEnd, ends: &EndCount) -> bool {
+    matches!(end, ConnectionEnd::Refused | ConnectionEnd::Unanswered)
+        && ends.n_in_shutdown < ends.count
+}
+
+/// The failures to connect that no controlled shutdown explains.
+fn failed_attempts(activity: &Activity) -> impl Iterator<Item = Fact> {
+    let failed = activity.ends.iter().filter(|&(&end, ends)| is_failed_attempt(end, ends));
+    failed.filter_map(|(&end, ends)| ending(activity, end, ends))
+}
+
+/// How connections ended, apart from the [`failed_attempts`].
 fn endings(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
-    let all = activity.ends.iter();
-    let shown =
-        all.filter(move |(_, ends)| length == Length::Full || ends.n_in_shutdown < ends.count);
-    shown.filter_map(|(&end, ends)| ending(activity, end, ends))
+    let all = activity.ends.iter().filter(|&(&end, ends)| !is_failed_attempt(end, ends));
+    let shown = all.filter(move |(_, ends)| is_shown(ends, length));
+    shown.filter_map(|(&end, ends)| ending(activity, end, ends)).chain(protocols(activity, length))
+}
+
+fn is_shown(ends: &EndCount, length: Length) -> bool {
+    length == Length::Full || ends.n_in_shutdown < ends.count
+}
+
+fn rank_of_failures(ends: &EndCount) -> Rank {
+    if ends.count >= MIN_REPEATS { Rank::Setback } else { Rank::Unusual }
+}
+
+/// Another program on the client's host may have made a connection that has no client id.
+fn host_prefix(activity: &Activity) -> &'static str {
+    if activity.requests.is_empty() { "" } else { "its host " }
+}
+
+/// The connections of each other protocol, such as undecrypted TLS, and who closed how many.
+fn protocols(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
+    use {ConnectionEnd::*, Stage::*};
+    let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (&end, ends) in &activity.ends {
+        let (name, close) = match end {
+            ClosedByBroker(Speaking(name)) => (name, Some((rank_of_failures(ends), "broker"))),
+            ClosedByClient(Speaking(name)) => (name, Some((Rank::Common, "client"))),
+            Open(Speaking(name)) => (name, None),
+            _ => continue,
+        };
+        by_name.entry(name).or_default().push((ends, close.filter(|_| is_shown(ends, length))));
+    }
+    by_name.into_iter().map(|(name, parts)| {
+        let total: u64 = parts.iter().map(|(ends, _)| ends.count).sum();
+        let servers: BTreeSet<_> = parts.iter().flat_map(|(ends, _)| &ends.servers).collect();
+        let mut text = format!(
+            "{}had {} with {name} to {}",
+            host_prefix(activity),
+            counted(total, "connection"),
+            names(servers.iter(), "broker"),
+        );
+        let mut worst = Rank::Steady;
+        for (ends, close) in parts {
+            let Some((rank, closer)) = close else { continue };
+            let share = if ends.count < total { format!("{} ", ends.count) } else { String::new() };
+            text += &format!(", {share}closed by the {closer}");
+            worst = worst.max(rank);
+        }
+        (worst, text)
+    })
 }
 
 fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fact> {
     use {ConnectionEnd::*, Stage::*};
     let connections = counted(ends.count, "connection");
     let servers = names(ends.servers.iter(), "broker");
-    let rank = if ends.count >= MIN_REPEATS { Rank::Setback } else { Rank::Unusual };
+    let rank = rank_of_failures(ends);
     let is_frequent = ends.count >= MIN_CLOSES_PER_BROKER * ends.servers.len() as u64
         && ends.count > activity.connected.len() as u64;
     let is_long = ends.waits.last() >= Some(&MIN_WAIT);
-    // Another program on the client's host may have made a connection that has no client id.
-    let host = if activity.requests.is_empty() { "" } else { "its host " };
-    let spoke = |protocol| format!("{host}had {connections} with {protocol} to {servers}");
+    let host = host_prefix(activity);
     Some(match end {
         Refused => (rank, format!("{host}was refused by {servers} {}", times(ends.count))),
         Unanswered => {
             (rank, format!("{host}timed out connecting to {servers} {}", times(ends.count)))
         }
-        ClosedByBroker(Speaking(name)) => (rank, format!("{}, closed by the broker", spoke(name))),
-        ClosedByClient(Speaking(name)) => {
-            (Rank::Common, format!("{}, closed by the client", spoke(name)))
-        }
-        Open(Speaking(name)) => (Rank::Steady, spoke(name)),
         ClosedByBroker(Awaiting(api)) => {
             (rank, format!("{servers} closed {connections} {}", into_request(api, ends)))
         }
@@ -378,7 +436,7 @@ fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fa
         Open(Awaiting(api)) => {
             (Rank::Setback, format!("{api} to {servers} still unanswered after {}", waits(ends)))
         }
-        ClosedByClient(_) | Open(After(_)) => return None,
+        ClosedByBroker(Speaking(_)) | ClosedByClient(_) | Open(_) => return None,
     })
 }
 
@@ -422,7 +480,7 @@ fn presence(activity: &Activity, length: Length) -> Option<Fact> {
     {
         parts.push(format!("reconnected at {}", clock(last.start, SECOND)));
     }
-    let mut endings = endings(activity, length);
+    let mut endings = endings(activity, length).chain(failed_attempts(activity));
     let is_clean = n_visits < MIN_REPEATS && endings.all(|(rank, _)| rank <= Rank::Common);
     if left < i64::MAX && !is_clean {
         let api = activity.last_request?;

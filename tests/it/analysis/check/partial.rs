@@ -1,0 +1,105 @@
+//! A partial view of the traffic neither invents a finding nor withdraws one that it cannot refute.
+
+use serde_json::json;
+
+use crate::support::{
+    network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
+    program::kafscope,
+    recording::{Recording, incidents},
+};
+
+const NOT_LEADER_OR_FOLLOWER: i16 = 6;
+
+fn write(net: &mut Network, socket: &mut Socket, error: i16) {
+    let request = json!({"Acks": 1, "TopicData": [{"Name": "orders", "PartitionData": [
+        {"Records": [{"records": [{"value": "00"}]}]}]}]});
+    let response = json!({"Responses": [
+        {"Name": "orders", "PartitionResponses": [{"ErrorCode": error}]}]});
+    net.call(socket, ("Produce", 9), &request, &response);
+    net.wait(300);
+}
+
+fn report(capture: &[u8]) -> String {
+    kafscope(&["check", "-"], capture).stdout
+}
+
+#[test]
+fn a_leader_that_leaves_and_returns_may_reject_writes_briefly() {
+    for n_rejections in [5, 30] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9092);
+        net.exchange(&mut socket, METADATA, &metadata(&[1, 2], 1));
+        write(&mut net, &mut socket, NOT_LEADER_OR_FOLLOWER);
+        net.exchange(&mut socket, METADATA, &metadata(&[1, 2], 2));
+        net.wait(35_000);
+        for _ in 0..n_rejections {
+            write(&mut net, &mut socket, NOT_LEADER_OR_FOLLOWER);
+        }
+        write(&mut net, &mut socket, 0);
+        if n_rejections == 5 {
+            net.assert_healthy();
+        } else {
+            net.only("stale-leader");
+        }
+    }
+}
+
+#[test]
+fn a_lost_fin_is_not_another_protocol() {
+    let mut net = Network::new();
+    net.bootstrap(1, 9092);
+    let mut socket = net.connect(1, 9092);
+    net.packet(&mut socket, CLIENT, "F.", &[]);
+    let len = net.file.len();
+    net.packet(&mut socket, SERVER, "F.", &[]);
+    net.file.truncate(len);
+    net.packet(&mut socket, CLIENT, ".", &[]);
+    let report = report(&net.file);
+    assert!(report.contains("examined") && !report.contains("[not-kafka]"), "{report}");
+}
+
+#[test]
+fn only_librdkafkas_padding_is_tolerated_without_a_response() {
+    for n_extra in [2, 3] {
+        let mut net = Network::new();
+        let mut socket = net.bootstrap(1, 9092);
+        // Metadata 13 with an empty client id and a null array of topics.
+        let mut request = vec![0, 0, 0, 15 + n_extra, 0, 3, 0, 13, 0, 0, 0, 9];
+        request.resize(19 + usize::from(n_extra), 0);
+        net.packet(&mut socket, CLIENT, ".", &request);
+        let expected = if n_extra == 3 { "note [irregular]" } else { "error [malformed]" };
+        assert!(report(&net.file).contains(expected), "{}", report(&net.file));
+    }
+}
+
+#[test]
+fn a_window_inside_a_wait_keeps_it() {
+    let pcap = Recording::read("kafkajs-4.4.0-rebalance-wait.pcap.zst").to_pcap();
+    let report = report(&pcap);
+    let when = report.lines().find(|line| line.contains("when:")).unwrap();
+    let (_, end) = when.rsplit_once(' ').unwrap();
+    let (last_second, _) = end.split_once('.').unwrap();
+    let until = format!("{last_second}.001");
+    let found = incidents(&["--since", last_second, "--until", &until, "-"], &pcap);
+    assert!(found.iter().any(|incident| incident["kind"] == "rebalance-wait"), "{found:#?}");
+}
+
+#[test]
+fn a_snap_length_does_not_make_a_consumer_stop_fetching() {
+    let mut recording = Recording::read("librdkafka-4.4.0-stuck-consumer-large-response.pcap.zst");
+    for packet in &mut recording.packets {
+        packet.frame.truncate(1_500);
+    }
+    let report = report(&recording.to_pcap());
+    assert!(report.contains("[snap-cut]") && !report.contains("stopped fetching"), "{report}");
+}
+
+#[test]
+fn a_packet_lost_before_a_members_last_request_cannot_hide_its_leave() {
+    let whole = Recording::read("kafkajs-4.4.0-rebalance-wait.pcap.zst");
+    for lost_idx in 20..40 {
+        let mut lossy = whole.clone();
+        lossy.packets.remove(lost_idx);
+        assert!(report(&lossy.to_pcap()).contains("[rebalance-wait]"), "{lost_idx}");
+    }
+}
