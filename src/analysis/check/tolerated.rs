@@ -18,7 +18,11 @@ type Deviation = (Option<(i16, i16)>, String, String);
 
 /// The deviations from the protocol that brokers have accepted so far in the capture.
 #[derive(Default)]
-pub(super) struct Tolerated(HashSet<Deviation>);
+pub(super) struct Tolerated {
+    accepted: HashSet<Deviation>,
+    /// Whether a broker has rejected a deviation, so that Kafka's leniency cannot be assumed.
+    has_strict_broker: bool,
+}
 
 impl Tolerated {
     /// Whether all `problems` of a request are harmless and the broker accepted it. A request whose
@@ -40,13 +44,14 @@ impl Tolerated {
         if exchange.response.is_none() {
             let connection = index.connection(exchange.connection);
             return !connection.is_some_and(Connection::is_closed_by_server)
-                && (keys.all(|key| self.0.contains(&key))
-                    || is_padded_metadata(session, exchange, problems));
+                && (keys.all(|key| self.accepted.contains(&key))
+                    || !self.has_strict_broker && is_padded_metadata(session, exchange, problems));
         }
         if index.errors(exchange).iter().any(|code| REJECTIONS.contains(code)) {
+            self.has_strict_broker = true;
             return false;
         }
-        self.0.extend(keys);
+        self.accepted.extend(keys);
         true
     }
 }

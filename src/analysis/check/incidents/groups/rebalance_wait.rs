@@ -129,7 +129,12 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
         // A leave would have come in place of the next heartbeat.
         Holdup::Session => {
             let last = member?.last.min(wait.period.start);
-            silence(traffic, member?, Period::new(last, last.saturating_add(REBALANCE_NOTICE)))
+            // A gap in the coordinator's responses alone cannot hide it.
+            let connection = traffic.endings.connection(member?.last_request?.0)?;
+            let harmless =
+                connection.tcp.jumps.last().filter(|_| connection.info.counts.a.lost == 0);
+            let start = harmless.map_or(last, |gap| last.max(gap.end().saturating_add(1)));
+            silence(traffic, member?, Period::new(start, last.saturating_add(REBALANCE_NOTICE)))
         }
         Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period),
         Holdup::Rejoin | Holdup::Sync | Holdup::Unseen | Holdup::Topics(_) => None,

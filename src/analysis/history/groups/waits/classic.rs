@@ -36,11 +36,13 @@ pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
     waits
 }
 
-/// Whether a member's connection may lack bytes after the member's last captured request.
+/// Whether the capture may lack bytes that a member sent after its last captured request.
 fn may_have_left(member: &Member, index: &Index) -> bool {
-    let timeline = member.last_request.and_then(|(connection, _)| index.timeline(connection));
-    let last_gap = timeline.and_then(|timeline| timeline.jumps.last());
-    member.has_gaps && last_gap.is_none_or(|gap| *gap.end() > member.last)
+    member.last_request.is_some_and(|(n, _)| {
+        let last_gap = index.timeline(n).and_then(|timeline| timeline.jumps.last());
+        index.connection(n).is_some_and(|connection| connection.counts.a.lost > 0)
+            && last_gap.is_none_or(|gap| *gap.end() > member.last)
+    })
 }
 
 struct WaitSearch<'g> {

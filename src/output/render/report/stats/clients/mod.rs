@@ -1,6 +1,7 @@
 //! What each client did, for the end of `check`, for `stats --by client` and for the TUI.
 
 mod json;
+mod lists;
 mod recovery;
 mod summary;
 

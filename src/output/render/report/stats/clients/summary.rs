@@ -5,10 +5,10 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use crate::analysis::model::escape_unquoted;
+use super::lists::{commonest, names};
 use crate::analysis::stats::clients::{
-    Activity, ConnectionEnd, EndCount, Pause, RequestCounts, Stage, Transfer, is_overhead,
-    is_preliminary, is_transient, retry_api,
+    Activity, ConnectionEnd, EndCount, Pause, Stage, Transfer, is_preliminary, is_transient,
+    retry_api,
 };
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
@@ -488,24 +488,4 @@ fn presence(activity: &Activity, length: Length) -> Option<Fact> {
     }
     let rank = if n_visits >= MIN_REPEATS { Rank::Unusual } else { Rank::Common };
     (!parts.is_empty()).then(|| (rank, parts.join(", ")))
-}
-
-/// The counts of up to `limit` APIs, such as `12 Metadata, 3 Heartbeat`.
-fn commonest(requests: &RequestCounts, limit: usize) -> String {
-    let mut counts: Vec<_> = requests.iter().map(|(&api, &count)| (api, count)).collect();
-    if counts.iter().any(|&(api, _)| !is_overhead(api)) {
-        counts.retain(|&(api, _)| !is_overhead(api));
-    }
-    counts.sort_by_key(|&(_, count)| Reverse(count));
-    counts.truncate(limit);
-    let parts: Vec<_> = counts.iter().map(|(api, count)| format!("{count} {api}")).collect();
-    parts.join(", ")
-}
-
-/// One or two escaped names, or else their number.
-fn names(names: impl ExactSizeIterator<Item = impl ToString>, noun: &str) -> String {
-    if names.len() > 2 {
-        return counted(names.len(), noun);
-    }
-    names.map(|name| escape_unquoted(&name.to_string())).collect::<Vec<_>>().join(" and ")
 }
