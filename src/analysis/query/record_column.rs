@@ -201,6 +201,9 @@ impl RecordColumn {
                 RecordValue::Json(json) if is_guess(*bytes, row) => {
                     RecordValue::Text(format!("(guess) {json}").into())
                 }
+                RecordValue::Exact(part) if is_guess(*bytes, row) => {
+                    RecordValue::Text(format!("(guess) {part}").into())
+                }
                 // Nothing else in the row tells one type of metadata record from another.
                 RecordValue::Json(json) if *fields == F::ValueFields => match row.metadata_type() {
                     Some(name) => RecordValue::Text(format!("{name} {json}").into()),
@@ -210,11 +213,11 @@ impl RecordColumn {
             },
             Source::Path(payload, steps, kept) => match row.parts(*payload, kept) {
                 Some(root) => {
-                    let found = steps.iter().try_fold(root, |json, step| match json {
-                        Json::Array(elements) => elements.get(step.parse::<usize>().ok()?),
-                        json => json.get(step),
+                    let found = steps.iter().try_fold(root, |part, step| match part.json {
+                        Json::Array(_) => part.get(step.parse::<usize>().ok()?),
+                        _ => part.get(step),
                     });
-                    found.map_or(RecordValue::Null, RecordValue::Json)
+                    found.map_or(RecordValue::Null, RecordValue::of_part)
                 }
                 None => RecordValue::Null,
             },

@@ -14,6 +14,7 @@ use crate::analysis::model::{
     ExchangeField as F, ExchangeFields, FieldValue, RecordRow, RecordValue,
 };
 use crate::protocol::schema::ApiKey;
+use crate::protocol::value_format::Number;
 use crate::source::session::{Exchange, Index, Session};
 
 /// A sort order. The sort is stable, and exchanges without a value come last in either direction.
@@ -32,6 +33,8 @@ pub struct SortKeys(Vec<(Key, usize)>);
 pub(crate) enum Key {
     Number(i64),
     Real(f64),
+    /// A number that fits neither of the above: the nearest double, and its digits.
+    Digits(f64, Box<str>),
     Text(String),
     Bytes(Vec<u8>),
     /// A sort key with several parts, which are compared lexicographically.
@@ -141,6 +144,9 @@ impl RecordSort {
                 first.map_or(Key::Missing, |(key, _)| bytes(key))
             }
             RecordValue::Json(json) => Key::from_json(json),
+            RecordValue::Exact(part) => {
+                part.digits().map_or_else(|| Key::Text(part.to_string()), Key::of_digits)
+            }
         }
     }
 
@@ -212,10 +218,24 @@ impl Key {
             Json::Bool(value) => Key::Number((*value).into()),
             Json::Number(number) => match number.as_i64() {
                 Some(number) => Key::Number(number),
+                None if number.is_u64() => Key::of_digits(&number.to_string()),
                 None => Key::Real(number.as_f64().unwrap_or_default()),
             },
             Json::String(text) => Key::Text(text.clone()),
             json => Key::Text(json.to_string()),
+        }
+    }
+
+    fn of_digits(digits: &str) -> Key {
+        digits.parse().map_or(Key::Missing, |nearest| Key::Digits(nearest, digits.into()))
+    }
+
+    fn number(&self) -> Option<Number<'_>> {
+        match self {
+            Key::Number(int) => Some(Number::Int((*int).into())),
+            Key::Real(float) => Some(Number::Float(*float)),
+            Key::Digits(nearest, digits) => Some(Number::Digits(*nearest, digits)),
+            _ => None,
         }
     }
 
@@ -225,16 +245,16 @@ impl Key {
             (Key::Number(a), Key::Number(b)) => a.cmp(b),
             (Key::Text(a), Key::Text(b)) => a.cmp(b),
             (Key::Bytes(a), Key::Bytes(b)) => a.cmp(b),
-            (Key::Real(a), Key::Real(b)) => a.total_cmp(b),
-            (Key::Number(a), Key::Real(b)) => (*a as f64).total_cmp(b),
-            (Key::Real(a), Key::Number(b)) => a.total_cmp(&(*b as f64)),
             (Key::Group(a), Key::Group(b)) => {
                 let mut members = a.iter().zip(b).map(|(a, b)| a.compare(b));
                 members.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
             }
             (Key::Text(_), _) => Ordering::Greater,
             (_, Key::Text(_)) => Ordering::Less,
-            _ => Ordering::Equal,
+            _ => {
+                let numbers = self.number().zip(other.number());
+                numbers.and_then(|(a, b)| a.compare(b)).unwrap_or(Ordering::Equal)
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::cli::{
     args::CheckArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -70,6 +70,7 @@ fn run_on_capture(
     let options =
         Options { extent, slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64) };
     let matches = Matches::new(filter.as_ref(), &session, &index);
+    warn_undecided(filter.as_ref(), output);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     let endings = Endings::of(&session, &index);
     if !index.is_empty() && !index.exchanges().any(|exchange| keep(&exchange)) {

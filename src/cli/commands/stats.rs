@@ -25,7 +25,7 @@ use crate::cli::{
     support::{
         capture_notes,
         entity_selection::EntitySelection,
-        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -120,6 +120,7 @@ fn run_on_capture(
         return Ok(Outcome::Failure);
     }
     let matches = Matches::new(filter.as_ref(), &session, &index);
+    warn_undecided(filter.as_ref(), output);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     if filter.is_some() && !index.exchanges().any(|exchange| keep(&exchange)) {
         note_no_match(filter.as_ref(), &index, output);

@@ -56,6 +56,22 @@ pub(in crate::cli) fn note_no_match(filter: Option<&Filter>, index: &Index, outp
     output.note(&format!("no exchanges match the filter ({total} total){period}"));
 }
 
+/// Warns about the exchanges that the filter could not decide. Call it after filtering.
+pub(in crate::cli) fn warn_undecided(filter: Option<&Filter>, output: &mut Output) {
+    warn_skipped(filter.map_or(0, Filter::n_undecided), "exchange", output);
+}
+
+/// Warns that a filter could not decide `count` exchanges or records, if any.
+pub(in crate::cli) fn warn_skipped(count: usize, noun: &str, output: &mut Output) {
+    if count > 0 {
+        let plural = if count == 1 { "" } else { "s" };
+        output.note(&format!(
+            "--filter: skipped {count} {noun}{plural} in which a comparison or calculation failed; \
+             if the types differ, convert with double(x) or string(x)"
+        ));
+    }
+}
+
 /// Warns that a filter on `topics` cannot match some exchanges by name.
 pub(in crate::cli) fn warn_unresolved(
     filter: Option<&Filter>,

@@ -5,11 +5,12 @@ use std::{borrow::Cow, ops::Range};
 use jiff::{SignedDuration, civil};
 use serde_json::{Map, Value as Json};
 
+use super::number::{Number, is_rounded, significant_digits};
 use crate::protocol::event::DAY;
 
 /// A decoded field. Its children lie within its range, in order and without overlap; any bytes
 /// between them are encoding overhead.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Field {
     /// Borrowed from a schema, or owned if it comes from the data.
     pub name: Cow<'static, str>,
@@ -38,7 +39,7 @@ pub(crate) enum Slot {
 }
 
 /// The value of a field.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Content {
     Null,
     Bool(bool),
@@ -101,13 +102,26 @@ impl Content {
         Content::Float(value.to_string().parse().unwrap_or(value.into()))
     }
 
-    /// The digits of a JSON number, if the nearest double has other significant digits.
+    /// The digits of a number that a double may round.
     pub(crate) fn digits_if_rounded(&self) -> Option<&str> {
-        let Content::JsonFloat(value, digits) = self else {
-            return None;
-        };
-        let shortest = format!("{value:e}");
-        (!significant_digits(digits).eq(significant_digits(&shortest))).then_some(digits)
+        match self {
+            Content::JsonFloat(value, digits) if is_rounded(*value, digits) => Some(digits),
+            Content::Decimal(digits) if short_decimal(digits).is_none() => Some(digits),
+            _ => None,
+        }
+    }
+
+    /// The value, if it is a finite number.
+    #[inline]
+    pub(crate) fn number(&self) -> Option<Number<'_>> {
+        match self {
+            Content::Int(int) | Content::Time(int, _) => Some(Number::Int((*int).into())),
+            Content::Uint(uint) => Some(Number::Int((*uint).into())),
+            Content::Float(float) if float.is_finite() => Some(Number::Float(*float)),
+            Content::JsonFloat(nearest, digits) => Some(Number::Digits(*nearest, digits)),
+            Content::Decimal(digits) => Number::parse(digits),
+            _ => None,
+        }
     }
 
     /// The member `name`; `None` unless it is one field that no other replaces or extends.
@@ -179,7 +193,7 @@ impl Content {
             Content::Float(value) if value.is_finite() => value.into(),
             // JSON cannot represent infinities or NaN.
             Content::Float(value) => value.to_string().into(),
-            Content::Decimal(digits) => decimal_json(digits),
+            Content::Decimal(digits) => short_decimal(&digits).unwrap_or_else(|| digits.into()),
             Content::Text(text) => text.into(),
             Content::Bytes(bytes) => hex(&bytes).into(),
             Content::Array(fields) => array(Vec::new(), slots(fields)),
@@ -213,10 +227,6 @@ impl Field {
             }
             _ => 1,
         }
-    }
-
-    pub(crate) fn into_json(self) -> Json {
-        self.content.into_json()
     }
 }
 
@@ -271,23 +281,15 @@ fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: V
     members.into()
 }
 
-/// A number, so that filters can compare it, unless that would lose digits.
-fn decimal_json(digits: String) -> Json {
+/// A decimal as a JSON number, unless that may lose digits.
+fn short_decimal(digits: &str) -> Option<Json> {
     if let Ok(integer) = digits.parse::<i64>() {
-        return integer.into();
+        return Some(integer.into());
     }
-    let n_digits = significant_digits(&digits).count();
-    match digits.parse::<f64>() {
-        Ok(number) if n_digits == 0 || number.is_normal() && n_digits <= f64::DIGITS as usize => {
-            number.into()
-        }
-        _ => digits.into(),
-    }
-}
-
-fn significant_digits(number: &str) -> impl Iterator<Item = u8> {
-    let mantissa = number.split(['e', 'E']).next().unwrap_or_default();
-    mantissa.trim_matches(['-', '0', '.']).bytes().filter(u8::is_ascii_digit)
+    let n_digits = significant_digits(digits).count();
+    let number = digits.parse::<f64>().ok()?;
+    let is_short = n_digits == 0 || number.is_normal() && n_digits <= f64::DIGITS as usize;
+    is_short.then(|| number.into())
 }
 
 fn hex(bytes: &[u8]) -> String {

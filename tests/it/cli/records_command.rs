@@ -3,6 +3,7 @@
 mod apache;
 mod formats;
 mod marks;
+mod numbers;
 
 use std::{fs, io::Write};
 

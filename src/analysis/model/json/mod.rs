@@ -289,7 +289,7 @@ impl Serialize for Embedded<'_> {
                         entry
                             .serialize_entry("value", &masked.unwrap_or_else(|_| HIDDEN.into()))?;
                     }
-                    Ok(json) => entry.serialize_entry("value", json)?,
+                    Ok(json) => entry.serialize_entry("value", &json.root())?,
                     Err(why) => {
                         entry.serialize_entry("error", why)?;
                         let mut value = JsonObject::new(tree);

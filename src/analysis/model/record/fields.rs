@@ -15,6 +15,7 @@ use crate::protocol::records::{
     Payload::{self, Key, Value},
 };
 use crate::protocol::schema::ApiKey;
+use crate::protocol::value_format::ExactPart;
 use crate::source::record_scan::{Headers, Mark, Marks, Outcome};
 
 use RecordField as F;
@@ -52,6 +53,17 @@ pub(crate) enum RecordValue<'a> {
     Marks(Marks),
     Headers(Headers<'a>),
     Json(&'a Json),
+    /// JSON with a number that [`Json`] cannot hold.
+    Exact(ExactPart<'a>),
+}
+
+impl<'a> RecordValue<'a> {
+    pub(crate) fn of_part(part: ExactPart<'a>) -> RecordValue<'a> {
+        match part.has_long_number() {
+            true => RecordValue::Exact(part),
+            false => RecordValue::Json(part.json),
+        }
+    }
 }
 
 /// What determines a field's value.
@@ -160,10 +172,10 @@ fields! {
         text(key.and_then(ControlType::of_key).map(control_name))
     };
     KeyType "key_type" Text, Sometimes, Decoded: type_name(row, Key);
-    KeyFields "key_fields" Json, Sometimes, Decoded: row.fields(Key).map_or(V::Null, V::Json);
+    KeyFields "key_fields" Json, Sometimes, Decoded: row.fields(Key).map_or(V::Null, V::of_part);
     KeyError "key_error" Text, Sometimes, Decoded: decode_error(row, Key);
     ValueType "value_type" Text, Sometimes, Decoded: type_name(row, Value);
-    ValueFields "value_fields" Json, Sometimes, Decoded: row.fields(Value).map_or(V::Null, V::Json);
+    ValueFields "value_fields" Json, Sometimes, Decoded: row.fields(Value).map_or(V::Null, V::of_part);
     ValueError "value_error" Text, Sometimes, Decoded: decode_error(row, Value);
     KeyGuess "key_guess" Bool, Sometimes, Decoded: V::Bool(row.is_guess(Key));
     ValueGuess "value_guess" Bool, Sometimes, Decoded: V::Bool(row.is_guess(Value));

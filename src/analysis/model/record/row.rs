@@ -10,7 +10,9 @@ use crate::protocol::decode::{control_value_format, structure};
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
-use crate::protocol::value_format::{self, Field, Literal, Projection, WHOLE, interpret};
+use crate::protocol::value_format::{
+    self, ExactJson, ExactPart, Field, Literal, Projection, WHOLE, interpret,
+};
 use crate::source::record_scan::{Mark, Record};
 
 /// Characters of an exception's message that precede the value in a table.
@@ -35,7 +37,7 @@ pub(crate) struct RecordRow<'a> {
 #[derive(Debug)]
 pub(super) struct Value {
     pub ty: &'static str,
-    pub fields: Json,
+    pub fields: ExactJson,
     /// Whether the format or the framing is a guess.
     pub is_guess: bool,
 }
@@ -86,13 +88,13 @@ impl<'a> RecordRow<'a> {
     }
 
     /// The fields of the key or value, if it has a known format and matches it.
-    pub(crate) fn fields(&self, payload: Payload) -> Option<&Json> {
-        Some(&self.decoded(payload)?.as_ref().ok()?.fields)
+    pub(crate) fn fields(&self, payload: Payload) -> Option<ExactPart<'_>> {
+        Some(self.decoded(payload)?.as_ref().ok()?.fields.root())
     }
 
     /// The decoded fields of a record's key or value. Fields outside the projection `kept` may be
     /// absent.
-    pub(crate) fn parts(&self, payload: Payload, kept: &Projection) -> Option<&Json> {
+    pub(crate) fn parts(&self, payload: Payload, kept: &Projection) -> Option<ExactPart<'_>> {
         let (all, parts) = match (payload, &self.parts) {
             (Payload::Key, [parts, _]) => (&self.key, parts),
             (Payload::Value, [_, parts]) => (&self.value, parts),
@@ -100,7 +102,9 @@ impl<'a> RecordRow<'a> {
         let address = std::ptr::from_ref(kept).addr();
         let decode = || (address, self.decode(payload, kept).map(Box::new));
         match all.get().is_none().then(|| parts.get_or_init(decode)) {
-            Some((own, parts)) if *own == address => Some(&parts.as_deref()?.as_ref().ok()?.fields),
+            Some((own, parts)) if *own == address => {
+                Some(parts.as_deref()?.as_ref().ok()?.fields.root())
+            }
             _ => self.fields(payload),
         }
     }
@@ -196,7 +200,7 @@ impl<'a> RecordRow<'a> {
                 let decoded = value_format::decode(topic, payload, bytes, headers, kept)?;
                 return Some(decoded.data.map(|field| Value {
                     ty: field.ty,
-                    fields: field.into_json(),
+                    fields: ExactJson::of(field.content),
                     is_guess: decoded.is_guess,
                 }));
             }
@@ -216,6 +220,6 @@ impl<'a> RecordRow<'a> {
             tree.set_secrecy(Secrecy::Show);
         }
         let fields = json_message(&tree, &DecodedAs::Structure(found.plan)).remove("value")?;
-        Some(Ok(Value { ty: found.plan.name, fields, is_guess: false }))
+        Some(Ok(Value { ty: found.plan.name, fields: fields.into(), is_guess: false }))
     }
 }

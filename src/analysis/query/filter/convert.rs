@@ -9,6 +9,8 @@ use cel::common::{
 use serde::ser::{Error as _, Impossible, Serialize, SerializeMap, SerializeSeq, Serializer};
 use serde_json::Error;
 
+use super::long_number::LongNumber;
+use crate::protocol::value_format::LONG_NUMBER;
 use crate::source::session::Projection;
 
 type Converted = Result<Box<dyn Val>, Error>;
@@ -110,7 +112,12 @@ impl<'p> Serializer for Converter<'p> {
         value.serialize(self)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: Name, value: &T) -> Converted {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: Name, value: &T) -> Converted {
+        if name == LONG_NUMBER
+            && let Some(number) = LongNumber::parse(&serde_json::to_string(value)?)
+        {
+            return Ok(Box::new(number));
+        }
         value.serialize(self)
     }
 

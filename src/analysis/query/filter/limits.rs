@@ -58,7 +58,7 @@ pub(super) fn with_parser_stack<T: Send>(
 
 /// Runs `evaluate` with enough stack for a tree of this `depth`, whichever thread calls.
 #[inline]
-pub(super) fn with_evaluator_stack(depth: usize, evaluate: impl Fn() -> bool + Sync) -> bool {
+pub(super) fn with_evaluator_stack<T: Send>(depth: usize, evaluate: impl Fn() -> T + Sync) -> T {
     if depth > MAX_INLINE_DEPTH
         && let Ok(result) = on_stack(depth * STACK_PER_LEVEL, &evaluate)
     {

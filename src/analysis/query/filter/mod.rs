@@ -7,6 +7,7 @@
 mod aliases;
 mod bytes_operands;
 mod clock;
+mod comparisons;
 mod constants;
 mod convert;
 mod correction;
@@ -16,6 +17,7 @@ mod functions;
 mod limits;
 mod lint;
 mod literal;
+mod long_number;
 mod objects;
 mod prefilter;
 mod quantifiers;
@@ -35,7 +37,10 @@ pub(crate) use literal::time_operand;
 pub use literal::{conjunction, text_literal, time_literal};
 pub(crate) use record::RecordFilter;
 
-use std::sync::Arc;
+use std::{
+    collections::HashSet,
+    sync::{Arc, Mutex},
+};
 
 use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver};
 
@@ -71,6 +76,8 @@ pub struct Filter {
     entities: Vec<Entity>,
     window: Window,
     warnings: Vec<QueryError>,
+    /// The exchanges that were rejected because of a [`Failure::Unusable`].
+    undecided: Mutex<HashSet<u32>>,
 }
 
 impl Filter {
@@ -102,6 +109,7 @@ impl Filter {
         let env = Arc::new(env);
         let mut context = Context::with_env(Arc::clone(&env));
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
+        comparisons::rewrite(&mut expr, &source_map, &mut context);
         fold(&mut expr, &source_map, &mut context)?;
         let mut entities = Vec::new();
         for entity in Entity::ALL {
@@ -110,12 +118,27 @@ impl Filter {
                 depth += ADDED_DEPTH;
             }
         }
-        Ok(Filter { expr, depth, context, dependencies, reads, entities, window, warnings })
+        Ok(Filter {
+            expr,
+            depth,
+            context,
+            dependencies,
+            reads,
+            entities,
+            window,
+            warnings,
+            undecided: Mutex::default(),
+        })
     }
 
     /// Warnings about conditions that no exchange can meet.
     pub fn warnings(&self) -> &[QueryError] {
         &self.warnings
+    }
+
+    /// How many exchanges have been rejected because a value could not be compared.
+    pub(crate) fn n_undecided(&self) -> usize {
+        self.undecided.lock().map_or(0, |undecided| undecided.len())
     }
 
     /// Whether the filter compares a timestamp.
@@ -179,37 +202,62 @@ impl Filter {
             state.assume_id(entity, id);
         }
         let may_decide = self.reads.has_index_values || !self.dependencies.decoded;
-        if may_decide && let Some(is_match) = self.evaluate(&state, None) {
+        let mut is_unusable = false;
+        let mut result = |state: &EvalState<'_>, body: Option<Direction>| {
+            let result = self.evaluate(state, body);
+            is_unusable |=
+                result == Err(Failure::Unusable) && state.decodes == self.dependencies.decoded;
+            result
+        };
+        if may_decide && let Ok(is_match) = result(&state, None) {
             return is_match;
         }
-        if !self.dependencies.decoded {
-            return false;
-        }
         state.decodes = true;
-        if !self.dependencies.either_message {
-            return self.evaluate(&state, None) == Some(true);
+        let is_match = match (self.dependencies.decoded, self.dependencies.either_message) {
+            (false, _) => false,
+            (true, false) => result(&state, None) == Ok(true),
+            // Evaluate the filter with `body` bound to the request, then to the response.
+            (true, true) => [Direction::Request, Direction::Response]
+                .into_iter()
+                .filter(|&direction| exchange.message(direction).is_some())
+                .any(|direction| result(&state, Some(direction)) == Ok(true)),
+        };
+        if !is_match
+            && is_unusable
+            && let Ok(mut undecided) = self.undecided.lock()
+        {
+            undecided.insert(exchange.n);
         }
-        // Evaluate the filter with `body` bound to the request, then to the response.
-        [Direction::Request, Direction::Response]
-            .into_iter()
-            .filter(|&direction| exchange.message(direction).is_some())
-            .any(|direction| self.evaluate(&state, Some(direction)) == Some(true))
+        is_match
     }
 
-    /// Evaluates the expression; `None` if the result is unknown or an error.
-    fn evaluate(&self, state: &EvalState<'_>, body: Option<Direction>) -> Option<bool> {
+    fn evaluate(&self, state: &EvalState<'_>, body: Option<Direction>) -> Result<bool, Failure> {
         let variables = Variables { state, body };
         evaluate(&self.expr, &self.context, &variables)
     }
+}
+
+/// Why an expression is neither true nor false.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    /// A value is missing, or not decoded yet.
+    Missing,
+    /// A value cannot be compared or computed with.
+    Unusable,
 }
 
 fn evaluate<'r>(
     expr: &IdedExpr,
     context: &Context<'_, 'r>,
     variables: &'r dyn VariableResolver,
-) -> Option<bool> {
+) -> Result<bool, Failure> {
     let mut scope = context.new_inner_scope();
     scope.set_variable_resolver(variables);
-    let value = Value::resolve_val(expr, &scope).ok()?;
-    value.downcast_ref::<CelBool>().map(|value| *value.inner())
+    let value = Value::resolve_val(expr, &scope).map_err(|error| {
+        match comparisons::is_unusable_value(&error) {
+            true => Failure::Unusable,
+            false => Failure::Missing,
+        }
+    })?;
+    value.downcast_ref::<CelBool>().map(|value| *value.inner()).ok_or(Failure::Missing)
 }

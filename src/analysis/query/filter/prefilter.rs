@@ -21,7 +21,7 @@ use super::{
 };
 use crate::analysis::model::RecordRow;
 use crate::protocol::records::Payload;
-use crate::protocol::value_format::{Content, LazyValue};
+use crate::protocol::value_format::{Content, ExactJson, LazyValue};
 use crate::source::record_scan::{Mark, Record};
 
 /// A record filter, split at its logical operators.
@@ -64,7 +64,7 @@ impl Prefilter {
                 may_combine_to(wanted, *quantity, operands.iter().map(may_be))
             }
             Prefilter::Simple(condition) => Scope::Record(record).allows(condition, wanted),
-            Prefilter::General(expr) => evaluate(expr, context, record) != Some(!wanted),
+            Prefilter::General(expr) => evaluate(expr, context, record).ok() != Some(!wanted),
         }
     }
 }
@@ -132,7 +132,7 @@ impl VariableResolver for LazyRecord<'_> {
             Step::Element(idx) => owner.elements()?.nth(usize::try_from(*idx).ok()?),
             Step::Any => None,
         });
-        Some(CowVal::Owned(to_cel(found?.scalar()?.into_json())))
+        Some(CowVal::Owned(to_cel(ExactJson::of(found?.scalar()?).root())))
     }
 }
 

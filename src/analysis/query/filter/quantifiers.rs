@@ -11,7 +11,9 @@ use cel::{
     common::ast::{CallExpr, ComprehensionExpr, Expr, LiteralValue, operators as op},
 };
 
-use super::{constants::operands, record_paths::RecordPaths, references::Step};
+use super::{
+    comparisons::accepted_orders, constants::operands, record_paths::RecordPaths, references::Step,
+};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::Content;
 
@@ -159,13 +161,7 @@ impl Condition {
                 let negated = Condition::of(call.args.first()?, element, paths)?;
                 return Some(Condition::Not(Box::new(negated)));
             }
-            op::EQUALS => Ordering::is_eq,
-            op::NOT_EQUALS => Ordering::is_ne,
-            op::LESS => Ordering::is_lt,
-            op::LESS_EQUALS => Ordering::is_le,
-            op::GREATER => Ordering::is_gt,
-            op::GREATER_EQUALS => Ordering::is_ge,
-            _ => return None,
+            name => accepted_orders(name)?,
         };
         let operand = |idx: usize| Operand::of(call.args.get(idx)?, element, paths);
         Some(Condition::Comparison(operand(0)?, accepts, operand(1)?))
@@ -240,20 +236,10 @@ impl Operand {
     }
 }
 
-/// Orders two strings, or two numbers that compare exactly.
+/// Orders two strings, or two numbers.
 pub(super) fn compare(left: &Content, right: &Content) -> Option<Ordering> {
-    let integer = |content: &Content| match *content {
-        Content::Int(int) | Content::Time(int, _) => Some(int),
-        Content::Uint(uint) => i64::try_from(uint).ok(),
-        _ => None,
-    };
-    let float = |content: &Content| match *content {
-        Content::Float(float) | Content::JsonFloat(float, _) => float.is_finite().then_some(float),
-        _ => i32::try_from(integer(content)?).ok().map(f64::from),
-    };
-    match (left, right, integer(left).zip(integer(right))) {
-        (Content::Text(left), Content::Text(right), _) => Some(left.cmp(right)),
-        (.., Some((left, right))) => Some(left.cmp(&right)),
-        _ => float(left)?.partial_cmp(&float(right)?),
+    match (left, right) {
+        (Content::Text(left), Content::Text(right)) => Some(left.cmp(right)),
+        _ => left.number()?.compare(right.number()?),
     }
 }

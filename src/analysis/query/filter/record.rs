@@ -2,7 +2,10 @@
 
 use std::{
     collections::HashMap,
-    sync::{Arc, OnceLock},
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
 };
 
 use cel::{
@@ -16,8 +19,10 @@ use cel::{
 };
 
 use super::{
+    Failure,
     aliases::{expand_aliases, record_alias, visit_scoped},
     clock::{self, TimeOfDay},
+    comparisons,
     constants::fold,
     convert::to_cel,
     correction::{Names, with_correction},
@@ -84,7 +89,9 @@ impl RecordFilter {
         let requirement = Requirement::of(&expr, &Scopes::default());
         let mut context = Context::with_env(Arc::new(env));
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
-        fold(&mut expr, &SourceMap { text, info }, &mut context)?;
+        let source_map = SourceMap { text, info };
+        comparisons::rewrite(&mut expr, &source_map, &mut context);
+        fold(&mut expr, &source_map, &mut context)?;
         let paths = RecordPaths::extract(&mut expr);
         let prefilter = Prefilter::of(&expr, &paths);
         let mut quantifiers = Quantifiers::default();
@@ -109,23 +116,31 @@ impl RecordFilter {
 
     /// Whether `record` matches. A missing value makes the expression false.
     pub(crate) fn matches(&self, record: &Record<'_>) -> bool {
-        self.matches_row(&RecordRow::new(record))
+        self.decide(&RecordRow::new(record)) == Some(true)
     }
 
-    /// Whether the record of `row` matches. A key or value that the filter decodes in full stays
-    /// cached in `row`.
-    pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
+    /// Whether the record of `row` matches; `None` if that depends on a value that cannot be
+    /// compared. A key or value that the filter decodes in full stays cached in `row`.
+    pub(crate) fn decide(&self, row: &RecordRow<'_>) -> Option<bool> {
         if self.requirement.as_ref().is_some_and(|requirement| !requirement.holds(row)) {
-            return false;
+            return Some(false);
         }
         let RecordPaths { key, value, .. } = &self.paths;
         let projected = RecordRow::projected(row.record, [key, value]);
         let row = if value.is_whole { row } else { &projected };
-        let variables = Variables { row, filter: self, walked: Default::default() };
+        let variables = Variables {
+            row,
+            filter: self,
+            walked: Default::default(),
+            has_unusable: AtomicBool::new(false),
+        };
         let decide = || {
             let lazy = LazyRecord::of(row, &self.paths, &variables);
-            lazy.is_none_or(|record| self.prefilter.may_be(true, &record, &self.context))
-                && evaluate(&self.expr, &self.context, &variables) == Some(true)
+            if lazy.is_some_and(|record| !self.prefilter.may_be(true, &record, &self.context)) {
+                return Some(false);
+            }
+            let result = variables.evaluate(&self.expr);
+            result.or_else(|| (!variables.has_unusable.load(Relaxed)).then_some(false))
         };
         with_evaluator_stack(self.depth, decide)
     }
@@ -175,9 +190,18 @@ struct Variables<'r> {
     filter: &'r RecordFilter,
     /// The record's decoded key and value, cached when an `exists` or `all` first reads them.
     walked: [OnceLock<Option<Field>>; 2],
+    has_unusable: AtomicBool,
 }
 
 impl Variables<'_> {
+    fn evaluate(&self, expr: &IdedExpr) -> Option<bool> {
+        let result = evaluate(expr, &self.filter.context, self);
+        if result == Err(Failure::Unusable) {
+            self.has_unusable.store(true, Relaxed);
+        }
+        result.ok()
+    }
+
     fn root(&self, payload: Payload) -> Option<&Content> {
         let (walked, kept) = match (payload, &self.walked) {
             (Payload::Key, [key, _]) => (key, &self.filter.paths.key),
@@ -211,7 +235,7 @@ impl Variables<'_> {
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
         let row: &'b RecordRow<'b> = self.row;
-        let RecordFilter { paths, quantifiers, context, .. } = self.filter;
+        let RecordFilter { paths, quantifiers, .. } = self.filter;
         if let Some(scalar) = self.scalar(name) {
             return Some(CowVal::Owned(scalar));
         }
@@ -220,7 +244,7 @@ impl VariableResolver for Variables<'_> {
         }
         if let Some((quantifier, expr)) = quantifiers.named(name) {
             let decision = quantifier.decide(&|payload| self.root(payload));
-            let holds = decision.or_else(|| evaluate(expr, context, self))?;
+            let holds = decision.or_else(|| self.evaluate(expr))?;
             return Some(CowVal::owned(CelBool::from(holds)));
         }
         if let Some(inferred) = row.record.provenance.inferred_topic.as_deref()
@@ -249,6 +273,7 @@ impl VariableResolver for Variables<'_> {
                 map([(&b"key"[..], Some(key)), (&b"value"[..], value)].into_iter())
             })),
             RecordValue::Json(json) => CowVal::Owned(to_cel(json)),
+            RecordValue::Exact(part) => CowVal::Owned(to_cel(part)),
         })
     }
 }

@@ -2,12 +2,11 @@
 //! variable, so that only the value at its end is converted to CEL.
 
 use cel::{IdedExpr, common::ast::Expr};
-use serde_json::Value as Json;
 
 use super::references::{Reference, Step, Usage, keep, visit};
 use crate::analysis::model::RecordRow;
 use crate::protocol::records::Payload;
-use crate::protocol::value_format::Projection;
+use crate::protocol::value_format::{ExactPart, Projection};
 
 #[derive(Default)]
 pub(super) struct RecordPaths {
@@ -50,9 +49,9 @@ impl RecordPaths {
     }
 
     /// The value of the variable `name`; `None` if it is not a path, or if `row` lacks that part.
-    pub(super) fn value<'r>(&self, name: &str, row: &'r RecordRow<'_>) -> Option<&'r Json> {
+    pub(super) fn value<'r>(&self, name: &str, row: &'r RecordRow<'_>) -> Option<ExactPart<'r>> {
         let (payload, steps) = self.named(name)?;
-        let root = row.fields(*payload).unwrap_or(&Json::Null);
+        let root = row.fields(*payload).unwrap_or(ExactPart::NULL);
         steps.iter().try_fold(root, |json, step| match step {
             Step::Member(name) => json.get(name),
             Step::Element(idx) => json.get(usize::try_from(*idx).ok()?),

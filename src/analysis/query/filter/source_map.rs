@@ -34,6 +34,12 @@ impl SourceMap<'_> {
         }
     }
 
+    /// The source of a literal, without any sign.
+    pub(super) fn token_text(&self, expr: &IdedExpr) -> &str {
+        let (start, stop) = self.info.offset_for(expr.id).unwrap_or_default();
+        self.text.get(start as usize..=stop as usize).unwrap_or_default()
+    }
+
     fn token(&self, expr: &IdedExpr) -> Range<usize> {
         let (start, stop) = self.info.offset_for(expr.id).unwrap_or_default();
         // The parser reports byte offsets.

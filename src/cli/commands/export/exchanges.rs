@@ -20,7 +20,7 @@ use crate::cli::{
     Outcome,
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
     support::{
-        filter::{note_no_match, resolve_word, selection, warn_unresolved},
+        filter::{note_no_match, resolve_word, selection, warn_undecided, warn_unresolved},
         indexing,
         output::{self, Output},
     },
@@ -113,6 +113,7 @@ pub(super) fn run(
         return Ok(outcome);
     }
     let mut numbers = selection.numbers_among(&session, &session.index(), ranges);
+    warn_undecided(selection.filter.as_ref(), output);
     if numbers.is_empty() {
         if outcome == Outcome::Success {
             note_no_match(selection.filter.as_ref(), &session.index(), output);

@@ -13,7 +13,7 @@ use crate::cli::{
     args::ListArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, resolve_word, selection, warn_unresolved},
+        filter::{note_no_match, resolve_word, selection, warn_undecided, warn_unresolved},
         indexing::{self, Reading},
         input_kind::Input,
         live_input::{self, LiveInput},
@@ -82,6 +82,7 @@ fn list(
     }
     rows.note_hidden_columns(output);
     rows.note_stalls(output);
+    warn_undecided(selection.filter.as_ref(), output);
     warn_unresolved(selection.filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {

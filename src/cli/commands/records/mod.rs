@@ -16,6 +16,7 @@ use crate::cli::{
     args::{ExchangeOptions, RecordsArgs},
     support::{
         capture_notes,
+        filter::warn_skipped,
         indexing::{self, Reading},
         input_kind::Traffic,
         live_input::{self, LiveInput},
@@ -110,6 +111,7 @@ fn write(
     };
     writer.finish(output)?;
     totals.report_losses(output);
+    warn_skipped(totals.n_undecided, "record", output);
     if totals.n_rows > 0 || args.rows.limit == Some(0) {
         return Ok(Outcome::Success);
     }

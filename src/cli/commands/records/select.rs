@@ -46,6 +46,8 @@ pub(super) type Deliver<'d, R> = &'d mut dyn FnMut(&mut R) -> io::Result<()>;
 pub(super) struct Totals {
     pub(super) n_seen: usize,
     pub(super) n_rows: usize,
+    /// Records with a value that the filter could not compare.
+    pub(super) n_undecided: usize,
     losses: Vec<Loss>,
     n_losses: usize,
 }
@@ -54,6 +56,7 @@ impl Totals {
     fn add(&mut self, more: Totals) {
         self.n_seen += more.n_seen;
         self.n_rows += more.n_rows;
+        self.n_undecided += more.n_undecided;
         self.n_losses += more.n_losses;
         self.losses.extend(more.losses);
         self.losses.truncate(MAX_LOSSES);
@@ -200,9 +203,12 @@ impl<R: Rows> Visitor for Filler<'_, R> {
         }
         self.totals.n_seen += 1;
         let row = RecordRow::new(record);
-        if self.selection.omits_control && record.marks.has(Mark::Control)
-            || filter.is_some_and(|filter| !filter.matches_row(&row))
-        {
+        if self.selection.omits_control && record.marks.has(Mark::Control) {
+            return ControlFlow::Continue(());
+        }
+        let decision = filter.map_or(Some(true), |filter| filter.decide(&row));
+        self.totals.n_undecided += usize::from(decision.is_none());
+        if decision != Some(true) {
             return ControlFlow::Continue(());
         }
         self.rows.push(&row);

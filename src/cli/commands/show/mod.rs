@@ -17,7 +17,7 @@ use crate::cli::{
         exchange_numbers::{self, ALL, NumberPolicy},
     },
     support::{
-        filter::{note_no_match, parse_filter, resolve_word, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
         index_input, indexing,
         input_kind::Input,
         output::Output,
@@ -64,6 +64,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
         }
         n_shown += printer.print_range(*range.start()..len.min(*range.end()) + 1, output)?;
     }
+    warn_undecided(filter.as_ref(), output);
     warn_unresolved(filter.as_ref(), &session, output);
     if n_shown == 0 && filter.is_some() && outcome == Outcome::Success {
         note_no_match(filter.as_ref(), &session.index(), output);

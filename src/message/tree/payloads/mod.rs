@@ -5,14 +5,12 @@
 
 mod splicer;
 
-use serde_json::Value as Json;
-
 use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{
-    self, Decoded, Field, Format, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE,
-    Projection, SchemaId, WHOLE,
+    self, Decoded, ExactJson, Field, Format, Header, MAX_FIELDS_PER_MESSAGE,
+    MAX_INFLATED_PER_MESSAGE, Projection, SchemaId, WHOLE,
     interpret::{self, LogicalValues},
 };
 use crate::protocol::wire::{BufferId, Cursor};
@@ -64,7 +62,7 @@ pub(crate) struct PayloadValue {
     pub schema_id: Option<SchemaId>,
     pub is_guess: bool,
     /// The value, or the reason why there is none.
-    pub json: Result<Json, String>,
+    pub json: Result<ExactJson, String>,
 }
 
 impl Tree {

@@ -6,7 +6,7 @@ use super::{Detail, Expansion, PayloadValue, SYNTAX};
 use crate::message::tree::{Buffer, Entry, NodeId, Stored};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Value};
 use crate::protocol::value_format::{
-    Content, Decoded, Field, Format, SchemaId, Slot,
+    Content, Decoded, ExactJson, Field, Format, SchemaId, Slot,
     interpret::{LogicalValues, scalar_text},
 };
 use crate::protocol::wire::{BufferId, Span};
@@ -186,7 +186,7 @@ impl Splicer {
         let value = PayloadValue {
             schema_id: decoded.schema_id,
             is_guess: decoded.is_guess,
-            json: decoded.data.map(Field::into_json),
+            json: decoded.data.map(|field| ExactJson::of(field.content)),
         };
         self.values.push((parent, value));
     }

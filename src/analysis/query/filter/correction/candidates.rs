@@ -3,7 +3,7 @@
 use super::{
     lexical::top_level,
     names::{Names, Subject},
-    values::{bare, error_name, number, quoted, time_conditions},
+    values::{bare, error_name, long_number, number, quoted, time_conditions},
 };
 use crate::analysis::model::ERROR_WORDS;
 use crate::analysis::query::{
@@ -47,11 +47,23 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     }
     let subject = names.resolve(name).or_else(|| names.resolve_nearest(name));
     let Some(subject) = subject else {
-        let values = [value.to_owned(), quoted(value)];
+        let values = [with_suffixes(value), quoted(value)];
         return Some(values.map(|value| applied(name, operator, &value)).to_vec());
     };
     let conditions = comparison(&subject, operator, value, names);
     Some(conditions.iter().map(|condition| subject.quantified(condition)).collect())
+}
+
+/// A value or a list, with the suffixes that its long integers need.
+fn with_suffixes(value: &str) -> String {
+    if value.contains(['"', '\'']) {
+        return value.to_owned();
+    }
+    let items = value.split_inclusive(',').map(|item| {
+        let digits = item.trim_matches(['[', ']', ',', ' ']);
+        long_number(digits).map_or_else(|| item.to_owned(), |long| item.replace(digits, &long))
+    });
+    items.collect()
 }
 
 /// Splits `a == b`, `a contains b` or `a.contains(b)` into its operands and operator.
@@ -88,7 +100,7 @@ fn applied(subject: &str, operator: &str, value: &str) -> String {
 fn comparison(subject: &Subject, operator: &str, value: &str, names: &Names) -> Vec<String> {
     let name = subject.expr.as_str();
     let with = |subject: &str, value: &str| vec![applied(subject, operator, value)];
-    let number = number(name, value).map(|number| number.to_string());
+    let number = long_number(value).or_else(|| Some(number(name, value)?.to_string()));
     let is_equality = matches!(operator, "==" | "!=");
     let is_error = matches!(name, "error" | "errors");
     if let ("in" | "not in", Some(items)) = (operator, value.get(1..value.len().saturating_sub(1)))

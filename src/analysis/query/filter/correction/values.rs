@@ -23,6 +23,21 @@ pub(super) fn quoted(value: &str) -> String {
     }
 }
 
+/// The literal for a number with more digits than a double holds. An integer beyond the range of
+/// CEL's `int` needs a suffix.
+pub(super) fn long_number(value: &str) -> Option<String> {
+    let text = bare(value).filter(|text| text.len() > f64::DIGITS as usize)?;
+    text.parse::<f64>().ok()?;
+    let suffix = if text.parse::<i64>().is_ok() || text.contains(['.', 'e', 'E']) {
+        ""
+    } else if text.parse::<u64>().is_ok() {
+        "u"
+    } else {
+        ".0"
+    };
+    Some(format!("{text}{suffix}"))
+}
+
 /// A number with an optional unit, in the unit of the variable `name`.
 pub(super) fn number(name: &str, value: &str) -> Option<f64> {
     let call = value.strip_prefix("duration(");

@@ -122,6 +122,7 @@ fn shred(leaves: &mut [LeafColumn], value: RecordValue<'_>) {
         (RecordValue::Text(text), [leaf]) => leaf.text(CELL, Some(&text)),
         (RecordValue::Bytes(bytes), [leaf]) => leaf.bytes(CELL, Some(bytes)),
         (RecordValue::Json(json), [leaf]) => leaf.json(CELL, json),
+        (RecordValue::Exact(part), [leaf]) => leaf.text(CELL, Some(&part.to_string())),
         (RecordValue::Marks(marks), [leaf]) if marks.is_empty() => leaf.null(CELL.inside()),
         (RecordValue::Marks(marks), [leaf]) => {
             for (idx, name) in marks.names().enumerate() {

@@ -6,7 +6,7 @@ use crate::analysis::model::{RecordField, RecordRow, RecordValue, hex};
 use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
     list::{cells::push_joined, json::ValueWriter},
-    text::{push_integer, push_json, push_name, push_string},
+    text::{push_integer, push_json, push_name, push_string, write_json},
 };
 use crate::source::record_scan::Provenance;
 
@@ -122,6 +122,7 @@ fn push_value(out: &mut Vec<u8>, times: &mut ValueWriter, value: RecordValue<'_>
             out.push(b']');
         }
         RecordValue::Json(json) => push_json(out, json),
+        RecordValue::Exact(part) => _ = write_json(out, &part),
     }
 }
 

@@ -80,6 +80,17 @@ fn push_csv(out: &mut Vec<u8>, json: &mut RecordJson, value: RecordValue<'_>) {
         RecordValue::Bool(_) | RecordValue::Int(_) => return json.value(out, value),
         RecordValue::Text(text) => csv_text(text),
         RecordValue::Json(fields) => cell(fields),
+        RecordValue::Exact(part) if part.digits().is_some() => part.to_string(),
+        // Long decimals are strings, and a list of strings has a form of its own.
+        RecordValue::Exact(part)
+            if part
+                .json
+                .as_array()
+                .is_some_and(|list| list.iter().all(|item| item.is_string())) =>
+        {
+            cell(part.json)
+        }
+        RecordValue::Exact(part) => csv_text(&part.to_string()),
         _ => {
             let from = out.len();
             json.value(out, value);

@@ -11,7 +11,7 @@ use crate::output::render::{
         cells::push_joined,
         table::{GAP, MAX_COLUMN_WIDTH, Spacing},
     },
-    text::{push_integer, push_json, push_spaces, push_time_of_day, width_of},
+    text::{push_integer, push_json, push_spaces, push_time_of_day, width_of, write_json},
 };
 use crate::source::record_scan::{Headers, Outcome, OwnedRecord};
 
@@ -164,6 +164,10 @@ pub(super) fn push_value(out: &mut Vec<u8>, value: RecordValue<'_>) {
         RecordValue::Headers(headers) => {
             push_headers(out, headers, |out, _, value| push_bytes(out, value));
         }
+        RecordValue::Exact(part) => match part.digits() {
+            Some(digits) => push_text(out, digits),
+            None => _ = write_json(out, &part),
+        },
         RecordValue::Json(json) => match json.as_str() {
             Some(text) => push_text(out, text),
             None => push_json(out, json),
