@@ -145,6 +145,7 @@ fn collect(
     messages::check_completeness(index, keep, findings);
     coverage::check(session, index, findings);
     notes::check(index, keep, findings);
+    notes::check_relays(session, index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);
     // A refused version explains the unanswered request, so it is added first.

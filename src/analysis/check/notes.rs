@@ -11,7 +11,7 @@ use super::{
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::protocol::schema::Direction;
-use crate::source::session::{CaptureWarning, GapCause, Index, Note, Subject};
+use crate::source::session::{CaptureWarning, GapCause, Index, Note, Session, Subject};
 
 pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
     let filtered_out = filtered_out(index, keep);
@@ -35,6 +35,19 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             CitedOccurrence::of_file(String::new()),
             detail,
         );
+    }
+}
+
+/// Reports traffic that was captured on both legs of a relay.
+pub(super) fn check_relays(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    findings: &mut Findings,
+) {
+    if let Some(text) = session.relays(index).note(index, keep) {
+        let occurrence = CitedOccurrence::of_file(text.clone());
+        findings.add(Severity::Note, Kind::Capture, "relay".to_owned(), occurrence, || text);
     }
 }
 

@@ -126,6 +126,9 @@ fn run_on_capture(
         note_no_match(filter.as_ref(), &index, output);
         return Ok(Outcome::Failure);
     }
+    if let Some(note) = session.relays(&index).note(&index, &keep) {
+        output.note(&note);
+    }
     if (args.groups || args.transactions)
         && let Some(caveat) = timeline_caveat(&index, &keep)
     {

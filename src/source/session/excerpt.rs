@@ -17,8 +17,7 @@ use std::{
 
 use crate::files;
 use crate::traffic::capture::{Capture, CaptureWriter, Packet, WriterProfile};
-use crate::traffic::flow::{EndpointPairs, Nat};
-use crate::traffic::net::{Endpoint, Ends, Flags, Hop, Segment, SegmentParser};
+use crate::traffic::net::{Endpoint, Ends, Flags, Segment, SegmentParser};
 
 use super::{
     Direction, Exchange, Index, Kind, Message, Session,
@@ -128,7 +127,7 @@ impl<'s> Excerpt<'s> {
             full_connections: selection.full_connections.clone(),
             payloads: HashMap::new(),
         };
-        excerpt.select_packets(&selection, &session.options.ports, options.stop);
+        excerpt.select_packets(&selection, session, options.stop);
         excerpt
     }
 
@@ -230,9 +229,13 @@ impl<'s> Excerpt<'s> {
     }
 
     /// Scans the capture once and selects the packets.
-    fn select_packets(&mut self, selection: &Selection, ports: &[u16], stop: &dyn Fn() -> bool) {
-        let (mut pairs, mut nat, mut copies) =
-            (EndpointPairs::default(), Nat::default(), Vec::new());
+    fn select_packets(
+        &mut self,
+        selection: &Selection,
+        session: &Session,
+        stop: &dyn Fn() -> bool,
+    ) {
+        let (mut addresses, mut copies) = (session.nat_aliases.restorer(), Vec::new());
         let mut reader = SegmentParser::new();
         let mut recent: VecDeque<Packet<'_>> = VecDeque::new();
         let mut streams: HashMap<(Endpoint, Endpoint), StreamState<'_>> = HashMap::new();
@@ -243,9 +246,8 @@ impl<'s> Excerpt<'s> {
             recent.push_back(packet);
             let mut next = reader.read(&packet);
             while let Some(mut segment) = next {
-                if segment.matches_ports(ports) {
-                    let mut sender = pairs.sender(&segment);
-                    let first = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
+                if segment.matches_ports(session.ports()) {
+                    let first = addresses.restore(self.capture, &packet, &mut segment);
                     copies.extend(first.map(|first| [first, packet.number]));
                 }
                 let stream = streams.entry((segment.source, segment.destination)).or_default();

@@ -71,6 +71,12 @@ impl<'s, 'a> Indexer<'s, 'a> {
         {
             index.add_capture_note(Subject::Translated(Box::new(first)));
         }
+        for redirect in &batch.redirects {
+            let flow = self.flows.undo_redirect(redirect);
+            if let Some(connection) = flow.and_then(|flow| index.connection_mut(flow.0)) {
+                connection.rename(&redirect.translation);
+            }
+        }
         let rows = RowWriter::new(self.capture, index, &mut self.summaries);
         let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
         receiver.use_new_secrets();

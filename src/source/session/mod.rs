@@ -24,6 +24,7 @@ mod pipeline;
 mod position;
 mod record_counter;
 mod redaction;
+mod relays;
 mod retrieve;
 mod stream_event;
 mod summary;
@@ -48,6 +49,7 @@ pub(crate) use position::Position;
 #[cfg(feature = "fuzzing")]
 pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
+pub(crate) use relays::Relays;
 pub(crate) use retrieve::{
     ClientClusters, Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
     TopicInstance, TopicInstances,
@@ -128,6 +130,7 @@ pub struct Session {
     reader_gate: RwLock<()>,
     decrypted: DecryptedRecords,
     nat_aliases: NatAliases,
+    relays: relays::RelayCache,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
     precedents: Arc<Precedents>,
@@ -166,6 +169,7 @@ impl Session {
             reader_gate: RwLock::default(),
             decrypted: DecryptedRecords::default(),
             nat_aliases: NatAliases::default(),
+            relays: Mutex::default(),
             cluster: Mutex::default(),
             bytes_read: AtomicU64::new(0),
             finished: AtomicBool::new(false),
@@ -264,7 +268,7 @@ impl Session {
         let (window, mut marks) = (self.capture.window(), Marks::default());
         while let Some(mut batch) = scheduler.next_segments() {
             if !batch.translations.is_empty() {
-                self.nat_aliases.add(&batch.translations);
+                self.nat_aliases.add(&batch.translations, &batch.redirects);
             }
             indexer.process(&mut batch, &mut self.index_mut());
             self.bytes_read.store(batch.bytes_read, Ordering::Relaxed);

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Error, Exchange, Input, Message, Options, Session};
+use super::{Endpoint, Error, Exchange, Input, Message, Options, Session};
+use crate::protocol::event::SECOND;
 use crate::traffic::kafka::Rules;
 
 /// The first byte of an exchange.
@@ -44,6 +45,18 @@ impl Position {
             && (message.time..=message.last_time).contains(&self.time)
             && self.source == message.source.into()
             && self.destination == message.destination.into()
+    }
+
+    /// Whether this is a byte of `message` under translated addresses. A position may have been
+    /// stored by a release that listed those as a connection of their own.
+    pub(crate) fn is_translated(&self, message: &Message, session: &Session) -> bool {
+        let endpoint = |it: SocketAddr| Endpoint { addr: it.ip(), port: it.port() };
+        let ends = (endpoint(self.source), endpoint(self.destination));
+        let original = (message.source, message.destination);
+        self.seq.wrapping_sub(message.seq) < message.size
+            && (message.time..=message.last_time.saturating_add(SECOND)).contains(&self.time)
+            && session.nat_aliases.is_translated(original)
+            && session.nat_aliases.matches(ends, original)
     }
 }
 

@@ -10,7 +10,9 @@ use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
 use super::timeline::{Timeline, TimelineRecorder};
-use super::{Both, Close, End, FlowId, NextBatch, Receiver, SparseVec, limits, stream_start};
+use super::{
+    Both, Close, End, FlowId, NextBatch, Receiver, Redirect, SparseVec, limits, stream_start,
+};
 use crate::protocol::wire::prefetch;
 use crate::traffic::net::{Flags, Segment};
 
@@ -85,6 +87,12 @@ impl Reassembler {
     /// The connections that were aborted less than a grace period ago.
     pub(crate) fn aborted(&self) -> impl Iterator<Item = FlowId> {
         self.resets.iter().map(|&(_, id)| id)
+    }
+
+    /// Corrects the deferred segments of a redirected client. Returns its latest connection.
+    pub(crate) fn undo_redirect(&mut self, redirect: &Redirect) -> Option<FlowId> {
+        self.deferred.0.iter_mut().for_each(|segment| redirect.undo(segment));
+        self.current(redirect.sender)
     }
 
     /// Forgets finished connections, given their sorted indexes.

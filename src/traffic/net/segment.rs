@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
-use etherparse::TcpHeaderSlice;
+use etherparse::{Ipv4Header, Ipv4HeaderSlice, Ipv6Header, Ipv6HeaderSlice, TcpHeaderSlice};
 
 use super::{FileOffset, Piece};
 use crate::traffic::capture::Capture;
@@ -111,6 +111,26 @@ impl Segment {
         headers_ending_at(capture, self.payload.place).find(|header| {
             (header.sequence_number(), header.acknowledgment_number()) == (self.seq, self.ack)
         })
+    }
+
+    /// Whether the IP headers show that a router made this packet out of `earlier`.
+    pub(crate) fn is_forwarded(&self, earlier: &Segment, capture: &Capture) -> bool {
+        let both = earlier.id_and_ttl(capture).zip(self.id_and_ttl(capture));
+        both.is_some_and(|((id, ttl), now)| now == (id, ttl.wrapping_sub(1)))
+    }
+
+    /// The IPv4 identification and TTL, or the IPv6 flow label and hop limit. `None` if there are
+    /// IP options or extension headers.
+    fn id_and_ttl(&self, capture: &Capture) -> Option<(u32, u8)> {
+        let tcp_len = 4 * self.header(capture)?.data_offset();
+        let ip =
+            |len: usize| capture.bytes(self.payload.place.minus((tcp_len + len as u8).into()), len);
+        if self.source.addr.is_ipv4() {
+            let header = Ipv4HeaderSlice::from_slice(ip(Ipv4Header::MIN_LEN)).ok()?;
+            return Some((header.identification().into(), header.ttl()));
+        }
+        let header = Ipv6HeaderSlice::from_slice(ip(Ipv6Header::LEN)).ok()?;
+        Some((header.flow_label().value(), header.hop_limit()))
     }
 
     /// The source and destination.

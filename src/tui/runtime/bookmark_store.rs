@@ -171,7 +171,9 @@ impl Phase {
             attach(bookmarks, &index, batch, Position::starts);
         } else if progress.finished || progress.done >= progress.total {
             let batch = next_batch(&mut searched.containing);
-            attach(bookmarks, &index, batch, Position::is_in);
+            attach(bookmarks, &index, batch, |position, message| {
+                position.is_in(message) || position.is_translated(message, session)
+            });
         }
         match progress.finished {
             false => Phase::Following(searched),
@@ -199,7 +201,7 @@ fn attach(
     bookmarks: &mut Bookmarks,
     index: &Index,
     batch: Range<usize>,
-    matches: fn(&Position, &Message) -> bool,
+    matches: impl Fn(&Position, &Message) -> bool,
 ) {
     let mut positions: Vec<Position> = bookmarks.detached_positions().collect();
     for idx in batch {

@@ -70,6 +70,7 @@ fn notes(session: &Session) -> ViewText {
     let notes = index.notes().iter().map(ToString::to_string);
     let mut lines: Vec<TextLine> = left_out
         .chain(unresolved_note(&index))
+        .chain(session.relays(&index).note(&index, &|_| true))
         .chain(notes)
         .take(MAX_NOTES)
         .map(|note| TextLine::plain(escape_user_input(&note)))

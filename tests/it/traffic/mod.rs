@@ -13,3 +13,4 @@ mod key_logs;
 mod live_capture;
 mod proxy;
 mod recovery;
+mod sidecars;

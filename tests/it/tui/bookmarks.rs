@@ -95,6 +95,28 @@ fn released_positions_still_find_their_exchanges() {
     }
 }
 
+/// Releases up to 0.5.0 listed redirected requests under the sidecar's address.
+#[test]
+fn positions_with_translated_addresses_find_their_exchanges() {
+    let released = json!({
+        "version": 2,
+        "n": 30,
+        "note": "redirected",
+        "position": {
+            "packet": 17,
+            "time": 1798523747592617000_i64,
+            "source": "10.244.9.9:50855",
+            "destination": "127.0.0.1:15001",
+            "seq": 499047534
+        }
+    });
+    let files = Files::new(&format!("{released}\n{STRAY}"));
+    let capture = "tests/data/captures/sidecar_redirect.pcap.zst";
+    fs::copy(capture, files.0.path().join("a.pcap")).unwrap();
+    let saved = files.resave(STRAY_NOTICE, "new");
+    assert_eq!(saved.iter().find(|it| it["note"] == "redirected").unwrap()["n"], 3);
+}
+
 /// Releases up to 0.2.0 numbered a request last if a FIN and then a RST had cut it off.
 #[test]
 fn released_bookmarks_follow_a_request_that_a_reset_cut_off() {

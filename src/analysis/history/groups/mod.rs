@@ -416,7 +416,8 @@ fn timelines(
     keep: ExchangeFilter<'_>,
 ) -> Vec<Group> {
     let mut builders = BTreeMap::new();
-    let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
+    let copies = session.relays(index).copies(index, keep);
+    let kept = index.exchanges_by_time().filter(|it| keep(it) && !copies.contains(&it.connection));
     for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
         let builder = builders
             .entry(topology.cluster_of(&exchange))

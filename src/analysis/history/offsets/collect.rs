@@ -94,7 +94,8 @@ impl<'a> Offsets<'a> {
         let mut others = Vec::new();
         // The last request of each connection, and the last time at which a fetch may be missing.
         let mut streams: HashMap<u32, (Option<Message>, i64)> = HashMap::default();
-        for exchange in index.exchanges_by_time() {
+        let copies = session.relays(index).copies(index, keep);
+        for exchange in index.exchanges_by_time().filter(|it| !copies.contains(&it.connection)) {
             let (last, gap) = streams.entry(exchange.connection).or_insert((None, i64::MIN));
             let is_contiguous = match (*last, exchange.request) {
                 (_, None) => false,

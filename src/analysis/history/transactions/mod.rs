@@ -223,7 +223,8 @@ pub(super) fn transactions_in(
     }
     let mut builder = builder::TransactionsBuilder::new(session, index);
     let mut gaps = gaps::GapDetector::default();
-    for exchange in index.exchanges_by_time() {
+    let copies = session.relays(index).copies(index, keep);
+    for exchange in index.exchanges_by_time().filter(|it| !copies.contains(&it.connection)) {
         let api = exchange.api_key();
         let usable = usable_exchange(session, &exchange);
         if gaps.may_hide_end(&exchange)

@@ -1,6 +1,6 @@
 //! Builds the accounts of all clients in one pass over the index.
 
-use std::{collections::BTreeMap, net::IpAddr};
+use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use foldhash::{HashMap, HashSet};
 
@@ -20,12 +20,15 @@ use crate::analysis::history::{
 use crate::protocol::event::SECOND;
 use crate::protocol::event::{Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Exchange, Index, NameId, PartitionReader, PartitionRules, Session};
+use crate::source::session::{
+    Exchange, Index, NameId, PartitionReader, PartitionRules, Relays, Session,
+};
 
 impl<'a> Clients<'a> {
     pub(crate) fn of(history: &History<'a>, keep: ExchangeFilter<'_>) -> Clients<'a> {
         let mut builder = Builder {
             history,
+            relays: history.session.relays(history.index),
             drafts: Vec::new(),
             by_client: BTreeMap::new(),
             by_connection: HashMap::default(),
@@ -41,6 +44,7 @@ impl<'a> Clients<'a> {
 
 struct Builder<'h, 'a> {
     history: &'h History<'a>,
+    relays: Arc<Relays>,
     drafts: Vec<Draft>,
     /// The index of each client's draft.
     by_client: BTreeMap<ClientKey<'a>, usize>,
@@ -85,13 +89,19 @@ impl<'a> Builder<'_, 'a> {
         let index = history.index;
         let mut reader = PartitionReader::new(history.session, PartitionRules::default())
             .distinguishing(&history.topology.instances);
-        for exchange in index.exchanges_by_time() {
+        for mut exchange in index.exchanges_by_time() {
             let is_kept = keep(&exchange);
             self.is_filtered |= !is_kept;
+            // A relay's copy selects the client, but is not counted.
+            let downstream = self.relays.downstream(exchange.connection);
+            exchange.connection = downstream.unwrap_or(exchange.connection);
             let Some(draft) = self.sender(&exchange) else {
                 continue;
             };
             draft.is_selected |= is_kept;
+            if downstream.is_some() {
+                continue;
+            }
             draft.requests.push((exchange.time(), exchange.api_key()));
             draft.errors.add(index, &mut reader, &exchange);
             match exchange.api_key() {
@@ -119,6 +129,9 @@ impl<'a> Builder<'_, 'a> {
             .map(|connection| connection.info.server)
             .collect();
         for connection in all {
+            if self.relays.is_upstream(connection.n) {
+                continue;
+            }
             let server = connection.info.server;
             if let Some(last) = connection.exchanges().rfind(has_client_id) {
                 if let Some(draft) = self.sender(&last) {

@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::SocketAddr;
 
 use crate::protocol::schema::Direction;
-use crate::traffic::flow::{Both, Close, End, Endpoint, StreamStats};
+use crate::traffic::flow::{Both, Close, End, Endpoint, StreamStats, Translation};
 use crate::traffic::kafka::{Protocol, Side};
 use crate::traffic::tls::{DecryptionFailure, Suite, Version};
 
@@ -81,6 +81,15 @@ impl Connection {
         if self.client_side != client {
             std::mem::swap(&mut self.client, &mut self.server);
             self.client_side = client;
+        }
+    }
+
+    /// Replaces translated endpoints with the original ones.
+    pub(crate) fn rename(&mut self, translation: &Translation) {
+        if (self.client, self.server) == translation.alias {
+            (self.client, self.server) = translation.original;
+        } else if (self.server, self.client) == translation.alias {
+            (self.server, self.client) = translation.original;
         }
     }
 

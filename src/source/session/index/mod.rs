@@ -108,6 +108,12 @@ impl Index {
         self.exchange_inlined(n)
     }
 
+    /// The connection number of exchange `n`.
+    #[inline]
+    pub(super) fn connection_of(&self, n: usize) -> Option<u32> {
+        Some(self.row(n.checked_sub(1)?)?.connection + 1)
+    }
+
     /// Like [`Index::exchange`], but always inlined, for loops that read a few fields of millions
     /// of exchanges.
     #[inline(always)]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::traffic::capture::{Capture, Horizon, Note, Packet, Step};
-use crate::traffic::flow::{EndpointPairs, Nat, Sender, Translation};
+use crate::traffic::flow::{EndpointPairs, Joiner, Nat, Redirect, Sender, Translation};
 use crate::traffic::kafka::Rules;
 use crate::traffic::net::{Hop, Segment, SegmentParser, UnsupportedLink, plain_segment};
 
@@ -20,6 +20,8 @@ pub(crate) struct SegmentBatch {
     hops: Vec<Option<Hop>>,
     /// Newly detected address translations.
     pub(crate) translations: Vec<Translation>,
+    /// Those that also apply to the segments of earlier batches.
+    pub(crate) redirects: Vec<Redirect>,
     /// Warnings about the inputs.
     pub(crate) notes: Vec<Note>,
     /// Packets with an unknown link type.
@@ -66,6 +68,8 @@ pub(crate) struct SegmentReader<'a> {
     reader: SegmentParser,
     pairs: EndpointPairs,
     nat: Nat,
+    /// `None` under the rules of release 0.1.0.
+    joiner: Option<Joiner>,
     /// The state after the previous batch.
     more: MorePackets,
     /// The bytes between two horizons, and how many had been read at the last one.
@@ -86,6 +90,7 @@ impl<'a> SegmentReader<'a> {
             reader: SegmentParser::new(),
             pairs: EndpointPairs::default(),
             nat: Nat::default(),
+            joiner: Some(Joiner::default()),
             more: MorePackets::Yes,
             horizon_step: u64::MAX,
             last_horizon_at: 0,
@@ -98,10 +103,11 @@ impl<'a> SegmentReader<'a> {
         self
     }
 
-    /// Reads only the encapsulations that `rules` include.
+    /// Reads only the encapsulations and translations that `rules` include.
     pub(crate) fn with_rules(mut self, rules: Rules) -> SegmentReader<'a> {
         if rules == Rules::FirstRelease {
             self.reader = SegmentParser::as_of_first_release();
+            self.joiner = None;
         }
         self
     }
@@ -153,6 +159,9 @@ impl<'a> SegmentReader<'a> {
         self.more = batch.more;
         batch.senders = self.pairs.senders(&batch.segments);
         batch.undo_translation(&mut self.nat);
+        if let Some(joiner) = &mut self.joiner {
+            batch.join_pairs(capture, joiner);
+        }
         batch.notes = self.packets.take_notes();
         batch.unread = self.reader.take_unsupported_links();
         batch.disorder = self.packets.take_disorder();
@@ -200,5 +209,21 @@ impl SegmentBatch {
             }
         }
         self.translations = nat.take_translations();
+    }
+
+    #[inline(never)]
+    fn join_pairs(&mut self, capture: &Capture, joiner: &mut Joiner) {
+        for (segment, sender) in self.segments.iter_mut().zip(&mut self.senders) {
+            if !joiner.ignores(segment, *sender) {
+                joiner.join(capture, segment, sender);
+            }
+        }
+        self.translations.append(&mut joiner.translations);
+        self.redirects = std::mem::take(&mut joiner.redirects);
+        for redirect in &self.redirects {
+            let revealed = redirect.translation.packet;
+            let earlier = self.segments.iter_mut().take_while(|it| it.payload.packet != revealed);
+            earlier.for_each(|segment| redirect.undo(segment));
+        }
     }
 }

@@ -4,8 +4,7 @@ use std::iter;
 
 use crate::source::session::{Session, packet_scan::PacketScan};
 use crate::traffic::capture::Packet;
-use crate::traffic::flow::{EndpointPairs, Nat};
-use crate::traffic::net::{Hop, Segment, SegmentParser};
+use crate::traffic::net::{Segment, SegmentParser};
 
 /// A segment of the original capture.
 pub(super) struct Original<'a> {
@@ -21,7 +20,7 @@ pub(super) fn segments<'s>(
     stop: &dyn Fn() -> bool,
 ) -> impl Iterator<Item = Original<'s>> {
     let mut parser = SegmentParser::new();
-    let (mut pairs, mut nat) = (EndpointPairs::default(), Nat::default());
+    let mut addresses = session.nat_aliases.restorer();
     let packets = scan.packets().take_while(move |_| !stop());
     packets.flat_map(move |packet| {
         let first = parser.read(&packet);
@@ -30,8 +29,7 @@ pub(super) fn segments<'s>(
             .chain(iter::from_fn(|| parser.released()))
             .filter(|segment| segment.matches_ports(&session.options.ports))
             .map(|mut segment| {
-                let mut sender = pairs.sender(&segment);
-                let alias = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
+                let alias = addresses.restore(session.capture(), &packet, &mut segment);
                 Original { packet, segment, is_nat_copy: alias.is_some() }
             })
             .collect::<Vec<_>>()

@@ -5,29 +5,78 @@
 
 use std::sync::{PoisonError, RwLock};
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
-use crate::traffic::flow::Translation;
-use crate::traffic::net::Ends;
+use crate::traffic::capture::{Capture, Packet};
+use crate::traffic::flow::{EndpointPairs, Joiner, Nat, Redirect, Translation};
+use crate::traffic::net::{Ends, Hop, Segment};
 
 /// Pairs of original and translated addresses. Locked separately and only briefly, because messages
 /// are reassembled with the index locked.
 #[derive(Debug, Default)]
-pub(crate) struct NatAliases(RwLock<HashSet<(Ends, Ends)>>);
+pub(crate) struct NatAliases {
+    pairs: RwLock<HashSet<(Ends, Ends)>>,
+    /// By their translated addresses, in capture order.
+    redirects: RwLock<HashMap<Ends, Vec<Redirect>>>,
+}
 
 impl NatAliases {
-    pub(crate) fn add(&self, translations: &[Translation]) {
-        let mut all = self.0.write().unwrap_or_else(PoisonError::into_inner);
+    pub(crate) fn add(&self, translations: &[Translation], redirects: &[Redirect]) {
+        let mut all = self.pairs.write().unwrap_or_else(PoisonError::into_inner);
         all.extend(translations.iter().map(|new| (new.original, new.alias)));
+        let mut all = self.redirects.write().unwrap_or_else(PoisonError::into_inner);
+        for redirect in redirects {
+            all.entry(redirect.translation.alias).or_default().push(*redirect);
+        }
+    }
+
+    /// Starts another pass over the capture.
+    pub(crate) fn restorer(&self) -> AddressRestorer {
+        let redirects = self.redirects.read().unwrap_or_else(PoisonError::into_inner).clone();
+        AddressRestorer { redirects, ..AddressRestorer::default() }
+    }
+
+    /// Whether the stream `original` was also captured under other addresses.
+    pub(crate) fn is_translated(&self, original: Ends) -> bool {
+        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
+        all.iter().any(|&(ends, _)| ends == original || ends == (original.1, original.0))
     }
 
     /// Whether a packet with the addresses `ends` belongs to the stream `original`.
-    pub(super) fn matches(&self, ends: Ends, original: Ends) -> bool {
+    pub(crate) fn matches(&self, ends: Ends, original: Ends) -> bool {
         if ends == original {
             return true;
         }
         let reversed = |(source, destination)| (destination, source);
-        let all = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
         all.contains(&(original, ends)) || all.contains(&(reversed(original), reversed(ends)))
+    }
+}
+
+/// Gives the segments of one pass over the capture the addresses that the index has for them.
+#[derive(Default)]
+pub(crate) struct AddressRestorer {
+    pairs: EndpointPairs,
+    nat: Nat,
+    joiner: Joiner,
+    redirects: HashMap<Ends, Vec<Redirect>>,
+}
+
+impl AddressRestorer {
+    /// If the packet was seen before with other addresses, returns the number of that first copy.
+    pub(crate) fn restore(
+        &mut self,
+        capture: &Capture,
+        packet: &Packet<'_>,
+        segment: &mut Segment,
+    ) -> Option<u64> {
+        let mut sender = self.pairs.sender(segment);
+        let forwarded = self.nat.undo(segment, &mut sender, Hop::of(packet));
+        let joined = self.joiner.join(capture, segment, &mut sender);
+        let mut redirects = self.redirects.get(&segment.ends()).into_iter().flatten();
+        if let Some(redirect) = redirects.find(|it| packet.number < it.translation.packet) {
+            redirect.undo(segment);
+        }
+        forwarded.or(joined)
     }
 }

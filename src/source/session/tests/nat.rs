@@ -116,15 +116,22 @@ fn translation_is_detected_without_a_handshake() {
 #[test]
 fn equal_sequence_numbers_alone_do_not_imply_a_copy() {
     let n_exchanges = index(vec![plain()]).index().len();
-    let all_received = forwarded(1).concat().into_iter().map(|(_, record)| (RECEIVED, record));
+    // Clients differ too: with the same client endpoint, equal numbers do imply a copy.
+    let mut twins = forwarded(0);
+    for (_, record) in twins.iter_mut().flatten() {
+        if record[IP + 12] == 172 || record[IP + 16] == 172 {
+            (record[IP + 12], record[IP + 16]) = (172, 172);
+        }
+    }
+    let all_received = twins.concat().into_iter().map(|(_, record)| (RECEIVED, record));
     // Two identical connections, each routed without translation.
-    let routed = forwarded(0).into_iter().flat_map(|[(_, one), (_, other)]| {
+    let routed = twins.iter().cloned().flat_map(|[(_, one), (_, other)]| {
         let mut all =
             [(RECEIVED, one.clone()), (RECEIVED, other.clone()), (SENT, one), (SENT, other)];
         all[2..].iter_mut().for_each(|(_, record)| record[TTL] -= 1);
         all
     });
-    for records in [forwarded(0).concat(), all_received.collect(), routed.collect()] {
+    for records in [twins.concat(), all_received.collect(), routed.collect()] {
         let session = index(vec![cooked(SLL, records)]);
         assert_eq!(session.index().len(), 2 * n_exchanges);
         assert_eq!(n_nat_notes(&session), 0);
