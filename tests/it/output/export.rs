@@ -366,7 +366,7 @@ fn incompatible_options_are_reported() {
             &[WRONG_SIZE, "--format", "csv"],
             "only captures can be exported as CSV, Parquet or packets",
         ),
-        (&[WRONG_SIZE, "--format", "html", "--response"], "--api and --version"),
+        (&[WRONG_SIZE, "--format", "html", "--response"], "requires --api"),
         (
             &[TOPICS, "--format", "html", "--as", "RecordBatch"],
             "apply only to hex text or raw bytes, not to captures",

@@ -51,7 +51,11 @@ fn as_line(row: &Json) -> Map<String, Json> {
 
 /// Compares every cell with the output of `list --json`; returns the row count.
 fn assert_matches_json(path: &str) -> usize {
-    let lines = lines(&["list", "--json", path], "");
+    let mut lines = lines(&["list", "--json", path], "");
+    // In Parquet, only the message of a diagnosis states its faults and whether it is a guess.
+    for problem in lines.iter_mut().flat_map(|line| line["problems"].as_array_mut().unwrap()) {
+        problem.as_object_mut().unwrap().retain(|name, _| name != "confidence" && name != "faults");
+    }
     let (_, table) = table(&[path], "");
     assert_eq!(lines.len(), table.rows.len(), "{path}");
     for (line, row) in lines.iter().zip(&table.rows) {
