@@ -46,10 +46,10 @@ fn screenshots_are_current() {
 
 #[test]
 fn the_screenshot_of_a_paste_is_current() {
-    let (width, height) = (120, 30);
+    let (width, height) = (120, 36);
     let mut session = Session::on(EmptySource, width, height);
     session.enter(":", "theme dark");
-    let hex = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
+    let hex = std::fs::read_to_string("samples/two-faults.txt").unwrap();
     session.send(Msg::Paste(hex));
     compare("paste", &session.buffer(width, height));
 }
