@@ -35,7 +35,7 @@ struct Step {
     bytes: Arc<Vec<u8>>,
     repairs: Vec<Repair>,
     fix: Fix,
-    /// The decoded result, until a drawable step supersedes it.
+    /// The trees of the fixed bytes. Dropped once a later step can be shown on the sent bytes.
     trees: Vec<Tree>,
     has_secrets: bool,
 }
@@ -48,7 +48,7 @@ struct Steps {
     remaining: Vec<Repair>,
 }
 
-/// Adds the diagnosis `repairs` to `tree`, with all that follows from it.
+/// Adds the diagnosis `repairs` to `tree`, with the resulting faults, recovered tree and repair.
 pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: Examine<'_>) {
     let steps = Steps::take(tree, repairs, examine);
     steps.report(tree);

@@ -53,7 +53,7 @@ impl Tree {
         self.problems_except(self.folded())
     }
 
-    /// The problems that outputs only sum up. A guess folds none away.
+    /// The problems that are summarised as consequences of the diagnosis, if it is confident.
     fn folded(&self) -> &[usize] {
         match self.confidence() {
             Some(Confidence::High) => &self.causes.consequences,

@@ -20,7 +20,7 @@ pub(super) struct Readings {
     doubt_at: usize,
     recovery: Option<Arc<Recovery>>,
     recovered: OnceLock<Arc<Tree>>,
-    /// Set in a recovered tree.
+    /// In a recovered tree, the strict tree that it was derived from.
     strict: Option<Arc<Tree>>,
     /// The faulty rows of a recovered tree, sorted by node.
     pub faults: Vec<(NodeId, RowFault)>,

@@ -31,9 +31,9 @@ pub(crate) struct RepairStep {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NoRepair {
     Valid,
-    /// With the explanations, of which the first has the doubtful fix.
+    /// The best fix is too doubtful to apply. Holds the possible explanations, the best first.
     Declined(Doubt, Vec<String>),
-    /// With the diagnosis or else the error that remains.
+    /// No complete fix was found. Holds the diagnosis or, without one, the remaining error.
     Unknown(String),
 }
 

@@ -64,7 +64,7 @@ impl RowFault {
         RowFault::new(edit, note, format!("written {found}, expected {expected}"))
     }
 
-    /// The same for the length prefix of a string or bytes field.
+    /// For a string or bytes field whose length prefix, `written`, is replaced by `edit`.
     pub(super) fn wrong_length(edit: &Edit, written: &[u8]) -> RowFault {
         let (found, expected) = (leading_hex(written), leading_hex(&edit.replacement));
         let note = match written {

@@ -123,7 +123,7 @@ fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
         };
         let is_secret = match node.role {
             Role::NotCaptured | Role::Encoding => false,
-            // The name of a config may be in the gap.
+            // A gap in the capture may hide the config name that marks these bytes as secret.
             Role::Undecoded => carries_secrets || tree.has_gaps(),
             _ if is_misaligned => node.section != Section::Header || !is_plain_text(tree, id),
             _ => fields.contains(&node.name) && applies(tree, id, sensitivity),

@@ -188,7 +188,7 @@ impl<'a> Undo<'a> {
             return as_sent.unwrap_or(value);
         }
         let is_length = self.edited.node(id).is_some_and(|node| is_length(node.role));
-        // The size that was due is that of the sent bytes, not that of their repair.
+        // The expected size prefix counts the bytes that were sent, not the repaired ones.
         let size = (self.sent.len() - end) as i32;
         let (value, edit) = match self.edited.node(id).map(|node| node.role) {
             Some(Role::FrameSize) => {
@@ -212,7 +212,7 @@ impl<'a> Undo<'a> {
             {
                 (value, RowFault::wrong_length(edit, written))
             }
-            // The correct number of a compact length is one that was never sent.
+            // Show a wrong length as its bytes, since the decoded number comes from the repair.
             _ if is_length => {
                 let note = format!("expected {}", leading_hex(&edit.replacement));
                 (Value::Bytes(written, Prefix::None), fault.with_note(note))
@@ -311,7 +311,8 @@ impl<'a> Undo<'a> {
             let Some(node) = copy.filter(|_| span.len > 0 || problem.span.len == 0) else {
                 continue;
             };
-            // The decoder missed the bytes that the diagnosis leaves unread.
+            // A partial diagnosis cuts off the bytes that it cannot read, which causes these
+            // errors.
             if is_partial && matches!(problem.code, Code::Short | Code::ImpossibleCount) {
                 continue;
             }

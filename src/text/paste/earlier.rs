@@ -8,7 +8,8 @@ use super::records::DecodedItem;
 use crate::message::tree::NodeId;
 use crate::protocol::schema::Direction;
 
-/// Limits on what each paste decodes again. The fields that matter to a response come first.
+/// Limits on the earlier requests that each new paste decodes again. The start of a request is
+/// enough to match its response.
 const MAX_REQUESTS: usize = 64;
 const MAX_REQUEST_BYTES: usize = 4096;
 

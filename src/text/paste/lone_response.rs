@@ -13,11 +13,11 @@ use crate::protocol::schema::{ApiKey, Catalogue};
 /// A shorter frame is a response of almost any API with one mistake.
 const MIN_BYTES: usize = 14;
 
-/// The bytes after the correlation id that must include zeros, and how many.
+/// A plausible response has `MIN_ZEROS` zeros among this many bytes after its correlation id.
 const LEADING_BYTES: usize = 16;
 const MIN_ZEROS: usize = 3;
 
-/// The gain in bits from which an API is named, and from which it may be chosen.
+/// The minimum gain in bits for an API to be listed as a candidate, and to be chosen.
 const POSSIBLE_GAIN: f64 = 18.0;
 const CONVINCING_GAIN: f64 = 30.0;
 
@@ -59,7 +59,7 @@ pub(super) fn guess_version(
     may_search: bool,
     ranking: &mut Vec<Scored>,
 ) {
-    // A token must stay masked.
+    // A SASL token is never read as another type, which would unmask it.
     let is_known =
         |best: &Scored| best.score.is_settled || matches!(best.reading, Reading::SaslToken(_));
     if winner(ranking).is_some_and(is_known) {

@@ -71,7 +71,7 @@ impl Facts<'_> {
             return;
         };
         let is_convincing = leader.score.bits >= CONVINCING;
-        // A token must stay masked.
+        // A SASL token is never read as another type, which would unmask it.
         if is_convincing && matches!(leader.reading, Reading::SaslToken(_)) {
             return;
         }
@@ -94,7 +94,7 @@ impl Facts<'_> {
             Framing::Bare => is_distinctive && !is_size_prefixed(self.bytes),
             _ => is_distinctive || has_size(self.bytes),
         };
-        // A second response with one of the first ids may belong to another connection.
+        // Every connection uses the low correlation ids, so they match only an unanswered request.
         let is_early = self.header(framing).is_some_and(|header| header.is_version_known);
         is_located && (self.surroundings.is_awaited || !is_early)
     }
@@ -125,7 +125,7 @@ impl Facts<'_> {
         match leader.reading {
             Reading::Response { is_paired: true, .. } => return false,
             reading if reading.is_same_type(stated.reading) && is_valid(leader) => return true,
-            // One label stands above all frames of a stream.
+            // A label above several consecutive frames does not say which one it names.
             _ if !self.label.is_response_title || self.surroundings.is_in_stream => return false,
             _ => {}
         }

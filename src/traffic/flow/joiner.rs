@@ -38,7 +38,7 @@ pub(crate) struct Joiner {
     by_client: HashMap<Endpoint, ConnectionId>,
     /// Indexed by a hash of the sequence numbers.
     recent: Vec<Option<(Segment, Sighting)>>,
-    /// Those that have not been taken yet.
+    /// The address translations found since the caller last drained this list.
     pub(crate) translations: Vec<Translation>,
     pub(crate) redirects: Vec<Redirect>,
 }
@@ -81,7 +81,8 @@ struct Sighting {
     is_from_client: bool,
 }
 
-/// A connection. It is not updated while its pair is plain.
+/// The state of a connection. It is not updated while a single endpoint pair carries both
+/// directions.
 #[derive(Clone, Copy, Debug)]
 struct Tracked {
     /// The route of its first pair.

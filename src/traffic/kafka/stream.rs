@@ -98,7 +98,7 @@ impl Stream {
         self.contiguous = true;
     }
 
-    /// The position, if it is still that of the sender's first message.
+    /// The offset of the sender's first message, if the stream has not advanced past it.
     pub(super) fn unread_beginning(&self) -> Option<u64> {
         self.beginning.filter(|_| self.position == self.beginning)
     }

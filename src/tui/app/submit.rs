@@ -76,7 +76,8 @@ impl App {
             PromptEvent::Cancelled => return Effect::None,
             PromptEvent::Entered(line) => match self.submit(prompt.kind, &line) {
                 Ok(effect) => {
-                    // Text that narrows a table is no filter to recall for exchanges.
+                    // Plain text that narrows a table is not a filter expression, so it stays out
+                    // of the filter history.
                     if prompt.kind != PromptKind::Filter || !self.filters_rows_by_text() {
                         self.history.edit().push(prompt.kind, &line);
                     }
@@ -226,7 +227,7 @@ impl App {
                 let effect = self.apply_query(self.list.with_filter(filter.clone()))?;
                 self.list.scope.shorthand = Shorthand { word, filter };
                 self.note_filter_place();
-                // The filter is now the latest layer.
+                // End the earlier search, so that Esc removes the new filter first.
                 self.end_search();
                 effect
             }

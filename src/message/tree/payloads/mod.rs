@@ -192,7 +192,8 @@ impl Tree {
             problem.node = new_id(&moved, problem.node.idx());
         }
         for (id, fault) in &mut self.readings.faults {
-            // A wrong length moves to the row that an expanded value has for it.
+            // An expanded value has a child row for its length, which takes over a fault in that
+            // length.
             let [new, next] = [id.idx(), id.idx() + 1].map(|old| new_id(&moved, old));
             let first_child = splicer.entries.get(new.idx() + 1).filter(|_| next.0 > new.0 + 1);
             let is_in_length = first_child.is_some_and(|length| length.span == fault.span);

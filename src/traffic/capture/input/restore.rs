@@ -48,7 +48,7 @@ pub(super) struct Restorer<'a, R> {
     held: Vec<u8>,
     ready: io::Cursor<Vec<u8>>,
     complete: bool,
-    /// Returned after the bytes that preceded it.
+    /// An error that is held back until the bytes read before it have been returned.
     failure: Option<io::Error>,
 }
 

@@ -141,7 +141,8 @@ pub(in crate::traffic::kafka) fn response_version(
     };
     match response_fit(catalogue, frame, api_key, version) {
         SchemaFit::Exact(fitting) => fitting,
-        // A broker must reject a version in the lower one (KIP-511), so this body is malformed.
+        // A broker answers an unsupported version with the lower version's layout (KIP-511), so a
+        // body that fits no layout is a malformed one of that version.
         SchemaFit::Unknown => lower,
         SchemaFit::Mismatch => version,
     }
