@@ -234,7 +234,7 @@ impl Case<'_> {
         };
         let content = self.bytes.get(self.start..)?;
         // A readable client id identifies a request, whatever its API.
-        if has_client_id(content) {
+        if has_client_id(content) || self.premises.is_direction_known {
             return None;
         }
         let found = response_candidates(self.catalogue, Framing::Bare, content);

@@ -69,6 +69,8 @@ pub(crate) struct Premises<'a> {
     pub prefix_len: usize,
     /// Whether the peer's valid response shows that the request has the right API key.
     pub is_api_confirmed: bool,
+    /// Whether a connection shows which side sent the bytes.
+    pub is_direction_known: bool,
     /// For a response, the values of its request.
     pub request: Option<&'a Anchors>,
     pub precedent: Option<&'a Precedent>,

@@ -87,6 +87,7 @@ impl Session {
         let premises = Premises {
             request: anchors.as_ref(),
             is_api_confirmed,
+            is_direction_known: true,
             precedent: precedent.as_deref(),
             ..Premises::default()
         };
