@@ -5,11 +5,16 @@ use std::{
     iter,
 };
 
+use serde::de::IgnoredAny;
+
 use super::{literal::Notation, osc52::MAX_CLIPBOARD_BYTES};
-use crate::analysis::model::{Truncation, Wording, escape, json_message, node_text};
-use crate::message::tree::Tree;
+use crate::analysis::model::{
+    FieldJson, Truncation, data_children, escape, hex, is_quoted, json_message,
+};
+use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{Palette, Parts, message, write_json};
-use crate::protocol::event::Value;
+use crate::protocol::event::{Role, Shape, Value};
+use crate::protocol::value_format::Format;
 use crate::protocol::wire::{BufferId, Span};
 use crate::tui::message::OpenMessage;
 
@@ -94,7 +99,7 @@ pub(crate) fn confirmed(text: String, label: &str) -> Result<(String, String), S
 
 fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
     match format {
-        CopyFormat::Value => value(message),
+        CopyFormat::Value => field_value(&message.tree, message.selected()),
         CopyFormat::Path => Ok(message.tree.path(message.selected())),
         CopyFormat::Json => json(message).ok_or("this message has no JSON form"),
         CopyFormat::Annotated => {
@@ -110,30 +115,57 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
     }
 }
 
-fn value(open: &OpenMessage) -> Result<String, &'static str> {
-    let id = open.selected();
-    if open.tree.is_hidden(id) {
+/// The value of a field on one line: text without quotes, a number, hex for bytes, or else JSON.
+/// Control characters, which could drive the terminal that shows it, are escaped.
+///
+/// # Errors
+/// The field is a hidden secret, is missing, or was not captured.
+pub(crate) fn field_value(tree: &Tree, id: NodeId) -> Result<String, &'static str> {
+    let node = tree.node(id).filter(|_| !tree.is_missing(id));
+    let node = node.ok_or("this field is missing, so it has no value")?;
+    let is_wrapper =
+        node.role == Role::Compressed || matches!(node.shape, Shape::TaggedField { .. });
+    if is_wrapper && let Some(content) = data_children(tree, id).next() {
+        return field_value(tree, content);
+    }
+    let payload = tree.payload_value(id);
+    let is_opaque =
+        is_wrapper || tree.is_interpreted(id) || payload.is_some_and(|it| it.json.is_err());
+    let is_scalar = is_opaque || tree.value(id).is_some();
+    if is_scalar && reveals_secret(tree, tree.span(id)) {
         return Err(SECRET_ERROR);
     }
-    if open.tree.is_missing(id) {
-        return Err("this field is missing, so it has no value");
+    if is_scalar && tree.overlaps_gap(tree.span(id)) {
+        return Err(GAP_ERROR);
     }
-    match open.tree.value(id) {
-        // Escape control characters, which could drive the terminal that the text is pasted into.
-        Some(Value::String(text, _)) => Ok(match std::str::from_utf8(text) {
-            Ok(text) if !text.chars().any(char::is_control) => text.to_owned(),
-            _ => escape(text),
-        }),
-        Some(Value::Int8(n)) => Ok(n.to_string()),
-        Some(Value::Int16(n)) => Ok(n.to_string()),
-        Some(Value::Int32(n) | Value::Varint(n)) => Ok(n.to_string()),
-        Some(Value::Int64(n) | Value::Varlong(n)) => Ok(n.to_string()),
-        Some(Value::Uint16(n)) => Ok(n.to_string()),
-        Some(Value::Uint32(n) | Value::Uvarint(n)) => Ok(n.to_string()),
-        _ => node_text(&open.tree, id, Wording::Counted, Truncation::Wide)
-            .and_then(|columns| columns.value)
-            .ok_or("this node has no value of its own; copy the message as JSON instead"),
+    let bytes = tree.masked(tree.value_span(id));
+    // JSON that was sent as text keeps its spelling, such as `1.50`.
+    let is_json = |text: &str| {
+        matches!(node.shape, Shape::Content { ty, .. } if ty == Format::Json.name())
+            && serde_json::from_str::<IgnoredAny>(text).is_ok()
+    };
+    match (tree.value(id), printable(&bytes)) {
+        (Some(value @ (Value::String(text, _) | Value::Bytes(text, _))), _) if is_quoted(value) => {
+            Ok(unquoted(text))
+        }
+        (None, Some(text)) if is_opaque || is_json(text) => Ok(text.to_owned()),
+        (None, None) if is_opaque => Ok(hex(&bytes).to_string()),
+        _ => {
+            let mut json = Vec::new();
+            write_json(&mut json, &FieldJson(tree, id))
+                .map_err(|_| "this field has no JSON form")?;
+            let string = serde_json::from_slice(&json).map(String::into_bytes);
+            Ok(unquoted(&string.unwrap_or(json)))
+        }
     }
+}
+
+fn printable(bytes: &[u8]) -> Option<&str> {
+    str::from_utf8(bytes).ok().filter(|text| !text.chars().any(char::is_control))
+}
+
+fn unquoted(text: &[u8]) -> String {
+    printable(text).map_or_else(|| escape(text), str::to_owned)
 }
 
 fn literal(open: &OpenMessage, span: Span, notation: Notation) -> Result<String, &'static str> {

@@ -1,41 +1,50 @@
 //! The text of the pop-up that shows one field in full.
 
-use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
-use crate::message::tree::NodeId;
+use super::row_details::displayed;
+use crate::analysis::model::{
+    Truncation, Wording, escape_unquoted, escape_user_input, is_hidden, node_text,
+};
+use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{problem_label, provenance};
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::explain::ErrorCode;
-use crate::tui::message::OpenMessage;
-
-/// Maximum number of characters shown of a value, which is about a hundred screens.
-const MAX_VALUE_CHARS: usize = 256 << 10;
+use crate::tui::{export::field_value, message::OpenMessage};
 
 /// The title and lines that describe the selected field.
 pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     let id = message.selected();
     let columns = node_text(&message.tree, id, Wording::Counted, Truncation::Wide)?;
     let mut paragraphs = Vec::new();
-    paragraphs.extend(columns.value.map(shortened));
     if !columns.meaning.is_empty() {
         paragraphs.push(columns.meaning);
     }
     paragraphs.extend(explanations(message, id));
+    if let Some(value) = full_value(&message.tree, id).or(columns.value) {
+        // Indented JSON comes last, or it would push a diagnosis off the screen.
+        let at = if value.contains('\n') { paragraphs.len() } else { 0 };
+        paragraphs.insert(at, value);
+    }
     let mut lines = vec![format!("{}  {}", columns.ty, columns.range)];
     lines.extend(message.origin().map(|(origin, file)| {
         let file = if message.has_several_files() { file } else { "the file" };
         provenance::byte(origin, message.byte, file)
     }));
-    lines.extend(paragraphs.into_iter().flat_map(|text| [String::new(), text]));
+    for text in paragraphs {
+        lines.push(String::new());
+        lines.extend(text.lines().map(str::to_owned));
+    }
     let path = message.tree.path(id);
     Some((if path.is_empty() { columns.name } else { path }, lines))
 }
 
-pub(super) fn shortened(mut value: String) -> String {
-    if let Some((end, _)) = value.char_indices().nth(MAX_VALUE_CHARS) {
-        value.truncate(end);
-        value.push('…');
+/// The value of a field. `None` where the text of the tree says more: it explains numbers and ids,
+/// and why a field has no value.
+fn full_value(tree: &Tree, id: NodeId) -> Option<String> {
+    if !matches!(tree.value(id), None | Some(Value::String(..) | Value::Bytes(..))) {
+        return None;
     }
-    value
+    let value = field_value(tree, id).ok().filter(|value| !value.is_empty())?;
+    Some(displayed(&if value.contains(is_hidden) { escape_user_input(&value) } else { value }))
 }
 
 /// The meaning of and advice for an error code, the field's problems, and the diagnosis.

@@ -3,7 +3,8 @@
 use serde::de::IgnoredAny;
 use unicode_width::UnicodeWidthStr;
 
-use super::field_details::shortened;
+/// Maximum number of characters shown of a value, which is about a hundred screens.
+const MAX_VALUE_CHARS: usize = 256 << 10;
 
 /// Levels of nesting that are indented, so that the text grows only in proportion.
 const MAX_INDENT: usize = 16;
@@ -14,13 +15,23 @@ pub(super) fn lines(fields: &[(String, String)]) -> Vec<(String, String)> {
     let width = width.unwrap_or(0) + 2;
     let mut lines = Vec::new();
     for (name, text) in fields {
-        let text = shortened(indented(text).unwrap_or_else(|| text.clone()));
+        let text = displayed(text);
         for (nth, line) in text.lines().enumerate() {
             let name = if nth == 0 { name.as_str() } else { "" };
             lines.push((format!("{name:width$}"), line.to_owned()));
         }
     }
     lines
+}
+
+/// A value with any JSON indented, cut at [`MAX_VALUE_CHARS`].
+pub(super) fn displayed(text: &str) -> String {
+    let mut value = indented(text).unwrap_or_else(|| text.to_owned());
+    if let Some((end, _)) = value.char_indices().nth(MAX_VALUE_CHARS) {
+        value.truncate(end);
+        value.push('…');
+    }
+    value
 }
 
 /// Indents the JSON object or array that `text` ends with. Only white space changes, so numbers,

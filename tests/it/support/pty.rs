@@ -11,6 +11,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use base64::{Engine, engine::general_purpose::STANDARD};
 use portable_pty::{Child, CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use vt100::{MouseProtocolMode, Parser, Screen};
 
@@ -41,6 +42,8 @@ const DA1_REPLY: &[u8] = b"\x1b[?62c";
 /// The emulated screen, shared with the thread that reads the program's output.
 struct SharedScreen {
     parser: Mutex<Parser>,
+    /// Everything that the program has written.
+    output: Mutex<Vec<u8>>,
     updated: Condvar,
 }
 
@@ -84,6 +87,7 @@ impl Terminal {
         let mut output = pair.master.try_clone_reader().expect("a pty reader");
         let shared = Arc::new(SharedScreen {
             parser: Mutex::new(Parser::new(cells(rows), cells(columns), 0)),
+            output: Mutex::default(),
             updated: Condvar::new(),
         });
         let screen = Arc::clone(&shared);
@@ -99,6 +103,7 @@ impl Terminal {
                     // The program may have exited already.
                     let _ = keyboard.write_all(DA1_REPLY);
                 }
+                screen.output.lock().unwrap().extend_from_slice(new);
                 screen.parser.lock().unwrap().process(new);
                 screen.updated.notify_all();
             }
@@ -153,6 +158,18 @@ impl Terminal {
     /// Waits until `text` is on the screen and returns the screen's text.
     pub(crate) fn wait_for(&self, text: &str) -> String {
         self.wait(text, |screen| screen.contents().contains(text))
+    }
+
+    /// Waits until the program has set the clipboard with OSC 52, and returns its latest text.
+    pub(crate) fn copied(&self) -> String {
+        let clipboard = || {
+            let output = self.shared.output.lock().unwrap();
+            let output = String::from_utf8_lossy(&output);
+            let (encoded, _) = output.rsplit_once("\x1b]52;c;")?.1.split_once('\x07')?;
+            String::from_utf8(STANDARD.decode(encoded).ok()?).ok()
+        };
+        self.first_frame("a copy", |_| clipboard().is_some());
+        clipboard().expect("a copy")
     }
 
     /// The column and row at which `text` starts, 1-based as in mouse reports.

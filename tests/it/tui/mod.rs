@@ -29,6 +29,8 @@ mod sizes;
 mod still_lists;
 mod table_data;
 mod tables;
+#[cfg(unix)]
+mod tasks;
 mod timeline;
 mod tree;
 mod tree_format;

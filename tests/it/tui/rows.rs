@@ -82,6 +82,46 @@ fn schemas_decode_values() {
     terminal.wait_for("value: {\"count\":7}");
 }
 
+/// Selects the first field whose path contains `path`, and copies its value.
+fn copy_field(tui: &mut Tui, path: &str) -> String {
+    tui.enter(":", &format!("path {path}"));
+    match tui.press("y v") {
+        Effect::Copy(text) => text,
+        _ => panic!("{path}\n{}", tui.screen(80, 24)),
+    }
+}
+
+#[test]
+fn a_field_of_the_tree_is_viewed_and_copied_as_its_value() {
+    let value = r#"{"price":1.50,"parts":[{"id":123456789012345678901,"size":"XL"}]}"#;
+    let mut tui = records([(&b"order-1"[..], value), (b"\x01\x14", r#"{"d":{"a":1},"d":{}}"#)]);
+    tui.press("<enter>");
+    for (path, expected) in [
+        ("[0].key", "order-1"),
+        ("[1].key", "0114"),
+        ("[1].value.d", r#"{"a":1}"#),
+        ("value.price", "1.5"),
+        ("parts[0].size", "XL"),
+        ("[0].headers", "[]"),
+        ("[0].value", value),
+    ] {
+        assert_eq!(copy_field(&mut tui, path), expected, "{path}");
+    }
+    tui.press("v");
+    assert_shows(&tui, r#"│  "price": 1.50,"#);
+    tui.press("q");
+    assert!(copy_field(&mut tui, "value.parts").contains("123456789012345678901"));
+
+    let mut json = |path| serde_json::from_str::<Json>(&copy_field(&mut tui, path)).unwrap();
+    assert_eq!(json("parts[0]")["size"], "XL");
+    let topics = json("Responses");
+    let batch = &topics[0]["Partitions"][0]["Records"][0];
+    assert_eq!(batch["records"][1]["key"], "0114");
+    assert_eq!(json("Records[0]"), *batch);
+    assert_eq!(json("Records[0].records"), batch["records"]);
+    assert_eq!(json("Records[0].records[1]"), batch["records"][1]);
+}
+
 #[test]
 fn values_are_viewed_and_copied_in_full() {
     let long = format!(r#"{{"a":[1.50,{{}}],"b":"\"{{\\","c":"{}end"}}"#, "x".repeat(600));

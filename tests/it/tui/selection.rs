@@ -205,6 +205,22 @@ fn a_range_that_touches_a_secret_is_not_copied() {
 }
 
 #[test]
+fn no_field_around_a_secret_reveals_it() {
+    let mut tui = pasted(&format!("00000018002400000000000700016100000009{}", hex(b"\0u\0hunter")));
+    tui.enter(":", "path AuthBytes");
+    assert!(copied(&mut tui, "y v").contains(r#""password":"***""#));
+    tui.press("g");
+    for _ in 0..16 {
+        let copy = tui.press("y v");
+        tui.press("v");
+        let seen = format!("{copy:?}{}", text(&tui));
+        assert!(!seen.contains("hunter") && !seen.contains(&hex(b"hunter")), "{seen}");
+        tui.press("q j");
+    }
+    assert_eq!(tui.press("y v"), Effect::None, "the last row is the password");
+}
+
+#[test]
 fn a_short_field_is_a_literal_on_one_line() {
     let mut tui = pasted(DELETE);
     tui.enter("/", ".TimeoutMs");

@@ -1,5 +1,6 @@
 //! The JSON line of a message, as specified in docs/JSON.md.
 
+mod field;
 mod records;
 mod tree;
 mod value;
@@ -7,6 +8,7 @@ mod value;
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::{Map, Value as Json, json};
 
+pub(crate) use self::field::{FieldJson, data_children};
 pub(crate) use self::value::HIDDEN;
 use self::{
     records::Batches,

@@ -34,7 +34,7 @@ impl Serialize for Batches<'_> {
     }
 }
 
-fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+pub(super) fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let mut members = JsonObject::new(tree);
     let base_timestamp = base_timestamp(tree, id);
     for child in tree.children(id) {
@@ -118,6 +118,12 @@ pub(super) struct Record {
 }
 
 impl Record {
+    /// The record that node `id` of a batch holds.
+    pub(super) fn at(tree: &Tree, id: NodeId) -> Record {
+        let batch = tree.ancestors(id).find(|&outer| role(tree, outer) == Role::Batch);
+        Record { id, base_timestamp: batch.and_then(|batch| base_timestamp(tree, batch)) }
+    }
+
     pub(super) fn members<'t>(&self, tree: &'t Tree) -> JsonObject<'t> {
         let is_record = role(tree, self.id) == Role::Record;
         // A record can be truncated at a field boundary, leaving no undecoded bytes.
@@ -244,7 +250,7 @@ pub(super) fn headers<S: Serializer>(
 }
 
 /// A legacy message set entry as a batch: its fields, then the messages in it.
-fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+pub(super) fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let mut members = JsonObject::new(tree);
     let mut messages = EntryMessages::default();
     let compressed = messages.add(tree, id);

@@ -157,7 +157,7 @@ impl<'t> JsonObject<'t> {
         self.set(NOT_CAPTURED, Member::Json(count.into()));
     }
 
-    fn add_tagged(&mut self, id: NodeId) {
+    pub(super) fn add_tagged(&mut self, id: NodeId) {
         let tree = self.tree;
         for field in tree.children(id) {
             let Some(Shape::TaggedField { tag, known }) = tree.node(field).map(|node| node.shape)
