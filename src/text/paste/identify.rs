@@ -36,7 +36,7 @@ const PADDING: usize = 512;
 const MIN_PARTIAL_BYTES: usize = 12;
 
 /// Bytes that are decompressed to see what a block contains.
-const MAX_PROBE_BYTES: usize = 1 << 20;
+pub(super) const MAX_PROBE_BYTES: usize = 1 << 20;
 
 /// The difference in score below which two readings are equally plausible.
 const EQUAL_MARGIN: f32 = 5.0;

@@ -3,13 +3,16 @@
 use super::{
     error::PasteError,
     headings::split_at_headings,
+    identify::MAX_PROBE_BYTES,
     join::join_pieces,
     log_numbers,
     options::PasteOptions,
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
+    signatures,
 };
 use crate::protocol::payload::Token;
+use crate::protocol::records::decompressed;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{self, ParseOutcome, Part};
 use crate::traffic::capture::{Format, broker_text_file};
@@ -56,10 +59,16 @@ pub(super) fn parse_bytes(
         return Ok(vec![raw_bytes(token)]);
     }
     match hextext::read(input) {
-        ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
+        ParseOutcome::Binary(_) if is_capture(input) => Err(PasteError::Capture),
         ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
         outcome => parse_outcome(catalogue, outcome),
     }
+}
+
+/// Whether `input` is a capture file, which may be compressed.
+fn is_capture(input: &[u8]) -> bool {
+    let content = signatures::codec(input).map(|it| decompressed(it, input, MAX_PROBE_BYTES));
+    Format::detect(content.as_deref().unwrap_or(input)).is_some()
 }
 
 /// The bytes that were found in text, or the reason why there are none.

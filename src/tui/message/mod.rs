@@ -44,6 +44,7 @@ pub(super) use editing::head;
 pub(super) use faults::{causes, root_cause};
 pub(super) use field_query::{field_column, field_filter};
 pub(super) use highlights::Highlights;
+pub(super) use leaf_index::has_error_code;
 pub(super) use notes::{cause_lines, draw_notes, has_notes, note_lines, notes_view};
 pub(super) use open_message::OpenMessage;
 pub(super) use panes::MessagePanes;

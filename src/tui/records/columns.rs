@@ -87,7 +87,11 @@ impl Presentation {
             (Client, 16),
             (Outcome, 10),
             (Key, 16),
-            (Value, value.max(36)),
+            (Value, value.clamp(36, 56)),
+            // Names are in every row, whereas a longer value leaves most rows blank.
+            (Client, 48),
+            (Topic, 32),
+            (Value, value),
         ] {
             let content = cells.get(column as usize).map_or(0, |cell| cell.text.width());
             if let Some(Text { min }) = columns.get_mut(column as usize).map(|it| &mut it.sizing) {

@@ -11,6 +11,7 @@ use crate::protocol::wire::{BufferId, Span};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Pattern {
     /// Literal text. The match ignores ASCII case unless the text has an upper-case letter.
+    /// Hex pairs with spaces between them, such as `75 30`, also match those bytes.
     Text(String),
     /// A byte sequence, in which `None` matches any byte.
     Bytes(Vec<Option<u8>>),
@@ -71,6 +72,19 @@ impl Pattern {
 
     /// Whether the text or byte sequence occurs in `bytes`.
     pub(crate) fn is_in(&self, bytes: &[u8]) -> bool {
+        self.is_literally_in(bytes) || self.as_hex().is_some_and(|it| it.is_literally_in(bytes))
+    }
+
+    /// The byte pattern for text that is written like a row of the hex grid.
+    fn as_hex(&self) -> Option<Pattern> {
+        let Pattern::Text(text) = self else {
+            return None;
+        };
+        let is_pairs = text.trim().len() > 2 && text.split_whitespace().all(|it| it.len() == 2);
+        is_pairs.then(|| bytes(text).ok())?
+    }
+
+    fn is_literally_in(&self, bytes: &[u8]) -> bool {
         let (len, is_match) = self.window_test();
         bytes.windows(len.max(1)).any(is_match)
     }
@@ -78,6 +92,7 @@ impl Pattern {
     /// What a key or value must have for its bytes or its decoded form to match.
     pub(crate) fn literal(&self) -> Option<Literal> {
         match self {
+            Pattern::Text(_) if self.as_hex().is_some() => None,
             Pattern::Text(text) => Literal::of_shown(text, ignores_case(text)),
             Pattern::Bytes(_) | Pattern::Path(_) => None,
         }
@@ -113,6 +128,7 @@ impl Pattern {
             }
         }
         if let Pattern::Text(text) = self {
+            matches.extend(self.as_hex().iter().flat_map(|hex| hex.find_all(tree)));
             let has_digit = text.contains(|c: char| c.is_ascii_digit());
             let shown = tree.nodes().filter(|&id| self.is_in_shown_value(tree, id, has_digit));
             matches.extend(shown.take(MAX_MATCHES).map(|id| tree.span(id)));
@@ -130,7 +146,7 @@ impl Pattern {
         let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
             return false;
         };
-        let is_in = |text: &str| self.is_in(text.as_bytes());
+        let is_in = |text: &str| self.is_literally_in(text.as_bytes());
         let is_match = explain::meaning(node, &value, tree.cluster()).is_some_and(|it| is_in(&it))
             || has_digit && scalar_text(value).is_some_and(|it| is_in(&it));
         is_match && !tree.is_hidden(id) && !tree.is_syntax(id) && !tree.is_missing(id)

@@ -121,7 +121,7 @@ fn equal_waits_are_drawn_equally_high_on_a_stated_scale() {
         net.packet(socket, SERVER, ".", &response);
     }
     let text = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
-    assert!(text.contains("request waited 8.00 s"), "{text}");
+    assert!(text.contains("full bar") && text.contains(" = 8.00 s wait"), "{text}");
     for label in ["broker 1", "broker 2"] {
         let lane = text.lines().find(|line| line.contains(label)).unwrap();
         assert!(lane.matches(['█', '8']).count() > 20 && lane.ends_with("8.00 s"), "{text}");

@@ -115,7 +115,7 @@ fn response_without_a_request_has_errors_if_its_api_is_unambiguous() {
 fn narrow_terminal_names_the_omitted_columns() {
     let narrow = Terminal::start(&["list", "samples/topics.pcap"], 80, 60);
     let screen = narrow.wait_for("use --wide to show all columns");
-    assert!(screen.contains("too narrow for conn, client, server"), "{screen}");
+    assert!(screen.contains("too narrow for time, conn, client, server"), "{screen}");
     let pipe = kafscope(&["list", "samples/topics.pcap"], "");
     assert!(!pipe.stdout.contains("--wide") && pipe.stderr.is_empty());
 }
@@ -296,4 +296,15 @@ fn corrupt_size_affects_only_its_own_response() {
     assert_eq!(sizes, [14, 14]);
     assert_eq!(lines[0]["problems"][0]["code"], "frame-size");
     assert_eq!(lines[1]["problems"], serde_json::json!([]));
+}
+
+#[test]
+fn errors_and_addresses_are_not_cut_to_keep_other_columns() {
+    for width in [80, 100, 120] {
+        let args = ["list", "samples/cluster.pcap.zst", "--limit", "6"];
+        let screen = Terminal::start(&args, width, 24).wait_for("too narrow");
+        assert!(screen.contains("INVALID_REPLICATION_FACTOR"), "{screen}");
+        let is_cut_address = |word: &str| word.starts_with("127.") && word.ends_with('…');
+        assert!(!screen.split_whitespace().any(is_cut_address), "{screen}");
+    }
 }

@@ -297,3 +297,16 @@ fn check_concludes_nothing_from_misread_fields() {
     stated.retain(|subject| !sent.contains(subject));
     assert!(stated.is_empty(), "{stated:?}");
 }
+
+#[test]
+fn records_reads_a_raw_request_like_its_hex() {
+    let hex = kafscope(&["example", "Produce", "9", "--request", "--only", "hex"], "").stdout;
+    let byte = |idx: usize| u8::from_str_radix(&hex[2 * idx..][..2], 16).unwrap();
+    let raw = Vec::from_iter((0..hex.trim().len() / 2).map(byte));
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, &raw).unwrap();
+    let expected = kafscope(&["records", "-"], &hex).stdout;
+    assert!(expected.contains("4711"), "{expected}");
+    assert_eq!(kafscope(&["records", "-"], &raw).stdout, expected);
+    assert_eq!(kafscope(&["records", file.path().to_str().unwrap()], "").stdout, expected);
+}

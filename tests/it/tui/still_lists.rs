@@ -147,3 +147,12 @@ fn more_records_than_can_be_sorted_are_all_listed() {
     assert!(screen.contains(" 100999 "), "{screen}");
     assert_eq!(header(&tui, 120), first);
 }
+
+#[test]
+fn a_few_long_values_do_not_cut_the_clients_on_a_wide_screen() {
+    let mut tui = open(SPRING, "2");
+    tui.send(Msg::Resize(200, HEIGHT));
+    let rows = lines(&tui, 200)[1..16].join("\n");
+    assert!(rows.contains(" webhooks-service-producer-1 ") && !rows.contains("…worker"), "{rows}");
+    assert!(rows.contains("partner busy for order 128)"), "{rows}");
+}

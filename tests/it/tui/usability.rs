@@ -311,3 +311,49 @@ fn only_the_keys_of_the_first_release_conflict_with_a_configuration() {
         }
     }
 }
+
+#[test]
+fn hex_pairs_are_found_as_bytes_and_as_text() {
+    let capture = open(CLUSTER);
+    let found = |pattern| {
+        let mut tui = tui(&capture, 120);
+        tui.enter("/", pattern);
+        row(&tui, 120, 2)
+    };
+    assert_eq!(found("00 00 75 30"), found("0x00007530"));
+    assert_ne!(found("00 00 75 30"), found("0xdeadbeef"));
+
+    // The client id is the text "ab cd".
+    let request = b"0000000f001200000000000100056162206364";
+    let messages = kafscope::tui::messages_in(Catalogue::current(), request).unwrap();
+    for text in ["ab cd", "61 62", "61 ?? 20"] {
+        let spans = kafscope::tui::Pattern::parse(text).unwrap().find_all(&messages[0].tree);
+        assert_eq!(Vec::from_iter(spans.iter().map(|span| span.at)), [14], "{text}");
+    }
+}
+
+#[test]
+fn the_summary_of_a_paste_counts_error_codes() {
+    for (codes, summary) in [
+        (&[0][..], "1 message, no problems"),
+        (&[27], "1 message, with an error code"),
+        (&[0, 27], "2 messages, 1 with an error code"),
+    ] {
+        let mut tui = Session::on(EmptySource, 120, 24);
+        for code in codes {
+            let flags = "--response --api Heartbeat --version 0";
+            tui.send(Msg::Paste(format!("{flags}\n0000000600000001{code:04x}")));
+        }
+        assert_has(&tui.screen(120, 24), summary);
+    }
+}
+
+#[test]
+fn decode_refers_a_compressed_capture_to_list() {
+    let run = kafscope(&["decode", CLUSTER], "");
+    assert_has(&run.stderr, "use `kafscope list`");
+    assert_eq!(
+        (run.stdout.as_str(), run.status),
+        ("", kafscope(&["decode", MALFORMED], "").status)
+    );
+}

@@ -18,7 +18,7 @@ use crate::cli::{
         capture_notes,
         filter::warn_skipped,
         indexing::{self, Reading},
-        input_kind::Traffic,
+        input_kind::{Sniffed, Traffic},
         live_input::{self, LiveInput},
         output::Output,
         paste_input, segment_input,
@@ -142,7 +142,17 @@ fn open(args: &RecordsArgs, output: &mut Output) -> anyhow::Result<RecordInput> 
     if let Some(logs) = segment_input::open_logs(&args.inputs, topic, output)? {
         return Ok(RecordInput::Logs(logs));
     }
-    let traffic = match Traffic::read_with_hex(&args.inputs, args.follow)? {
+    let traffic = match args.inputs.as_slice() {
+        [path] if !args.follow && Sniffed::of(path) == Sniffed::Binary => {
+            match paste_input::content(path) {
+                // Opening a file that is too large for a paste reports what it is instead.
+                Err(_) if path.is_file() => return Ok(RecordInput::Capture),
+                content => Traffic::Paste(path, content?),
+            }
+        }
+        paths => Traffic::read_with_hex(paths, args.follow)?,
+    };
+    let traffic = match traffic {
         Traffic::Capture(_) => return Ok(RecordInput::Capture),
         Traffic::Paste(path, text) => {
             match paste_input::records(&text, &paste_input::name(path), topic.name.as_deref())? {

@@ -33,6 +33,9 @@ const MIN_TEXT_WIDTH: usize = 6;
 /// Default columns are dropped rather than shrinking text columns below this.
 const LEGIBLE_WIDTH: usize = 12;
 
+/// The legible width of the error column, up to a third of the line. Most error names fit.
+const ERROR_WIDTH: usize = 40;
+
 /// Default columns to drop, in this order, when the table does not fit. Their content can mostly be
 /// inferred from the rest of the row, or seen with `show`.
 const DROPPABLE_COLUMNS: [F; 7] =
@@ -143,8 +146,12 @@ impl ColumnTable {
         let droppable = DROPPABLE_COLUMNS.map(F::name);
         let droppable = if self.is_chosen { &[][..] } else { &droppable };
         let (columns, omitted) = (&mut self.columns, &mut self.omitted);
-        self.widths =
-            self.spacing.fit(columns, &mut self.widths, droppable, omitted, Column::is_time);
+        // An address without its port tells nothing, so it is dropped rather than truncated.
+        let is_whole = |column: &Column| match column.field() {
+            Some(F::Client | F::Server) => !self.is_chosen,
+            _ => column.is_time(),
+        };
+        self.widths = self.spacing.fit(columns, &mut self.widths, droppable, omitted, is_whole);
         // Cached cells are padded to the old widths.
         self.groups = ColumnGroup::partition(&self.columns);
     }
@@ -274,9 +281,13 @@ impl Spacing {
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
+            let legible = match column.member() == F::Errors.name() {
+                true => (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH),
+                false => LEGIBLE_WIDTH,
+            };
             ColumnWidth {
                 min,
-                preferred: full.min(LEGIBLE_WIDTH).max(min),
+                preferred: full.min(legible).max(min),
                 full,
                 hide_rank: rank.map_or(0, |(_, rank)| rank),
                 is_optional: true,

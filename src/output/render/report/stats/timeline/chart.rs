@@ -187,8 +187,9 @@ impl Chart<'_> {
         let readings = lanes.iter().flat_map(|lane| lane.readings(&self.axis));
         let marks = readings.filter_map(|reading| reading.mark.or(reading.ongoing));
         let kinds: BTreeSet<_> = marks.map(|mark| mark.kind).collect();
-        let scales = scale_texts(self.timeline, lanes).into_iter();
-        let mut parts = Vec::from_iter(scales.map(|it| format!("{} {it}", self.symbol('█', '8'))));
+        let scales = scale_texts(self.timeline, lanes).join(" or ");
+        let full_bar = format!("full bar {} = {scales}", self.symbol('█', '8'));
+        let mut parts = Vec::from_iter((!scales.is_empty()).then_some(full_bar));
         let period = self.axis.period_of(0..self.axis.n_cells);
         if lanes.iter().any(|lane| lane.capture_gaps.within(period).next().is_some()) {
             parts.push(format!("{} {CAPTURE_GAP}", self.gap_symbol()));

@@ -21,8 +21,8 @@ pub(crate) fn scale_texts(timeline: &Timeline, lanes: &[Lane]) -> Vec<String> {
         let lane = lanes.iter().find(|lane| lane.id.is_group() == is_group)?;
         Some(timeline.scale(lane))
     };
-    let wait = scale(false).map(|nanos| format!("request waited {}", duration(nanos)));
-    let lag = scale(true).map(|records| format!("group lag {records}"));
+    let wait = scale(false).map(|nanos| format!("{} wait", duration(nanos)));
+    let lag = scale(true).map(|records| format!("lag {records}"));
     wait.into_iter().chain(lag).collect()
 }
 
