@@ -42,7 +42,8 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
     if let Some(prompt) = &app.prompt {
         let mut ui = ui;
         if let (PromptKind::Start, Some(field)) = (prompt.kind, app.paste_field()) {
-            ui.screen = field;
+            // An error covers the tab bar above the field.
+            ui.screen.height = field.bottom();
         }
         draw_prompt(ui, prompt, buffer);
     }

@@ -101,6 +101,8 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
 /// The hints for the current screen, most important first, with the exit key last.
 fn current_hints(app: &App) -> Vec<Hint> {
     let mut hints = screen_hints(app);
+    let is_text = |&action: &Action| matches!(app.keymap.key_of(action), Some(Key::Char(c)) if app.types_in_field(c));
+    hints.retain(|(actions, _)| !actions.iter().any(is_text));
     if app.is_searching() && app.overlay.is_none() && !app.panes.is_editing() {
         hints.retain(|(actions, _)| {
             !actions.iter().any(|&it| it == Action::Back || app.is_displaced(it))
@@ -398,7 +400,7 @@ fn in_pasted(app: &App) -> Vec<Hint> {
             (&[Action::Whole], "full value"),
         ]);
     }
-    hints.push(SEARCH);
+    hints.extend([SEARCH, (&[Action::RemovePaste], "remove")]);
     hints.extend(within_message(app));
     hints.extend([COMMAND, QUIT]);
     hints

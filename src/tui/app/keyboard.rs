@@ -69,6 +69,11 @@ impl App {
         let is_changed = self.panes.type_key(event)
             || match self.keymap.action_while_editing(event) {
                 Some(action) if action.is_edit() => self.panes.edit(action),
+                Some(action @ (Action::Undo | Action::Redo)) => {
+                    // Returns the edit cursor to the first digit of a half-typed byte.
+                    self.panes.edit(action);
+                    return self.perform(action);
+                }
                 Some(action) => return self.perform(action),
                 None => false,
             };
@@ -149,6 +154,7 @@ impl App {
             Action::Command => self.open_prompt(PromptKind::Command, ""),
             Action::Tab(tab) => return self.show_tab(tab),
             Action::Records => self.show_records(None),
+            Action::RemovePaste => return self.request_paste_removal(),
             Action::Pasted => return self.show_pasted(),
             Action::Notes => return self.open_view(View::Notes),
             Action::Show(shortcut) => return self.open_view(shortcut.into()),

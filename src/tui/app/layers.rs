@@ -1,5 +1,5 @@
-//! The layers that lie on a screen: a search and a filter. Esc removes the latest one before it
-//! leaves the screen, and `n` and `N` step through the matches of a search while it is active.
+//! The layers that lie on a screen: a search, a filter and a sort. Esc removes the latest one before
+//! it leaves the screen, and `n` and `N` step through the matches of a search while it is active.
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
@@ -7,6 +7,7 @@ use super::{App, Screen};
 use crate::tui::{
     Effect, Pane,
     keys::{Action, Key},
+    source::{records::RecordSort, tables::model::SortOrder},
     tab::Tab,
 };
 
@@ -25,6 +26,17 @@ pub(super) struct Layers {
     is_search_above_zoom: bool,
     /// Where the filter of the exchanges was entered.
     filter: Option<Place>,
+    /// The filter that each screen had when it was sorted. Any other filter is newer than the sort.
+    filters_under_sort: Vec<(Place, String)>,
+    is_sort_above_search: bool,
+}
+
+/// The order that the user has chosen for the rows of a screen.
+#[derive(Debug, PartialEq)]
+pub(super) enum ChosenSort {
+    Exchanges(String),
+    Records(RecordSort),
+    Table(SortOrder),
 }
 
 impl App {
@@ -39,6 +51,7 @@ impl App {
             self.end_search();
             self.layers.search = Some(self.place());
         }
+        self.layers.is_sort_above_search = false;
         self.layers.is_search_above_zoom = self.is_zoomed_or_inspecting();
     }
 
@@ -49,6 +62,34 @@ impl App {
 
     pub(super) fn note_filter_place(&mut self) {
         self.layers.filter = Some(self.place());
+    }
+
+    /// This screen, and its order unless that is the default.
+    pub(super) fn chosen_sort(&self) -> (Place, Option<ChosenSort>) {
+        let sort = match self.screen() {
+            Screen::Exchanges if !self.list.query().sort.is_empty() => {
+                Some(ChosenSort::Exchanges(self.list.query().sort.clone()))
+            }
+            Screen::Records if !self.records.is_tracing() => {
+                self.records.sort().map(ChosenSort::Records)
+            }
+            Screen::Table | Screen::Linked => {
+                self.tables.top().and_then(|it| it.chosen_sort).map(ChosenSort::Table)
+            }
+            _ => None,
+        };
+        (self.place(), sort)
+    }
+
+    /// Makes the sort the latest layer if it differs from an earlier [`Self::chosen_sort`].
+    pub(super) fn note_sort_change(&mut self, before: &(Place, Option<ChosenSort>)) {
+        let (place, sort) = self.chosen_sort();
+        if place == before.0 && sort != before.1 {
+            let filter = self.layer_filter().to_owned();
+            self.layers.filters_under_sort.retain(|(other, _)| *other != place);
+            self.layers.filters_under_sort.push((place, filter));
+            self.layers.is_sort_above_search |= self.is_searching();
+        }
     }
 
     /// The key that an active search has borrowed for `action`.
@@ -86,6 +127,9 @@ impl App {
         if self.list.scope.time_mark.take().is_some() {
             return Some(Effect::None);
         }
+        if let Some(effect) = self.remove_latest_sort() {
+            return Some(effect);
+        }
         if let Some(effect) = self.list.leave_connection() {
             self.search.update_list_marks(&self.list);
             return Some(effect);
@@ -98,7 +142,7 @@ impl App {
         Some(self.set_query(query))
     }
 
-    /// Ends the search, or else clears a filter that belongs to the records or the table.
+    /// Removes the latest layer. Without a search, the exchange list is left to [`Self::back`].
     fn remove_layer(&mut self) -> Option<Effect> {
         if self.records.search_progress().is_some() {
             return None;
@@ -107,22 +151,55 @@ impl App {
             if self.is_zoomed_or_inspecting() && !self.layers.is_search_above_zoom {
                 return None;
             }
+            if self.layers.is_sort_above_search
+                && let Some(effect) = self.remove_latest_sort()
+            {
+                return Some(effect);
+            }
             return self.cancel_work().or_else(|| {
                 self.end_search();
                 Some(Effect::None)
             });
         }
-        let is_filtered = match self.screen() {
-            Screen::Records => !self.records.is_tracing() && !self.records.filter().is_empty(),
-            Screen::Linked if self.layout.focus != Pane::Exchanges => false,
-            Screen::Table if self.tables.is_zoomed() => false,
-            _ if self.filters_rows_by_text() => !self.tables.top()?.wanted().is_empty(),
-            Screen::Table => {
-                self.layers.filter == Some(self.place()) && !self.list.query().filter.is_empty()
-            }
+        let is_on_rows = match self.screen() {
+            Screen::Records => !self.records.is_tracing(),
+            Screen::Linked => self.layout.focus == Pane::Exchanges,
+            Screen::Table => !self.tables.is_zoomed(),
             _ => false,
         };
-        is_filtered.then(|| self.perform(Action::ClearFilter))
+        if !is_on_rows {
+            return None;
+        }
+        let is_filtered = !self.layer_filter().is_empty();
+        self.remove_latest_sort().or_else(|| is_filtered.then(|| self.perform(Action::ClearFilter)))
+    }
+
+    /// Restores the default order, unless a filter was entered after the sort.
+    fn remove_latest_sort(&mut self) -> Option<Effect> {
+        let (place, sort) = self.chosen_sort();
+        let filter = self.layer_filter().to_owned();
+        if !filter.is_empty() && !self.layers.filters_under_sort.contains(&(place, filter)) {
+            return None;
+        }
+        match sort? {
+            ChosenSort::Exchanges(_) => {
+                return Some(self.set_query(self.list.with_sort(String::new())));
+            }
+            ChosenSort::Records(_) => self.records.set_sort(None),
+            ChosenSort::Table(_) => self.tables.top_mut()?.set_sort(None),
+        }
+        Some(Effect::None)
+    }
+
+    /// The filter that Esc can remove on this screen; empty if there is none.
+    fn layer_filter(&self) -> &str {
+        match self.screen() {
+            Screen::Records => self.records.filter(),
+            _ if self.filters_rows_by_text() => self.tables.top().map_or("", |it| it.wanted()),
+            Screen::Table if self.layers.filter == Some(self.place()) => &self.list.query().filter,
+            Screen::Exchanges => &self.list.query().filter,
+            _ => "",
+        }
     }
 
     /// A key that the user has bound to something else is not borrowed.

@@ -5,7 +5,7 @@ use std::panic::AssertUnwindSafe;
 
 use ratatui::{
     buffer::Buffer,
-    crossterm::event::{KeyEvent, KeyModifiers, MouseEventKind},
+    crossterm::event::{KeyCode, KeyModifiers, MouseEventKind},
     layout::{Position, Rect},
     style::Modifier,
 };
@@ -15,7 +15,7 @@ use crate::analysis::model::escape_user_input;
 use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
-    Effect, Launch, Msg, TextLine, View, ViewText,
+    Effect, Launch, Msg, Pane, TextLine, View, ViewText,
     keys::{Action, Key, bindings},
     prompt::{Command, PromptKind, parse_command},
     source::PastedInput,
@@ -135,7 +135,9 @@ impl App {
             return effect;
         }
         let was_on_records = self.screen() == Screen::Records;
+        let sort = self.chosen_sort();
         let effect = self.handle(msg);
+        self.note_sort_change(&sort);
         let is_in_list = matches!(self.screen(), Screen::Exchanges | Screen::Batches);
         match self.stack.opened_on {
             Some(Tab::Records) if was_on_records && is_in_list && !self.can_resume_records() => {
@@ -143,6 +145,33 @@ impl App {
             }
             _ => effect,
         }
+    }
+}
+
+// Removing a pasted message.
+impl App {
+    /// Removes the selected message, after asking for confirmation if it has edits.
+    pub(super) fn request_paste_removal(&mut self) -> Effect {
+        if self.screen() != Screen::Pastes {
+            self.notify("only a pasted message can be removed");
+        } else if self.panes.message().is_some_and(|it| it.is_edited()) {
+            self.open_prompt(PromptKind::ConfirmRemove, "");
+        } else {
+            return self.remove_paste();
+        }
+        Effect::None
+    }
+
+    pub(super) fn remove_paste(&mut self) -> Effect {
+        // Matches refer to messages by their position in the list.
+        self.end_search();
+        self.pastes.remove_selected(&mut self.panes);
+        self.notify("message removed");
+        if self.pastes.has_messages() {
+            return self.open_pasted(self.pastes.selected());
+        }
+        self.layout.focus = Pane::Exchanges;
+        if self.has_capture() { Effect::None } else { self.show_tab(Tab::Reference) }
     }
 }
 
@@ -212,10 +241,19 @@ impl App {
     }
 
     /// The command for text typed in the field. A part of a name narrows the table instead.
-    pub(super) fn submit_start_field(&mut self, text: String) -> Option<Command> {
-        let is_name = text.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
-        if !is_name || text.chars().all(|c| c.is_ascii_hexdigit()) {
-            return (!text.is_empty()).then_some(Command::Decode(text));
+    pub(super) fn submit_start_field(&mut self, text: String) -> Result<Option<Command>, String> {
+        let is_name = |word: &str| {
+            word.chars().all(|c| c.is_ascii_alphabetic() || c == '_')
+                && !word.chars().all(|c| c.is_ascii_hexdigit())
+        };
+        if let Some((name, version)) = text.split_once([' ', ':'])
+            && is_name(name)
+            && version.trim_start_matches([' ', 'v', 'V']).parse::<u8>().is_ok()
+        {
+            return parse_command(&format!("layout {text}")).map(Some);
+        }
+        if !is_name(&text) {
+            return Ok((!text.is_empty()).then_some(Command::Decode(text)));
         }
         let look_up = |command| parse_command(&format!("{command} {text}")).ok();
         let found = look_up("layout").or_else(|| look_up("error"));
@@ -225,28 +263,22 @@ impl App {
             }
             self.narrow_table(&text);
         }
-        found
+        Ok(found)
     }
 
-    /// The letter or digit that `key` types in the field. Keys that the user has bound keep their
-    /// actions, and so do those that browse the reference.
-    fn typed_in_field(&self, key: KeyEvent) -> Option<char> {
-        use Action::{Bottom, Copy, Down, Example, Filter, Pasted, Quit, Save, Schema, Top, Up};
-        let is_plain = key.modifiers.difference(KeyModifiers::SHIFT).is_empty();
-        let c = key.code.as_char().filter(|c| is_plain && c.is_ascii_alphanumeric())?;
-        let Some(action) = self.keymap.in_any_scope(None, key).map(|row| row.binding.action) else {
-            return (c == '0' || self.is_on_start_screen()).then_some(c);
+    /// Whether the key `c` starts typing in the field instead of performing its action. Keys that
+    /// the user has bound keep their actions, and so does `q`, with which no API or error starts.
+    pub(super) fn types_in_field(&self, c: char) -> bool {
+        let Some(row) = self.keymap.in_any_scope(None, KeyCode::Char(c).into()) else {
+            return c == '0' || c.is_ascii_alphanumeric() && self.is_on_start_screen();
         };
-        let is_kept = match action {
-            Quit | Up | Down | Top | Bottom | Filter | Pasted | Copy | Save | Schema | Example => {
-                true
-            }
-            Action::Whole | Action::WireDiagram | Action::Tab(Tab::Reference) => true,
-            Action::ClearFilter => self.tables.top().is_some_and(|it| !it.wanted().is_empty()),
-            _ if self.is_displaced(action) => true,
-            _ => !bindings().any(|it| it.action == action && it.keys.contains(&Key::Char(c))),
+        let is_kept = match row.binding.action {
+            Action::Quit | Action::Tab(Tab::Reference) => true,
+            Action::Pasted if self.pastes.has_messages() || self.stack.has_conversation => true,
+            action if self.is_displaced(action) => true,
+            action => !bindings().any(|it| it.action == action && it.keys.contains(&Key::Char(c))),
         };
-        (!is_kept && self.is_on_start_screen()).then_some(c)
+        !is_kept && c.is_ascii_alphanumeric() && self.is_on_start_screen()
     }
 
     /// Starts typing on a click, a letter or a digit.
@@ -255,12 +287,14 @@ impl App {
         let area = self.paste_field().filter(|_| is_free)?;
         match msg {
             Msg::Key(key) if key.is_press() => {
-                let typed = self.typed_in_field(*key)?;
+                let is_plain = key.modifiers.difference(KeyModifiers::SHIFT).is_empty();
+                let typed = key.code.as_char().filter(|&c| is_plain && self.types_in_field(c))?;
                 self.notice = None;
                 self.prompt_for_paste(&typed.to_string());
             }
             Msg::Mouse(mouse)
                 if matches!(mouse.kind, MouseEventKind::Down(_))
+                    && self.is_on_start_screen()
                     && area.contains(Position::new(mouse.column, mouse.row)) =>
             {
                 self.prompt_for_paste("");
@@ -271,7 +305,7 @@ impl App {
     }
 
     pub(super) fn draw_paste_field(&self, buffer: &mut Buffer) {
-        let Some(area) = self.paste_field() else {
+        let Some(area) = self.paste_field().filter(|_| self.is_on_start_screen()) else {
             return;
         };
         let key = self.keymap.name_of(Action::Pasted);

@@ -139,7 +139,7 @@ impl App {
             PromptKind::Filter => Command::Filter(text),
             PromptKind::RecordFilter => Command::Records(Some(text)),
             PromptKind::Search | PromptKind::RecordSearch => Command::Search(line.to_owned()),
-            PromptKind::Start => match self.submit_start_field(text) {
+            PromptKind::Start => match self.submit_start_field(text)? {
                 Some(command) => command,
                 None => return Ok(Effect::None),
             },
@@ -149,7 +149,8 @@ impl App {
             PromptKind::OfferSave => return Ok(self.on_save_offer(is_yes)),
             PromptKind::DecodeAs => Command::As(text),
             PromptKind::ConfirmQuit if is_yes => Command::ForceQuit,
-            PromptKind::ConfirmQuit => return Ok(Effect::None),
+            PromptKind::ConfirmRemove if is_yes => return Ok(self.remove_paste()),
+            PromptKind::ConfirmQuit | PromptKind::ConfirmRemove => return Ok(Effect::None),
             PromptKind::ConfirmOverwrite => {
                 let request = self.saver.confirm_overwrite(is_yes);
                 if request.is_none() {

@@ -286,9 +286,7 @@ impl App {
         if table.and_then(|it| it.selected()?.connection).is_some() {
             hints.push((&[Action::Segments], "segments"));
         }
-        if !self.is_on_start_screen() {
-            hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
-        }
+        hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
         hints.push((&[Action::Search], "search"));
         if self.tables.has_hidden_columns(self.pager_area()) {
             hints.push((&[Action::ColumnRight], "more columns"));

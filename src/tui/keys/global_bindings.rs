@@ -36,8 +36,13 @@ pub(super) const GLOBAL: &[Section] = &[
         &[
             bind(&[Char('k'), Code(KeyCode::Up)], Everywhere, Up, "move up"),
             bind(&[Char('j'), Code(KeyCode::Down)], Everywhere, Down, "move down"),
-            bind(&[Ctrl('u'), Code(KeyCode::PageUp)], Everywhere, PageUp, "page up"),
-            bind(&[Ctrl('d'), Code(KeyCode::PageDown)], Everywhere, PageDown, "page down"),
+            bind(&[Ctrl('u'), Code(KeyCode::PageUp), Ctrl('b')], Everywhere, PageUp, "page up"),
+            bind(
+                &[Ctrl('d'), Code(KeyCode::PageDown), Ctrl('f')],
+                Everywhere,
+                PageDown,
+                "page down",
+            ),
             bind(&[Char('g'), Code(KeyCode::Home)], Everywhere, Top, "go to first"),
             bind(&[Char('G'), Code(KeyCode::End)], Everywhere, Bottom, "go to last"),
             bind(

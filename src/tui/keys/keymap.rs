@@ -5,6 +5,9 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent};
 use super::{Action, Binding, Key, Scope, bindings, sections};
 use crate::tui::{Pane, suggest::unknown_name};
 
+/// Default keys that were added to older actions, so a valid `config.toml` may already use them.
+const ADDED_KEYS: [Key; 2] = [Key::Ctrl('b'), Key::Ctrl('f')];
+
 /// Maps key presses to actions.
 #[derive(Clone, Debug)]
 pub(crate) struct Keymap {
@@ -72,10 +75,9 @@ impl Keymap {
         }
     }
 
-    /// Unbinds the default keys of recent actions where the user has given them another meaning.
+    /// Unbinds the default keys newer than release 0.1.0 that the user has given another meaning.
     pub(crate) fn release_taken_defaults(&mut self) {
-        let is_default =
-            |row: &ActiveBinding| row.binding.action.is_recent() && row.keys == row.binding.keys;
+        let is_default = |row: &ActiveBinding| row.keys == row.binding.keys;
         let others =
             self.rows.iter().filter(|row| !is_default(row) && row.binding.scope != Scope::Editing);
         let taken: Vec<Key> = others
@@ -86,7 +88,9 @@ impl Keymap {
             })
             .collect();
         for row in self.rows.iter_mut().filter(|row| is_default(row)) {
-            row.keys.retain(|key| !taken.contains(key));
+            let action = row.binding.action;
+            let yields = |key: &Key| action.is_recent() || ADDED_KEYS.contains(key);
+            row.keys.retain(|key| !(yields(key) && taken.contains(key)));
         }
     }
 
@@ -270,6 +274,18 @@ mod tests {
             let mut keymap = Keymap::default();
             keymap.bind(&name, vec![Key::Code(KeyCode::F(20))]).unwrap();
             assert_eq!(keymap.find_conflict(), None, "{name}");
+        }
+    }
+
+    #[test]
+    fn newer_default_keys_yield_to_the_configuration() {
+        for key in ["ctrl-f", "ctrl-b", "delete"] {
+            let mut keymap = Keymap::default();
+            keymap.bind("search", vec![parse_key(key).unwrap()]).unwrap();
+            keymap.release_taken_defaults();
+            assert_eq!(keymap.find_conflict(), None, "{key}");
+            let action = keymap.action(None, KeyCode::Char('d').into(), Pane::Exchanges);
+            assert_eq!(action, Some(Action::RemovePaste));
         }
     }
 

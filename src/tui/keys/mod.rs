@@ -127,6 +127,7 @@ pub(crate) enum Action {
     MarkTime,
     /// Applies the diagnosis to the open message.
     Repair,
+    RemovePaste,
     /// Starts or extends a range of bytes in the grid.
     Select(Arrow),
 }

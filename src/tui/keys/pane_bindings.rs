@@ -79,6 +79,13 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
             bind(&[Char('u')], Message, Undo, "undo"),
             bind(&[Ctrl('r')], Message, Redo, "redo"),
             bind(&[Char('t')], Message, FieldAsColumn, "add or remove the field as a list column"),
+            bind(&[Code(KeyCode::Delete)], Everywhere, RemovePaste, "remove the pasted message"),
+            bind(
+                &[Char('d')],
+                Only(Pane::Exchanges),
+                RemovePaste,
+                "in the list of pastes, remove one",
+            ),
         ],
     ),
     section(

@@ -48,6 +48,17 @@ impl EditBuffer {
         self.done.push(Change { at, removed, inserted: inserted.to_vec() });
     }
 
+    /// Makes one undo step of the last two changes, if the second replaced just what the first wrote.
+    pub(super) fn merge_last_changes(&mut self) {
+        if let [.., first, second] = self.done.as_mut_slice()
+            && first.at == second.at
+            && first.inserted == second.removed
+        {
+            first.inserted = std::mem::take(&mut second.inserted);
+            self.done.pop();
+        }
+    }
+
     /// Undoes the last change and returns its offset.
     pub(super) fn undo(&mut self) -> Option<usize> {
         let change = self.done.pop()?;

@@ -48,6 +48,9 @@ impl EditCursor {
             }
             Digit::Low => {
                 message.overwrite(&[old & 0xf0 | value]);
+                if let Some(edit) = &mut message.edit {
+                    edit.merge_last_changes();
+                }
                 message.advance_cursor(1);
                 Digit::High
             }

@@ -8,7 +8,7 @@ use std::{collections::HashMap, ops::Range, sync::Arc};
 
 use super::{
     DecodedMessage, Pattern, Step,
-    message::{EditBuffer, MessagePanes, OpenMessage, root_cause},
+    message::{EditBuffer, MessagePanes, OpenMessage, has_error_code, root_cause},
     source::with_earlier,
     widgets::scroll_to_show,
 };
@@ -125,13 +125,16 @@ impl Pastes {
         })
     }
 
-    /// Counts the messages, those with a problem, and the pastes that were not recognised.
+    /// Counts the messages, those with a problem or else an error code, and unrecognised pastes.
     pub(super) fn summary(&self) -> String {
         let trees = (0..self.len()).map(|nth| self.current(nth).1);
         let (unknown, messages): (Vec<_>, Vec<_>) =
             trees.partition(|tree| tree.is_some_and(is_unrecognised));
         let n_problems = messages.iter().flatten().filter_map(|it| worst_problem_text(it));
+        let n_errors = messages.iter().flatten().filter(|it| has_error_code(it)).count();
         let known = match (messages.len(), n_problems.count()) {
+            (1, 0) if n_errors > 0 => "1 message, with an error code".to_owned(),
+            (n, 0) if n_errors > 0 => format!("{n} messages, {n_errors} with an error code"),
             (1, 0) => "1 message, no problems".to_owned(),
             (1, _) => "1 message, with a problem".to_owned(),
             (n, 0) => format!("{n} messages, no problems"),
@@ -187,6 +190,23 @@ impl Pastes {
         }
         panes.open_pasted(message);
         is_pending
+    }
+
+    /// Hides the list, and removes the selected message and its edits from it.
+    pub(super) fn remove_selected(&mut self, panes: &mut MessagePanes) {
+        self.hide(panes);
+        let removed = self.selected;
+        if removed >= self.len() {
+            return;
+        }
+        self.messages.remove(removed);
+        self.edits.remove(&removed);
+        let shifted = |nth: usize| nth - usize::from(nth > removed);
+        self.edits = self.edits.drain().map(|(nth, edit)| (shifted(nth), edit)).collect();
+        self.latest = shifted(self.latest.start)..shifted(self.latest.end);
+        self.file = self.file.take().map(|(name, n)| (name, shifted(n))).filter(|(_, n)| *n > 0);
+        self.selected = removed.min(self.len().saturating_sub(1));
+        self.open = None;
     }
 
     /// Returns the screen to the exchanges.

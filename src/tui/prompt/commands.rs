@@ -216,7 +216,7 @@ pub(crate) fn find_command(name: &str) -> Option<&'static CommandSpec> {
     })
 }
 
-/// Parses a command line. A bare number selects that exchange.
+/// Parses a command line. A bare number selects that exchange, or with `0x` that byte.
 pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
     let line = line.trim();
     if line.bytes().all(|byte| byte.is_ascii_digit()) && !line.is_empty() {
@@ -226,6 +226,9 @@ pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
             // The number overflows `usize`, so no capture has that many exchanges.
             Err(_) => Err(format!("there is no exchange {line}")),
         };
+    }
+    if line.starts_with("0x") {
+        return parse_offset(line).map(Command::ByteOffset);
     }
     let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match find_command(name) {

@@ -26,6 +26,8 @@ pub(crate) enum PromptKind {
     DecodeAs,
     /// Confirms quitting with edits.
     ConfirmQuit,
+    /// Confirms removing a pasted message that has edits.
+    ConfirmRemove,
 }
 
 impl PromptKind {
@@ -43,6 +45,7 @@ impl PromptKind {
             PromptKind::ConfirmOverwrite => "file exists; overwrite? (y/n) ",
             PromptKind::DecodeAs => "decode as: ",
             PromptKind::ConfirmQuit => "edits will be lost; quit anyway? (y/n) ",
+            PromptKind::ConfirmRemove => "edits will be lost; remove anyway? (y/n) ",
         }
     }
 
@@ -65,7 +68,9 @@ impl PromptKind {
             }
             PromptKind::SaveCapture => "a .pcap or .pcapng file; Enter saves, Esc cancels",
             PromptKind::OfferSave => "Esc goes back",
-            PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit => "",
+            PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit | PromptKind::ConfirmRemove => {
+                ""
+            }
             PromptKind::DecodeAs => {
                 "Metadata 12 response, RecordBatch, NAME:VERSION@OFFSET, --flags, captured"
             }
@@ -76,7 +81,10 @@ impl PromptKind {
     pub(crate) fn is_question(self) -> bool {
         matches!(
             self,
-            PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit | PromptKind::OfferSave
+            PromptKind::ConfirmOverwrite
+                | PromptKind::ConfirmQuit
+                | PromptKind::ConfirmRemove
+                | PromptKind::OfferSave
         )
     }
 }

@@ -275,7 +275,11 @@ impl RecordsView {
         Ok(())
     }
 
-    fn set_sort(&mut self, sort: Option<RecordSort>) {
+    pub(super) fn sort(&self) -> Option<RecordSort> {
+        self.top()?.sort
+    }
+
+    pub(super) fn set_sort(&mut self, sort: Option<RecordSort>) {
         self.search.cancel();
         if let Some(list) = self.top_mut() {
             list.set_sort(sort);

@@ -27,7 +27,7 @@ pub(crate) struct OpenTable {
     /// Shown above the findings.
     pub(super) timeline: Option<TimelineView>,
     /// The user's sort order, which replaces that of `data`.
-    chosen_sort: Option<SortOrder>,
+    pub chosen_sort: Option<SortOrder>,
     /// Indexes into the rows of `data`, in display order.
     order: Vec<usize>,
 }
@@ -219,7 +219,7 @@ impl OpenTable {
         }
     }
 
-    fn set_sort(&mut self, sort: Option<SortOrder>) {
+    pub(crate) fn set_sort(&mut self, sort: Option<SortOrder>) {
         self.chosen_sort = sort;
         self.reorder();
         self.grid.select(0);

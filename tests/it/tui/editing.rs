@@ -31,7 +31,7 @@ fn quitting_with_edits_asks_for_confirmation() {
     assert_eq!(session.press("y"), Effect::Quit);
     assert_eq!(session.enter(":", "q!"), Effect::Quit);
     // Undone edits need no confirmation.
-    session.press("p u u");
+    session.press("p u");
     assert_eq!(session.press("q"), Effect::Quit);
 }
 

@@ -28,7 +28,7 @@ fn start_screen() -> Session<EmptySource> {
 }
 
 fn type_line(session: &mut Session<EmptySource>, text: &str) {
-    text.chars().for_each(|c| drop(session.press(&c.to_string())));
+    text.chars().for_each(|c| drop(session.press(&c.to_string().replace(' ', "<space>"))));
     session.press("<enter>");
 }
 
@@ -104,6 +104,10 @@ fn the_start_screen_takes_names_and_hex_and_stays_on_esc() {
         ("Metadata", "Metadata v"),
         ("OffsetFetch", "OffsetFetch v"),
         ("NOT_CONTROLLER", "error 41"),
+        ("fetch 12", "Fetch v12 request"),
+        ("Vote:v1", "Vote v1 request"),
+        ("joingroup", "JoinGroup v"),
+        ("fetch 99", "Fetch has versions"),
         ("Share", "ShareFetch"),
         ("0000000a0012000000000007ffff", "ApiVersions"),
     ] {
@@ -141,4 +145,86 @@ fn a_repeated_paste_is_listed_once() {
         session.send(Msg::Paste(format!("0000000a00120000000000{id}ffff")));
     }
     assert_shows(&session, "message 1 of 2");
+}
+
+#[test]
+fn the_start_prompt_takes_letters_wherever_it_shows() {
+    let mut session = start_screen();
+    for letter in ('a'..='z').chain('A'..='Z').filter(|&it| it != 'q') {
+        session.press(&format!("{letter} q"));
+        assert_shows(&session, &format!("> {letter}q"));
+        session.press("<esc>");
+    }
+    assert_shows(&session, "type a name");
+    assert!(!session.screen(120, 40).contains("f filter"));
+    session.press("<enter>");
+    assert!(!session.screen(120, 40).contains("type a name"));
+}
+
+#[test]
+fn esc_removes_a_sort_and_a_filter_in_reverse_order() {
+    for (tab, filter, sort) in
+        [("1", "Fetch", "-n"), ("2", "offset > 0", "-key"), ("8", "Fetch", "-key")]
+    {
+        let (filter, sort) = (format!("filter {filter}"), format!("sort {sort}"));
+        for commands in [[&filter, &sort], [&sort, &filter]] {
+            let mut tui = Tui::open(&shop(), 160, 50);
+            tui.press(tab);
+            let first_rows = commands.map(|command| {
+                let row = tui.press("g").line("▌");
+                tui.run(command);
+                row
+            });
+            for row in first_rows.iter().rev() {
+                let restored = tui.press("<esc> g").line("▌");
+                assert!(
+                    restored.split_whitespace().take(4).eq(row.split_whitespace().take(4)),
+                    "{commands:?}\n{row}\n{restored}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn esc_removes_a_sort_before_an_earlier_search() {
+    let mut tui = Tui::open(&shop(), 160, 50);
+    search(&mut tui, "order-15").press("o <esc>").find("end search");
+    tui.press("<esc>").lacks("end search");
+}
+
+#[test]
+fn removing_a_paste_keeps_the_edits_of_the_others() {
+    let mut session = start_screen();
+    for id in ["07", "08", "09"] {
+        session.send(Msg::Paste(format!("0000000a00120000000000{id}ffff")));
+    }
+    session.enter(":", "0xb");
+    session.press("c 4 d <esc> p <delete>");
+    assert_shows(&session, "message 2 of 2");
+    assert_shows(&session, "= 77");
+    session.press("1 p d <delete>");
+    assert_shows(&session, "(y/n)");
+    session.press("n");
+    assert_shows(&session, "= 77");
+    session.press("<delete> y");
+    assert_shows(&session, "type a name");
+}
+
+#[test]
+fn undo_restores_a_whole_byte() {
+    let mut session = start_screen();
+    session.send(Msg::Paste("0000000a0012000000000063ffff".to_owned()));
+    session.enter(":", "0xb");
+    for (keys, id) in [("c 4 d", 77), ("u", 99), ("<ctrl-r>", 77), ("1 u 5 8", 88), ("u", 77)] {
+        session.press(keys);
+        assert_shows(&session, &format!("= {id}"));
+    }
+}
+
+#[test]
+fn ctrl_f_and_ctrl_b_page() {
+    let mut tui = Tui::open(&shop(), 160, 50);
+    tui.press("<ctrl-f>").find("exchange 5 of 5");
+    tui.press("<ctrl-b>").find("exchange 1 of 5");
 }

@@ -229,11 +229,11 @@ fn editing_a_byte_updates_the_tree() {
     assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains("edited"), "{screen}");
     insta::assert_snapshot!("edited_160x50", screen);
-    session.press("<esc> u u");
+    session.press("<esc> u");
     let screen = session.screen(160, 50);
     assert!(screen.contains("ApiVersionsRequest v3"), "{screen}");
     assert!(!screen.contains("edited"), "{screen}");
-    session.press("<ctrl-r> <ctrl-r>");
+    session.press("<ctrl-r>");
     // Edits survive a visit to another exchange.
     session.press("n p");
     let screen = session.screen(160, 50);
@@ -384,7 +384,7 @@ fn a_pasted_message_can_be_edited() {
     let screen = session.screen(160, 50);
     assert!(screen.contains("ApiVersionsRequest v2"), "{screen}");
     assert!(screen.contains("edited"), "{screen}");
-    session.press("u u");
+    session.press("u");
     let screen = session.screen(160, 50);
     assert!(screen.contains("ApiVersionsRequest v3"), "{screen}");
 }
