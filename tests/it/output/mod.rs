@@ -9,6 +9,7 @@ mod html_overview;
 mod json;
 mod output_limits;
 mod parquet;
+mod printed_tree;
 mod reference;
 mod site;
 mod terminal_width;

@@ -6,18 +6,21 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     tree_format::{NeededWidths, TreeColumn, TreeFormat},
-    tree_row::{JOINT, RowText, ValueText},
+    tree_row::{RowText, ValueText},
 };
-use crate::analysis::model::{MisreadRegion, Truncation, Wording, node_text};
+use crate::analysis::model::{MisreadRegion, Truncation, Wording, full_meaning, node_text};
 use crate::message::tree::{NodeId, Tree};
-use crate::output::render::text::{Palette, fitted_width};
+use crate::output::render::text::{Palette, fitted_width, wrap};
 use crate::protocol::event::Severity;
 
 /// Rows shown without `--wide`. A megabyte of records yields a million nodes, and rows are buffered
 /// until the column widths are known. With `--wide`, the widths are measured on this many rows.
 const MAX_ROWS: usize = 50_000;
 
-/// Writes the tree, one line per node. The number of rows is limited except with [`Truncation::Wide`].
+/// Writes the tree, one row per node. The number of rows is limited except with [`Truncation::Wide`].
+///
+/// With [`Truncation::Fit`], the description of a fault, or of any field of a layout, goes below its
+/// row if it does not fit beside it.
 pub fn object_tree(
     out: &mut impl fmt::Write,
     tree: &Tree,
@@ -78,7 +81,10 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             return Ok(());
         };
         let value = ValueText::of_field(tree, id, text.value.as_deref());
-        let row = RowText::new(levels.clone(), text, value);
+        let mut row = RowText::new(levels.clone(), text, value);
+        if self.needs_full_meaning(id) {
+            row.meaning = full_meaning(tree, id, self.wording).unwrap_or_default();
+        }
         match self.format {
             Some(_) => self.write(id, &row)?,
             None => self.buffered.push((id, row)),
@@ -92,12 +98,19 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         Ok(())
     }
 
+    /// Whether the description of `id` is wrapped instead of being cut to the terminal's width.
+    fn needs_full_meaning(&self, id: NodeId) -> bool {
+        fitted_width(self.truncation).is_some()
+            && (self.wording == Wording::Sample || self.tree.fault(id).is_some())
+    }
+
     fn measure_and_write(&mut self) -> fmt::Result {
         let rows = std::mem::take(&mut self.buffered);
         let mut needed = NeededWidths::default();
         rows.iter().for_each(|(_, row)| needed.add(row));
         self.format = Some(match fitted_width(self.truncation) {
-            Some(width) => TreeFormat::fitted(&TreeColumn::ALL, width, Some(needed)),
+            Some(width) => TreeFormat::fitted(&TreeColumn::ALL, width, Some(needed))
+                .with_room_for(rows.iter().map(|(_, row)| row)),
             None => TreeFormat::uncut(needed),
         });
         rows.iter().try_for_each(|(id, row)| self.write(*id, row))
@@ -108,12 +121,12 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             return Ok(());
         };
         let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
-        let mut cells = format.row(&format.indentation.branch(&row.levels, JOINT), row);
+        let mut cells = format.row(&format.printed_branch(&row.levels), row);
         let is_faulty = self.tree.fault(id).is_some();
         let is_doubtful = self.tree.is_guessed(id)
             || self.misread.as_ref().is_some_and(|region| region.covers(self.tree, id));
         let room = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
-        let has_line_below = is_faulty && format.cuts && row.meaning.width() > room;
+        let has_line_below = self.needs_full_meaning(id) && row.meaning.width() > room;
         cells.retain(|cell| !has_line_below || cell.column != Some(TreeColumn::Meaning));
         let mut x = 0;
         for cell in cells.iter().filter(|cell| !cell.text.is_empty()) {
@@ -134,9 +147,21 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         self.out.write_char('\n')?;
         if has_line_below {
             let has_children = self.tree.children(id).next().is_some();
-            let guides = format.indentation.guides(&[&row.levels[..], &[has_children]].concat());
-            let (dim, style) = (self.palette.dim(), self.palette.fault());
-            writeln!(self.out, "{dim}{guides}{dim:#}{style}{}{style:#}", row.meaning)?;
+            let mut levels = [&row.levels[..], &[has_children]].concat();
+            if let Some(max_depth) = format.max_depth.filter(|&max| row.levels.len() > max) {
+                levels = vec![false; max_depth + 1];
+            }
+            let guides = format.indentation.guides(&levels);
+            let dim = self.palette.dim();
+            let style = if is_faulty { self.palette.fault() } else { dim };
+            let width = fitted_width(self.truncation).unwrap_or(usize::MAX);
+            let room = width.saturating_sub(guides.len()).max(1);
+            for line in wrap(&row.meaning, room) {
+                // A single word can be longer than the line.
+                for part in Vec::from_iter(line.chars()).chunks(room).map(String::from_iter) {
+                    writeln!(self.out, "{dim}{guides}{dim:#}{style}{part}{style:#}")?;
+                }
+            }
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::tree_row::{Indentation, RowText};
+use super::tree_row::{Indentation, MIN_NAME_WIDTH, RowText};
 
 /// Spaces between two columns.
 pub(super) const GAP: usize = 2;
@@ -21,6 +21,9 @@ const MAX_NAME_WIDTH: usize = 46;
 
 /// Room for `uvarint`, and for the name of most structs.
 const TYPE_WIDTHS: (usize, usize) = (7, 24);
+
+/// The value column keeps this width when deeply nested names need more room.
+const MIN_VALUE_WIDTH: usize = 14;
 
 /// Less of a description than this says nothing.
 const MIN_MEANING_WIDTH: usize = 20;
@@ -177,6 +180,9 @@ pub(crate) struct TreeFormat {
     pub indentation: Indentation,
     /// Whether a cell is cut to its column. Otherwise it moves the rest of its row.
     pub(super) cuts: bool,
+    /// The deepest level that a printed tree indents; deeper rows show their depth as a number.
+    /// `None` in the TUI, which hides outer levels instead, and in uncut text.
+    pub(super) max_depth: Option<usize>,
 }
 
 impl TreeFormat {
@@ -217,6 +223,34 @@ impl TreeFormat {
         TreeFormat::of(&columns, widths, meaning, indentation)
     }
 
+    /// Widens the names at the cost of the values until all `rows` can be indented in full. If that
+    /// is not enough, limits the depth that is indented. The name must be the first column.
+    pub(super) fn with_room_for<'r>(
+        mut self,
+        rows: impl Iterator<Item = &'r RowText>,
+    ) -> TreeFormat {
+        let indent = |depth| self.indentation.width(depth);
+        let needed =
+            rows.map(|row| indent(row.levels.len()) + row.name.width().min(MIN_NAME_WIDTH));
+        let [name, value] = [TreeColumn::Name, TreeColumn::Value]
+            .map(|column| self.cells(column).unwrap_or_default());
+        let lacking = needed.max().unwrap_or(0).saturating_sub(name.len());
+        let gained = lacking.min(value.len().saturating_sub(MIN_VALUE_WIDTH));
+        let fits = |&depth: &usize| indent(depth) + MIN_NAME_WIDTH <= name.len() + gained;
+        self.max_depth = Some(match gained == lacking {
+            true => usize::MAX,
+            false => (1..name.len() + gained).take_while(fits).count(),
+        });
+        for (_, cells) in &mut self.columns {
+            for edge in [&mut cells.start, &mut cells.end] {
+                if (name.end..=value.start).contains(edge) {
+                    *edge += gained;
+                }
+            }
+        }
+        self
+    }
+
     /// The documented format, in which nothing is cut.
     pub(super) fn uncut(needed: NeededWidths) -> TreeFormat {
         let indentation = Indentation::Documented;
@@ -239,7 +273,7 @@ impl TreeFormat {
                 x += width + GAP;
             }
         }
-        TreeFormat { columns: placed, indentation, cuts: true }
+        TreeFormat { columns: placed, indentation, cuts: true, max_depth: None }
     }
 
     /// Lets the descriptions run past the right edge, for horizontal scrolling.

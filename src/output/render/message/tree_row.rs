@@ -30,7 +30,7 @@ const NARROW_LEVEL: usize = 2;
 const MIN_WIDTH_FOR_WIDE_LEVELS: usize = 98;
 
 /// A name keeps this many cells before its indentation is cut.
-const MIN_NAME_WIDTH: usize = 10;
+pub(super) const MIN_NAME_WIDTH: usize = 10;
 
 /// How wide the levels of a branch are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,15 +108,15 @@ impl RowText {
 pub(crate) struct ValueText {
     /// The longest first.
     forms: Vec<String>,
-    /// The end of the last form that outlasts the rest of it.
+    /// A suffix that stays visible when the shortest form is cut: ` (orders)` in `= b433… (orders)`.
     kept: String,
-    /// Whether the longer forms only add details, which claim no room.
+    /// Whether the column is sized for the shortest form instead of the longest.
     is_summary: bool,
 }
 
 impl ValueText {
-    /// The forms of `printed`, the value of node `id`. It loses the note on its length first, and
-    /// the name of a topic outlasts its id.
+    /// The forms of `printed`, the value of node `id`. Shorter forms omit the note on its length.
+    /// A topic id is cut before the topic name that follows it.
     pub(crate) fn of_field(tree: &Tree, id: NodeId, printed: Option<&str>) -> ValueText {
         let Some(printed) = printed else {
             return ValueText::default();
@@ -179,6 +179,18 @@ pub(crate) struct RowCell {
 }
 
 impl TreeFormat {
+    /// What precedes the name of a printed row: its branch or, if it is too deep to indent, its
+    /// depth, as in `(12) `.
+    pub(super) fn printed_branch(&self, levels: &[bool]) -> String {
+        match self.max_depth.filter(|&max_depth| levels.len() > max_depth) {
+            Some(max_depth) => {
+                let width = self.indentation.width(max_depth);
+                format!("{:>width$}", format!("({}) ", levels.len()))
+            }
+            None => self.indentation.branch(levels, JOINT),
+        }
+    }
+
     /// The cells of `row` from left to right. `branch` precedes its name.
     pub(crate) fn row(&self, branch: &str, row: &RowText) -> Vec<RowCell> {
         let mut cells: Vec<RowCell> = Vec::new();
@@ -193,7 +205,10 @@ impl TreeFormat {
                     let covered =
                         columns.next_if(|(next, _)| may_cover && *next == TreeColumn::Type);
                     width = covered.map_or(width, |(_, ty)| ty.end - range.start);
-                    let branch = cut_branch(branch, &row.name, width);
+                    let branch = match self.max_depth {
+                        Some(_) => branch.to_owned(),
+                        None => cut_branch(branch, &row.name, width),
+                    };
                     let indent = branch.width();
                     cells.push(RowCell { column: None, x, text: branch });
                     x += indent;
