@@ -91,7 +91,7 @@ fn every_recording_names_a_kind() {
 }
 
 #[test]
-fn redaction_keeps_the_findings_of_every_recording() {
+fn redaction_keeps_the_findings_of_a_sample_of_recordings() {
     // The test of excerpts redacts every kind. Redaction masks the keys that one kind compares.
     let names = sweep::sample(recordings(), 16, &mut Random(2));
     for name in names.iter().filter(|name| !stages(name, "partitioner-mismatch")) {

@@ -276,6 +276,9 @@ fn prints_records_while_a_pipe_is_open() {
     use std::{
         io::{BufRead, BufReader},
         process::{Command, Stdio},
+        sync::mpsc::{self, RecvTimeoutError},
+        thread,
+        time::Duration,
     };
     let (request, response) = produce_bodies(&batch(0, &["a"]).bytes(), json!({"BaseOffset": 9}));
     let parts = Traffic::new().exchange_in_parts(0, 9, &request, &response, 1);
@@ -288,9 +291,18 @@ fn prints_records_while_a_pipe_is_open() {
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(&parts.concat()).unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
-    assert_eq!(lines.next().unwrap().unwrap(), "9\ta");
+    let (sender, rows) = mpsc::channel();
+    thread::spawn(move || lines.try_for_each(|line| sender.send(line.unwrap())));
+    let next_row = || rows.recv_timeout(Duration::from_secs(60));
+    let while_open = next_row();
     drop(stdin);
-    assert!(lines.next().is_none() && child.wait().unwrap().success());
+    let has_ended = next_row() == Err(RecvTimeoutError::Disconnected);
+    if !has_ended {
+        child.kill().unwrap();
+    }
+    let status = child.wait().unwrap();
+    assert_eq!(while_open.as_deref(), Ok("9\ta"));
+    assert!(has_ended && status.success(), "{status}");
 }
 
 #[test]

@@ -330,8 +330,10 @@ fn the_title_names_the_ancestors_of_the_selection() {
 
 #[test]
 fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
+    let (mut n_screens, mut n_clicks) = (0, 0);
     for_any_selection(4, |tui, random| {
-        // Any pane may have the focus, and with it the room.
+        n_screens += 1;
+        // The focused pane grows, which can leave the tree without a row to click.
         let title = tui.line("▌").replace('▌', "");
         for _ in 0..random.below(3) {
             tui.press("<tab>");
@@ -349,7 +351,9 @@ fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
         let is_selected = tui.buffer()[(0, y as u16)].modifier.contains(Modifier::REVERSED);
         let clicked = tui.text().lines().nth(y).unwrap().to_owned();
         assert!(is_selected && place(&clicked) == place(row), "{y}\n{text}{}", tui.text());
+        n_clicks += 1;
     });
+    assert!(n_clicks > n_screens / 2, "only {n_clicks} of {n_screens} screens had a row to click");
 }
 
 #[test]

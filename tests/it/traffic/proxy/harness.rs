@@ -129,6 +129,16 @@ impl Proxy {
         line
     }
 
+    /// Whether SIGSTOP has taken effect in every thread.
+    #[cfg(target_os = "linux")]
+    pub(super) fn is_suspended(&self) -> bool {
+        let mut threads = std::fs::read_dir(format!("/proc/{}/task", self.child.id())).unwrap();
+        threads.all(|thread| {
+            let status = std::fs::read_to_string(thread.unwrap().path().join("status"));
+            status.is_ok_and(|status| status.contains("State:\tT"))
+        })
+    }
+
     pub(super) fn signal(&self, name: &str) {
         let kill = Command::new("kill").args(["-s", name, &self.child.id().to_string()]).status();
         assert!(kill.unwrap().success());

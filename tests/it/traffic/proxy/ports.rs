@@ -183,6 +183,7 @@ fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
             server.write_all(&response(METADATA, id, &values)).unwrap();
             read_frame(client);
         }
+        // The client's backoff is the input: the rule needs pauses of 500 ms or more, for 2 s.
         thread::sleep(Duration::from_millis(550));
     }
     let hints = sessions.each_mut().map(|(proxy, ..)| proxy.stop().stderr.contains("--advertise"));
@@ -205,6 +206,7 @@ fn a_client_that_waits_after_one_lookup_gets_a_note_at_the_end() {
     let (stays, _sockets) = look_up();
     let (gives_up, sockets) = look_up();
     let (connects_late, (mut client, mut server)) = look_up();
+    // The time that the clients stay is the input. A longer one gives the same result.
     thread::sleep(Duration::from_secs(2));
     drop(sockets);
     let _late = connect(discover(&mut client, &mut server, bootstrap.port()));
@@ -227,12 +229,28 @@ fn a_closed_connection_whose_owner_is_forgotten_is_refused_as_such() {
         broker.port()
     ));
     proxy.signal("STOP");
-    thread::sleep(Duration::from_millis(200));
+    wait_until("the proxy is suspended", || proxy.is_suspended());
     // A probe of the port is not reported.
     drop(connect(proxy.port));
-    connect(proxy.port).write_all(b"late").unwrap();
-    // Linux delays the ACK of the FIN by at most 200 ms.
-    thread::sleep(Duration::from_millis(500));
+    let mut client = connect(proxy.port);
+    client.write_all(b"late").unwrap();
+    // Linux forgets the owner once the FIN is acknowledged, in state 05 (FIN-WAIT-2).
+    let port = client.local_addr().unwrap().port();
+    let loopback = u32::from_ne_bytes([127, 0, 0, 1]);
+    let entry = format!(":{port:04X} {loopback:08X}:{:04X} 05 ", proxy.port);
+    drop(client);
+    wait_until("the FIN is acknowledged", || {
+        fs::read_to_string("/proc/net/tcp").unwrap().contains(&entry)
+    });
     proxy.signal("CONT");
     proxy.wait_for("its peer had already closed it");
+}
+
+#[cfg(target_os = "linux")]
+fn wait_until(event: &str, has_happened: impl Fn() -> bool) {
+    let start = std::time::Instant::now();
+    while !has_happened() {
+        assert!(start.elapsed() < Duration::from_secs(60), "timed out waiting until {event}");
+        thread::sleep(Duration::from_millis(10));
+    }
 }
