@@ -43,7 +43,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         let mut ui = ui;
         if let (PromptKind::Start, Some(field)) = (prompt.kind, app.paste_field()) {
             // An error covers the tab bar above the field.
-            ui.screen.height = field.bottom();
+            ui.screen = Rect { y: 0, height: field.bottom(), ..field };
         }
         draw_prompt(ui, prompt, buffer);
     }

@@ -153,6 +153,7 @@ fn the_start_prompt_takes_letters_wherever_it_shows() {
     for letter in ('a'..='z').chain('A'..='Z').filter(|&it| it != 'q') {
         session.press(&format!("{letter} q"));
         assert_shows(&session, &format!("> {letter}q"));
+        assert!(!session.screen(120, 40).contains("type a name"));
         session.press("<esc>");
     }
     assert_shows(&session, "type a name");
