@@ -118,7 +118,7 @@ fn a_field_of_the_tree_is_viewed_and_copied_as_its_value() {
     let batch = &topics[0]["Partitions"][0]["Records"][0];
     assert_eq!(batch["records"][1]["key"], "0114");
     assert_eq!(json("Records[0]"), *batch);
-    assert_eq!(json("Records[0].records"), batch["records"]);
+    assert_eq!(json("Responses[0].Partitions[0].Records[0].records"), batch["records"]);
     assert_eq!(json("Records[0].records[1]"), batch["records"][1]);
 }
 

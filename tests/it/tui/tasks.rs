@@ -16,7 +16,8 @@ fn every_documented_task_works() {
     assert_eq!(rows.len(), tasks.len());
     for (row, task) in rows.into_iter().zip(tasks) {
         let mut terminal = task(row.split('|').nth(2).unwrap().trim());
-        terminal.send("\x03");
+        // After a repair, `y` confirms that the edit is lost.
+        terminal.send("\x03y");
         terminal.end();
     }
 }
