@@ -106,10 +106,10 @@ fn several_messages_are_repaired_or_kept() {
 
 #[test]
 fn an_unknown_or_ambiguous_repair_is_refused() {
-    // A truncated message, and a Metadata body of another version with the topic "pings!".
+    // A truncated message, and a Metadata request without its body.
     for (broken, reason) in [
         (&VALID[..VALID.len() - 6], "no repair is known"),
-        ("00000017000300090000000700016100000001000670696e677321", "an implausible value"),
+        ("0000000b0003000100000007000161", "would have to make up"),
     ] {
         let run = kafscope(&["decode", "--repair", "--request"], broken);
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{}", run.stderr);

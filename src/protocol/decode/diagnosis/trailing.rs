@@ -29,7 +29,9 @@ impl Case<'_> {
             |fix: Fix, message| Repair::new(end..self.bytes.len(), message).with_fixes([fix]);
         // The size prefix agrees with the end of the last field.
         let is_sized = framing == Framing::Sized && self.size() == Some(end as i64 - 4);
-        if !is_sized && (self.has_correct_size() || baseline.penalty() >= IMPLAUSIBLE) {
+        // Bytes that the size includes belong to the message, unless they are a whole request.
+        let includes_tail = self.has_correct_size() && self.bare_request(end + 4).is_none();
+        if !is_sized && (includes_tail || baseline.penalty() >= IMPLAUSIBLE) {
             return None;
         }
         if let b"\n" | b"\r\n" = tail {
