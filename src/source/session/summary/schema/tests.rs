@@ -229,7 +229,7 @@ fn split_frames_have_the_same_facts_at_every_split_point() {
             let body_at = frame.len() - body.len();
             let (fast, _) = facts_by_both_paths(&mut summariser, &frame, api, direction, version);
             // Such a request is reassembled, because its response needs its protocol type.
-            let is_group_request = direction == Direction::Request && super::states_group_type(api);
+            let is_group_request = direction == Direction::Request && states_group_type(api);
             let fast = fast.filter(|_| !is_group_request);
             for at in 0..=frame.len() {
                 let split = (&frame[..], at);
