@@ -46,7 +46,7 @@ fn screenshots_are_current() {
 
 #[test]
 fn the_screenshot_of_a_paste_is_current() {
-    let (width, height) = (120, 36);
+    let (width, height) = (120, 48);
     let mut session = Session::on(EmptySource, width, height);
     session.enter(":", "theme dark");
     let hex = std::fs::read_to_string("samples/two-faults.txt").unwrap();
