@@ -29,6 +29,8 @@ const SUMMARY_DISTANCE: usize = 1 << 16;
 pub(super) struct FileReader {
     file: usize,
     offset: u64,
+    /// Where this reader began. A window may discard earlier bytes at any time.
+    start: u64,
     /// Number within the file of the next packet.
     number: u64,
     format: FileFormat,
@@ -109,6 +111,7 @@ impl FileReader {
         FileReader {
             file,
             offset: 0,
+            start: 0,
             number: 1,
             format: FileFormat::Unknown,
             readahead: Some(Readahead::default()),
@@ -143,6 +146,7 @@ impl FileReader {
                 FileFormat::Unknown => 0,
                 _ => record.offset(),
             },
+            start: record.offset(),
             format,
             number,
             last_time: time,
@@ -347,10 +351,8 @@ impl FileReader {
         /// The summary may straddle the end that the record claims.
         const OVERHANG: usize = 64;
 
-        // A window may discard the bytes behind the reader at any time.
-        let has_window = source.max_record_len() < u64::MAX;
-        if self.n_notes < MAX_NOTES && !has_window {
-            let from = self.offset.saturating_sub(SUMMARY_DISTANCE as u64);
+        if self.n_notes < MAX_NOTES && self.offset >= self.start {
+            let from = self.offset.saturating_sub(SUMMARY_DISTANCE as u64).max(self.start);
             let near = source.bytes_from(from);
             let near = near.get(..(self.offset - from) as usize + OVERHANG).unwrap_or(near);
             self.has_summary_in_packet |=
