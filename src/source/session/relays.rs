@@ -15,7 +15,7 @@ use crate::protocol::event::counted;
 /// How many answered exchanges are compared from the start of each connection.
 const MAX_SAMPLES: usize = 16;
 
-/// The copies that prove a relay. Two instances of one application also start with equal exchanges.
+/// How many equal exchanges prove a relay. Two instances of one application also start with a few.
 const MIN_COPIES: usize = 8;
 
 /// How many earlier samples are searched for the downstream exchange.

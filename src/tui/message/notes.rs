@@ -19,8 +19,8 @@ pub(crate) fn has_notes(tree: &Tree) -> bool {
     !tree.notes().is_empty() || root_cause(tree).is_some()
 }
 
-/// The faults of `tree` or else its first error, and then where a receiver fails, wrapped to
-/// `width` columns. The former have the severity in whose colour they stand out.
+/// The faults of `tree`, or else its first error, and then where a receiver fails. Lines are
+/// wrapped to `width` columns, and those of a fault carry the severity that colours them.
 pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severity>)> {
     let causes = causes(tree).into_iter().map(|cause| {
         let (label, severity) = problem_label(tree, cause);

@@ -19,7 +19,7 @@ pub(crate) struct SideChoice {
     apis_with_field: HashSet<String>,
     /// The exchange for which `side` was asked for explicitly.
     pinned: Option<usize>,
-    /// The last exchange whose request opened without a problem, so that any is in its response.
+    /// The last exchange whose request was valid. If it has a problem, that is in its response.
     pub(super) valid_request: Option<usize>,
 }
 

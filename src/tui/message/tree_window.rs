@@ -1,7 +1,7 @@
 //! Decides which node is on each line of a tree pane, for drawing, scrolling and clicks alike.
 //!
-//! A row takes another line if its description or the remark on its fault is below it. The work depends
-//! only on the height of the pane.
+//! A row takes another line if its description or the remark on its fault is below it. The work
+//! depends only on the height of the pane.
 
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;

@@ -28,7 +28,7 @@ pub(super) struct Pastes {
     messages: Vec<Arc<DecodedMessage>>,
     /// The message that is shown, or was shown last.
     selected: usize,
-    /// The messages of the latest paste. They are not the last if they were listed already.
+    /// The messages of the latest paste. A repeated paste keeps its earlier place in the list.
     latest: Range<usize>,
     is_shown: bool,
     /// The first visible message in the list.

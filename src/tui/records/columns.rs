@@ -88,7 +88,7 @@ impl Presentation {
             (Outcome, 10),
             (Key, 16),
             (Value, value.clamp(36, 56)),
-            // Names are in every row, whereas a longer value leaves most rows blank.
+            // Spare width goes to the names first, because few rows have a long value to fill it.
             (Client, 48),
             (Topic, 32),
             (Value, value),

@@ -103,7 +103,7 @@ fn redact_item(
         Identification::Certain
     };
     item.tree = redact(&item.tree, identification, report);
-    // It describes the bytes before their redaction.
+    // The verdict may quote bytes that are now redacted.
     item.verdict = None;
     if let Some(header) = item.header() {
         item.kind = redact_header(header, &item.tree)

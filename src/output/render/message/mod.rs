@@ -51,8 +51,8 @@ const MAX_GRID_BYTES: usize = 64 << 10;
 const WIDE_BUDGET_BASE: usize = 4 << 20;
 const WIDE_BUDGET_PER_BYTE: usize = 4;
 
-/// Writes a message as its diagnosis reads it, with the diagnosis last so that it stays on the screen. `source` describes where
-/// a problem's first byte came from, if known.
+/// Writes a message as its diagnosis reads it, with the diagnosis last so that it stays on the
+/// screen. `source` describes where a problem's first byte came from, if known.
 pub fn message(
     out: &mut impl Write,
     tree: &Tree,

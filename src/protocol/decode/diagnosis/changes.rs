@@ -11,7 +11,7 @@ use crate::protocol::schema::{FieldPlan, OtherField, TypePlan};
 /// One edit, and the move that calls for it.
 pub(super) struct Change {
     pub edit: Edit,
-    /// It has no deviation if the edit is no fault of its own.
+    /// The move has no deviation if the edit only follows from others, like a container's size.
     pub made: Move,
     /// The correct value of the number or length that is edited.
     pub number: i64,

@@ -135,7 +135,7 @@ fn version_field(reading: &Reading<'_>, change: &Change) -> Option<VersionField>
 struct Flexibility {
     has_no_correct_lengths: bool,
     has_no_correct_tags: bool,
-    /// The slots at which they are those of the other kind of version.
+    /// How many lengths are compact in a version that is not flexible, or the reverse.
     n_wrong_lengths: usize,
     n_wrong_tags: usize,
 }

@@ -30,7 +30,7 @@ struct Round {
 const PROBE: Round = Round { beam_width: 3, max_bytes: 96, max_steps: 2000 };
 const FINAL: Round = Round { beam_width: 6, max_bytes: 512, max_steps: 12_000 };
 
-/// Every so many versions are probed. The fields of those in between are cheap deviations.
+/// The step between probed versions. Neighbouring versions differ by cheap deviations.
 const PROBE_STRIDE: usize = 3;
 
 /// The APIs in the final round, and the bits by which their probes may trail the best one.

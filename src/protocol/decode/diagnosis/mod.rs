@@ -184,7 +184,7 @@ impl<'a> Case<'a> {
         case
     }
 
-    /// The content of the message's fields shares `budget`.
+    /// Returns the repairs. Diagnosing embedded content, such as batches, also spends `budget`.
     fn diagnose(&self, budget: &mut Budget) -> Vec<Repair> {
         let has_wrong_size = self.start == 4 && self.size().is_some() && !self.has_correct_size();
         if self.fits() && !has_wrong_size {

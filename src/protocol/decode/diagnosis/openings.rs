@@ -33,9 +33,9 @@ pub(super) enum SizePrefix {
     NotExpected,
     Right,
     Wrong(i64),
-    /// Only so many of its last bytes are there.
+    /// Its leading bytes are missing, and this many remain.
     Short(usize),
-    /// The real one follows so many bytes of an outer frame.
+    /// The real size follows this many bytes of an outer frame.
     Doubled(usize),
 }
 
@@ -156,7 +156,7 @@ impl Case<'_> {
 }
 
 impl SizePrefix {
-    /// What is wrong with it, in a message of `len` bytes.
+    /// The fault of this size prefix in a message of `len` bytes.
     pub(super) fn fault(self, len: usize) -> Option<Fault> {
         let size_after = |n: usize| format!("{0} (0x{0:x})", len.saturating_sub(n));
         let (actual, expected) = (len as i64 - 4, size_after(4));
@@ -195,7 +195,7 @@ impl SizePrefix {
         })
     }
 
-    /// The edits that make it `size`.
+    /// The edits that turn this prefix into a correct one with the value `size`.
     pub(super) fn edits(self, size: usize) -> Vec<Edit> {
         match self {
             SizePrefix::NotExpected => Vec::new(),

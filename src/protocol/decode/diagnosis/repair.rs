@@ -131,7 +131,7 @@ pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
     problems
 }
 
-/// The same with the separate faults. The sentences of a guess say that it is one.
+/// Like [`repair_notes`], with each note's separate faults. A guess is worded as one.
 pub(crate) fn diagnosis_notes(repairs: &[Repair], confidence: Confidence) -> Vec<DiagnosisNote> {
     let Some(best) = repairs.first() else {
         return Vec::new();

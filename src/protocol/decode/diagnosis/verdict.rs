@@ -1,7 +1,7 @@
 //! Runs the search from every opening, and decides how far its best reading can be trusted.
 //!
-//! Confidence is high if that reading leads every reading with other values by a margin, and stays
-//! under a ceiling of absurdity.
+//! Confidence is high if that reading is clearly cheaper than every reading with other values, and
+//! has few deviations and absurd values.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use crate::protocol::schema::{OtherFieldKind, TypePlan};
 /// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
 const MARGIN: f64 = 6.0;
 
-/// Added to that lead for each bit of deviations beyond one rare mistake, up to as much again.
+/// The extra lead needed for each bit of deviations beyond one rare mistake, up to [`MARGIN`].
 const MARGIN_PER_BIT: f64 = 0.4;
 
 /// Readings with the same values are named together if they cost at most this much more.
@@ -43,9 +43,9 @@ const GUESS_CEILING: (usize, f64) = (2, 130.0);
 #[derive(Debug)]
 pub(crate) struct Precedent {
     layout: Arc<Layout>,
-    /// Those of its best reading.
+    /// The deviations of its best reading.
     own: Vec<Habit>,
-    /// Those of all readings that came close.
+    /// The deviations of every reading that came close to the best.
     all: Vec<Habit>,
 }
 
@@ -145,7 +145,7 @@ impl Case<'_> {
         };
         let (n_absurd, fault_bits) = (best.n_absurd(), best.fault_bits());
         let is_under = |(max_absurd, max_bits)| n_absurd <= max_absurd && fault_bits <= max_bits;
-        // However odd its values are, a message that needs few deviations has little else to be.
+        // A whole reading with few deviations is reported even if many of its values are absurd.
         if !best.is_whole() || !is_under(GUESS_CEILING) && fault_bits > CEILING.1 / 2.0 {
             best.keep_established();
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));

@@ -19,20 +19,23 @@ use super::{
 /// The bits by which a reading may lag behind the best one after the price of a new deviation.
 const DEVIATION_WINDOW: f64 = 33.0;
 
-/// The same among readings at one place, which have the same bytes left to pay for.
+/// The bits by which a reading may lag behind another at the same *place*, that is, with the same
+/// bytes and slots left to read.
 const SPREAD: f64 = 14.0;
 
-/// The readings that are kept at one place, and those of them that have the same values.
+/// The most readings kept at one place, and the most among them with equal values.
 const MAX_PER_PLACE: usize = 7;
 const MAX_EQUIVALENT: usize = 3;
 
 /// A reading is abandoned once it has done this much worse than leaving bytes unexplained.
 const HOPELESS: f64 = 120.0;
 
-/// With more bits of distinct deviations, random bytes fit as well.
+/// A reading is abandoned once its distinct deviations cost this many bits, because so many
+/// deviations would explain random bytes too.
 const MAX_TOTAL_PRICE: f64 = 180.0;
 
-/// Regular steps after which the search is settled, and offsets between its checkpoints.
+/// The steps without a new deviation or an absurd value after which the search is settled. It is
+/// also the number of offsets between checkpoints.
 const SETTLING_STEPS: usize = 96;
 
 /// After so many settled offsets, a reading with one deviation more than the best is dropped.
@@ -174,7 +177,7 @@ impl<'a> Beam<'a> {
         self.frontier.advance();
     }
 
-    /// Whether `step` adds to the cheaper ones at its place.
+    /// Whether `step` is worth continuing beside the cheaper steps at the same place.
     fn admits(&mut self, step: &Step) -> bool {
         let place = step.place();
         let (mut n_here, mut n_equivalent) = (0, 0);
@@ -233,7 +236,7 @@ impl<'a> Beam<'a> {
                     habits.contains(&(slot_id, deviation)) && history.is_consistent(deviation)
                 }
                 None if is_settled => history.is_habit(deviation),
-                // This one tries many lengths.
+                // An unexpected run of any length is slow to try, so only good readings do.
                 None => deviation != Deviation::Unexpected(0) || lag <= SPREAD || slot.next == DONE,
             };
             if is_allowed

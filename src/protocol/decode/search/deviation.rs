@@ -40,7 +40,7 @@ pub(in crate::protocol::decode) enum Deviation {
     UuidAsText,
     /// The field is sent at another place in its struct.
     Elsewhere,
-    /// That place, for the field of this slot.
+    /// The field of the given slot is sent here, out of order.
     Displaced(SlotId),
     /// The bytes end here, and the message does not.
     Truncated,
@@ -70,7 +70,7 @@ pub(super) struct Offer {
 }
 
 impl Deviation {
-    /// Whether it depends on the value, so that an encoder that makes it is often right too.
+    /// Whether the mistake depends on the value, so that other elements may be written correctly.
     pub(super) fn is_occasional(self) -> bool {
         use Deviation::*;
         matches!(self, WrongPrefix(_) | Miscount | Null | NullMarker | Nul { .. } | Padded)
@@ -209,7 +209,7 @@ fn of_length(plan: &FieldPlan) -> Vec<Offer> {
 pub(super) fn reorderings(layout: &Layout, members: &[SlotId], idx: usize) -> Vec<Offer> {
     let leaves = members.iter().enumerate().filter(|&(_, &id)| layout.slot(id).is_leaf());
     let offer = |(other_idx, &id): (usize, &SlotId)| {
-        // It comes first in most responses, but last in some.
+        // ThrottleTimeMs is often misplaced: it is first in most responses, but last in some.
         let price =
             if layout.slot(id).quantity == Quantity::Throttle { COMMON + 2.0 } else { RARE };
         match other_idx == idx {

@@ -17,7 +17,7 @@ pub(super) const WINDOW: f64 = 42.0;
 pub(super) struct Frontier {
     /// In the order of their offsets.
     buckets: VecDeque<Bucket>,
-    /// Empty ones, to reuse their memory.
+    /// Emptied buckets, kept to reuse their allocations.
     spare: Vec<Bucket>,
 }
 
@@ -25,10 +25,10 @@ pub(super) struct Frontier {
 #[derive(Clone, Default)]
 struct Bucket {
     end: usize,
-    /// The cost of the cheapest one, and that without its value.
+    /// The cost of the cheapest candidate, with and without the bits of its last value.
     lowest: (f64, f64),
     candidates: Vec<Candidate>,
-    /// The cost in thousandths of a bit, and the index, of each one that is still to be made.
+    /// The candidates still to be made: their cost in thousandths of a bit, and their index.
     queue: BinaryHeap<Reverse<(i64, usize)>>,
 }
 
@@ -64,7 +64,7 @@ impl Frontier {
         self.buckets.front().map(|bucket| bucket.end)
     }
 
-    /// The cheapest move that ends there.
+    /// The cheapest move that ends at the lowest offset.
     pub(super) fn peek(&self) -> Option<&Candidate> {
         let bucket = self.buckets.front()?;
         bucket.queue.peek().and_then(|&Reverse((_, idx))| bucket.candidates.get(idx))

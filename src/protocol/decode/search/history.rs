@@ -31,7 +31,7 @@ const WHOLE_VERSION: f64 = 4.0;
 /// The earlier steps that are searched for the previous element.
 const MAX_LOOK_BACK: usize = 96;
 
-/// The past of a reading that is about to read `slot`.
+/// What a reading has read and assumed before it reaches `slot`.
 pub(super) struct History<'a> {
     layout: &'a Layout,
     steps: &'a [Step],
@@ -168,7 +168,7 @@ impl<'a> History<'a> {
         self.step.versions & versions_with(self.layout, self.step.made.next, deviation) != 0
     }
 
-    /// The second half of a displacement, if it must come now.
+    /// The deviation that this slot must have to complete a field's move to another place.
     fn due(&self) -> Option<Deviation> {
         let Displacement { slot, is_read } = self.step.displaced?;
         let ends_struct = matches!(self.slot.kind, SlotKind::Tags)

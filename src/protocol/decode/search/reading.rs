@@ -93,7 +93,7 @@ impl<'a> Reading<'a> {
             }
             deviation => deviation == Some(Deviation::Nul { has_length: false }),
         };
-        // A deviation that is cheap has the cause of an earlier one.
+        // A deviation with a reduced price repeats an earlier cause, so it is not counted.
         let is_cause = |made: &Move| {
             made.price >= COMMON - 3.0
                 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
@@ -143,7 +143,7 @@ impl<'a> Reading<'a> {
         slots.len()
     }
 
-    /// Keeps the moves up to the first deviation that the values after it do not pay for.
+    /// Cuts the reading at the first deviation that costs more bits than the values after it save.
     pub(in crate::protocol::decode) fn keep_established(&mut self) {
         let (mut n_kept, mut saved, mut needed) = (0, 0.0, 0.0);
         for (idx, made) in self.moves.iter().enumerate() {

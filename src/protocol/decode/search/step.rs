@@ -40,7 +40,8 @@ pub(in crate::protocol::decode) struct Move {
     /// The cost of the value, and that of the deviation.
     pub bits: f64,
     pub price: f64,
-    /// The part of the price that is due only if the message turns out not to be another version.
+    /// A discount for matching another version's layout. It is charged after all if a later field
+    /// does not match that version.
     pub rebate: f64,
     /// Whether the reading has not had this deviation at this slot before.
     pub is_new: bool,
@@ -52,7 +53,7 @@ pub(in crate::protocol::decode) struct Move {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::protocol::decode) enum Nesting {
     Same,
-    /// Enters one with this count or size, if that is known.
+    /// Enters a new level, with its count or size if that is known.
     Open(Option<usize>),
     /// Starts its next item, and sets [`Level::mark`].
     Advance(usize),

@@ -29,7 +29,8 @@ pub(super) type Bits = Option<f64>;
 pub(in crate::protocol::decode) struct Input<'a> {
     pub bytes: &'a [u8],
     pub anchors: &'a Anchors,
-    /// For each offset, the half bits of all bytes before it as unexplained, and as opaque data.
+    /// Prefix sums, in half bits: the cost of the bytes before each offset if they are unexplained,
+    /// and if they are opaque data.
     sums: Vec<[u32; 2]>,
     /// For the offset of an entry in a records field, whether its checksum is valid.
     checksums: RefCell<HashMap<usize, bool>>,
@@ -161,7 +162,8 @@ impl<'a> Input<'a> {
         }
     }
 
-    /// An entry with a valid checksum is free, and may not be cut. Only a broker cuts others.
+    /// The cost of a records field. A batch with a valid CRC costs nothing, and must be inside the
+    /// field in full. Only a broker may truncate another batch.
     fn records(&self, plan: &FieldPlan, start: usize, end: usize) -> Bits {
         let (mut at, mut bits) = (start, 2.0);
         for (entry_end, is_valid) in self.entries(start) {
@@ -205,7 +207,7 @@ impl<'a> Input<'a> {
             ranges(quantity).iter().filter(|(low, high, _)| (*low..=*high).contains(&number));
         let &(low, high, choice) = containing.next()?;
         let bits = choice + ((high - low + 1) as f64).log2().min(1.0 + magnitude(number));
-        // A small number looks like this when it is read too late, into zeros or -1.
+        // Reading a small number one byte late gives 0x0300 or 0x03ff instead of 3.
         let is_shifted = low < high && number > 0 && matches!(number & 0xff, 0 | 0xff);
         let n_shifted = if is_shifted { (number.trailing_zeros() / 8).max(1) } else { 0 };
         let bits = bits + 5.0 * f64::from(n_shifted);

@@ -20,7 +20,7 @@ pub(crate) struct SegmentBatch {
     hops: Vec<Option<Hop>>,
     /// Newly detected address translations.
     pub(crate) translations: Vec<Translation>,
-    /// Those that also apply to the segments of earlier batches.
+    /// The redirects that also apply to the segments of earlier batches.
     pub(crate) redirects: Vec<Redirect>,
     /// Warnings about the inputs.
     pub(crate) notes: Vec<Note>,

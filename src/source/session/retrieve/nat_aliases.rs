@@ -16,7 +16,7 @@ use crate::traffic::net::{Ends, Hop, Segment};
 #[derive(Debug, Default)]
 pub(crate) struct NatAliases {
     pairs: RwLock<HashSet<(Ends, Ends)>>,
-    /// By their translated addresses, in capture order.
+    /// The redirects by their translated addresses, in capture order.
     redirects: RwLock<HashMap<Ends, Vec<Redirect>>>,
 }
 

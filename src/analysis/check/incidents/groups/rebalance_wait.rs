@@ -129,7 +129,7 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
         // A leave would have come in place of the next heartbeat.
         Holdup::Session => {
             let last = member?.last.min(wait.period.start);
-            // A gap in the coordinator's responses alone cannot hide it.
+            // A leave is a request, so a gap in the responses alone cannot hide it.
             let connection = traffic.endings.connection(member?.last_request?.0)?;
             let harmless =
                 connection.tcp.jumps.last().filter(|_| connection.info.counts.a.lost == 0);

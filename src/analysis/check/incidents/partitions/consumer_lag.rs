@@ -311,7 +311,8 @@ fn lag(
     // A total over several partitions is wrong if the capture missed a rebalance that moved one of
     // them to another member.
     let is_total = affected.len() > lagging.len();
-    // Either would show between the consumer and the brokers that it told its positions.
+    // Only a gap between the consumer and the brokers in the evidence can hide such a commit or
+    // rebalance.
     let connections =
         evidence.iter().filter_map(|piece| traffic.index.connection(piece.connection?));
     let paths: BTreeSet<_> = connections.map(|info| (info.client.addr, info.server)).collect();

@@ -155,7 +155,7 @@ const FULL_AGREEMENT: Agreement = Agreement { offsets: true, timestamps: true };
 struct Record {
     timestamp_delta: i64,
     offset_delta: i64,
-    /// Those after the length, each with its position and the value that was meant.
+    /// The integers after the record's length, each with its position and intended value.
     integers: Vec<(Field, Range<usize>, i64)>,
     /// The value and the position of its length.
     length: (i64, Range<usize>),

@@ -111,7 +111,7 @@ impl Reader<'_> {
     ) -> Option<()> {
         let (start, wrong_bits) = (made.end, self.input.unexplained(made.start, made.end));
         if !self.slot.is_leaf() {
-            // A count that is possible turns out to be wrong where the elements end.
+            // A count that could fit the bytes is tested later, where its elements end.
             let is_possible =
                 declared.is_some_and(|count| (0..=self.max_count() as i64).contains(&count));
             let made = Move {
@@ -152,7 +152,7 @@ impl Reader<'_> {
     ) -> Vec<usize> {
         let input = self.input;
         if matches!(plan.ty, TypePlan::Records) {
-            // Another entry would belong to the same field.
+            // A records field ends after a whole batch, and not before a further one.
             let mut ends = Vec::from_iter(input.entries(start).map(|(end, _)| end));
             return ends.split_off(ends.len().saturating_sub(2));
         }

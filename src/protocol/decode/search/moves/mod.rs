@@ -28,7 +28,7 @@ pub(super) struct Reader<'a> {
     pub level: Level,
     /// The slot that the value belongs to.
     pub slot: &'a Slot,
-    /// The move so far: it has its deviation, and reads nothing.
+    /// The template for the moves found: it has the deviation, and has read no bytes yet.
     pub base: Move,
     pub found: &'a mut Vec<Move>,
 }
@@ -311,7 +311,7 @@ impl Reader<'_> {
         Some((number, Move { prefix_end: end, end, price, ..self.base }))
     }
 
-    /// No new deviation is assumed for the sake of an absurd value.
+    /// Adds a move with its value, unless it needs a new deviation and the value is still absurd.
     fn add_value(&mut self, made: Move, datum: Datum, bits: Bits) -> Option<()> {
         let absurd = match self.slot.plan().map(|plan| &plan.ty) {
             Some(TypePlan::Records) => RARE + self.input.opaque(made.start, made.end),
