@@ -101,7 +101,13 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
 /// The hints for the current screen, most important first, with the exit key last.
 fn current_hints(app: &App) -> Vec<Hint> {
     let mut hints = screen_hints(app);
-    let is_text = |&action: &Action| matches!(app.keymap.key_of(action), Some(Key::Char(c)) if app.types_in_field(c));
+    let is_text = |&action: &Action| match app.keymap.key_of(action) {
+        Some(Key::Char(c)) => app.overlay.is_none() && app.types_in_field(c),
+        _ => false,
+    };
+    if let Some((keys, _)) = hints.last_mut().filter(|_| is_text(&Action::Quit)) {
+        *keys = if app.has_content_under_table() { &[Action::Back] } else { &[Action::Exit] };
+    }
     hints.retain(|(actions, _)| !actions.iter().any(is_text));
     if app.is_searching() && app.overlay.is_none() && !app.panes.is_editing() {
         hints.retain(|(actions, _)| {

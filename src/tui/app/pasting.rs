@@ -242,6 +242,9 @@ impl App {
 
     /// The command for text typed in the field. A part of a name narrows the table instead.
     pub(super) fn submit_start_field(&mut self, text: String) -> Result<Option<Command>, String> {
+        if text == "q" || text == "quit" {
+            return Ok(Some(Command::Quit));
+        }
         let is_name = |word: &str| {
             word.chars().all(|c| c.is_ascii_alphabetic() || c == '_')
                 && !word.chars().all(|c| c.is_ascii_hexdigit())
@@ -267,13 +270,13 @@ impl App {
     }
 
     /// Whether the key `c` starts typing in the field instead of performing its action. Keys that
-    /// the user has bound keep their actions, and so does `q`, with which no API or error starts.
+    /// the user has bound keep their actions.
     pub(super) fn types_in_field(&self, c: char) -> bool {
         let Some(row) = self.keymap.in_any_scope(None, KeyCode::Char(c).into()) else {
             return c == '0' || c.is_ascii_alphanumeric() && self.is_on_start_screen();
         };
         let is_kept = match row.binding.action {
-            Action::Quit | Action::Tab(Tab::Reference) => true,
+            Action::Tab(Tab::Reference) => true,
             Action::Pasted if self.pastes.has_messages() || self.stack.has_conversation => true,
             action if self.is_displaced(action) => true,
             action => !bindings().any(|it| it.action == action && it.keys.contains(&Key::Char(c))),

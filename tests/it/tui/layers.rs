@@ -4,7 +4,7 @@ use std::path::Path;
 
 use kafscope::{
     schema::Catalogue,
-    tui::{EmptySource, Msg, SessionSource, View},
+    tui::{Effect, EmptySource, Msg, SessionSource, View},
 };
 
 use crate::support::{timed_capture, tui_session::Session, tui_shop::shop, tui_tree::Tui};
@@ -150,7 +150,7 @@ fn a_repeated_paste_is_listed_once() {
 #[test]
 fn the_start_prompt_takes_letters_wherever_it_shows() {
     let mut session = start_screen();
-    for letter in ('a'..='z').chain('A'..='Z').filter(|&it| it != 'q') {
+    for letter in ('a'..='z').chain('A'..='Z') {
         session.press(&format!("{letter} q"));
         assert_shows(&session, &format!("> {letter}q"));
         assert!(!session.screen(120, 40).contains("type a name"));
@@ -160,6 +160,16 @@ fn the_start_prompt_takes_letters_wherever_it_shows() {
     assert!(!session.screen(120, 40).contains("f filter"));
     session.press("<enter>");
     assert!(!session.screen(120, 40).contains("type a name"));
+}
+
+#[test]
+fn q_starts_a_name_and_quits_only_when_entered_alone() {
+    let mut session = start_screen();
+    assert_shows(&session, "Ctrl-c quit");
+    session.press("q u o r u m <enter>");
+    assert_shows(&session, "DescribeQuorum");
+    assert_eq!(session.press("q"), Effect::None);
+    assert_eq!(session.press("<enter>"), Effect::Quit);
 }
 
 #[test]
