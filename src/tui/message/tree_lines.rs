@@ -202,7 +202,8 @@ impl RowStyles {
     }
 }
 
-/// As many of the levels that `rows` share as their names need to fit their column.
+/// As many of the levels that `rows` share as their names need to fit their column. Further levels
+/// are hidden only to keep the start of the deepest names.
 ///
 /// The empty `tagged_fields` that close the enclosing structs do not count as sharing: they come
 /// into view at the bottom, and would bring back the indentation of all rows above them.
@@ -215,11 +216,14 @@ fn hidden_levels(message: &OpenMessage, rows: &[Row], format: &TreeFormat) -> us
         fields.iter().map(|row| row.text.levels.len().saturating_sub(1)).min().unwrap_or(0);
 
     let available = format.cells(TreeColumn::Name).map_or(0, |cells| cells.len());
-    let fits = |text: &RowText, n_hidden| {
-        let n_levels = text.levels.len().saturating_sub(n_hidden);
-        format.indentation.width(n_levels) + text.name.width() <= available
+    let n_needed = |name_width: fn(&RowText) -> usize| {
+        let of_row = |Row { text, .. }: &Row| {
+            let overflows = |&n_levels: &usize| {
+                format.indentation.width(n_levels) + name_width(text) > available
+            };
+            (2..=text.levels.len()).filter(overflows).count()
+        };
+        rows.iter().map(of_row).max().unwrap_or(0)
     };
-    (0..n_shared)
-        .find(|&n_hidden| rows.iter().all(|row| fits(&row.text, n_hidden)))
-        .unwrap_or(n_shared)
+    n_needed(|text| text.name.width()).min(n_shared).max(n_needed(RowText::min_name_width))
 }

@@ -230,8 +230,7 @@ impl TreeFormat {
         rows: impl Iterator<Item = &'r RowText>,
     ) -> TreeFormat {
         let indent = |depth| self.indentation.width(depth);
-        let needed =
-            rows.map(|row| indent(row.levels.len()) + row.name.width().min(MIN_NAME_WIDTH));
+        let needed = rows.map(|row| indent(row.levels.len()) + row.min_name_width());
         let [name, value] = [TreeColumn::Name, TreeColumn::Value]
             .map(|column| self.cells(column).unwrap_or_default());
         let lacking = needed.max().unwrap_or(0).saturating_sub(name.len());

@@ -97,6 +97,11 @@ impl RowText {
         RowText { levels, name, ty, value, place, meaning }
     }
 
+    /// The cells that the name keeps however deep the row is.
+    pub(crate) fn min_name_width(&self) -> usize {
+        self.name.width().min(MIN_NAME_WIDTH)
+    }
+
     /// Whether this is an array element whose name starts with its type.
     fn repeats_type(&self) -> bool {
         self.name.strip_prefix(&*self.ty).is_some_and(|index| index.starts_with('['))
@@ -207,7 +212,7 @@ impl TreeFormat {
                     width = covered.map_or(width, |(_, ty)| ty.end - range.start);
                     let branch = match self.max_depth {
                         Some(_) => branch.to_owned(),
-                        None => cut_branch(branch, &row.name, width),
+                        None => cut_branch(branch, row, width),
                     };
                     let indent = branch.width();
                     cells.push(RowCell { column: None, x, text: branch });
@@ -226,8 +231,8 @@ impl TreeFormat {
 }
 
 /// Drops the outermost cells of a branch that would leave too little of `width` for the name.
-fn cut_branch(branch: &str, name: &str, width: usize) -> String {
-    let excess = (branch.width() + name.width().min(MIN_NAME_WIDTH)).saturating_sub(width);
+fn cut_branch(branch: &str, row: &RowText, width: usize) -> String {
+    let excess = (branch.width() + row.min_name_width()).saturating_sub(width);
     branch.chars().skip(excess).collect()
 }
 
