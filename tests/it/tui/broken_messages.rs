@@ -5,6 +5,7 @@ use ratatui::style::{Color, Modifier};
 
 use crate::support::{
     capture_builder::Traffic,
+    encoder_bugs::bugs,
     tui_shop::{shop, source},
     tui_tree::Tui,
 };
@@ -218,5 +219,24 @@ fn a_valid_message_has_no_list_and_no_highlighted_bytes() {
     for (x, y) in (top..top + 3).flat_map(|y| (6..53).map(move |x| (x, y))) {
         let cell = &buffer[(x, y)];
         assert!(!cell.modifier.contains(Modifier::REVERSED) && cell.fg != Color::Red, "{x}, {y}");
+    }
+}
+
+#[test]
+fn only_the_rows_of_a_guess_are_dimmed() {
+    for (name, is_guess) in
+        [("metadata-v7-no-leader-epoch", true), ("metadata-v4-no-throttle-no-cluster", false)]
+    {
+        let bug = bugs().iter().find(|bug| bug.name == name).unwrap();
+        let mut tui = Tui::open(&Traffic::new(), 160, 100);
+        tui.paste(&bug.input.join("\n")).run("path IsrNodes").press("g");
+        assert_eq!(tui.text().contains("low confidence"), is_guess);
+        let is_dimmed = |name| tui.cell(name).modifier.intersects(Modifier::DIM | Modifier::ITALIC);
+        assert_eq!(
+            [is_dimmed("Brokers  "), is_dimmed("IsrNodes  ")],
+            [false, is_guess],
+            "{}",
+            tui.text()
+        );
     }
 }

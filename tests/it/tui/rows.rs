@@ -118,8 +118,68 @@ fn a_field_of_the_tree_is_viewed_and_copied_as_its_value() {
     let batch = &topics[0]["Partitions"][0]["Records"][0];
     assert_eq!(batch["records"][1]["key"], "0114");
     assert_eq!(json("Records[0]"), *batch);
-    assert_eq!(json("Responses[0].Partitions[0].Records[0].records"), batch["records"]);
-    assert_eq!(json("Records[0].records[1]"), batch["records"][1]);
+    assert_eq!(json("Responses[0].Partitions[0].Records[0].records")[1]["key"], "\u{1}\u{14}");
+}
+
+#[test]
+fn a_record_of_the_tree_is_copied_as_the_records_command_prints_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = directory.path().join("0.log");
+    let avro = r#"{"type":"record","name":"A","fields":[{"name":"count","type":"int"}]}"#;
+    let protobuf = r#"syntax = "proto3"; message A { int32 count = 1; }"#;
+    for (name, text, value) in
+        [("a.avsc", avro, &b"\x90\x03"[..]), ("a.proto", protobuf, b"\x08\xc8\x01")]
+    {
+        let schema = directory.path().join(name);
+        fs::write(&schema, text).unwrap();
+        let headers = [("source", Some(&b"web"[..])), ("trace", Some(b"\xff")), ("none", None)];
+        fs::write(&log, Batch::new(0, 0).record(0, Some(b"k"), Some(value), &headers).bytes())
+            .unwrap();
+        let arguments = [log.to_str().unwrap(), "--value-schema", schema.to_str().unwrap()];
+        let copy = |path| {
+            let mut terminal = Terminal::start(&arguments, 80, 24);
+            terminal.wait_for("base_offset");
+            terminal.send(&format!(":path {path}\r"));
+            terminal.wait_for(&format!("{path}  ["));
+            terminal.send("yv");
+            serde_json::from_str::<Json>(&terminal.copied()).unwrap()
+        };
+        assert_eq!(copy("value.count"), 200);
+        assert_eq!(copy("[0].value"), json!({"count": 200}));
+
+        let printed = kafscope(&[&["records", "--json"], &arguments[..]].concat(), "").stdout;
+        let (printed, copied) =
+            (serde_json::from_str::<Json>(&printed).unwrap(), copy(".records[0]"));
+        for member in ["offset", "key", "value", "headers", "value_fields"] {
+            assert_eq!(copied.get(member), Some(&printed[member]), "{name}");
+        }
+    }
+}
+
+#[test]
+fn deeply_nested_siblings_line_up_at_every_width() {
+    let value = format!(r#"{}{{"z":1,"zebra_crossing":2}}{}"#, r#"{"n":"#.repeat(8), "}".repeat(8));
+    let mut traffic = Traffic::new();
+    fetch(
+        &mut traffic,
+        1,
+        "app",
+        &Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]).bytes(),
+    );
+    for width in (60..=160).step_by(5) {
+        let mut tui = Session::on(source(&traffic), width, 70);
+        tui.press("2");
+        tui.press("<enter>");
+        tui.enter(":", "path zebra");
+        let screen = tui.screen(width, 70).replace('⟦', "");
+        let column = |name: &str| {
+            let before =
+                screen.lines().rev().find_map(|line| line.split_once(&format!("+-- {name}")));
+            before.expect(&screen).0.chars().count()
+        };
+        assert_eq!(column("z "), column("zebra"), "{screen}");
+        assert!(column("n ") < column("z "), "{screen}");
+    }
 }
 
 #[test]

@@ -2,16 +2,18 @@
 
 use std::iter;
 
-use serde::ser::{Serialize, Serializer};
+use serde::{Serialize, Serializer};
+use serde_json::{Value as Json, json};
 
 use super::{
     content,
     records::{Record, batch, message},
-    value::{JsonObject, NodeValue},
+    value::{JsonObject, Member, NodeValue},
 };
+use crate::analysis::model::hex::hex;
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::{Role, Shape};
-use crate::protocol::value_format::ExactPart;
+use crate::protocol::event::{Role, Shape, Value};
+use crate::protocol::value_format::{ExactPart, Format};
 
 /// The value of a node. A bytes field gives its decoded content, as under `embedded`.
 pub(crate) struct FieldJson<'a>(pub &'a Tree, pub NodeId);
@@ -33,7 +35,7 @@ impl Serialize for FieldJson<'_> {
             (Role::Records, _) => NodeValue(tree, id).serialize(serializer),
             (Role::Batch, _) => batch(tree, id).serialize(serializer),
             (Role::Message, _) => message(tree, id).serialize(serializer),
-            (Role::Record, _) => Record::at(tree, id).members(tree).serialize(serializer),
+            (Role::Record, _) => ReadableRecord::at(tree, id).serialize(serializer),
             (_, Shape::Array { len: Some(_), .. }) => {
                 let elements = tree.children(id).filter(|&child| index(tree, child).is_some());
                 serializer.collect_seq(elements.map(|child| FieldJson(tree, child)))
@@ -46,6 +48,46 @@ impl Serialize for FieldJson<'_> {
             (_, Shape::Content { .. }) => content(tree, id).serialize(serializer),
             _ => NodeValue(tree, id).serialize(serializer),
         }
+    }
+}
+
+/// A single record, with its key, value and headers as `records --json` has them.
+#[derive(Serialize)]
+struct ReadableRecord<'a> {
+    #[serde(flatten)]
+    members: JsonObject<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key_fields: Option<FieldJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value_fields: Option<FieldJson<'a>>,
+}
+
+impl ReadableRecord<'_> {
+    fn at(tree: &Tree, id: NodeId) -> ReadableRecord<'_> {
+        let part = |id, name| tree.field(id, name).map_or(Json::Null, |id| text_or_hex(tree, id));
+        let mut members = Record::at(tree, id).members(tree);
+        if let Some(Member::Headers(ids)) = members.get("headers") {
+            let header = |&id: &NodeId| json!({"key": part(id, "key"), "value": part(id, "value")});
+            let headers = ids.iter().map(header).collect();
+            members.set("headers", Member::Json(headers));
+        }
+        let [key_fields, value_fields] = ["key", "value"].map(|name| {
+            members.set(name, Member::Json(part(id, name)));
+            let field = tree.field(id, name)?;
+            matches!(tree.node(field)?.shape, Shape::Content { ty, .. } if ty != Format::Json.name())
+                .then_some(FieldJson(tree, field))
+        });
+        ReadableRecord { members, key_fields, value_fields }
+    }
+}
+
+/// The masked content of a bytes field: a string if it is UTF-8, and otherwise `{"hex": …}`.
+fn text_or_hex(tree: &Tree, id: NodeId) -> Json {
+    let bytes = tree.masked(tree.value_span(id));
+    match (tree.value(id), str::from_utf8(&bytes)) {
+        (Some(Value::Null(_)), _) => Json::Null,
+        (_, Ok(text)) => text.into(),
+        (_, Err(_)) => json!({"hex": hex(&bytes).to_string()}),
     }
 }
 
