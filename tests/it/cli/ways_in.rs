@@ -224,7 +224,10 @@ fn earlier_bugs_of_a_capture_change_no_diagnosis() {
     let mut wrong = BTreeSet::new();
     let mut random = Random(2);
     let groups = Vec::from_iter(bugs_by_type().filter(|group| group.len() > 1));
-    for group in sweep::sample(groups, 5, &mut random) {
+    // The mistake of the first also explains the second, but is not its best explanation.
+    let alike = ["createtopics-v0-configs-without-count", "createtopics-v0-replicas-without-count"];
+    let alike = Vec::from_iter(bugs().iter().filter(|bug| alike.contains(&bug.name.as_str())));
+    for group in sweep::sample(groups, 5, &mut random).into_iter().chain([alike]) {
         let group = sweep::sample(group, 2, &mut random);
         // The first bug comes again after the others.
         let sent = [&group[..], &group[..1]].concat();
@@ -309,4 +312,18 @@ fn records_reads_a_raw_request_like_its_hex() {
     assert!(expected.contains("4711"), "{expected}");
     assert_eq!(kafscope(&["records", "-"], &raw).stdout, expected);
     assert_eq!(kafscope(&["records", file.path().to_str().unwrap()], "").stdout, expected);
+}
+
+#[test]
+fn only_a_pasted_request_may_be_a_response() {
+    let bug = bugs().iter().find(|bug| bug.name == "metadata-v4-no-throttle-no-cluster").unwrap();
+    let pasted = kafscope(&["decode", "--request"], &bug.correct[1]).stdout;
+    assert!(pasted.contains("a valid response of"), "{pasted}");
+
+    let (frames, mut traffic) = (bug.correct_frames(), Traffic::new());
+    for (idx, direction) in [(0, Request), (1, Response), (1, Request), (0, Request)] {
+        traffic.send(1, direction, &frames[idx]);
+    }
+    let captured = traffic.run(&["show", "--filter", "true"]).stdout;
+    assert!(captured.contains("error [") && !captured.contains("valid response"), "{captured}");
 }

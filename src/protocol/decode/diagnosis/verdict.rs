@@ -3,7 +3,7 @@
 //! Confidence is high if that reading is clearly cheaper than every reading with other values, and
 //! has few deviations and absurd values.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
     Case, Confidence, Doubt, Fault, Fix, Repair,
@@ -16,7 +16,8 @@ use crate::protocol::decode::{
     form::Form,
     limits,
     search::{
-        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, RARE, Reading, search,
+        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, RARE, Reading, SlotId,
+        search,
     },
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
@@ -47,6 +48,8 @@ pub(crate) struct Precedent {
     own: Vec<Habit>,
     /// The deviations of every reading that came close to the best.
     all: Vec<Habit>,
+    /// The slots of its best reading. A message with other fields may have other close readings.
+    slots: BTreeSet<SlotId>,
 }
 
 /// A reading and the opening that it follows.
@@ -79,7 +82,8 @@ impl Case<'_> {
                 found.first().filter(|(best, _)| std::ptr::eq(best.layout, &*precedent.layout))?;
             let is_same = best.is_whole()
                 && best.n_absurd() == 0
-                && best.habits().eq(precedent.own.iter().copied());
+                && best.habits().eq(precedent.own.iter().copied())
+                && best.slots() == precedent.slots;
             is_same.then(|| self.repairs(found, false))
         })
     }
@@ -100,6 +104,7 @@ impl Case<'_> {
                 layout: Arc::clone(layout),
                 own: best.habits().collect(),
                 all: all.collect(),
+                slots: best.slots(),
             })
         })
     }

@@ -1,5 +1,7 @@
 //! A result of the search, and how it compares with others and with the request.
 
+use std::collections::BTreeSet;
+
 use super::{
     Habit,
     anchors::is_identity,
@@ -71,6 +73,11 @@ impl<'a> Reading<'a> {
             .iter()
             .filter(|made| made.is_new)
             .filter_map(|made| Some((made.slot, made.deviation?)))
+    }
+
+    /// The slots that it passes. Those inside empty arrays are not among them.
+    pub(in crate::protocol::decode) fn slots(&self) -> BTreeSet<SlotId> {
+        self.moves.iter().map(|made| made.slot).collect()
     }
 
     /// The bits of its distinct deviations, with the unexpected bytes inside the message.
