@@ -113,7 +113,14 @@ impl<'a> Input<'a> {
             TypePlan::Float64 => return None,
             _ => self.opaque(start, end) + 10.0,
         };
-        Some(self.anchored(plan.node.role, self.anchors.text_bits(bytes), bits))
+        // Client `billing-1` is not the request's group `billing` with a wrong length.
+        let is_cut = || {
+            matches!(plan.ty, TypePlan::String)
+                && !self.anchors.lists_all(plan.node.role)
+                && self.text_end(end, end + 2) == end + 2
+        };
+        let known = self.anchors.text_bits(bytes).filter(|_| !is_cut());
+        Some(self.anchored(plan.node.role, known, bits))
     }
 
     /// The cost of a value that takes `known` bits if the request has it, and otherwise `bits`.
