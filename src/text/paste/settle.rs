@@ -13,6 +13,7 @@ use crate::protocol::decode::{
     Coverage, Framing, Repair, RequestHeader, Subject, diagnose, is_ambiguous_id,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
+use crate::source::log_segment::find_batches;
 
 /// How far a size prefix is off if it counts itself or omits a header.
 const MAX_SIZE_ERROR: usize = 8;
@@ -106,6 +107,13 @@ impl Facts<'_> {
         };
         if matches!(leader.reading, Reading::Request(_)) && leader.score.bits >= CONVINCING {
             return header.is_distinctive() || self.names_version_and_client();
+        }
+        // Small numbers also read as the header of Produce, so it takes a valid batch to confirm one.
+        if matches!(leader.reading, Reading::Request(_))
+            && self.names_version_and_client()
+            && !find_batches(self.bytes).is_empty()
+        {
+            return true;
         }
         let is_framed = framing == Framing::Sized && has_size(self.bytes);
         // Any other reading would show the secret.

@@ -67,6 +67,17 @@ fn a_malformed_request_keeps_its_type_without_its_size() {
 }
 
 #[test]
+fn without_a_size_only_a_batch_confirms_the_header_of_produce() {
+    let bug = bugs().iter().find(|bug| bug.name == "produce-v7-no-transactional-id").unwrap();
+    assert_eq!(types(&[bug.input[0][8..].to_owned()]), [json!(["request", "Produce", 7])]);
+
+    // After its correlation id, the response is a valid Produce request of version 0.
+    let request = "00000019001200044a95c1bf00046b696c6e00056b696c6e04302e3100";
+    let response = "4a95c1bf0000000000010012000000040000000000000000";
+    assert_eq!(types(&[request.into(), response.into()])[1], json!(["response", "ApiVersions", 4]));
+}
+
+#[test]
 fn a_response_is_listed_alike_when_pasted_after_its_request() {
     for bug in bugs().iter().filter(|bug| bug.input.len() == 2).step_by(sweep::size(3, 1)) {
         let row = |pastes: &[String]| {

@@ -206,7 +206,10 @@ impl Case<'_> {
 
     /// Checks whether the supposed response is a request.
     pub(super) fn as_request(&self) -> Option<Repair> {
-        if self.direction != Direction::Response || self.premises.is_api_confirmed {
+        if self.direction != Direction::Response
+            || self.premises.is_api_confirmed
+            || self.fits_without_size()
+        {
             return None;
         }
         [self.start, 4, 0].into_iter().find_map(|start| {

@@ -26,7 +26,9 @@ pub use repair::{Repair, repair_notes};
 pub(crate) use verdict::Precedent;
 
 use super::{
-    DecodeAs, Framing, StructurePrefix, limits,
+    DecodeAs, Framing, StructurePrefix,
+    framing::fits_exactly,
+    limits,
     search::{Anchors, Budget},
     trial::{Ending, Interpretation, Outcome},
 };
@@ -224,6 +226,14 @@ impl<'a> Case<'a> {
     fn fits(&self) -> bool {
         let baseline = self.baseline.as_ref();
         baseline.is_some_and(|baseline| baseline.ending == Ending::Exact)
+    }
+
+    /// Whether the bytes are a whole message that starts with its header.
+    fn fits_without_size(&self) -> bool {
+        match self.subject {
+            Subject::Message(decode_as, _) => fits_exactly(self.catalogue, decode_as, self.bytes),
+            Subject::Structure(_) => false,
+        }
     }
 
     /// The case of `bytes`, a changed copy of this one's, if they fit with or without a size prefix.

@@ -9,7 +9,7 @@ use crate::protocol::decode::{
     search::{COMMON, RARE, Start, UNUSUAL, magnitude},
     trial::{Ending, Interpretation},
 };
-use crate::protocol::schema::{ApiKey, fallback_version};
+use crate::protocol::schema::{ApiKey, Direction, fallback_version};
 
 /// How far a size prefix is off if it counts itself or omits a header.
 const MAX_SMALL_ERROR: u64 = 8;
@@ -96,7 +96,10 @@ impl Case<'_> {
             return found;
         }
         let error_bits = if self.has_typical_size() { 0.0 } else { 2.0 + magnitude(size - actual) };
-        let may_be_truncated = (actual..MAX_TRUNCATED_SIZE).contains(&size) && !self.fits();
+        // The API key and version of a request without a size prefix read as a large size.
+        let is_whole =
+            self.fits() || self.direction == Direction::Request && self.fits_without_size();
+        let may_be_truncated = (actual..MAX_TRUNCATED_SIZE).contains(&size) && !is_whole;
         let wrong = Start {
             declared_end: usize::try_from(size + 4).ok(),
             truncation_price: may_be_truncated.then_some(-error_bits),

@@ -375,7 +375,13 @@ impl PasteCorrelator {
         if let Some(decode_as) = self.match_response(content, false) {
             return message(frame_range.framing, decode_as, Identification::Paired);
         }
-        if self.record_request(content, false) {
+        // What reads as a wrong size before a run of zeros may be the correlation id of a response.
+        let is_bare_response = frame_range.framing == Framing::Sized
+            && sized_content(frame).is_none()
+            && int32(frame, 0).is_some_and(|id| !is_ambiguous_id(id))
+            && self.expected_response(frame).is_some()
+            && !self.is_rival_request(content);
+        if !is_bare_response && self.record_request(content, false) {
             return message(frame_range.framing, DecodeAs::Requests, Identification::Header);
         }
         // A size prefix much smaller than the frame is not a size prefix of this message.
