@@ -268,8 +268,13 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             let subject = Subject::Message(*claim, Framing::Sized);
             let repairs = diagnose(Catalogue::current(), subject, &mutant.bytes);
             let identifies = |repair: &Repair| {
+                // A zero more or less gives the same bytes anywhere in a run of zeros.
+                let between =
+                    &mutant.bytes[repair.span.at.min(mutant.at)..repair.span.at.max(mutant.at)];
+                let is_same_run =
+                    mistake.starts_with("tags") && between.iter().all(|&byte| byte == 0);
                 mutant.phrases.split('|').any(|word| repair.message.contains(word))
-                    && repair.span.at.abs_diff(mutant.at) <= 4
+                    && (between.len() <= 4 || is_same_run)
             };
             n_diagnosed += usize::from(repairs.iter().any(identifies));
             if repairs.first().is_some_and(identifies) {
@@ -283,6 +288,8 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
         let (first, diagnosed) = match mistake {
             "field missing" => (0.35, 0.6),
             "int64 as int32" | "int32 as int64" => (0.4, 0.6),
+            // Beside a null string, an extra zero gives the same bytes as an int16 length of 0.
+            "tags extra" => (0.85, 0.97),
             _ => (0.9, 0.97),
         };
         // A small sample may have one more miss by chance.

@@ -1,6 +1,6 @@
 //! A malformed response that is pasted without its request.
 
-use kafscope::{DecodeOptions, decode_bytes};
+use kafscope::{DecodeOptions, decode_bytes, schema::ApiKey};
 
 use crate::support::{program::kafscope, random::Random, sweep};
 
@@ -52,6 +52,13 @@ fn other_bytes_with_a_size_prefix_stay_unrecognised() {
     for content in others.map(<[u8]>::to_vec).into_iter().chain(noise) {
         let frame = [&(content.len() as u32).to_be_bytes(), content.as_slice()].concat();
         let found = decode_bytes(&frame, &DecodeOptions::new()).unwrap().messages[0].to_json();
-        assert_eq!(found["name"], "not recognised as Kafka", "{frame:02x?}");
+        // A correct size before a known API key is taken for a request, also in noise.
+        let key = i16::from_be_bytes([content[0], content[1]]);
+        if found["kind"] == "request" && ApiKey(key).name().is_some() {
+            let problems = found["problems"].as_array().unwrap();
+            assert!(problems.iter().all(|it| it["confidence"] != "high"), "{frame:02x?}");
+        } else {
+            assert_eq!(found["name"], "not recognised as Kafka", "{frame:02x?}");
+        }
     }
 }

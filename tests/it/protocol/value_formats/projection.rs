@@ -57,12 +57,21 @@ pub(super) fn select_records(
         assert!(run.status < 2, "{}", run.stderr);
         // Only a value that is decoded can be ambiguous.
         let notes = run.stderr.lines().filter(|it| !it.contains("without framing"));
-        (run.stdout, Vec::from_iter(notes.map(str::to_owned)))
+        let (skipped, notes): (Vec<_>, Vec<_>) =
+            notes.map(str::to_owned).partition(|it| it.contains("--filter: skipped"));
+        let n_skipped = skipped.concat().split(' ').find_map(|word| word.parse::<usize>().ok());
+        ((run.stdout, notes), n_skipped)
     };
     // A value in a list is read whole, and the columns then share it.
     let whole = filter.replace('$', "[~_fields][0]");
-    let full = run(format!("[~_fields, value_fields].size() == 2 && ({whole})"));
-    assert_eq!(run(filter.replace('$', "~_fields")), full, "{filter}");
+    let (full, max_skipped) = run(format!("[~_fields, value_fields].size() == 2 && ({whole})"));
+    let (early, n_skipped) = run(filter.replace('$', "~_fields"));
+    assert_eq!(early, full, "{filter}");
+    // Among several conditions, a missing member can reject a record before a comparison fails.
+    match ["&&", "||", ".all(", ".exists("].iter().any(|it| filter.contains(it)) {
+        true => assert!(n_skipped <= max_skipped, "{filter}"),
+        false => assert_eq!(n_skipped, max_skipped, "{filter}"),
+    }
     full.0
 }
 
