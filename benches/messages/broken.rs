@@ -98,7 +98,10 @@ fn repeated_bug() {
         let file = NamedTempFile::new().unwrap();
         let path = file.path().to_str().unwrap();
         traffic::write_exchanges(path, (0..N_EXCHANGES).map(exchange));
-        measure(3, &kafscope(), &["list", "--json", path])
+        let args = ["list", "--json", path];
+        let listed = std::process::Command::new(kafscope()).args(args).output().unwrap().stdout;
+        assert_eq!(String::from_utf8_lossy(&listed).contains("LeaderEpoch"), layout != VERSION);
+        measure(3, &kafscope(), &args)
     });
     println!("\nlist --json, {N_EXCHANGES} exchanges");
     report("correct", &twin, &twin);
@@ -106,7 +109,7 @@ fn repeated_bug() {
     println!();
 }
 
-/// A body without LeaderEpoch, with an int16 count of Brokers and an int64 NodeId.
+/// A body without LeaderEpoch, with an int16 count of Brokers and an int64 as the first NodeId.
 fn with_three_faults(n_topics: usize) -> Vec<u8> {
     let body = metadata_response(VERSION - 1, n_topics);
     let (throttle_time, short_count, from_node_id) = (&body[..4], &body[6..8], &body[8..]);
@@ -116,13 +119,15 @@ fn with_three_faults(n_topics: usize) -> Vec<u8> {
 /// The body of a Metadata response, with about 1 KB per topic.
 fn metadata_response(version: i16, n_topics: usize) -> Vec<u8> {
     let partition = |idx: usize| {
-        let nodes = [1 + idx % 3, 1 + (idx + 1) % 3, 1 + (idx + 2) % 3];
+        // Small ids would pass for array counts, and keep a shifted message valid.
+        let nodes = [0, 1, 2].map(|nth| 101 + (idx + nth) % 3);
         json!({"PartitionIndex": idx, "LeaderId": nodes[0], "ReplicaNodes": nodes, "IsrNodes": nodes})
     };
     let partitions = Vec::from_iter((0..20).map(partition));
     let topic = |idx: usize| json!({"Name": format!("orders-{idx}"), "Partitions": partitions});
-    let broker = json!({"NodeId": 1, "Host": "broker-1.example", "Port": 9092});
-    let values = json!({"Brokers": [broker], "Topics": Vec::from_iter((0..n_topics).map(topic))});
+    let broker = |id| json!({"NodeId": id, "Host": format!("broker-{id}.example"), "Port": 9092});
+    let brokers = [101, 102, 103].map(broker);
+    let values = json!({"Brokers": brokers, "Topics": Vec::from_iter((0..n_topics).map(topic))});
     body(Catalogue::current().plan("MetadataResponse", version).unwrap(), &values).unwrap()
 }
 
