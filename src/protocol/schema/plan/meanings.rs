@@ -4,6 +4,8 @@
 //! The first matching binding wins, so specific ones must precede general ones. The display text
 //! for each meaning is in `explain`.
 
+use std::{collections::HashMap, sync::LazyLock};
+
 use crate::protocol::event::{
     Meaning::{self, Bits, Choice, Duration, Null, Number, Size, Time},
     Names,
@@ -12,11 +14,26 @@ use crate::protocol::schema::{Field, Type};
 
 /// The meaning of the values of `field` in `message`.
 pub(super) fn meaning(message: &str, field: &Field) -> Meaning {
-    BINDINGS
-        .iter()
-        .find(|binding| binding.applies_to(message, field))
-        .map_or(Meaning::Plain, |binding| binding.meaning)
+    let first_match = |name: &str| {
+        BY_FIELD.get(name)?.iter().find(|(_, binding)| binding.applies_to(message, field))
+    };
+    [field.name.as_str(), "*"]
+        .into_iter()
+        .filter_map(first_match)
+        .min_by_key(|(binding_idx, _)| binding_idx)
+        .map_or(Meaning::Plain, |(_, binding)| binding.meaning)
 }
+
+/// The bindings and their indices by field name, with all wildcards under `*`. Identifying a lone
+/// response looks up every field of every version, so a scan of the table would delay it.
+static BY_FIELD: LazyLock<HashMap<&str, Vec<(usize, &Binding)>>> = LazyLock::new(|| {
+    let mut by_field: HashMap<_, Vec<_>> = HashMap::new();
+    for (binding_idx, binding) in BINDINGS.iter().enumerate() {
+        let name = if binding.field.contains('*') { "*" } else { binding.field };
+        by_field.entry(name).or_default().push((binding_idx, binding));
+    }
+    by_field
+});
 
 struct Binding {
     /// Message name; a leading or trailing `*` is a wildcard.
@@ -332,12 +349,16 @@ mod tests {
     }
 
     #[test]
-    fn every_binding_is_the_first_match_for_some_field() {
-        let fields = fields();
+    fn the_first_match_wins_and_every_binding_wins_for_some_field() {
+        let mut first_matches = Vec::new();
+        for (message, field) in fields() {
+            let first = BINDINGS.iter().position(|binding| binding.applies_to(message, field));
+            let expected = first.map_or(Meaning::Plain, |idx| BINDINGS[idx].meaning);
+            assert_eq!(meaning(message, field), expected, "{message} {}", field.name);
+            first_matches.extend(first);
+        }
         for (idx, binding) in BINDINGS.iter().enumerate() {
-            let used = fields.iter().any(|(message, field)| {
-                BINDINGS.iter().position(|binding| binding.applies_to(message, field)) == Some(idx)
-            });
+            let used = first_matches.contains(&idx);
             assert!(used, "{} {} is never the first match", binding.message, binding.field);
         }
     }
