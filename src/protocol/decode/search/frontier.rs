@@ -43,7 +43,7 @@ impl Frontier {
     /// Queues `made` after a step that costs `before`, unless it lags too far behind.
     pub(super) fn push(&mut self, parent: StepId, before: f64, made: &Move) {
         let (end, cost) = (made.end, before + made.price + made.bits);
-        let idx = self.buckets.iter().take_while(|bucket| bucket.end < end).count();
+        let idx = self.buckets.partition_point(|bucket| bucket.end < end);
         if self.buckets.get(idx).is_none_or(|bucket| bucket.end != end) {
             let empty = self.spare.pop().unwrap_or_default();
             self.buckets.insert(idx, Bucket { end, lowest: (f64::INFINITY, 0.0), ..empty });
