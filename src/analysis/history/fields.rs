@@ -6,7 +6,7 @@
 use uuid::Uuid;
 
 use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{Direction, token_secrets::masked_text};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Session};
 
@@ -270,7 +270,7 @@ impl Sink for FieldCollector {
             Value::Uint16(int) => Field::Int(int.into()),
             Value::Uint32(int) | Value::Uvarint(int) => Field::Int(int.into()),
             Value::Uuid(id) => Field::Id(id),
-            Value::String(text, _) => Field::Text(String::from_utf8_lossy(text).into()),
+            Value::String(text, _) => Field::Text(masked_text(text).into()),
             Value::Null(_) => Field::Null,
             Value::Bytes([], ..) => Field::EmptyBytes,
             Value::Float64(_) | Value::Bytes(..) => return,

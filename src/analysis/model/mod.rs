@@ -27,7 +27,7 @@ pub use exchange::{
 pub(crate) use exchange::{has_only_error_codes, is_follower_fetch, is_routine, push_error};
 pub use hex::hex;
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
-pub(crate) use json::{FieldJson, HIDDEN, body_value, data_children, embedded_values};
+pub(crate) use json::{FieldJson, body_value, data_children, embedded_values};
 pub(crate) use json_item::ItemLine;
 pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use node_text::{

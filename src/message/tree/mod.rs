@@ -19,6 +19,7 @@ pub use compat::*;
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 pub(crate) use row_fault::RowFault;
+pub(crate) use secrets::Awaited;
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 

@@ -4,19 +4,28 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{NodeId, Tree};
+use super::{NodeId, Stored, Tree};
+use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Severity, Shape, Value};
 use crate::protocol::schema::{
     config_secrets, connect_secrets,
     secrets::{
-        Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
+        HIDDEN, Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
         secret_fields, secret_request_start,
     },
+    token_secrets,
 };
 use crate::protocol::wire::{BufferId, Span};
 
 const METADATA_TOPIC: &[u8] = b"__cluster_metadata";
 const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
+
+/// Whether the response to a pending request carries credentials.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Awaited {
+    Secret,
+    NoSecret,
+}
 
 /// The secret bytes, sorted by buffer and offset. Length prefixes are not included.
 pub(super) fn find(tree: &Tree) -> Vec<Span> {
@@ -49,11 +58,20 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             }
             _ => {}
         }
+        if matches!(entry.stored, Stored::String(..))
+            && node.section != Section::Record
+            && tree.text_or_bytes(id).is_some_and(token_secrets::has_secret)
+        {
+            leaves.push(id);
+        }
     }
     if tree.has_gaps() || is_malformed(tree, NodeId::ROOT) {
         in_damaged_connect_records(tree, &mut spans);
     }
-    spans.extend(in_misidentified(tree));
+    if is_malformed(tree, NodeId::ROOT) || has_role(tree, &[Role::Undecoded]) {
+        spans.extend(in_misidentified(tree));
+        spans.extend(in_stray_tokens(tree));
+    }
     spans.extend(leaves.into_iter().map(|id| tree.value_span(id)));
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
@@ -134,9 +152,10 @@ fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
     }
 }
 
-/// Whether a string has no control characters. One that has swallowed later fields has some.
+/// Whether a string is UTF-8 without control characters, unlike one that has swallowed later fields.
 fn is_plain_text(tree: &Tree, id: NodeId) -> bool {
-    matches!(tree.value(id), Some(Value::String(text, _)) if !text.iter().any(u8::is_ascii_control))
+    let is_plain = |text| str::from_utf8(text).is_ok_and(|text| !text.contains(char::is_control));
+    matches!(tree.value(id), Some(Value::String(text, _)) if is_plain(text))
 }
 
 /// The rest of a malformed CreateTopics or DescribeConfigs message, from the first config that may be
@@ -158,9 +177,7 @@ fn in_malformed_configs(tree: &Tree, message: NodeId) -> Option<Span> {
 /// The rest of a frame that does not decode as its supposed type, if it looks like a message with
 /// secrets. Its type may be a wrong guess, or its version unknown.
 fn in_misidentified(tree: &Tree) -> Option<Span> {
-    let has_role = |roles: &[Role]| tree.entries.iter().any(|it| roles.contains(&it.node.role));
-    let is_decoded = !is_malformed(tree, NodeId::ROOT) && !has_role(&[Role::Undecoded]);
-    if is_decoded || has_role(&[Role::Records, Role::Batch, Role::Message]) {
+    if has_role(tree, &[Role::Records, Role::Batch, Role::Message]) {
         return None;
     }
     let root = tree.node(NodeId::ROOT)?;
@@ -172,6 +189,18 @@ fn in_misidentified(tree: &Tree) -> Option<Span> {
         config_secrets::has_configs(frame).then(|| config_secrets::first_sensitive(frame))?
     });
     Some(Span::new(BufferId::FRAME, start?, frame.len()))
+}
+
+/// Whatever has the form of a token in a frame whose fields may be misread, unless it is record data.
+fn in_stray_tokens(tree: &Tree) -> impl Iterator<Item = Span> {
+    let has_records = has_role(tree, &[Role::Batch, Role::Message, Role::Payload]);
+    let frame = tree.buffers.first().filter(|_| !has_records);
+    let ranges = frame.into_iter().flat_map(|frame| token_secrets::secret_ranges(&frame.bytes));
+    ranges.map(|range| Span::new(BufferId::FRAME, range.start, range.end))
+}
+
+fn has_role(tree: &Tree, roles: &[Role]) -> bool {
+    tree.entries.iter().any(|entry| roles.contains(&entry.node.role))
 }
 
 fn is_malformed(tree: &Tree, message: NodeId) -> bool {
@@ -194,6 +223,36 @@ fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
 }
 
 impl Tree {
+    /// The client id of `header` as outputs show it.
+    pub(crate) fn client_id<'a>(&self, header: &'a Decoded) -> Option<&'a str> {
+        let (text, tree) = (header.client_id.as_deref()?, self.strict());
+        let id =
+            tree.field(NodeId::ROOT, "RequestHeader").and_then(|id| tree.field(id, "client_id"));
+        Some(if id.is_some_and(|id| tree.is_hidden(id)) { HIDDEN } else { text })
+    }
+
+    /// Masks what a wrong guess of the type would show: tokens that span several fields and, if the
+    /// bytes may be the awaited secret, everything but the numbers of the header.
+    pub(crate) fn mask_as_guess(&mut self, awaited: Awaited) {
+        let root = self.node(NodeId::ROOT).and_then(|root| secret_fields(root.name));
+        if matches!(root, Some((_, Sensitivity::Always))) {
+            return;
+        }
+        let mut spans = Vec::from_iter(in_stray_tokens(self));
+        if awaited == Awaited::Secret && !has_role(self, &[Role::Batch, Role::Message]) {
+            for (id, entry) in self.nodes().zip(&self.entries) {
+                let is_text = self.text_or_bytes(id).is_some();
+                match (entry.node.role, entry.node.section, entry.stored) {
+                    (Role::NotCaptured, ..) | (.., Stored::Compound) => {}
+                    _ if is_text => spans.push(self.value_span(id)),
+                    (_, Section::Frame | Section::Header, _) => {}
+                    _ => spans.push(entry.span),
+                }
+            }
+        }
+        self.add_secrets(spans);
+    }
+
     /// Also masks the secrets that another reading of the same frame found.
     pub(crate) fn keep_secrets_of(&mut self, other: &Tree) {
         let frame = |tree: &Tree| tree.buffers.first().map(|buffer| Arc::clone(&buffer.bytes));

@@ -19,6 +19,7 @@ mod plan;
 mod release;
 mod renames;
 pub(crate) mod secrets;
+pub(crate) mod token_secrets;
 mod versions;
 
 pub use api::{

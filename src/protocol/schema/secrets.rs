@@ -5,6 +5,9 @@ use std::{collections::HashSet, sync::LazyLock};
 
 use super::{ApiKey, Catalogue, Direction};
 
+/// The placeholder for a secret.
+pub(crate) const HIDDEN: &str = "***";
+
 /// When a field is secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Sensitivity {
@@ -55,15 +58,27 @@ pub(crate) fn carries_secrets(api: ApiKey, direction: Direction) -> bool {
 }
 
 /// The offset after the correlation id, if a frame with or without its size starts like a request
-/// that carries credentials.
+/// that carries credentials. If the header is displaced or little-endian, the offset of its body.
 pub(crate) fn secret_request_start(frame: &[u8]) -> Option<usize> {
-    [size_of::<i32>(), 0].into_iter().find_map(|at| {
-        let header @ &[0, key, 0, version, ..] = frame.get(at..)?.first_chunk::<8>()? else {
+    // Up to two size prefixes, and the high half of an API key that was written as an int32.
+    [4, 0, 2, 6, 8].into_iter().find_map(|at| {
+        let (header, rest) = frame.get(at..)?.split_first_chunk::<8>()?;
+        let &([0, key, 0, version, ..] | [key, 0, 0, version, ..] | [key, 0, version, 0, ..]) =
+            header
+        else {
             return None;
         };
         let (api, direction) = (ApiKey(key.into()), Direction::Request);
-        let exists = Catalogue::current().api(api, direction)?.ever.contains(version.into());
-        (exists && carries_secrets(api, direction)).then_some(at + header.len())
+        let plan = carries_secrets(api, direction)
+            .then(|| Catalogue::current().api_plan(api, direction, version.into()))??;
+        if matches!((at, header), (0 | 4, [0, ..])) {
+            return Some(at + header.len());
+        }
+        // So many positions match by chance that the body must fit too.
+        let client_id_len = usize::try_from(i16::from_be_bytes(*rest.first_chunk()?)).unwrap_or(0);
+        let body =
+            rest.get(size_of::<i16>() + client_id_len + usize::from(plan.body.flexible)..)?;
+        plan.fits(body).then_some(frame.len() - body.len())
     })
 }
 

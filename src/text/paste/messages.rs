@@ -9,7 +9,7 @@ use super::{
     label::{LABEL, noted_response},
     lone_response::{guess_api, guess_version, resembles_response},
     options::DecodeMode,
-    pairing::{LookAhead, Request, Requests, response_ids},
+    pairing::{LookAhead, Request, Requests, may_be_unmatched_response, response_ids},
     raw_evidence::{SIGNATURE, first_credential, is_size_prefixed},
     reading::{Reading, Scored},
     salvage::salvage_batches,
@@ -188,6 +188,9 @@ impl MessageDecoder<'_> {
                     self.unrecognised(label, &ranking, bytes, source)
                 }
             };
+            if reading.is_none_or(|reading| may_be_unmatched_response(reading, &item)) {
+                item.tree.mask_as_guess(self.requests.awaited(chunk.way));
+            }
             // Scoring skips the content of records, so only the tree has every error.
             if let Some(best) = ranking.first_mut() {
                 best.score.has_error |= item.tree.has_errors();

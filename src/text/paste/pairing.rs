@@ -5,11 +5,12 @@ use std::{net::SocketAddr, sync::Arc};
 use super::{
     item::PasteItem,
     raw_evidence::{header_offset, int32, is_size_prefixed},
+    reading::Reading,
 };
-use crate::message::tree::{NodeId, Tree};
+use crate::message::tree::{Awaited, NodeId, Tree};
 use crate::protocol::decode::{Anchors, Decoded, Framing, has_response_context, response_context};
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity, Value};
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
 
 /// The source and destination of a message, if it comes from packets.
 pub(super) type Endpoints = Option<(SocketAddr, SocketAddr)>;
@@ -47,6 +48,16 @@ impl Requests {
     /// Whether any request awaits a response from `endpoints`.
     pub(super) fn has_unanswered(&self, endpoints: Endpoints) -> bool {
         self.unanswered(endpoints).next().is_some()
+    }
+
+    /// Whether a request since the last answered one awaits credentials from `endpoints`.
+    pub(super) fn awaited(&self, endpoints: Endpoints) -> Awaited {
+        let pending = self.0.iter().rev().filter(|seen| seen.is_sent_to(endpoints));
+        let mut pending = pending.take_while(|seen| !seen.is_answered);
+        match pending.any(|seen| carries_secrets(seen.api, Direction::Response)) {
+            true => Awaited::Secret,
+            false => Awaited::NoSecret,
+        }
     }
 
     /// Records a response of `api` with this id. Returns whether a request awaited it.
@@ -140,6 +151,19 @@ impl Request {
     fn is_sent_to(&self, response: Endpoints) -> bool {
         let both = self.endpoints.zip(response);
         both.is_none_or(|((client, broker), response)| response == (broker, client))
+    }
+}
+
+/// Whether `item`, which is decoded as `reading`, could as well be a response with a wrong header.
+pub(super) fn may_be_unmatched_response(reading: Reading, item: &PasteItem) -> bool {
+    match reading {
+        // A correlation id can read as a known API and version, but a client id confirms them.
+        Reading::Request(_) => item.header().is_none_or(|header| {
+            header.plan.is_none() || header.client_id.as_ref().is_none_or(String::is_empty)
+        }),
+        Reading::Response { is_paired, .. } => !is_paired,
+        Reading::SaslToken(_) | Reading::Compressed(_) => false,
+        _ => true,
     }
 }
 

@@ -4,8 +4,8 @@ use super::resync::{Progress, Resynchroniser};
 use super::state::ConnectionState;
 use super::stream::{Mode, PerSide};
 use super::stream_start::StartDetector;
-use super::{ExchangeId, Hints, Rules, Side, StreamEvent, Window, faulty_start, framing};
-use crate::protocol::schema::Catalogue;
+use super::{ExchangeId, Hints, Rules, Side, StreamEvent, Window, faulty_start, framing, limits};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
 
 /// Finds the Kafka messages of one connection.
 #[derive(Debug)]
@@ -144,6 +144,15 @@ impl Conversation {
         pending
             .filter(move |request| !request.one_way && request.earliest_response < loss_end)
             .map(|request| request.exchange)
+    }
+
+    /// Whether the response to a pending request carries credentials.
+    pub(crate) fn awaits_secret(&self) -> bool {
+        let latest =
+            self.state.correlator.pending().iter().rev().take(limits::MAX_IN_FLIGHT as usize);
+        let mut apis =
+            latest.filter(|request| !request.overtaken).filter_map(|request| request.api);
+        apis.any(|(key, _)| carries_secrets(ApiKey(key), Direction::Response))
     }
 
     /// Returns the remaining events of an ended connection, one per call: the bytes that were

@@ -9,6 +9,7 @@ use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value};
 use crate::protocol::explain::{self, ErrorCode};
+use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::Span;
 
 /// Number of children or descendants that are read from one node.
@@ -25,8 +26,6 @@ const MAX_HEX_BYTES: usize = 8;
 
 /// The fields that say most about a partition, with the labels that Kafka's tools give them.
 const LEADERSHIP: [(&str, &str); 3] = [("LeaderId", "leader"), ("IsrNodes", "isr"), ("Isr", "isr")];
-
-const HIDDEN: &str = "***";
 
 /// A line that can be shortened by omitting details from its end.
 #[derive(Debug, Default)]

@@ -162,7 +162,7 @@ fn cells(n: usize, tree: &Tree, decoded: Option<&Decoded>) -> [String; 5] {
     let name = root.map(|root| root.name).unwrap_or_default();
     let n_bytes = tree.buffers().first().map_or(0, |it| it.bytes.len());
     let correlation_id = decoded.and_then(|decoded| decoded.correlation_id);
-    let client_id = decoded.and_then(|decoded| decoded.client_id.as_deref());
+    let client_id = decoded.and_then(|decoded| tree.client_id(decoded));
     [
         n.to_string(),
         decoded.map_or(name.clone(), |it| format!("{name} v{}", it.version)),

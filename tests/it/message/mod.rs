@@ -6,3 +6,4 @@ mod recovered;
 mod redaction;
 mod secret_leaks;
 mod secrets;
+mod stray_secrets;

@@ -9,7 +9,6 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::{Map, Value as Json, json};
 
 pub(crate) use self::field::{FieldJson, data_children};
-pub(crate) use self::value::HIDDEN;
 use self::{
     records::Batches,
     value::{JsonObject, Member, UNDECODED},
@@ -18,7 +17,7 @@ use super::error_notes::error_notes;
 use crate::message::tree::{NodeId, NodeProblem, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Shape, Value};
-use crate::protocol::schema::{ApiKey, Direction, Kind, Plan};
+use crate::protocol::schema::{ApiKey, Direction, Kind, Plan, secrets::HIDDEN};
 use crate::protocol::value_format::SchemaId;
 use crate::protocol::wire::BufferId;
 use crate::text::hextext::LineColumn;
@@ -151,7 +150,7 @@ fn identity<M: SerializeMap>(
             line.serialize_entry("version", &is_known.then_some(decoded.version))?;
             line.serialize_entry("header_version", &decoded.header_version)?;
             line.serialize_entry("correlation_id", &decoded.correlation_id)?;
-            line.serialize_entry("client_id", &decoded.client_id)?;
+            line.serialize_entry("client_id", &tree.client_id(decoded))?;
         }
         DecodedAs::SaslToken => line.serialize_entry("kind", "sasl-token")?,
         DecodedAs::Structure(plan) => {

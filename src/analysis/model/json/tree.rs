@@ -5,9 +5,10 @@
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
-use super::value::{HIDDEN, NodeValue, Scalar};
+use super::value::{NodeValue, Scalar};
 use crate::analysis::model::node_text::{Truncation, Wording, node_text};
 use crate::message::tree::{NodeId, Tree};
+use crate::protocol::schema::secrets::HIDDEN;
 
 /// A node and its descendants.
 pub(super) struct Subtree<'a>(pub(super) &'a Tree, pub(super) NodeId);

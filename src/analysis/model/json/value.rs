@@ -12,10 +12,7 @@ use super::records::{Batches, Record, headers};
 use crate::analysis::model::hex::{Hex, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Role, Shape, Value};
-use crate::protocol::schema::Rename;
-
-/// The placeholder for a secret.
-pub(crate) const HIDDEN: &str = "***";
+use crate::protocol::schema::{Rename, secrets::HIDDEN};
 
 /// The member that holds undecoded bytes.
 pub(super) const UNDECODED: &str = "_undecoded";

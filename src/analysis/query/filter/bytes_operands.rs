@@ -16,8 +16,9 @@ use super::{
     references::{Reference, Scopes, visit},
     source_map::SourceMap,
 };
-use crate::analysis::model::{HIDDEN, hex};
+use crate::analysis::model::hex;
 use crate::analysis::query::error::QueryError;
+use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction, Field, Type};
 
 /// Rewrites the literals that `expr` compares with bytes fields. Returns a warning for each string

@@ -7,6 +7,7 @@ use crate::cli::{args::ExportArgs, support::output::Output};
 use crate::protocol::event::counted;
 use crate::protocol::schema::{
     ApiKey, Catalogue, Direction, connect_secrets::may_contain_secrets, secrets::carries_secrets,
+    token_secrets::has_secret,
 };
 use crate::source::session::{
     CarriedSecrets, Excerpt, Exchange, Index, Kind, RedactedCopy, Session, WriteOptions,
@@ -179,9 +180,13 @@ fn exposes_secrets(session: &Session, index: &Index, exchange: &Exchange) -> boo
         let is_candidate = exchange.kind == Kind::SaslToken
             || exchange.api.is_some_and(|(key, _)| carries_secrets(ApiKey(key), direction))
             || index.topics(exchange).any(|topic| topic == "__cluster_metadata")
-            || exchange
-                .message(direction)
-                .is_some_and(|message| may_contain_secrets(&session.frame(message).bytes));
+            || exchange.message(direction).is_some_and(|message| {
+                let frame = session.frame(message).bytes;
+                let is_doubtful = exchange.problems > 0 || exchange.api.is_none();
+                message.may_be_secret
+                    || may_contain_secrets(&frame)
+                    || is_doubtful && has_secret(&frame)
+            });
         is_candidate
             && session
                 .decode_message(Catalogue::current(), exchange, direction)

@@ -91,8 +91,7 @@ fn facts(tree: &Tree, head: &DecodedAs<'_>) -> Vec<Fact> {
         facts.push(Fact::new("Header version", decoded.header_version));
         facts.extend(decoded.correlation_id.map(|id| Fact::new("Correlation id", id)));
         if decoded.direction == Direction::Request {
-            let client_id = decoded.client_id.as_deref();
-            facts.push(Fact::new("Client id", client_id.unwrap_or("null")));
+            facts.push(Fact::new("Client id", tree.client_id(decoded).unwrap_or("null")));
         }
     }
     let size = tree.buffers().first().map_or(0, |buffer| buffer.bytes.len());

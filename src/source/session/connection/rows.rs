@@ -51,6 +51,9 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 let response = self.index.pack(&extent_of(frame));
                 self.update_confidence(streams);
                 let mut flags = RowFlags::for_response(*standing);
+                if streams.conversation.awaits_secret() {
+                    flags.set(RowFlags::MAY_BE_SECRET);
+                }
                 flags.add_pending_summary();
                 let row = self.index.push(IndexRow {
                     response,

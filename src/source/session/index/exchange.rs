@@ -191,6 +191,8 @@ pub struct Message {
     pub(crate) place: FileOffset,
     pub(crate) last: FileOffset,
     pub(crate) seq: u32,
+    /// Whether it is an unmatched response that arrived while a request for a secret was pending.
+    pub(crate) may_be_secret: bool,
 }
 
 impl Message {
@@ -220,6 +222,7 @@ impl Message {
             place: extent.place,
             last: extent.last,
             seq: extent.seq,
+            may_be_secret: false,
         })
     }
 

@@ -37,7 +37,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{Direction, secrets::HIDDEN};
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
@@ -138,7 +138,8 @@ impl Index {
                 self.extents.unpack(&row.response),
                 connection,
                 Direction::Response,
-            ),
+            )
+            .map(|response| Message { may_be_secret: has(RowFlags::MAY_BE_SECRET), ..response }),
             answered: !has(RowFlags::NO_RESPONSE_EXPECTED),
             is_looked_into: !row.flags.has_pending_summary(),
             status: row.status(connection),
@@ -243,7 +244,7 @@ impl Index {
     /// Replaces the client ids and topic names for which `is_private` holds.
     pub(super) fn mask_names(&mut self, is_private: impl Fn(&str) -> bool) {
         let private = self.names.iter_mut().filter(|name| is_private(name));
-        private.for_each(|name| *name = "***".into());
+        private.for_each(|name| *name = HIDDEN.into());
         if let Some(inferred) = self.inferred_names.get_mut() {
             inferred.retain(|_, name| !is_private(name));
         }

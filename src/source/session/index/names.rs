@@ -8,6 +8,7 @@ use foldhash::fast::RandomState;
 use uuid::Uuid;
 
 use crate::protocol::explain::base64;
+use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::is_same_name;
 
 /// Identifies a client id or topic name in the index.
@@ -67,6 +68,15 @@ impl Dictionary {
         self.known.insert(Arc::clone(&name).into(), id);
         self.names.push(name);
         Some(id)
+    }
+
+    /// Replaces a name that the index has not received yet. Returns the id of all masked names.
+    pub(crate) fn mask(&mut self, id: NameId) -> NameId {
+        if let Some(name) = self.names.get_mut(id.idx()) {
+            self.known.remove(name.as_bytes());
+            *name = HIDDEN.into();
+        }
+        *self.known.entry(HIDDEN.as_bytes().into()).or_insert(id)
     }
 
     /// The entry for a topic whose name is unknown: its id in base64.

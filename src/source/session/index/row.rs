@@ -128,6 +128,8 @@ impl RowFlags {
     pub(super) const INVALID_RECORDS: RowFlags = RowFlags(512);
     /// The error codes may have been read from other fields.
     pub(super) const MISREAD_ERRORS: RowFlags = RowFlags(1024);
+    /// The response is unmatched, and arrived while a request for a secret was pending.
+    pub(crate) const MAY_BE_SECRET: RowFlags = RowFlags(2048);
 
     /// The unit of the pending summary counter.
     const PENDING_SUMMARY: u16 = 1 << 14;

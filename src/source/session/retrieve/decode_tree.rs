@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::reassembly::ReassembledMessage;
 use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Awaited, Builder, Tree};
 use crate::protocol::decode::{
     Decoded, Framing, has_response_context, request, response, response_candidates,
     response_context, response_given, sasl_token,
@@ -97,7 +97,14 @@ impl Session {
                 });
                 (tree, None)
             }
-            (_, None, _) => decode_orphan(catalogue, framing, bytes, builder),
+            (_, None, _) => {
+                let (mut tree, decoded) = decode_orphan(catalogue, framing, bytes, builder);
+                tree.mask_as_guess(match exchange.response.is_some_and(|it| it.may_be_secret) {
+                    true => Awaited::Secret,
+                    false => Awaited::NoSecret,
+                });
+                (tree, decoded)
+            }
             (_, Some(_), Direction::Request) => {
                 let (tree, decoded) =
                     builder.decode(bytes, |bytes, sink| request(catalogue, framing, bytes, sink));

@@ -4,7 +4,9 @@
 use std::collections::HashSet;
 
 use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
-use crate::protocol::schema::{ApiKey, Catalogue, FieldPlan, StructPlan, TypePlan};
+use crate::protocol::schema::{
+    ApiKey, Catalogue, FieldPlan, StructPlan, TypePlan, token_secrets::masked_text,
+};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Direction, Exchange, Session};
 
@@ -171,7 +173,7 @@ impl Sink for IdCollector {
             // An empty group id is legal, but an empty transactional id stands for none.
             Value::String([], _) if self.entity == Entity::TransactionalId => {}
             Value::String(id, _) if self.wants(node) => {
-                self.ids.push(String::from_utf8_lossy(id).into_owned());
+                self.ids.push(masked_text(id).into_owned());
             }
             _ => {}
         }

@@ -56,7 +56,7 @@ impl Session {
     ) -> Option<DecodedMessage> {
         let catalogue = self.options.catalogue;
         let mut message = self.decode_original(catalogue, exchange, direction)?;
-        let identification = identify(catalogue, exchange, &message.gathered.bytes);
+        let identification = identify(catalogue, exchange, &message);
         message.tree = redact(&message.tree, identification, report);
         message.decoded =
             message.decoded.and_then(|decoded| redact_header(&decoded, &message.tree));
@@ -73,7 +73,7 @@ impl Session {
     ) -> Option<(io::Result<Serialized>, Vec<Origin>)> {
         let catalogue = self.options.catalogue;
         let message = self.decode_original(catalogue, exchange, direction)?;
-        let identification = identify(catalogue, exchange, &message.gathered.bytes);
+        let identification = identify(catalogue, exchange, &message);
         let serialized = redact_to_wire(&message.tree, identification, report);
         Some((serialized, message.gathered.origins))
     }
@@ -81,9 +81,18 @@ impl Session {
 
 /// The API of a response without its request is a guess. The guess is harmless if every API that
 /// fits leads to the same redacted bytes.
-fn identify(catalogue: &'static Catalogue, exchange: &Exchange, bytes: &[u8]) -> Identification {
+fn identify(
+    catalogue: &'static Catalogue,
+    exchange: &Exchange,
+    message: &DecodedMessage,
+) -> Identification {
     if exchange.kind != Kind::Api || exchange.api.is_some() {
         return Identification::Certain;
+    }
+    let (tree, bytes) = (&message.tree, &message.gathered.bytes);
+    // Redaction keeps numbers.
+    if tree.nodes().any(|id| tree.is_hidden(id) && tree.text_or_bytes(id).is_none()) {
+        return Identification::Ambiguous;
     }
     let candidates = response_candidates(catalogue, Framing::Sized, bytes);
     let mut results = candidates.iter().map(|candidate| {

@@ -179,6 +179,17 @@ impl Facts {
         })
     }
 
+    /// Masks a name that is new in this message, also among its topics. Returns the new id.
+    pub(super) fn mask_name(&mut self, id: NameId) -> NameId {
+        let masked = self.dictionary.mask(id);
+        if let Some(is_topic @ true) = self.is_topic.get_mut(id.idx()) {
+            *is_topic = false;
+            self.topics.retain(|&topic| topic != id);
+            self.add_topic_id(masked);
+        }
+        masked
+    }
+
     pub(super) fn topic_ids(&self) -> &[NameId] {
         &self.topics
     }

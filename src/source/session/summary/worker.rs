@@ -1,12 +1,15 @@
 //! Runs a [`Summariser`] over batches of messages and interns the results for the index.
 
+use std::collections::HashSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use super::batch::{MessageBatch, MessageBytes, MessageKind};
+use super::batch::{MessageBatch, MessageBytes, MessageKind, QueuedMessage};
 use super::facts::{Facts, Summariser};
 use super::sparse::SparseMessage;
+use crate::message::annotate::decode_message;
+use crate::protocol::decode::{DecodeAs, Framing};
 use crate::protocol::explain::Cluster;
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, token_secrets::has_secret};
 use crate::protocol::wire::Pieces;
 use crate::source::session::index::{Interner, MessageSummary, NameId, Summaries};
 use crate::traffic::kafka::RequestHeader;
@@ -64,7 +67,8 @@ impl<'a> SummaryWorker<'a> {
         summaries.messages.reserve(batch.messages.len());
         for message in &batch.messages {
             self.facts.row = message.row;
-            let client_id = match message.bytes {
+            let n_known = self.facts.dictionary.names().len();
+            let mut client_id = match message.bytes {
                 MessageBytes::Contiguous(bytes) => self.summarise(&message.kind, bytes),
                 MessageBytes::Sparse => {
                     sparse.next().map_or(0, |sparse| self.summarise_sparse(&message.kind, sparse))
@@ -75,6 +79,9 @@ impl<'a> SummaryWorker<'a> {
                     self.summarise_pieces(&message.kind, Pieces::new(own))
                 }
             };
+            if self.facts.dictionary.names().len() > n_known {
+                self.mask_new_names(message, n_known, &mut client_id);
+            }
             update_cluster(self.cluster, &self.facts);
             self.facts.resolve_placeholders(&mut summaries.resolved);
             summaries.messages.push(MessageSummary {
@@ -196,6 +203,29 @@ impl<'a> SummaryWorker<'a> {
         id.map_or(0, |id| id.0 + 1)
     }
 
+    /// Masks the names from `n_known` onwards that the tree of their message masks. An earlier name
+    /// has appeared in a place that is not secret.
+    #[cold]
+    fn mask_new_names(&mut self, message: &QueuedMessage<'_>, n_known: usize, client_id: &mut u32) {
+        let frame = match message.bytes {
+            _ if self.facts.problems == 0 || self.facts.records > 0 => None,
+            MessageBytes::Contiguous(bytes) => Some(bytes),
+            // A message with problems has been reassembled.
+            MessageBytes::Pieces(_) => Some(self.scratch.as_slice()),
+            MessageBytes::Sparse => None,
+        };
+        let hidden = frame.map(|frame| hidden_strings(&message.kind, frame)).unwrap_or_default();
+        let names = self.facts.dictionary.names().iter().enumerate().skip(n_known);
+        let secrets =
+            names.filter(|(_, name)| has_secret(name.as_bytes()) || hidden.contains(&***name));
+        for id in Vec::from_iter(secrets.map(|(idx, _)| NameId(idx as u32))) {
+            let masked = self.facts.mask_name(id);
+            if *client_id == id.0 + 1 {
+                *client_id = masked.0 + 1;
+            }
+        }
+    }
+
     /// Returns the one-based number of the topic set in `self.facts`, or 0 if it is empty.
     fn intern_topics(&mut self) -> u32 {
         let ids = self.facts.topic_ids();
@@ -216,6 +246,20 @@ impl<'a> SummaryWorker<'a> {
         }
         *set
     }
+}
+
+/// The strings that the tree of a message masks.
+fn hidden_strings(kind: &MessageKind, frame: &[u8]) -> HashSet<String> {
+    let claim = match *kind {
+        MessageKind::Request(_) => DecodeAs::Requests,
+        MessageKind::Response { api_key, version } => {
+            DecodeAs::Responses { api: ApiKey(api_key), version }
+        }
+        MessageKind::Orphan => return HashSet::new(),
+    };
+    let (tree, _) = decode_message(Catalogue::current(), claim, Framing::Sized, frame);
+    let hidden = tree.nodes().filter(|&id| tree.is_hidden(id));
+    hidden.filter_map(|id| Some(String::from_utf8_lossy(tree.text_or_bytes(id)?).into())).collect()
 }
 
 fn concatenate(scratch: &mut Vec<u8>, pieces: Pieces<'_>) {

@@ -189,7 +189,9 @@ impl PendingQueue {
     }
 
     /// The pending requests, oldest first.
-    pub(in crate::traffic::kafka) fn iter(&self) -> impl Iterator<Item = &PendingRequest> {
+    pub(in crate::traffic::kafka) fn iter(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = &PendingRequest> {
         self.requests.iter()
     }
 

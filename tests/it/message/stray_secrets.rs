@@ -1,0 +1,189 @@
+//! No output shows a token's secret after a mistake in the header, whatever it is then read as.
+
+use kafscope::{
+    encode::{request_frame, response_frame},
+    schema::{Catalogue, Direction},
+};
+use memchr::memmem;
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::Traffic,
+    payload::{encoded, hex, plan},
+    planted_secrets::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
+    program::kafscope,
+    random::Random,
+    sweep,
+};
+
+const CLIENT_ID: &str = "billing";
+const CORRELATION_ID: i32 = 77;
+
+/// Rewrites the header and body of a frame.
+type Mistake = fn(&[u8]) -> Vec<u8>;
+
+const REQUEST_MISTAKES: [Mistake; 9] = [
+    framed_twice,
+    |content| [&content[..8], &content[10 + CLIENT_ID.len()..]].concat(),
+    |content| [&content[..4], &content[8..]].concat(),
+    |content| [&[0, 0], content].concat(),
+    |content| content[1..].to_vec(),
+    |content| [&[content[1], 0], &content[2..]].concat(),
+    |content| [&[content[1], 0, content[3], 0], &content[4..]].concat(),
+    |content| [&[0, content[1], 0, 99], &content[4..]].concat(),
+    |content| [&content[2..4], &content[..2], &content[4..]].concat(),
+];
+
+const RESPONSE_MISTAKES: [Mistake; 5] = [
+    framed_twice,
+    |content| content[4..].to_vec(),
+    |content| content[2..].to_vec(),
+    |content| [&[0; 4], content].concat(),
+    |content| [&[content[3], 0, 0, 0], &content[4..]].concat(),
+];
+
+fn framed_twice(content: &[u8]) -> Vec<u8> {
+    framed(&[content])
+}
+
+/// A message with a secret and a mistake.
+struct Case {
+    /// The request, if the message is a response.
+    request: Option<Vec<u8>>,
+    frame: Vec<u8>,
+}
+
+/// Messages with the marker in their secret.
+fn messages() -> Vec<(&'static str, Json)> {
+    let digest = format!("{}=", &MARKER.repeat(3)[..43]);
+    let sasl = |token: String| json!({"AuthBytes": hex(token.as_bytes())});
+    let mut hmac = Random(1).bytes(64);
+    hmac[28..36].copy_from_slice(&MARKER.as_bytes()[..8]);
+    let token = json!({"TokenId": format!("{MARKER}abcdef"), "Hmac": hex(&hmac)});
+    let request = "SaslAuthenticateRequest";
+    vec![
+        (request, sasl(format!("\0alice\0{MARKER}"))),
+        (request, sasl(format!("n,,n={MARKER},r=abcdefgh,tokenauth=true"))),
+        (request, sasl(format!("c=biws,r=abcdefgh,p={digest}"))),
+        (request, sasl(format!("n,,\x01auth=Bearer {MARKER}\x01\x01"))),
+        (request, sasl(format!("eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.{MARKER}"))),
+        ("RenewDelegationTokenRequest", json!({"Hmac": hex(&hmac), "RenewPeriodMs": -1})),
+        ("SaslAuthenticateResponse", sasl(format!("v={digest}"))),
+        ("CreateDelegationTokenResponse", token.clone()),
+        ("DescribeDelegationTokenResponse", json!({"Tokens": [token]})),
+    ]
+}
+
+fn cases(messages: Vec<(&str, Json)>) -> Vec<Case> {
+    let mut cases = Vec::new();
+    for (name, values) in messages {
+        // A classic and a flexible version.
+        for version in [1, 2] {
+            let (catalogue, api) = (Catalogue::current(), plan(name, version).api().unwrap());
+            let request = |body: &[u8]| {
+                request_frame(catalogue, api, version, CORRELATION_ID, Some(CLIENT_ID), body)
+            };
+            let body = encoded(name, version, &values);
+            let (request, frame, mistakes) = match name.strip_suffix("Response") {
+                None => (None, request(&body), &REQUEST_MISTAKES[..]),
+                Some(stem) => (
+                    Some(request(&encoded(&format!("{stem}Request"), version, &json!({})))),
+                    response_frame(catalogue, api, version, CORRELATION_ID, &body),
+                    &RESPONSE_MISTAKES[..],
+                ),
+            };
+            cases.extend(mistakes.iter().map(|mistake| Case {
+                request: request.clone(),
+                frame: framed(&[&mistake(&frame[4..])]),
+            }));
+        }
+    }
+    cases
+}
+
+/// A capture with one connection for each case.
+fn capture(cases: &[Case]) -> Traffic {
+    let mut traffic = Traffic::new();
+    for (case, connection) in cases.iter().zip(1..) {
+        traffic.exchange(connection, CLIENT_ID, ("ApiVersions", 0), &json!({}), &json!({}));
+        traffic.send(connection, Direction::Request, case.request.as_ref().unwrap_or(&case.frame));
+        if case.request.is_some() {
+            traffic.send(connection, Direction::Response, &case.frame);
+        }
+    }
+    traffic
+}
+
+#[track_caller]
+fn assert_no_leak(output: &str, context: &str) {
+    assert!(!leaks(output), "{context}: {:?}", output.lines().find(|line| leaks(line)));
+}
+
+fn assert_masked_in_capture(cases: &[Case]) {
+    let traffic = capture(cases);
+    let show = ["show", "--filter", "true", "--json", "--tree"];
+    assert!(leaks(traffic.run(&[&show[..], &["--show-secrets"]].concat()).stdout));
+    let list = ["list", "--wide", "--columns", "client_id,topics,group"];
+    for args in [&show[..], &list, &["check"], &["stats", "--by", "client"]] {
+        let run = traffic.run(args);
+        assert!(run.status < 2, "{args:?}: {}", run.stderr);
+        assert_no_leak(&(run.stdout + &run.stderr), args[0]);
+    }
+    let (file, html) = (traffic.file(), DOCUMENT_FORMATS[0]);
+    assert!(!leaks(export(&file, html, &["--wide"]).0));
+    assert!(!leaks(export(&file, "pcap", &["--redact"]).0));
+}
+
+fn assert_masked_in_paste(text: &str) {
+    let run = kafscope(&["decode", "--json", "--tree"], text);
+    assert!(run.status < 2, "{text}: {}", run.stderr);
+    assert_no_leak(&(run.stdout + &run.stderr), text);
+}
+
+#[test]
+fn tokens_are_masked_in_captures() {
+    assert_masked_in_capture(&sweep::sample(cases(messages()), 40, &mut Random(2)));
+}
+
+#[test]
+fn tokens_are_masked_in_pastes_without_their_request() {
+    for case in sweep::sample(cases(messages()), 16, &mut Random(3)) {
+        assert_masked_in_paste(&hex(&case.frame));
+    }
+}
+
+#[test]
+fn a_pending_request_masks_a_secret_that_has_no_form() {
+    let values = json!({"AuthBytes": hex(MARKER.as_bytes())});
+    let cases = cases(vec![("SaslAuthenticateResponse", values)]);
+    assert_masked_in_capture(&cases);
+    for case in sweep::sample(cases, 4, &mut Random(4)) {
+        assert_masked_in_paste(&format!("{}\n{}", hex(&case.request.unwrap()), hex(&case.frame)));
+    }
+}
+
+#[test]
+fn a_client_id_that_has_swallowed_a_secret_is_masked_in_its_copies() {
+    let body = encoded("SaslAuthenticateRequest", 2, &json!({"AuthBytes": hex(MARKER.as_bytes())}));
+    let frame = framed(&[&[0, 36, 0, 2, 0, 0, 0, 7, 0], &body]);
+    let mut traffic = connected();
+    traffic.send(1, Direction::Request, &frame);
+    assert_eq!(traffic.json(&["list"])[1]["client_id"], "***");
+    let decoded = |flags: &[&str]| kafscope(&[&["decode", "--json"], flags].concat(), hex(&frame));
+    assert!(decoded(&[]).stdout.contains(r#""client_id":"***""#));
+    assert!(decoded(&["--show-secrets"]).stdout.contains(&format!(r#""client_id":"{MARKER}"#)));
+}
+
+#[test]
+fn long_kafka_strings_are_not_a_plain_token() {
+    let (group, member) = ("g".repeat(36), MARKER.repeat(3));
+    let body = encoded("LeaveGroupRequest", 0, &json!({"GroupId": group, "MemberId": member}));
+    assert!(memmem::find(&body, b"g\x000Zq").is_some());
+    let frame = framed(&[&[0, 13, 0, 0, 0, 0, 0, 7, 0xff, 0xff], &body, &[0]]);
+    let run = kafscope(&["decode", "--json"], hex(&frame));
+    assert!(
+        run.stdout.contains(&member) && !run.stdout.contains("secrets_hidden"),
+        "{}",
+        run.stdout
+    );
+}
