@@ -32,7 +32,8 @@ fn released_commands_and_flags_are_accepted() {
         include_str!("fixtures/flags.txt"),
         include_str!("fixtures/cb30822/flags.txt"),
         include_str!("fixtures/fd521c98/flags.txt"),
-        include_str!("fixtures/d0e166e7/flags.txt")
+        include_str!("fixtures/d0e166e7/flags.txt"),
+        include_str!("fixtures/ed731b91/flags.txt")
     );
     for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
@@ -81,7 +82,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/fd521c98/output.txt"),
         include_str!("fixtures/d0e166e7/output.txt"),
         include_str!("fixtures/c4412642/output.txt"),
-        include_str!("fixtures/0dcb9ccc/output.txt")
+        include_str!("fixtures/0dcb9ccc/output.txt"),
+        include_str!("fixtures/ed731b91/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
