@@ -30,7 +30,7 @@ pub use compat::*;
 pub(crate) use description::{DescribedValue, applicable_description};
 pub use errors::{ErrorCode, UNKNOWN_ERROR, errors_of};
 pub use meaning::{meaning, null_meaning};
-pub(crate) use names::control_type_name;
+pub(crate) use names::{control_type_name, names};
 pub use state_notes::{FieldContext, FieldValue, state_note};
 pub use throttle::may_delay_response;
 pub use time::time;

@@ -7,7 +7,7 @@
 use crate::protocol::event::Names;
 
 /// The `(value, name)` pairs of a list, in no particular order.
-pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
+pub(crate) fn names(names: Names) -> &'static [(i64, &'static str)] {
     const INT32_MAX: i64 = i32::MAX as i64;
     match names {
         Names::Nothing => &[],

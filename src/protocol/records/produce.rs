@@ -82,15 +82,6 @@ impl ProduceRules {
 }
 
 impl<S: Sink> Walker<'_, S> {
-    /// Checks the acks at the cursor, as `ReplicaManager.isValidRequiredAcks` does.
-    pub(crate) fn check_acks(&mut self, node: &Node, mut cursor: Cursor<'_>) {
-        let from = cursor.at();
-        if let Ok(acks @ (..-1 | 2..)) = cursor.i16() {
-            let message = format!("acks is {acks}, but brokers accept only 0, 1 and -1 (all)");
-            self.reject_value(node, cursor.since(from), message);
-        }
-    }
-
     /// Reports null records in a request, on which brokers fail. It is only a note, because the
     /// definition allows them.
     pub(crate) fn reject_null_records(&mut self, node: &Node, span: Span) {
@@ -152,8 +143,19 @@ impl<S: Sink> Walker<'_, S> {
 
     /// Reports a well-formed value because of which a broker rejects the request.
     pub(crate) fn reject_value(&mut self, place: impl Into<FieldRef>, span: Span, message: String) {
+        self.reject_value_as(Severity::Error, place, span, message);
+    }
+
+    /// Like [`Walker::reject_value`], with another severity.
+    pub(crate) fn reject_value_as(
+        &mut self,
+        severity: Severity,
+        place: impl Into<FieldRef>,
+        span: Span,
+        message: String,
+    ) {
         let problem = Problem::error(Code::Inconsistent, place, span, message);
-        self.rejection(RejectedAt::Content, problem);
+        self.rejection(RejectedAt::Content, Problem { severity, ..problem });
     }
 }
 

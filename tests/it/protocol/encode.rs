@@ -18,14 +18,17 @@ use crate::support::{
     records::decode,
 };
 
-/// A body as `decode --json --show-secrets` prints it, and its number of problems.
+/// A body as `decode --json --show-secrets` prints it, and its number of problems. Warnings of
+/// refused values do not count: made-up enumerations and topic ids are often invalid.
 fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
     let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
         structure(plan, StructurePrefix::None, bytes, sink);
     });
     tree.set_secrecy(Secrecy::Show);
     let line = json_message(&tree, &DecodedAs::Structure(plan));
-    (line["value"].clone(), line["problems"].as_array().unwrap().len())
+    let is_refused = |it: &&Json| it["severity"] == "warning" && it["code"] == "inconsistent";
+    let problems = line["problems"].as_array().unwrap().iter();
+    (line["value"].clone(), problems.filter(|it| !is_refused(it)).count())
 }
 
 /// Generates valid but meaningless values.

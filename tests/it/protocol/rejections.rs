@@ -2,6 +2,7 @@
 //! each fault once.
 
 use kafscope::{
+    DecodeOptions, decode_bytes,
     encode::{body, request_frame},
     records::Codec,
     schema::{ApiKey, Catalogue, Direction},
@@ -10,10 +11,11 @@ use lz4_flex::frame::{BlockMode, FrameEncoder, FrameInfo};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    batch_builder::{Batch, compress},
+    batch_builder::{Batch, compress, message},
     capture_builder::{Traffic, lines},
-    payload::hex,
+    payload::{encoded, hex, plan},
     program::kafscope,
+    random::{api_plans, example_body},
 };
 
 fn batch() -> Batch {
@@ -175,5 +177,69 @@ fn invalid_client_software_is_reported_by_decode_show_and_check() {
         }
         let findings = accepted.json(&["check"]);
         assert!(findings.iter().all(|finding| finding["kind"] != "malformed"), "{findings:?}");
+    }
+}
+
+/// The severity and path of each problem of a request.
+fn request_problems(api: ApiKey, version: i16, body: &[u8]) -> Vec<String> {
+    let frame = request_frame(Catalogue::current(), api, version, 7, Some("shop"), body);
+    let decoded = decode_bytes(&frame, &DecodeOptions::new()).unwrap().messages[0].to_json();
+    problems(&decoded).into_iter().map(|(severity, path)| format!("{severity} {path}")).collect()
+}
+
+#[test]
+fn a_value_outside_an_enumeration_and_a_required_zero_id_are_warnings() {
+    let resource = |ty: i8| json!({ "Resources": [{ "ResourceType": ty, "ResourceName": "2" }] });
+    let topic = |id: u128| json!({ "Topics": [{ "TopicId": format!("{id:032x}") }] });
+    let batch = |ty: i8| {
+        let partition = json!({ "AcknowledgementBatches": [{ "AcknowledgeTypes": [1, ty] }] });
+        json!({ "Topics": [{ "TopicId": format!("{:032x}", 9), "Partitions": [partition] }] })
+    };
+    let element = "Topics[0].Partitions[0].AcknowledgementBatches[0].AcknowledgeTypes[1]";
+    for (name, version, request, path) in [
+        ("DescribeConfigs", 1, resource(4), None),
+        ("DescribeConfigs", 1, resource(5), Some("Resources[0].ResourceType")),
+        ("DescribeConfigs", 4, resource(0), Some("Resources[0].ResourceType")),
+        ("ListOffsets", 5, json!({ "IsolationLevel": 0 }), None),
+        ("ListOffsets", 5, json!({ "IsolationLevel": 2 }), Some("IsolationLevel")),
+        ("FindCoordinator", 3, json!({ "KeyType": -1 }), Some("KeyType")),
+        ("ShareAcknowledge", 2, batch(4), None),
+        ("ShareAcknowledge", 2, batch(5), Some(element)),
+        ("Fetch", 16, topic(9), None),
+        ("Fetch", 16, topic(0), Some("Topics[0].TopicId")),
+        ("OffsetCommit", 10, topic(0), Some("Topics[0].TopicId")),
+        ("Metadata", 12, topic(0), None),
+        ("DeleteTopics", 6, topic(0), None),
+    ] {
+        let plan = plan(&format!("{name}Request"), version);
+        let found = request_problems(plan.api().unwrap(), version, &body(plan, &request).unwrap());
+        let expected = Vec::from_iter(path.map(|path| format!("warning {path}")));
+        assert_eq!(found, expected, "{name} {request}");
+    }
+}
+
+#[test]
+fn no_example_is_rejected() {
+    for plan in api_plans(Direction::Request) {
+        let found = request_problems(plan.api().unwrap(), plan.version, &example_body(plan));
+        assert!(found.is_empty(), "{} {}: {found:?}", plan.name, plan.version);
+    }
+}
+
+#[test]
+fn a_produced_wrapper_must_have_the_magic_of_its_messages() {
+    let [old, new] = [None, Some(1_700_000_000_000)];
+    for (outer, inner) in [(old, [old; 2]), (new, [new; 2]), (old, [new; 2]), (new, [new, old])] {
+        let set = [0, 1].map(|idx| message(idx as i64, 0, inner[idx], None, Some(b"value")));
+        let wrapper = message(1, 1, outer, None, Some(&compress(Codec::Gzip, &set.concat())));
+        let mut request = request(1, Some(&wrapper));
+        request.as_object_mut().unwrap().remove("TransactionalId");
+        let found = request_problems(ApiKey::PRODUCE, 2, &encoded("ProduceRequest", 2, &request));
+        let warning = "warning TopicData[0].PartitionData[0].Records[0].magic";
+        assert_eq!(found, Vec::from_iter((inner != [outer; 2]).then_some(warning)));
+        let mut traffic = Traffic::new();
+        traffic.ask(1, "shop", ("Produce", 2), &request);
+        let report = traffic.run(&["check"]).stdout;
+        assert_eq!(report.contains("an inner message has magic"), !found.is_empty(), "{report}");
     }
 }

@@ -4,8 +4,8 @@ use uuid::Uuid;
 
 use crate::protocol::decode::limits;
 use crate::protocol::event::{
-    Code, FieldRef, Meaning, Names, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker,
-    n_bytes, only_n_remain,
+    Code, FieldRef, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker, n_bytes,
+    only_n_remain,
 };
 use crate::protocol::payload::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
@@ -61,12 +61,7 @@ impl<S: Sink> Walker<'_, S> {
         match &plan.ty {
             TypePlan::Bool => self.boolean(node, cursor),
             TypePlan::Int8 => self.int8(plan, node, cursor),
-            TypePlan::Int16 => {
-                if matches!(node.meaning, Meaning::Choice(Names::Acks)) {
-                    self.check_acks(node, *cursor);
-                }
-                self.leaf(node, cursor, Cursor::i16, Value::Int16)
-            }
+            TypePlan::Int16 => self.int16_field(node, cursor),
             TypePlan::Uint16 => self.leaf(node, cursor, Cursor::u16, Value::Uint16),
             TypePlan::Int32 => self.leaf(node, cursor, Cursor::i32, Value::Int32),
             TypePlan::Uint32 => self.leaf(node, cursor, Cursor::u32, Value::Uint32),
@@ -82,17 +77,35 @@ impl<S: Sink> Walker<'_, S> {
     }
 
     fn int8(&mut self, plan: &FieldPlan, node: &Node, cursor: &mut Cursor<'_>) -> Result<(), Stop> {
-        if let (Some(tells), Some(&number)) = (plan.tells, cursor.rest().first()) {
-            update_context_from_int8(tells, number.cast_signed(), self.context_mut());
+        let mut ahead = *cursor;
+        if let Ok(number) = ahead.i8() {
+            if let Some(tells) = plan.tells {
+                update_context_from_int8(tells, number, self.context_mut());
+            }
+            self.check_enumeration(node, number.into(), ahead.since(cursor.at()));
         }
         self.leaf(node, cursor, Cursor::i8, Value::Int8)
     }
 
+    #[inline(always)]
+    fn int16_field(&mut self, node: &Node, cursor: &mut Cursor<'_>) -> Result<(), Stop> {
+        let mut ahead = *cursor;
+        if let Ok(number) = ahead.i16() {
+            self.check_enumeration(node, number.into(), ahead.since(cursor.at()));
+        }
+        self.leaf(node, cursor, Cursor::i16, Value::Int16)
+    }
+
     fn uuid(&mut self, plan: &FieldPlan, node: &Node, cursor: &mut Cursor<'_>) -> Result<(), Stop> {
-        if let (Some(tells), Some(&bytes)) = (plan.tells, cursor.rest().first_chunk()) {
-            let id = Uuid::from_bytes(bytes);
-            let name = self.topic_name(id).map(|name| topic(name.as_bytes()));
-            update_context_from_uuid(tells, id, name, self.context_mut());
+        let mut ahead = *cursor;
+        if let Ok(id) = ahead.array().map(Uuid::from_bytes) {
+            if let Some(tells) = plan.tells {
+                let name = self.topic_name(id).map(|name| topic(name.as_bytes()));
+                update_context_from_uuid(tells, id, name, self.context_mut());
+            }
+            if id.is_nil() {
+                self.check_zero_id(node, ahead.since(cursor.at()));
+            }
         }
         self.leaf(node, cursor, Cursor::array, |bytes| Value::Uuid(Uuid::from_bytes(bytes)))
     }

@@ -11,6 +11,7 @@ mod gaps;
 mod header;
 mod other_field;
 mod records;
+mod request_values;
 mod sasl_token;
 mod structure;
 mod tagged;

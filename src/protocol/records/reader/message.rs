@@ -5,10 +5,11 @@
 //! message.
 
 use super::{
-    EntryReader, Part, Payload,
+    EntryReader, Extent, Part, Payload, Source,
     batch::checksum,
     compressed::CompressedField,
     field::FieldSpec,
+    magic_of,
     record::{Prefixed, prefixed},
     timestamp::check_timestamp,
 };
@@ -16,7 +17,9 @@ use crate::protocol::event::{
     Attributes as Layout, Code, FieldRef, Meaning, Names, Node, Prefix, Role, Section, Severity,
     Shape, Sink, Stop, Value, Walker, n_trailing_bytes,
 };
-use crate::protocol::records::{Attributes, Codec, Polynomial, TimestampType};
+use crate::protocol::records::{
+    Attributes, Codec, MAGIC_AT, Polynomial, TimestampType, plausible::min_size,
+};
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
 const fn field(name: &'static str, ty: &'static str, about: &'static str) -> FieldSpec {
@@ -79,6 +82,7 @@ impl<S: Sink> EntryReader<'_, S> {
         SIZE.read(walker, window, Cursor::i32, |size| (Role::Plain, Value::Int32(size)))?;
         checksum(walker, CRC, Polynomial::Crc32, is_complete, bytes, start, window)?;
         MAGIC.read(walker, window, Cursor::i8, |magic| (Role::Plain, Value::Int8(magic)))?;
+        let magic_span = window.since(start + MAGIC_AT);
         let at = window.at();
         let layout = match magic {
             0 => Layout::Message0,
@@ -115,7 +119,16 @@ impl<S: Sink> EntryReader<'_, S> {
                 append_time: (attributes.timestamp_type() == TimestampType::LogAppendTime)
                     .then_some(timestamp),
             };
-            self.wrapped(walker, codec, wrapper, (offset, offset_span), window)?;
+            let other = self.wrapped(walker, codec, wrapper, (offset, offset_span), window)?;
+            // `LogValidator.validateRecord` compares them, but consumers do not.
+            if let (Some(other), Source::Produce) = (other, self.source) {
+                let message = format!(
+                    "magic is {magic}, but an inner message has magic {other}; brokers \
+                     require the same"
+                );
+                let place = FieldRef::Field(MAGIC.name);
+                walker.reject_value_as(Severity::Warning, place, magic_span, message);
+            }
         }
         if window.left() > 0 {
             let message = format!("{} after the message's value", n_trailing_bytes(window.left()));
@@ -125,7 +138,8 @@ impl<S: Sink> EntryReader<'_, S> {
         Ok(())
     }
 
-    /// Decodes the value of a compressed message whose own offset is `offset`.
+    /// Decodes the value of a compressed message whose own offset is `offset`. Returns the magic of
+    /// an inner message that differs from the wrapper's.
     fn wrapped(
         &self,
         walker: &mut Walker<'_, S>,
@@ -133,7 +147,7 @@ impl<S: Sink> EntryReader<'_, S> {
         wrapper: Wrapper,
         offset: (Option<i64>, Span),
         window: &mut Cursor<'_>,
-    ) -> Result<(), Stop> {
+    ) -> Result<Option<i8>, Stop> {
         let from = window.at();
         let node = VALUE.node(Role::Plain);
         let Prefixed { stored, content } = prefixed(walker, &node, Prefix::Int32, window)?;
@@ -142,7 +156,7 @@ impl<S: Sink> EntryReader<'_, S> {
             walker.value(&node, Value::Null(Prefix::Int32), span);
             let message = "compressed message has a null value".to_owned();
             walker.problem(Severity::Error, Code::Inconsistent, &node, span, message);
-            return Ok(());
+            return Ok(None);
         };
         let field = CompressedField {
             name: VALUE.name,
@@ -159,11 +173,16 @@ impl<S: Sink> EntryReader<'_, S> {
             codec,
             magic: wrapper.magic,
         };
+        let mut other_magic = None;
         self.compressed(walker, field, &mut content, |walker, inner, is_complete| {
             if walker.is_skipping() {
                 inner.finish();
                 return Ok(());
             }
+            // An unknown magic is an error of its own.
+            other_magic = whole_entries(inner.rest())
+                .filter_map(magic_of)
+                .find(|&magic| magic != wrapper.magic && min_size(magic).is_some());
             let wrapper = Wrapper {
                 base: match wrapper.magic {
                     1 => base(walker, offset, inner, is_complete),
@@ -180,8 +199,16 @@ impl<S: Sink> EntryReader<'_, S> {
             set.entries(walker, Some(wrapper), inner);
             Ok(())
         });
-        Ok(())
+        Ok(other_magic)
     }
+}
+
+/// The leading complete entries of a message set.
+fn whole_entries(mut set: &[u8]) -> impl Iterator<Item = &[u8]> {
+    std::iter::from_fn(move || match Extent::of(set) {
+        Extent::Whole(len) => set.split_off(..len),
+        Extent::Cut(_) | Extent::Rest => None,
+    })
 }
 
 /// The amount to add to the inner offsets to make them absolute. It is derived from the last inner
