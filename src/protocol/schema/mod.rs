@@ -20,6 +20,7 @@ mod release;
 mod renames;
 pub(crate) mod secrets;
 pub(crate) mod token_secrets;
+mod unknown_version;
 mod versions;
 
 pub use api::{
@@ -38,4 +39,5 @@ pub use plan::{
 pub(crate) use plan::{OtherField, OtherFieldKind, Quantity};
 pub use release::{ReleaseDefinition, ReleaseError, load_release};
 pub(crate) use renames::Rename;
+pub(crate) use unknown_version::{MAX_VERSIONS_AHEAD, unknown_version_fallback};
 pub use versions::Versions;

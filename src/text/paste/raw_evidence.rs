@@ -5,10 +5,9 @@ use super::evidence::{CONVINCING, Score, string_bits};
 use crate::protocol::decode::{Framing, RequestHeader};
 use crate::protocol::event::Prefix;
 use crate::protocol::payload::Token;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::is_credential_config};
-
-/// How far past the newest known version a request may be and still count as from a newer release.
-const MAX_VERSIONS_AHEAD: i16 = 3;
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Direction, MAX_VERSIONS_AHEAD, secrets::is_credential_config,
+};
 
 /// The score of a signature, which outweighs a chance match but not a message with readable text.
 pub(super) const SIGNATURE: f32 = 48.0;

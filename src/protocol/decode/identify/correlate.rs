@@ -16,7 +16,9 @@ use crate::protocol::decode::{
     limits, response_candidates,
     trial::Interpretation,
 };
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, fallback_version};
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Direction, fallback_version, unknown_version_fallback,
+};
 
 /// The longest body of a Produce request with no transactional id and no topics.
 const EMPTY_PRODUCE_BYTES: usize = 12;
@@ -240,35 +242,31 @@ impl PasteCorrelator {
         }
     }
 
-    /// The response to the latest request with the correlation id that `content` starts with. A
-    /// broker rejects an unsupported version of ApiVersions in version 0 (KIP-511).
+    /// The response to the latest request with the correlation id that `content` starts with.
     fn expected_response(&self, content: &[u8]) -> Option<DecodeAs> {
-        let expected = self.expected_responses(int32(content, 0)?).next()?;
-        let is_unknown = matches!(expected, DecodeAs::Responses { api, version }
-            if self.catalogue.api_plan(api, Direction::Response, version).is_none());
-        let is_rejected = is_unknown && content.get(4..6) != Some(&[0, 0]);
-        fallback(expected).filter(|_| is_rejected).or(Some(expected))
+        self.expected_responses(content).next()
     }
 
     /// Matches `content` to an earlier request. It must be a valid response unless it is truncated.
     fn match_response(&self, content: &[u8], is_truncated: bool) -> Option<DecodeAs> {
         let fits = |decode_as| fits_exactly(self.catalogue, decode_as, content);
         // Requests on different connections may have the same id.
-        let mut expected =
-            self.expected_responses(int32(content, 0)?).take(limits::MAX_MISMATCHED_REQUESTS);
+        let mut expected = self.expected_responses(content).take(limits::MAX_MISMATCHED_REQUESTS);
         expected.find(|&decode_as| {
             is_truncated || fits(decode_as) || fallback(decode_as).is_some_and(fits)
         })
     }
 
-    /// The responses expected for the requests with this correlation id in the opposite direction,
-    /// latest first.
-    fn expected_responses(&self, correlation_id: i32) -> impl Iterator<Item = DecodeAs> {
-        let is_match = move |seen: &&SeenRequest| {
-            seen.correlation_id == correlation_id && self.is_reply_to(seen)
-        };
-        let seen = self.requests.iter().rev().filter(is_match);
-        seen.map(|seen| DecodeAs::Responses { api: seen.api, version: seen.version })
+    /// The responses expected for the requests in the opposite direction that have the correlation
+    /// id of `content`, latest first.
+    fn expected_responses(&self, content: &[u8]) -> impl Iterator<Item = DecodeAs> {
+        let (id, body) = (int32(content, 0), content.get(4..).unwrap_or_default());
+        let is_match =
+            move |seen: &&SeenRequest| Some(seen.correlation_id) == id && self.is_reply_to(seen);
+        self.requests.iter().rev().filter(is_match).map(|&SeenRequest { api, version, .. }| {
+            let fallback = unknown_version_fallback(self.catalogue, (api, version), body);
+            DecodeAs::Responses { api, version: fallback.unwrap_or(version) }
+        })
     }
 
     /// The response expected for the correlation id after a size prefix, however wrong that is.

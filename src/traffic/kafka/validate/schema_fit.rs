@@ -2,7 +2,7 @@
 
 use crate::protocol::schema::{
     ApiKey, Catalogue, Direction, ResponseShape, fallback_version,
-    produce_starts_with_transactional_id, response_header_version,
+    produce_starts_with_transactional_id, response_header_version, unknown_version_fallback,
 };
 use crate::protocol::wire::{BufferId, Cursor};
 
@@ -134,18 +134,14 @@ pub(in crate::traffic::kafka) fn response_version(
     api_key: i16,
     version: i16,
 ) -> i16 {
-    let lower = fallback_version(ApiKey(api_key));
-    let Some(lower) = lower.filter(|&lower| lower != version && is_unsupported_version(frame))
-    else {
-        return version;
-    };
-    match response_fit(catalogue, frame, api_key, version) {
-        SchemaFit::Exact(fitting) => fitting,
-        // A broker answers an unsupported version with the lower version's layout (KIP-511), so a
-        // body that fits no layout is a malformed one of that version.
-        SchemaFit::Unknown => lower,
-        SchemaFit::Mismatch => version,
+    let (api, body) = (ApiKey(api_key), frame.get(8..).unwrap_or_default());
+    if fallback_version(api).is_some()
+        && is_unsupported_version(frame)
+        && let SchemaFit::Exact(fitting) = response_fit(catalogue, frame, api_key, version)
+    {
+        return fitting;
     }
+    unknown_version_fallback(catalogue, (api, version), body).unwrap_or(version)
 }
 
 /// How strongly its content suggests that a frame is a response, when the API is unknown.
