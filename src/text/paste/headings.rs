@@ -16,7 +16,7 @@ use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::hextext::{Gap, Note, Part};
 
 /// A size prefix and a correlation id. Fewer bytes above a heading are the first fields.
-const MIN_MESSAGE_BYTES: usize = 8;
+pub(super) const MIN_MESSAGE_BYTES: usize = 8;
 
 /// Limits the work for one paste.
 const MAX_TRIALS: usize = 64;

@@ -24,6 +24,11 @@ pub(crate) trait PasteVisitor {
         true
     }
 
+    /// What the items are needed for.
+    fn purpose(&self) -> Purpose {
+        Purpose::Display
+    }
+
     /// Whether a note may quote the readable strings of bytes that were not recognised.
     fn wants_strings(&self) -> bool {
         true
@@ -34,6 +39,14 @@ pub(crate) trait PasteVisitor {
         "if you know the type, name it with --request, --response --api API --version N or --as \
          NAME to see where decoding fails"
     }
+}
+
+/// What decoded items are needed for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Display,
+    /// Only to see how well they fit, so they need no diagnosis and no alternatives.
+    Trial,
 }
 
 /// One message, structure or run of undecoded bytes.

@@ -1,11 +1,13 @@
 //! Joins neighbouring parts that decode better together than apart, such as the binaries of an
-//! iolist or the rows of a table.
+//! iolist or the rows of a table. A part that matches its size prefix is never extended.
 
 use super::{
     evidence::CONVINCING,
+    headings::MIN_MESSAGE_BYTES,
     label::named_direction,
     options::PasteOptions,
     rank::ParsedBytes,
+    raw_evidence::is_size_prefixed,
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
@@ -33,14 +35,19 @@ pub(super) fn join_pieces(
     if !(2..=MAX_PARTS).contains(&parts.len()) || parts.iter().any(|part| part.way.is_some()) {
         return;
     }
+    // Sizes, API keys, versions and offsets all start with a zero.
+    let may_start =
+        |idx, part: &Part| (idx == 0 || part.bytes.starts_with(&[0])) && !is_frame(part);
+    if !parts.iter().take(parts.len() - 1).enumerate().any(|(idx, part)| may_start(idx, part)) {
+        return;
+    }
     let trials = try_parts(catalogue, options, parts);
     let mut joiner = Joiner { catalogue, options, n_trials: 0 };
     let mut joined = Vec::new();
     let mut start = 0;
     while let (Some(rest @ [first, ..]), Some(trials)) = (parts.get(start..), trials.get(start..)) {
-        // Sizes, API keys, versions and offsets all start with a zero.
-        let may_start = start == 0 || first.bytes.starts_with(&[0]);
-        let n_pieces = may_start.then(|| joiner.count_pieces(joined.last(), rest, trials));
+        let n_pieces =
+            may_start(start, first).then(|| joiner.count_pieces(joined.last(), rest, trials));
         let n_pieces = n_pieces.flatten().unwrap_or(1);
         joined.push(concatenate(rest.get(..n_pieces).unwrap_or_default()));
         if let (2.., Some(&place)) = (n_pieces, first.places.first()) {
@@ -50,6 +57,11 @@ pub(super) fn join_pieces(
         start += n_pieces;
     }
     parsed.parts = joined;
+}
+
+/// Whether `part` has at least a correlation id after a size prefix that matches it.
+fn is_frame(part: &Part) -> bool {
+    part.bytes.len() >= MIN_MESSAGE_BYTES && is_size_prefixed(&part.bytes)
 }
 
 struct Joiner {
@@ -104,7 +116,7 @@ fn names_both_directions(pieces: &[Part]) -> bool {
 }
 
 /// The numbers of pieces worth trying, likeliest first: as many as the size prefix covers, all up
-/// to the next message, and a few less.
+/// to the next message, and a few less. Only a correct size reaches past a whole message.
 fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
     let head: Vec<u8> = parts.iter().flat_map(|part| &part.bytes).take(4).copied().collect();
     let size = head.first_chunk().map(|size| u32::from_be_bytes(*size) as usize);
@@ -114,10 +126,14 @@ fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
     });
     let last_in_frame =
         size.and_then(|size| totals.position(|total| total == size.saturating_add(4)));
-    let mut later = trials.iter().skip(1);
+    // A bytes field also matches its size prefix, but is not a message.
+    let is_message = |(part, trial): (&Part, &Trial)| is_frame(part) && trial.are_messages;
+    let n_before_frame =
+        1 + parts.iter().zip(trials).skip(1).take_while(|&it| !is_message(it)).count();
+    let mut later = trials.iter().take(n_before_frame).skip(1);
     let n_before_valid = later.position(|trial| trial.fit == Fit::Sound).map(|n| n + 1);
     let likely = [last_in_frame.map(|idx| idx + 1), n_before_valid];
-    let nearly_all = (1..=parts.len()).rev().take(1 + MAX_UNRELATED);
+    let nearly_all = (1..=n_before_frame).rev().take(1 + MAX_UNRELATED);
     let mut counts = Vec::new();
     for count in likely.into_iter().flatten().chain(nearly_all) {
         if count > 1 && !counts.contains(&count) {

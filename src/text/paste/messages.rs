@@ -5,7 +5,7 @@ use super::{
     earlier::EarlierRequest,
     evidence::{KNOWN_MISTAKE, POSSIBLE},
     identify::rank_readings,
-    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
     label::{LABEL, noted_response},
     lone_response::{guess_api, guess_version, resembles_response},
     options::DecodeMode,
@@ -142,6 +142,7 @@ impl MessageDecoder<'_> {
         let mut item = self.message(message, context, bytes, source);
         let mut hints = Vec::new();
         let mut is_layout_guessed = false;
+        let is_trial = visitor.purpose() == Purpose::Trial;
         if frame.known == Identification::EmptyToken {
             item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
         } else if self.claim.is_some() {
@@ -158,7 +159,9 @@ impl MessageDecoder<'_> {
         } else if !is_certain(frame, &item) {
             self.n_ranked += 1;
             let may_search = self.n_ranked <= MAX_DIAGNOSED;
-            let surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
+            let mut surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
+            // Other layouts could then only be alternatives.
+            surroundings.may_search &= !(is_trial && surroundings.identify(self.catalogue, bytes));
             let mut ranking = rank_readings(self.catalogue, bytes, surroundings);
             if let Some(api) = self.api {
                 guess_version(self.catalogue, api, bytes, may_search, &mut ranking);
@@ -225,7 +228,7 @@ impl MessageDecoder<'_> {
 
         self.requests.add(&mut item, message.1, chunk.way, self.look_ahead);
         // A gap at the end of the frame already explains its errors.
-        if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
+        if !is_trial && item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
             let is_api_confirmed = request.is_some() && message.0 == frame.claim;
             let anchors =
                 request.as_ref().filter(|_| is_api_confirmed).map(|request| request.anchors());

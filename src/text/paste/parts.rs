@@ -4,7 +4,7 @@ use super::{
     earlier::EarlierRequest,
     error::PasteError,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
-    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
     messages::{self, MessageDecoder},
     options::{DecodeMode, PasteOptions},
     pairing::{LookAhead, Requests},
@@ -113,7 +113,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     /// Decodes contiguous bytes.
     fn decode_chunk(&mut self, mut chunk: Part) -> Result<(), V::Error> {
         let source = SourceMap::new(std::mem::take(&mut chunk.places));
-        let mode = self.mode;
+        let (mode, purpose) = (self.mode, self.visitor.purpose());
         let item = match mode {
             DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)
                 if chunk.bytes.is_empty() =>
@@ -125,7 +125,8 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             }
             DecodeMode::Request { api, version } => {
                 let stated = (api, version);
-                let items = decode_stated_requests(self.catalogue, stated, &chunk.bytes, &source);
+                let items =
+                    decode_stated_requests(self.catalogue, stated, purpose, &chunk.bytes, &source);
                 return items.into_iter().try_for_each(|item| self.visitor.item(item));
             }
             DecodeMode::Records => decode_records(chunk.bytes, source),
@@ -135,6 +136,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 plan,
                 lead,
                 is_version_fixed,
+                purpose,
                 &chunk.bytes,
                 source,
             )?,
@@ -167,6 +169,10 @@ impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
 
     fn wants_notes(&self) -> bool {
         self.inner.wants_notes()
+    }
+
+    fn purpose(&self) -> Purpose {
+        self.inner.purpose()
     }
 
     fn wants_strings(&self) -> bool {

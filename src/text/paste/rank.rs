@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use super::{
     error::PasteError,
-    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
     options::{DecodeMode, PasteOptions},
     parts::PartDecoder,
     raw_evidence::is_size_prefixed,
@@ -150,6 +150,10 @@ impl PasteVisitor for WorstItem {
     fn wants_notes(&self) -> bool {
         false
     }
+
+    fn purpose(&self) -> Purpose {
+        Purpose::Trial
+    }
 }
 
 /// Returns the worst fit among `parts` and the first error.
@@ -188,7 +192,8 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Request { api, version } => {
             let source = SourceMap::new(Vec::new());
-            let items = decode_stated_requests(catalogue, (api, version), bytes, &source);
+            let items =
+                decode_stated_requests(catalogue, (api, version), Purpose::Trial, bytes, &source);
             items.iter().find_map(|item| first_error(&item.tree))
         }
         DecodeMode::Records => first_error(&Builder::build(bytes.to_vec(), log).0),

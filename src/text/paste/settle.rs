@@ -46,6 +46,21 @@ pub(super) struct Surroundings<'a> {
     pub may_search: bool,
 }
 
+impl Surroundings<'_> {
+    /// Whether `bytes` are a whole frame that answers a pending request or has a complete header.
+    pub(super) fn identify(&self, catalogue: &Catalogue, bytes: &[u8]) -> bool {
+        let header = || RequestHeader::read(catalogue, bytes.get(4..)?);
+        is_size_prefixed(bytes)
+            && match self.paired {
+                Some((_, _, framing)) => self.is_awaited && framing == Framing::Sized,
+                None => {
+                    self.request_framing == Framing::Sized
+                        && header().is_some_and(RequestHeader::is_complete)
+                }
+            }
+    }
+}
+
 /// What is known about a run of bytes, apart from how well it decodes.
 pub(super) struct Facts<'a> {
     pub catalogue: &'static Catalogue,

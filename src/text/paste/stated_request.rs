@@ -1,7 +1,7 @@
 //! Decodes bytes as requests of an API and version that the caller stated, whatever their headers
 //! say. The size prefix, or both it and the header, may be absent.
 
-use super::item::{ItemKind, PasteItem, SourceMap};
+use super::item::{ItemKind, PasteItem, Purpose, SourceMap};
 use crate::message::annotate::{add_diagnosis, decode_plan};
 use crate::message::tree::Builder;
 use crate::protocol::decode::{
@@ -21,10 +21,11 @@ const MAX_DIAGNOSED: usize = 100;
 pub(super) fn decode_stated_requests(
     catalogue: &'static Catalogue,
     (api, version): (ApiKey, i16),
+    purpose: Purpose,
     bytes: &[u8],
     source: &SourceMap,
 ) -> Vec<PasteItem> {
-    let stated = StatedRequest { catalogue, api, version };
+    let stated = StatedRequest { catalogue, api, version, purpose };
     let frames = split_messages(catalogue, DecodeAs::Requests, bytes);
     let has_sizes = frames
         .first()
@@ -64,6 +65,7 @@ struct StatedRequest {
     catalogue: &'static Catalogue,
     api: ApiKey,
     version: i16,
+    purpose: Purpose,
 }
 
 impl StatedRequest {
@@ -90,7 +92,7 @@ impl StatedRequest {
         let framing = if fits_after_size || names_api(Framing::Sized) {
             Framing::Sized
         } else if let Some(mut body) = body.filter(|_| !names_api(Framing::Bare)) {
-            if let ItemKind::Structure(plan) = body.kind {
+            if let (ItemKind::Structure(plan), Purpose::Display) = (&body.kind, self.purpose) {
                 let subject = Subject::Structure(plan);
                 add_diagnosis(self.catalogue, subject, bytes, &mut body.tree);
             }
@@ -132,7 +134,10 @@ impl StatedRequest {
 
     /// The diagnosis follows the header, so it applies only if that agrees.
     fn diagnose(&self, framing: Framing<'static>, bytes: &[u8], item: &mut PasteItem) {
-        if item.tree.needs_diagnosis() && header(framing, bytes) == Some((self.api, self.version)) {
+        if self.purpose == Purpose::Display
+            && item.tree.needs_diagnosis()
+            && header(framing, bytes) == Some((self.api, self.version))
+        {
             let subject = Subject::Message(DecodeAs::Requests, framing);
             add_diagnosis(self.catalogue, subject, bytes, &mut item.tree);
         }

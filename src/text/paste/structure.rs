@@ -2,7 +2,7 @@
 
 use super::{
     error::PasteError,
-    item::{ItemKind, PasteItem, SourceMap},
+    item::{ItemKind, PasteItem, Purpose, SourceMap},
     signatures,
     standalone::{
         COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
@@ -33,6 +33,7 @@ pub(super) fn decode_structure(
     plan: &'static Plan,
     lead: StructurePrefix,
     is_version_fixed: bool,
+    purpose: Purpose,
     bytes: &[u8],
     source: SourceMap,
 ) -> Result<PasteItem, PasteError> {
@@ -52,7 +53,7 @@ pub(super) fn decode_structure(
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
     let mut tree = decode_plan(plan, lead, bytes);
-    if lead == StructurePrefix::None && tree.has_errors() {
+    if purpose == Purpose::Display && lead == StructurePrefix::None && tree.has_errors() {
         add_diagnosis(catalogue, Subject::Structure(plan), bytes, &mut tree);
     }
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))

@@ -6,7 +6,7 @@ use super::{
     earlier::EarlierRequest,
     error::PasteError,
     evidence::CONVINCING,
-    item::{PasteItem, PasteNote, PasteVisitor},
+    item::{PasteItem, PasteNote, PasteVisitor, Purpose},
     options::PasteOptions,
     pairing::Requests,
     parts::PartDecoder,
@@ -142,5 +142,9 @@ impl PasteVisitor for Tally<'_> {
 
     fn wants_notes(&self) -> bool {
         false
+    }
+
+    fn purpose(&self) -> Purpose {
+        Purpose::Trial
     }
 }
