@@ -45,7 +45,7 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
     Ok(totals.outcome(args, output))
 }
 
-/// Prints each item after its repair. Fails if any is left out, or if there is none.
+/// Prints each item after its repair. Fails if any pasted bytes are left out, or if there is no item.
 fn repair(
     args: &DecodeArgs,
     options: PasteOptions,
@@ -53,6 +53,7 @@ fn repair(
 ) -> anyhow::Result<Outcome> {
     let name = paste_input::name(&args.input);
     let (mut n_items, mut n_printed) = (0, 0);
+    let mut has_skipped_bytes = false;
     let mut print = |item: PasteItem, output: &mut Output| {
         n_items += 1;
         let label = format!("{name}: message {n_items}");
@@ -80,11 +81,15 @@ fn repair(
             topic: segment_input::paste_topic(args),
         };
         input.visit_best(output, &mut print)?;
+        has_skipped_bytes = input.paste.best.parsed.has_skipped_bytes;
+    }
+    if has_skipped_bytes {
+        output.report(&format!("{name}: the skipped bytes are not printed"));
     }
     if n_items == 0 {
         output.report(&format!("{name}: no Kafka message or structure found"));
     }
-    Ok(match n_printed == n_items && n_items > 0 {
+    Ok(match n_printed == n_items && n_items > 0 && !has_skipped_bytes {
         true => Outcome::Success,
         false => Outcome::Failure,
     })

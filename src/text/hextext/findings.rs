@@ -100,7 +100,8 @@ impl RawPart {
     }
 
     /// Splits at blank lines if every piece is a complete frame. Only then is it certain that blank
-    /// lines separate messages rather than fields.
+    /// lines separate messages rather than fields. The last may instead be a message that starts with
+    /// no size at all, which nothing else would separate from the frame before it.
     pub(crate) fn split_frames(self) -> Vec<RawPart> {
         let mut splits = self.breaks.clone();
         splits.dedup();
@@ -116,7 +117,9 @@ impl RawPart {
             let Some((size, rest)) = bytes.split_first_chunk::<4>() else {
                 return vec![self];
             };
-            if u32::from_be_bytes(*size) as usize != rest.len() {
+            let lacks_size =
+                from > 0 && split == self.bytes.len() && rest.len() >= 4 && !size.starts_with(&[0]);
+            if u32::from_be_bytes(*size) as usize != rest.len() && !lacks_size {
                 return vec![self];
             }
             pieces.push(RawPart {

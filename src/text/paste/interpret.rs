@@ -89,6 +89,7 @@ pub(super) fn parse_outcome(
                 evidence: candidate.why,
                 parts: candidate.parts,
                 warnings: candidate.remarks,
+                has_skipped_bytes: false,
             });
             Ok(parsed.collect())
         }
@@ -118,5 +119,6 @@ pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
         evidence: "the input is not text".into(),
         parts: vec![part],
         warnings: Vec::new(),
+        has_skipped_bytes: false,
     }
 }

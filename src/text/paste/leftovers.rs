@@ -95,6 +95,7 @@ pub(super) fn add_leftovers(
         if is_conversation && reason != SkipReason::OutsideConversation {
             continue;
         }
+        parsed.has_skipped_bytes |= reason != SkipReason::Repeated;
         ranges.sort_by_key(|range| *range.start());
         let line = ranges.first().map_or(1, |range| *range.start());
         let text = format!("skipped the bytes in {}: {}", line_list(ranges), reason.text());

@@ -30,6 +30,8 @@ pub(crate) struct ParsedBytes {
     pub evidence: String,
     pub parts: Vec<Part>,
     pub warnings: Vec<ParseWarning>,
+    /// Whether a warning names lines whose bytes are in no part.
+    pub has_skipped_bytes: bool,
 }
 
 /// One interpretation of a paste, with the result of decoding it on trial.

@@ -9,6 +9,7 @@ use kafscope::{
 use serde_json::{Value as Json, json};
 
 use crate::support::{
+    capture_builder::Traffic,
     payload::{encoded, hex, plan},
     program::kafscope,
     random::{Random, api_plans, example_body},
@@ -127,5 +128,62 @@ fn a_wrong_size_prefix_does_not_cost_the_response() {
         let text = paste(&frames, ["", "\n", "\n\n"][random.below(3)]);
         let run = kafscope(&["decode", "--repair", "--show-secrets"], &text);
         assert_eq!(run.stdout.trim_end(), paste(&correct, "\n"), "{text}\n{}", run.stderr);
+    }
+}
+
+/// An ApiVersions request of `version` with the correlation id 1000, and a response with `body`.
+fn api_versions(version: i16, body: &[u8]) -> [Vec<u8>; 2] {
+    let (catalogue, api) = (Catalogue::current(), ApiKey::API_VERSIONS);
+    let software = example_body(plan("ApiVersionsRequest", 4));
+    let request = request_frame(catalogue, api, version, 1000, Some("kiln"), &software);
+    [request, response_frame(catalogue, api, 0, 1000, body)]
+}
+
+#[test]
+fn an_answer_to_an_unknown_api_versions_version_is_version_0_unless_a_newer_broker_accepts_it() {
+    let success = example_body(plan("ApiVersionsResponse", 4));
+    let next =
+        Catalogue::current().api(ApiKey::API_VERSIONS, Direction::Request).unwrap().newest() + 1;
+    for (version, body, expected, is_diagnosed) in [
+        (26442, &[0, 35, 0, 0, 0, 0][..], 0, false),
+        (26442, &[0, 0, 0, 0, 0, 0], 0, false),
+        (26442, &[0, 0, 35], 0, true),
+        (26442, &success, 0, true),
+        (-7, &[0, 42], 0, true),
+        (next, &[0, 0, 35], 0, true),
+        (next, &success, next, true),
+    ] {
+        let [request, response] = api_versions(version, body);
+        let mut traffic = Traffic::new();
+        traffic.exchange(1, "kiln", ("Heartbeat", 0), &json!({}), &json!({}));
+        traffic.send(1, Direction::Request, &request);
+        traffic.send(1, Direction::Response, &response);
+        let shown = kafscope(&["show", "-", "2", "--response"], traffic.file()).stdout;
+        assert!(shown.contains(&format!("message v{expected} ")), "{shown}");
+        assert_eq!(shown.contains("[diagnosis]"), is_diagnosed, "{shown}");
+        let found = decoded(&paste(&[request, response], "\n\n")).remove(1);
+        assert_eq!((&found["kind"], &found["version"]), (&json!("response"), &json!(expected)));
+        assert_eq!(found["problems"].to_string().contains("diagnosis"), is_diagnosed, "{found}");
+    }
+}
+
+#[test]
+fn a_repair_fails_rather_than_drop_an_answer_without_a_size_or_an_id() {
+    let [request, _] = api_versions(4, &[]);
+    let text = paste(&[request.clone(), b"1000\0\0\0\0".to_vec()], "\n\n");
+    let run = kafscope(&["decode", "--repair"], text);
+    assert_eq!((run.status, run.stdout.trim()), (1, hex(&request).as_str()), "{}", run.stderr);
+    assert!(run.stderr.contains("message 2 is not printed"), "{}", run.stderr);
+}
+
+#[test]
+fn a_malformed_frame_is_not_joined_to_its_neighbours() {
+    let frames = api_versions(26442, &[0, 0, 35]);
+    let frames = [frames.clone(), frames].concat();
+    let log = frames.iter().map(|frame| format!("DEBUG b'{}'\n", frame.escape_ascii()));
+    for text in [paste(&frames, "\n\n"), log.collect()] {
+        let run = kafscope(&["decode", "--json"], text);
+        assert_eq!(run.stdout.lines().count(), 4, "{}", run.stdout);
+        assert!(!run.stderr.contains("joined"), "{}", run.stderr);
     }
 }

@@ -184,10 +184,13 @@ fn every_pair_of_notations_yields_both_messages() {
 }
 
 #[test]
-fn skipped_bytes_are_named_with_their_line() {
+fn skipped_bytes_are_named_with_their_line_and_fail_a_repair() {
     let request = python(&Random(7).heartbeat(0));
-    let run = kafscope(&["decode"], format!("{request}\n93 01 fe 10 8f 02 c4 d1 9a\n"));
+    let text = format!("{request}\n93 01 fe 10 8f 02 c4 d1 9a\n");
+    let run = kafscope(&["decode"], &text);
     assert!(run.stderr.contains("skipped the bytes in line 2"), "{}", run.stderr);
+    let statuses = [text, request].map(|text| kafscope(&["decode", "--repair"], text).status);
+    assert_eq!(statuses, [1, 0]);
 }
 
 #[test]
