@@ -6,6 +6,7 @@
 
 mod candidates;
 mod compat;
+mod costs;
 mod diagnosis;
 mod edit;
 mod edit_map;

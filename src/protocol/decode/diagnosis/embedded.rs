@@ -2,13 +2,8 @@
 
 use super::{Case, Doubt, Fix, Repair, Subject, diagnose_records_field, wording};
 use crate::protocol::decode::{
-    DecodeAs, Framing,
-    edit::Edit,
-    form::Form,
-    limits, request, response,
-    search::{Budget, UNUSUAL},
-    structure_from,
-    trial::EmbeddedContent,
+    DecodeAs, Framing, costs::UNUSUAL, edit::Edit, form::Form, limits, request, response,
+    search::Budget, structure_from, trial::EmbeddedContent,
 };
 use crate::protocol::event::{Code, Descend, DynSink, Node, Problem, Severity, Shape, Sink, Value};
 use crate::protocol::payload::{group_data, group_structures};

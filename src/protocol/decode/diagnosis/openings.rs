@@ -4,9 +4,10 @@
 use super::{Case, Fault, Subject, fix::size_edit};
 use crate::protocol::decode::{
     DecodeAs,
+    costs::{self, COMMON, UNUSUAL, magnitude},
     edit::Edit,
     form::Form,
-    search::{COMMON, RARE, Start, UNUSUAL, magnitude},
+    search::Start,
     trial::{Ending, Interpretation},
 };
 use crate::protocol::schema::{ApiKey, Direction, fallback_version};
@@ -75,7 +76,8 @@ impl Case<'_> {
         };
         let Some(size) = self.size() else {
             return Vec::from_iter(
-                matches!(self.subject, Subject::Structure(_)).then(|| without_size(RARE + COMMON)),
+                matches!(self.subject, Subject::Structure(_))
+                    .then(|| without_size(costs::UNCONFIRMED_CUT)),
             );
         };
         let len = self.bytes.len();
@@ -95,7 +97,8 @@ impl Case<'_> {
             found.push((SizePrefix::Right, start(4, if self.start == 0 { COMMON } else { 0.0 })));
             return found;
         }
-        let error_bits = if self.has_typical_size() { 0.0 } else { 2.0 + magnitude(size - actual) };
+        let error_bits =
+            if self.has_typical_size() { 0.0 } else { costs::ODD_SIZE + magnitude(size - actual) };
         // The API key and version of a request without a size prefix read as a large size.
         let is_whole =
             self.fits() || self.direction == Direction::Request && self.fits_without_size();
@@ -111,7 +114,7 @@ impl Case<'_> {
         };
         let short = (usize::from(self.start == 0)..4).filter(is_end_of_size);
         found.extend(short.map(|n| {
-            (SizePrefix::Short(n), start(n, if n == 0 { COMMON - 4.0 } else { UNUSUAL }))
+            (SizePrefix::Short(n), start(n, if n == 0 { costs::MISSING_SIZE } else { UNUSUAL }))
         }));
         found
     }

@@ -12,33 +12,18 @@ use super::{
     openings::{Opening, SizePrefix},
 };
 use crate::protocol::decode::{
+    costs::{CEILING, EQUIVALENCE_MARGIN, GUESS_CEILING, MARGIN, MARGIN_PER_BIT, RARE},
     edit::{Edit, EditEffect},
     form::Form,
     limits,
     search::{
-        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, RARE, Reading, SlotId,
-        search,
+        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, Reading, SlotId, search,
     },
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
-/// The lead in bits that high confidence needs. Each field with an absurd value adds as much again.
-const MARGIN: f64 = 6.0;
-
-/// The extra lead needed for each bit of deviations beyond one rare mistake, up to [`MARGIN`].
-const MARGIN_PER_BIT: f64 = 0.4;
-
-/// Readings with the same values are named together if they cost at most this much more.
-const EQUIVALENCE_MARGIN: f64 = 2.2;
-
-/// The most such readings that are named beside the best one.
+/// The most readings with the same values that are named beside the best one.
 const MAX_EQUIVALENTS: usize = 2;
-
-/// The ceiling for high confidence: fields with an absurd value, and bits of deviations.
-const CEILING: (usize, f64) = (1, 70.0);
-
-/// Above this ceiling, only the faults at the start of a reading are believed.
-const GUESS_CEILING: (usize, f64) = (2, 130.0);
 
 /// The deviations of an earlier message of the same API and version, which are tried first.
 #[derive(Debug)]

@@ -6,8 +6,8 @@
 
 use super::{
     Budget, Effort, Start,
-    deviation::{COMMON, Deviation, Family},
-    frontier::{Candidate, Frontier, WINDOW},
+    deviation::{Deviation, Family},
+    frontier::{Candidate, Frontier},
     history::History,
     layout::{DONE, Layout, SlotKind},
     moves::Reader,
@@ -15,24 +15,12 @@ use super::{
     step::{Level, Move, Step, StepId},
     values::Input,
 };
+use crate::protocol::decode::costs::{self, COMMON, SPREAD, WINDOW};
 
-/// The bits by which a reading may lag behind the best one after the price of a new deviation.
-const DEVIATION_WINDOW: f64 = 33.0;
-
-/// The bits by which a reading may lag behind another at the same *place*, that is, with the same
-/// bytes and slots left to read.
-const SPREAD: f64 = 14.0;
-
-/// The most readings kept at one place, and the most among them with equal values.
+/// The most readings kept at one *place*, that is, with the same bytes and slots left to read,
+/// and the most among them with equal values.
 const MAX_PER_PLACE: usize = 7;
 const MAX_EQUIVALENT: usize = 3;
-
-/// A reading is abandoned once it has done this much worse than leaving bytes unexplained.
-const HOPELESS: f64 = 120.0;
-
-/// A reading is abandoned once its distinct deviations cost this many bits, because so many
-/// deviations would explain random bytes too.
-const MAX_TOTAL_PRICE: f64 = 180.0;
 
 /// The steps without a new deviation or an absurd value after which the search is settled. It is
 /// also the number of offsets between checkpoints.
@@ -137,11 +125,11 @@ impl<'a> Beam<'a> {
         let is_at_end = at == self.input.bytes.len();
         let is_full = self.checkpoints.is_none() && self.effort.habits.is_none();
         let unexplained = self.input.unexplained(0, at);
-        let mut limit = (unexplained + self.best_prefix.1 + HOPELESS)
+        let mut limit = (unexplained + self.best_prefix.1 + costs::HOPELESS)
             .min(lowest + WINDOW * if is_at_end { 2.0 } else { 1.0 });
         match self.checkpoints {
             Some((_, ..LONG_SETTLED)) => limit = limit.min(lowest + WINDOW / 2.0),
-            Some(_) => limit = limit.min(lowest + COMMON - 0.5),
+            Some(_) => limit = limit.min(lowest + costs::SETTLED_WINDOW),
             None => {}
         }
         // At the end, missing fields are all that a reading can add.
@@ -204,7 +192,7 @@ impl<'a> Beam<'a> {
         };
         let (input, layout, slot_id) = (self.input, self.layout, step.made.next);
         let history = History::new(layout, &self.steps, step, &mut self.habits, input.bytes.len());
-        if history.total_price() > MAX_TOTAL_PRICE {
+        if history.total_price() > costs::MAX_TOTAL_PRICE {
             return;
         }
         let slot = layout.slot(slot_id);
@@ -243,7 +231,7 @@ impl<'a> Beam<'a> {
                 && let Some(price) = history.price(offer)
                 && let rebate = history.rebate(offer, price)
                 && lag + price - rebate
-                    <= if price < COMMON / 2.0 { WINDOW } else { DEVIATION_WINDOW }
+                    <= if price < COMMON / 2.0 { WINDOW } else { costs::DEVIATION_WINDOW }
             {
                 reader.base = Move {
                     next: if deviation.precedes_slot() { slot_id } else { slot.next },

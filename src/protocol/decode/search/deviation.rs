@@ -1,16 +1,11 @@
-//! The ways in which bytes can deviate from a slot, and the price of each in bits.
-//!
-//! A price is paid in full once. Encoders repeat their mistakes, so the same deviation at the same
-//! slot is nearly free afterwards, and one of the same family is cheap.
+//! The ways in which bytes can deviate from a slot, and which of them each slot is offered.
 
 use super::layout::{Layout, Part, Slot, SlotId, SlotKind};
-use crate::protocol::decode::form::{Encoding, Form};
+use crate::protocol::decode::{
+    costs::{self, COMMON, RARE, UNUSUAL},
+    form::{Encoding, Form},
+};
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
-
-/// The prices of mistakes that are reported often, sometimes and hardly ever.
-pub(in crate::protocol::decode) const COMMON: f64 = 8.0;
-pub(in crate::protocol::decode) const UNUSUAL: f64 = 12.0;
-pub(in crate::protocol::decode) const RARE: f64 = 16.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::protocol::decode) enum Deviation {
@@ -91,20 +86,20 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     let mut offers = match slot.kind {
         SlotKind::Field(plan) if slot.is_expected => of_field(plan, slot.quantity),
         SlotKind::Field(plan) if slot.is_versioned => {
-            let recoded = Encoded(Form::opposite(plan)).at(RARE + 2.0, Version);
-            return [Present.at(COMMON + 2.0, Version)]
+            let recoded = Encoded(Form::opposite(plan)).at(costs::RECODED_FIELD, Version);
+            return [Present.at(costs::VERSIONED_FIELD, Version)]
                 .into_iter()
                 .chain(plan.has_length().then_some(recoded))
                 .collect();
         }
         // A tagged field among the untagged ones.
-        SlotKind::Field(_) => return vec![Present.at(RARE + 2.0, Alone)],
+        SlotKind::Field(_) => return vec![Present.at(costs::RECODED_FIELD, Alone)],
         SlotKind::Element(_) | SlotKind::TagEnd(_) => vec![Miscount.at(UNUSUAL, Alone)],
         SlotKind::Tags if slot.is_expected => vec![
             Missing.at(COMMON, Flexibility),
             WrongPrefix(Form::fixed(1)).at(UNUSUAL, Prefixes),
-            Encoded(Form::fixed(2)).at(UNUSUAL + 1.0, Prefixes),
-            Encoded(Form::fixed(4)).at(UNUSUAL + 1.0, Prefixes),
+            Encoded(Form::fixed(2)).at(costs::WIDE_TAG_COUNT, Prefixes),
+            Encoded(Form::fixed(4)).at(costs::WIDE_TAG_COUNT, Prefixes),
         ],
         SlotKind::Tags => vec![Present.at(COMMON, Flexibility)],
         SlotKind::Tag => vec![Present.at(COMMON, Version)],
@@ -113,7 +108,7 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     };
     if slot.is_member() {
         offers.push(match slot.is_versioned {
-            true => Missing.at(COMMON + 2.0, Version),
+            true => Missing.at(costs::VERSIONED_FIELD, Version),
             false => Missing.at(UNUSUAL, Alone),
         });
     }
@@ -124,9 +119,10 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     offers.push(Truncated.at(0.0, Alone));
     match slot.part {
         Part::OtherField => offers.retain(|offer| offer.family == Flexibility),
-        // Choosing the wrong header version is the commonest mistake of all.
         Part::Header => {
-            offers.iter_mut().filter(|it| it.family == Flexibility).for_each(|it| it.price -= 1.0)
+            for offer in offers.iter_mut().filter(|it| it.family == Flexibility) {
+                offer.price -= costs::HEADER_VERSION;
+            }
         }
         Part::Body => {}
     }
@@ -153,7 +149,8 @@ fn of_field(plan: &FieldPlan, quantity: Quantity) -> Vec<Offer> {
             let widths = [1, 2, 4, 8].into_iter().filter(|&width| width != own).map(|width| {
                 let is_near = width == own * 2 || width == own / 2 || width == 4;
                 let is_likely = is_near && quantity != Quantity::CorrelationId;
-                Encoded(Form::fixed(width)).at(if is_likely { UNUSUAL } else { RARE + 3.0 }, Alike)
+                Encoded(Form::fixed(width))
+                    .at(if is_likely { UNUSUAL } else { costs::DISTANT_WIDTH }, Alike)
             });
             let reversed = Encoded(Form(Encoding::LittleEndian(own), 0)).at(RARE, LittleEndian);
             widths.chain((own > 1).then_some(reversed)).collect()
@@ -169,36 +166,35 @@ fn of_length(plan: &FieldPlan) -> Vec<Offer> {
     };
     let (own, opposite, width) = (Form::of(plan), Form::opposite(plan), plan.width());
     let reversed = Form(LittleEndian(width), 0);
+    let is_array = matches!(plan.ty, TypePlan::Array(_));
     let mut offers = vec![
         Encoded(opposite).at(COMMON, Flexibility),
         Encoded(reversed).at(RARE, Family::LittleEndian),
-        // Older versions often have one element where newer ones have an array.
-        NoPrefix
-            .at(if matches!(plan.ty, TypePlan::Array(_)) { COMMON + 2.0 } else { UNUSUAL }, Alike),
+        NoPrefix.at(if is_array { costs::MISSING_COUNT } else { UNUSUAL }, Alike),
         WrongPrefix(own).at(UNUSUAL, Alike),
-        WrongPrefix(opposite).at(UNUSUAL + COMMON, Alone),
+        WrongPrefix(opposite).at(costs::WRONG_FORM_AND_LENGTH, Alone),
         if plan.nullable {
             NullMarker.at(COMMON, Prefixes)
         } else {
-            Null.at(COMMON - 2.0, Prefixes)
+            Null.at(costs::FORBIDDEN_NULL, Prefixes)
         },
     ];
     let forms = [
         (Form::VARINT, if plan.compact { COMMON } else { RARE }),
-        (Form::fixed(2), UNUSUAL - 1.0),
-        (Form::fixed(4), UNUSUAL - 1.0),
+        (Form::fixed(2), costs::FIXED_LENGTH),
+        (Form::fixed(4), costs::FIXED_LENGTH),
         (Form::fixed(8), RARE),
-        (Form(Fixed(width), 1), if plan.compact { UNUSUAL + 1.0 } else { RARE }),
-        (Form(Varint, 2), if plan.compact { UNUSUAL + 1.0 } else { RARE + COMMON }),
-        (Form(Zigzag, 1), if plan.compact { RARE } else { RARE + COMMON }),
-        (Form(Zigzag, 0), RARE + 2.0),
+        (Form(Fixed(width), 1), if plan.compact { costs::BIASED_LENGTH } else { RARE }),
+        (Form(Varint, 2), if plan.compact { costs::BIASED_LENGTH } else { costs::FOREIGN_LENGTH }),
+        (Form(Zigzag, 1), if plan.compact { RARE } else { costs::FOREIGN_LENGTH }),
+        (Form(Zigzag, 0), costs::PLAIN_ZIGZAG),
     ];
     let forms = forms.into_iter().filter(|(form, _)| ![own, opposite].contains(form));
     offers.extend(forms.map(|(form, price)| Encoded(form).at(price, Prefixes)));
     match plan.ty {
-        TypePlan::String => {
-            offers.extend([true, false].map(|has_length| Nul { has_length }.at(RARE - 1.0, Alike)))
-        }
+        TypePlan::String => offers.extend(
+            [true, false].map(|has_length| Nul { has_length }.at(costs::NUL_TERMINATOR, Alike)),
+        ),
         TypePlan::Records => offers.push(Padded.at(UNUSUAL, Alone)),
         _ => {}
     }
@@ -209,12 +205,14 @@ fn of_length(plan: &FieldPlan) -> Vec<Offer> {
 pub(super) fn reorderings(layout: &Layout, members: &[SlotId], idx: usize) -> Vec<Offer> {
     let leaves = members.iter().enumerate().filter(|&(_, &id)| layout.slot(id).is_leaf());
     let offer = |(other_idx, &id): (usize, &SlotId)| {
-        // ThrottleTimeMs is often misplaced: it is first in most responses, but last in some.
-        let price =
-            if layout.slot(id).quantity == Quantity::Throttle { COMMON + 2.0 } else { RARE };
+        let price = if layout.slot(id).quantity == Quantity::Throttle {
+            costs::MOVED_THROTTLE
+        } else {
+            RARE
+        };
         match other_idx == idx {
             true => Deviation::Elsewhere.at(price, Family::Alone),
-            false => Deviation::Displaced(id).at(price + 1.0, Family::Alone),
+            false => Deviation::Displaced(id).at(price + costs::OTHER_PLACE, Family::Alone),
         }
     };
     // Of two swapped neighbours, the first is the one that moves.

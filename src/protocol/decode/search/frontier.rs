@@ -9,9 +9,7 @@ use super::{
     step::{Move, StepId},
     values::Input,
 };
-
-/// The bits by which a reading may lag behind the best one.
-pub(super) const WINDOW: f64 = 42.0;
+use crate::protocol::decode::costs::WINDOW;
 
 #[derive(Clone, Default)]
 pub(super) struct Frontier {

@@ -2,31 +2,13 @@
 //! elements of an array resemble each other.
 
 use super::{
-    deviation::{COMMON, Deviation, Family, Offer, UNUSUAL},
+    deviation::{Deviation, Family, Offer},
     layout::{DONE, Layout, Part, Slot, SlotKind},
     step::{Datum, Displacement, Move, Nesting, Step, broker_bit, versions_with},
-    values::magnitude,
 };
+use crate::protocol::decode::costs::{self, COMMON, UNUSUAL, magnitude};
 use crate::protocol::event::Role;
 use crate::protocol::schema::Quantity;
-
-/// The price of a deviation that the reading has had at the same slot.
-const SAME_SLOT: f64 = 0.3;
-
-/// The price of a deviation that, with the earlier ones, makes up another version.
-const SAME_VERSION: f64 = 1.0;
-
-/// The price of a deviation that has the same cause as an earlier one.
-const SAME_FAMILY: f64 = 3.5;
-
-/// Deducted for a further field of other versions, even if no version has both.
-const MIXED_VERSIONS: f64 = 4.0;
-
-/// Added if a field is written otherwise than in the previous element.
-const INCONSISTENT: f64 = 6.0;
-
-/// Deducted if the whole message has the layout of another version.
-const WHOLE_VERSION: f64 = 4.0;
 
 /// The earlier steps that are searched for the previous element.
 const MAX_LOOK_BACK: usize = 96;
@@ -131,7 +113,8 @@ impl<'a> History<'a> {
         }
         match (deviation, self.step.displaced) {
             (Deviation::Displaced(id), Some(Displacement { slot, is_read: false })) => {
-                return (id == slot).then(|| if self.is_habit(deviation) { 0.0 } else { 1.0 });
+                return (id == slot)
+                    .then(|| if self.is_habit(deviation) { 0.0 } else { costs::OTHER_PLACE });
             }
             // Slots are numbered from the end, so this field has been read already.
             (Deviation::Displaced(id), None) if id > last.next => return None,
@@ -148,9 +131,9 @@ impl<'a> History<'a> {
             return Some(if self.is_other_version && offer.family == Family::Version {
                 0.0
             } else if is_vague {
-                SAME_FAMILY
+                costs::SAME_FAMILY
             } else {
-                SAME_SLOT
+                costs::SAME_SLOT
             });
         }
         Some(offer.price.min(self.related_price(offer)) + self.inconsistency(Some(deviation)))
@@ -161,7 +144,7 @@ impl<'a> History<'a> {
         let is_same_version = matches!(offer.family, Family::Version | Family::Flexibility)
             && self.is_other_version
             && self.keeps_version(Some(offer.deviation));
-        if is_same_version { (price - SAME_VERSION).max(0.0) } else { 0.0 }
+        if is_same_version { (price - costs::SAME_VERSION).max(0.0) } else { 0.0 }
     }
 
     fn keeps_version(&self, deviation: Option<Deviation>) -> bool {
@@ -200,12 +183,12 @@ impl<'a> History<'a> {
             }
         };
         match family {
-            _ if is_run && self.is_at_end => SAME_SLOT,
-            _ if is_run => SAME_FAMILY + 1.0,
+            _ if is_run && self.is_at_end => costs::SAME_SLOT,
+            _ if is_run => costs::NEXT_MISSING,
             _ if !self.habits.iter().any(is_related) => f64::INFINITY,
-            Family::Version => offer.price - MIXED_VERSIONS,
-            Family::LittleEndian => SAME_VERSION,
-            _ => SAME_FAMILY,
+            Family::Version => offer.price - costs::MIXED_VERSIONS,
+            Family::LittleEndian => costs::SAME_VERSION,
+            _ => costs::SAME_FAMILY,
         }
     }
 
@@ -225,7 +208,7 @@ impl<'a> History<'a> {
         let lacks_extra = had_extra && self.step.made.slot != previous.made.slot;
         let is_run = self.step.follows_missing && deviation == Some(Deviation::Missing);
         let differs = deviation.or(previous.made.deviation).is_some_and(is_regular);
-        if (differs || lacks_extra) && !is_run { INCONSISTENT } else { 0.0 }
+        if (differs || lacks_extra) && !is_run { costs::INCONSISTENT } else { 0.0 }
     }
 
     /// The cost of `made` apart from its price.
@@ -237,7 +220,7 @@ impl<'a> History<'a> {
             true if made.next == DONE
                 && self.habits.iter().chain([made]).all(Move::is_of_a_version) =>
             {
-                -WHOLE_VERSION
+                -costs::WHOLE_VERSION
             }
             _ => 0.0,
         };
@@ -249,16 +232,16 @@ impl<'a> History<'a> {
         if matches!(made.deviation, Some(Deviation::Unexpected(_))) && !made.is_new {
             let is_same = |it: &Move| (it.slot, it.datum) == (made.slot, made.datum);
             return if made.datum.is_some() && self.recent(is_same).is_some() {
-                made.bits.min(2.0)
+                made.bits.min(costs::SAME_UNEXPECTED)
             } else {
                 made.bits
             };
         }
         if let (Nesting::Open(Some(_)), Some(previous)) = (made.nesting, self.previous) {
             return if previous.made.nesting == made.nesting {
-                made.bits.min(0.4)
+                made.bits.min(costs::SAME_COUNT)
             } else {
-                made.bits + 1.0
+                made.bits + costs::CHOICE
             };
         }
         let is_integer =
@@ -288,11 +271,12 @@ impl<'a> History<'a> {
             }
             Some(before) if before == number && made.is_absurd => COMMON,
             _ if made.is_absurd => made.bits,
-            _ if self.is_unlisted_broker(number) => made.bits + 2.0,
-            Some(before) if before == number => {
-                made.bits.min(if made.bits > COMMON { 3.0 } else { 0.8 })
+            _ if self.is_unlisted_broker(number) => made.bits + costs::UNLISTED_BROKER,
+            Some(before) if before == number && made.bits > COMMON => costs::SAME_LARGE_NUMBER,
+            Some(before) if before == number => made.bits.min(costs::SAME_SMALL_NUMBER),
+            Some(before) if before.checked_add(1) == Some(number) && is_key => {
+                made.bits.min(costs::NEXT_KEY)
             }
-            Some(before) if before.checked_add(1) == Some(number) && is_key => made.bits.min(1.5),
             // Ids and offsets recur, also in other fields.
             _ if made.bits > COMMON
                 && self
@@ -301,10 +285,10 @@ impl<'a> History<'a> {
                     })
                     .is_some() =>
             {
-                5.0
+                costs::RECENT_NUMBER
             }
             Some(before) if before > 0 && number > 0 => {
-                made.bits.min(5.0 + magnitude(number - before))
+                made.bits.min(costs::RECENT_NUMBER + magnitude(number - before))
             }
             _ => made.bits,
         }

@@ -17,12 +17,12 @@ mod values;
 
 pub(crate) use anchors::Anchors;
 pub(super) use beam::search;
-pub(super) use deviation::{COMMON, Deviation, Family, RARE, UNUSUAL};
+pub(super) use deviation::{Deviation, Family};
 pub(super) use layout::{Layout, Part, Slot, SlotId, SlotKind};
 pub(super) use moves::uuid_as_text;
 pub(super) use reading::Reading;
 pub(super) use step::{Datum, Move, Nesting};
-pub(super) use values::{Input, magnitude};
+pub(super) use values::Input;
 
 /// A deviation at a slot.
 pub(super) type Habit = (SlotId, Deviation);

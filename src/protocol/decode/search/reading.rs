@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use super::{
     Habit,
     anchors::is_identity,
-    deviation::{COMMON, Deviation, Family, UNUSUAL},
+    deviation::{Deviation, Family},
     layout::{DONE, Layout, SlotId},
     step::{Datum, Move, Step, StepId},
     values::Input,
 };
+use crate::protocol::decode::costs::{self, COMMON, UNUSUAL};
 use crate::protocol::event::Role;
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
@@ -42,7 +43,7 @@ impl<'a> Reading<'a> {
             && moves.iter().all(Move::is_of_a_version);
         let mut reading = Reading { input, layout, origin, moves, cost, is_other_version };
         if !reading.is_whole() {
-            reading.cost += input.absurd(reading.end(), input.bytes.len()) + 4.0 * UNUSUAL;
+            reading.cost += input.absurd(reading.end(), input.bytes.len()) + costs::UNREAD_REST;
         } else if reading.miscounts_partitions() {
             reading.cost += COMMON;
         }
@@ -83,7 +84,9 @@ impl<'a> Reading<'a> {
     /// The bits of its distinct deviations, with the unexpected bytes inside the message.
     pub(in crate::protocol::decode) fn fault_bits(&self) -> f64 {
         let bits = |made: &Move| match made.deviation {
-            Some(Deviation::Unexpected(_)) if made.price > 1.0 => made.price + made.bits,
+            Some(Deviation::Unexpected(_)) if made.price > costs::BEYOND_SIZE => {
+                made.price + made.bits
+            }
             _ => made.price,
         };
         self.moves.iter().filter(|made| made.is_new).map(bits).sum()
@@ -102,7 +105,7 @@ impl<'a> Reading<'a> {
         };
         // A deviation with a reduced price repeats an earlier cause, so it is not counted.
         let is_cause = |made: &Move| {
-            made.price >= COMMON - 3.0
+            made.price >= costs::MIN_CAUSE
                 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
                 || is_unconfirmed(made)
                     && made.family != Family::LittleEndian
@@ -155,7 +158,7 @@ impl<'a> Reading<'a> {
         let (mut n_kept, mut saved, mut needed) = (0, 0.0, 0.0);
         for (idx, made) in self.moves.iter().enumerate() {
             let is_unread = matches!(made.deviation, Some(Deviation::Unexpected(_)))
-                && made.bits > 4.0 * UNUSUAL;
+                && made.bits > costs::UNREAD_REST;
             if made.is_absurd || is_unread || made.next == DONE || saved < -2.0 * UNUSUAL {
                 break;
             }

@@ -3,11 +3,14 @@
 use super::{MAX_UNEXPECTED_BYTES, Reader};
 use crate::protocol::decode::search::{
     anchors::is_identity,
-    deviation::{COMMON, Deviation, UNUSUAL},
+    deviation::Deviation,
     step::{Datum, Move, Nesting},
-    values::magnitude,
 };
-use crate::protocol::decode::{form::Form, limits};
+use crate::protocol::decode::{
+    costs::{self, COMMON, UNUSUAL, magnitude},
+    form::Form,
+    limits,
+};
 use crate::protocol::payload::group_structures;
 use crate::protocol::schema::{Catalogue, FieldPlan, TypePlan};
 use crate::protocol::wire::{BufferId, Cursor};
@@ -83,7 +86,8 @@ impl Reader<'_> {
     /// Continues `made`, which has read the length `len`.
     fn with_length(&mut self, plan: &FieldPlan, len: i64, made: Move) -> Option<()> {
         let Ok(len) = usize::try_from(len) else {
-            let bits = if self.input.anchors.lists_all(plan.node.role) { UNUSUAL } else { 1.0 };
+            let bits =
+                if self.input.anchors.lists_all(plan.node.role) { UNUSUAL } else { costs::CHOICE };
             return self.add_if(
                 len == -1 && plan.nullable,
                 Move { datum: Some(Datum::Null), bits, ..made },
@@ -92,7 +96,7 @@ impl Reader<'_> {
         if self.slot.is_leaf() {
             return self.content(plan, made, made.end, made.end.saturating_add(len));
         }
-        let bits = 1.0 + magnitude(len.max(1) as i64 - 1);
+        let bits = costs::CHOICE + magnitude(len.max(1) as i64 - 1);
         let nesting = Nesting::Open(Some(len));
         self.add_if(len <= self.max_count(), Move { next: self.slot.inner, nesting, bits, ..made })
     }
@@ -133,7 +137,9 @@ impl Reader<'_> {
         for end in ends {
             let len = (end - start) as i64;
             let bits = match declared {
-                Some(declared) => wrong_bits.min(1.0 + magnitude(declared.saturating_sub(len))),
+                Some(declared) => {
+                    wrong_bits.min(costs::CHOICE + magnitude(declared.saturating_sub(len)))
+                }
                 // A number often has a readable byte or two.
                 None if len <= 2 => COMMON,
                 None => 0.0,

@@ -7,12 +7,15 @@ use uuid::Uuid;
 use super::{
     Start,
     anchors::is_identity,
-    deviation::{COMMON, Deviation, RARE, UNUSUAL},
+    deviation::Deviation,
     layout::{DONE, Layout, Slot, SlotKind},
     step::{Datum, Level, Move, Nesting},
-    values::{Bits, Input, magnitude},
+    values::{Bits, Input},
 };
-use crate::protocol::decode::form::{Encoding, Form};
+use crate::protocol::decode::{
+    costs::{self, RARE, magnitude},
+    form::{Encoding, Form},
+};
 use crate::protocol::records::looks_like_records;
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 use crate::protocol::wire::{BufferId, Cursor};
@@ -78,8 +81,8 @@ impl Reader<'_> {
         if self.base.deviation.is_none() {
             return self.add_if(at == end, self.base);
         }
-        // If the size prefix ends the message here, its price has paid for these bytes.
-        let price = if self.start.declared_end == Some(at) { 1.0 } else { UNUSUAL - 2.0 };
+        let ends_with_size = self.start.declared_end == Some(at);
+        let price = if ends_with_size { costs::BEYOND_SIZE } else { costs::TRAILING_BYTES };
         self.add_if(
             at < end,
             Move { next: DONE, end, price, bits: self.input.surplus(at, end), ..self.base },
@@ -89,11 +92,13 @@ impl Reader<'_> {
     fn missing(&mut self) -> Option<()> {
         let (plan, anchors) = (self.slot.plan()?, self.input.anchors);
         let (datum, bits) = match (self.slot.quantity, anchors.correlation_id) {
-            (Quantity::CorrelationId, Some(id)) => (Datum::Number(id.into()), 4.0),
-            _ if is_identity(plan.node.role) && !self.slot.is_versioned => {
-                (self.slot.default.1, 3.0)
+            (Quantity::CorrelationId, Some(id)) => {
+                (Datum::Number(id.into()), costs::MISSING_CORRELATION_ID)
             }
-            _ => (self.slot.default.1, 1.0),
+            _ if is_identity(plan.node.role) && !self.slot.is_versioned => {
+                (self.slot.default.1, costs::MISSING_IDENTITY)
+            }
+            _ => (self.slot.default.1, costs::CHOICE),
         };
         let bits = if self.base.is_new { bits } else { 0.0 };
         self.add(Move { datum: Some(datum), bits, ..self.base })
@@ -104,7 +109,7 @@ impl Reader<'_> {
         if len > 0 {
             // These may be an integer that the definition does not have.
             let (number, made) = self.number(Form::fixed(len as u8))?;
-            let bits = input.surplus(at, made.end).min(3.0 + magnitude(number));
+            let bits = input.surplus(at, made.end).min(costs::LENGTH + magnitude(number));
             return self.add(Move { datum: Some(Datum::Number(number)), bits, ..made });
         }
         for len in (3..=MAX_UNEXPECTED_BYTES).filter(|len| !matches!(len, 4 | 8)) {
@@ -157,7 +162,7 @@ impl Reader<'_> {
                 n_spare = n_spare.checked_sub(later.default.0.len() + usize::from(is_tags))?;
                 is_fixed &= is_tags || later.is_leaf() && !later.plan()?.has_length();
             }
-            price += if is_fixed && n_spare > 0 { RARE + COMMON } else { 0.0 };
+            price += if is_fixed && n_spare > 0 { costs::UNCONFIRMED_CUT } else { 0.0 };
         }
         self.add_if(needed > end, Move { next: DONE, end, price, bits, ..self.base })
     }
@@ -182,14 +187,19 @@ impl Reader<'_> {
         let at = self.base.start;
         if self.base.deviation == Some(Deviation::UuidAsText) {
             let end = at + uuid_as_text(self.input.bytes.get(at..)?)?.1;
-            return self.add_value(Move { end, ..self.base }, Datum::Bytes(at, end), Some(100.0));
+            return self.add_value(
+                Move { end, ..self.base },
+                Datum::Bytes(at, end),
+                Some(costs::UUID_TEXT),
+            );
         }
         self.content(plan, self.base, at, at + usize::from(plan.width()))
     }
 
     fn structure(&mut self, plan: &FieldPlan) -> Option<()> {
         let next = self.slot.inner;
-        let present = |made| Move { next, datum: Some(Datum::Number(1)), bits: 2.0, ..made };
+        let present =
+            |made| Move { next, datum: Some(Datum::Number(1)), bits: costs::SIMPLE_VALUE, ..made };
         if !plan.nullable {
             return self.add(Move { next, ..self.base });
         }
@@ -197,7 +207,7 @@ impl Reader<'_> {
             return self.add(present(self.base));
         }
         let (marker, made) = self.number(Form::of(plan))?;
-        let null = Move { datum: Some(Datum::Null), bits: 1.0, ..made };
+        let null = Move { datum: Some(Datum::Null), bits: costs::CHOICE, ..made };
         let is_null = marker == i64::from(plan.null_marker());
         match self.base.deviation {
             Some(Deviation::NullMarker) => self.add_if(!is_null && matches!(marker, -1 | 0), null),
@@ -227,21 +237,20 @@ impl Reader<'_> {
         let exit =
             Move { nesting: Nesting::Close, datum: Some(Datum::Number(n_items as i64)), ..base };
         let lists_partitions = self.layout.slot(self.slot.inner).quantity == Quantity::Partition;
-        let exit_bits = if n_items == 0 { 4.0 } else { 1.0 };
+        let exit_bits = if n_items == 0 { costs::NO_ELEMENTS } else { costs::CHOICE };
         match (declared.map(|count| count - n_items), base.deviation) {
             // A topic is rarely named without partitions.
             (Some(0), None) if n_items == 0 && lists_partitions => {
-                self.add(Move { bits: 4.0, ..exit })
+                self.add(Move { bits: costs::NO_ELEMENTS, ..exit })
             }
             (Some(0), None) => self.add(exit),
             (Some(_), None) => self.add(more),
-            (Some(0), Some(_)) => self.add(Move { bits: 1.0, ..more }),
+            (Some(0), Some(_)) => self.add(Move { bits: costs::CHOICE, ..more }),
             (Some(n_left), Some(_)) => {
                 self.add(Move { bits: exit_bits + magnitude(n_left as i64), ..exit })
             }
             (None, None) => {
-                // Together, the elements cost about as much as their count would.
-                self.add(Move { bits: 1.5 / (n_items as f64 + 1.0), ..more });
+                self.add(Move { bits: costs::UNCOUNTED_ELEMENT / (n_items as f64 + 1.0), ..more });
                 self.add(Move { bits: exit_bits, ..exit })
             }
             (None, Some(_)) => None,
@@ -252,13 +261,19 @@ impl Reader<'_> {
     fn tags(&mut self) -> Option<()> {
         let (count, made) = self.number(self.form(Form::VARINT))?;
         match (self.base.deviation, count) {
-            (Some(Deviation::WrongPrefix(_)), _) => {
-                self.add_if(count != 0, Move { bits: 2.0 + magnitude(count), ..made })
-            }
+            (Some(Deviation::WrongPrefix(_)), _) => self.add_if(
+                count != 0,
+                Move { bits: costs::WRONG_TAG_COUNT + magnitude(count), ..made },
+            ),
             (_, 0) => self.add(made),
             (None, _) => {
                 let nesting = Nesting::Open(Some(count as usize));
-                self.add(Move { next: self.slot.inner, nesting, bits: 3.0 + count as f64, ..made })
+                self.add(Move {
+                    next: self.slot.inner,
+                    nesting,
+                    bits: costs::TAGGED_FIELDS + count as f64,
+                    ..made
+                })
             }
             _ => None,
         }
@@ -276,7 +291,7 @@ impl Reader<'_> {
         if let Some(&(_, next)) =
             self.slot.tagged.iter().find(|(known, _)| i64::from(*known) == tag)
         {
-            return self.add_if(is_plain, Move { next, bits: 1.0, ..made });
+            return self.add_if(is_plain, Move { next, bits: costs::CHOICE, ..made });
         }
         let (size, start) = Form::VARINT.read_at(self.input.bytes, made.end)?;
         let made = Move { next: made.slot, end: start + size as usize, ..made };
@@ -286,7 +301,7 @@ impl Reader<'_> {
                 let fits = other.plan.measure(&mut content).is_some() && content.left() == 0;
                 self.add_if(
                     fits && !is_plain,
-                    Move { bits: 0.7 * self.input.opaque(start, made.end), ..made },
+                    Move { bits: costs::FRAMED_SHARE * self.input.opaque(start, made.end), ..made },
                 )
             }
             None => self.add_value(made, Datum::Bytes(made.start, made.end), None),
