@@ -1,10 +1,12 @@
-//! Entry points into private layers for `tests/fuzz`. They exist only with the `fuzzing` feature,
+//! Entry points into private layers for `tests/fuzz` and the score of the diagnosis. They exist only with the `fuzzing` feature,
 //! which the tests enable, and are not part of the API.
 
 use std::{io, ops::ControlFlow};
 
 use crate::analysis::query::{QueryError, RecordFilter};
 use crate::message::tree::{Secrecy, Tree};
+use crate::protocol::decode::{Anchors, Framing, Premises, Subject, costed_readings};
+use crate::protocol::schema::Catalogue;
 use crate::protocol::value_format::Sources;
 use crate::source::record_scan::{History, Record, Scanner};
 use crate::source::session::{Selection, Session, WriteOptions, write_redacted_capture};
@@ -13,6 +15,13 @@ use crate::source::session::{Selection, Session, WriteOptions, write_redacted_ca
 pub fn value_decoder(schema: &str) -> Option<impl Fn(&[u8]) -> Tree + use<>> {
     let sources = Sources::of_text(schema).ok()?;
     Some(|bytes: &[u8]| Tree::of_value("value", bytes, sources.decode_standalone(bytes, false)))
+}
+
+/// The cost in bits and the faults of the likeliest readings of a malformed message. `request` is
+/// empty unless the message is a response.
+pub fn readings(subject: Subject, request: &[u8], bytes: &[u8]) -> Vec<(f64, String)> {
+    let anchors = Anchors::of(Catalogue::current(), Framing::Sized, request);
+    costed_readings(subject, Premises { request: Some(&anchors), ..Premises::default() }, bytes)
 }
 
 /// All of a capture, redacted.

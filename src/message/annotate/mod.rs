@@ -2,6 +2,7 @@
 //!
 //! Shared by captures, pastes and messages edited in the TUI.
 
+mod preservation;
 mod repair;
 
 use std::cell::Cell;

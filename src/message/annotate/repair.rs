@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
+use super::preservation::keeps_values;
 use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{
-    Confidence, DiagnosisNote, Edit, EditMap, Fix, Repair, diagnosis_notes,
+    Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, diagnosis_notes,
 };
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::wire::{BufferId, Span};
@@ -77,10 +78,15 @@ impl Steps {
         let max_steps = (MAX_DECODED_BYTES / bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
         let mut steps = Steps { taken: Vec::new(), bytes, remaining: repairs };
         while steps.taken.len() < max_steps
-            && let Some((fix, result)) = steps.next_fix(tree)
+            && let Some((mut fix, result)) = steps.next_fix(tree)
             && result != *steps.bytes
         {
             let (trees, repairs) = examine(&fix, &result);
+            if let [tree] = trees.as_slice()
+                && !keeps_values(&fix.edits, &steps.bytes, tree)
+            {
+                fix.doubt.get_or_insert(Doubt::RemovesData);
+            }
             let step = Step {
                 has_secrets: trees.iter().any(Tree::has_secrets),
                 bytes: std::mem::replace(&mut steps.bytes, Arc::new(result)),

@@ -130,7 +130,7 @@ impl fmt::Display for NoRepair {
                     Doubt::Ambiguous => "several repairs are equally good",
                     Doubt::Implausible => "a repair would only be a guess",
                     Doubt::GuessedType => "a repair needs the request, or the API and version",
-                    Doubt::RemovesData => "a repair would remove what may be a value",
+                    Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
                     Doubt::InventsValue => "a repair would have to make up the missing value",
                     Doubt::LostBytes => "a repair would hide that data may have been lost",
                     Doubt::ContradictsRequest => "a repair would contradict the request",

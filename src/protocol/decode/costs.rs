@@ -19,6 +19,9 @@ pub(super) const RARE: f64 = 16.0;
 pub(super) const FORBIDDEN_NULL: f64 = 6.0;
 /// A field of another version, sent or missing. The mistake is common, but has several candidates.
 pub(super) const VERSIONED_FIELD: f64 = 10.0;
+/// Added for each version between the message's and the nearest that differs in the field. It breaks
+/// ties, because an encoder is likelier to miss the latest change.
+pub(super) const VERSION_DISTANCE: f64 = 0.01;
 /// An array without its count. Older versions often have one element where newer ones have an array.
 pub(super) const MISSING_COUNT: f64 = 10.0;
 /// ThrottleTimeMs at another place. It is first in most responses, but last in some.
@@ -50,6 +53,9 @@ pub(super) const UNCONFIRMED_CUT: f64 = RARE + COMMON;
 pub(super) const MISSING_SIZE: f64 = 4.0;
 /// Added to the distance between a size prefix and the real size, for its sign and its magnitude.
 pub(super) const ODD_SIZE: f64 = 2.0;
+/// Added if a zero byte is null in a version whose null is -1, unless other lengths are compact too.
+/// Any zero reads like that.
+pub(super) const ZERO_AS_NULL: f64 = 4.0;
 /// Bytes after the end that the size prefix gives. The wrong size has paid for them.
 pub(super) const BEYOND_SIZE: f64 = 1.0;
 /// Giving up before the end. It is above any three common faults, so that those are preferred.
@@ -75,6 +81,8 @@ pub(super) const MIN_CAUSE: f64 = 5.0;
 pub(super) const MIXED_VERSIONS: f64 = 4.0;
 /// Deducted if the whole message has another version's layout, which chance rarely gives.
 pub(super) const WHOLE_VERSION: f64 = 4.0;
+/// Added each time that unexpected bytes recur with other values. Reading them must be cheaper.
+pub(super) const DISCARDED_AGAIN: f64 = 4.0;
 /// Added if a field is written otherwise than in the previous element. One loop writes them all.
 pub(super) const INCONSISTENT: f64 = 6.0;
 
@@ -105,7 +113,8 @@ pub(super) const UNCOUNTED_ELEMENT: f64 = 1.5;
 pub(super) const TAGGED_FIELDS: f64 = 3.0;
 /// Added to the magnitude of a tagged-field count that should be 0, for its sign and its length.
 pub(super) const WRONG_TAG_COUNT: f64 = 2.0;
-/// A missing correlation id, and a missing topic, group or partition. No encoder works without them.
+/// A missing correlation id, and a missing topic, group, partition or broker. No encoder works
+/// without them.
 pub(super) const MISSING_CORRELATION_ID: f64 = 4.0;
 pub(super) const MISSING_IDENTITY: f64 = 3.0;
 /// For each of up to two characters that a name or a line of text does not have.
@@ -122,6 +131,9 @@ pub(super) const ODD_UUID: f64 = 10.0;
 pub(super) const UUID_TEXT: f64 = 100.0;
 /// The last batch of a fetch, which the broker cuts at the size limit.
 pub(super) const CUT_BATCH: f64 = 6.0;
+/// The factor on the cost of unexplained bytes if a reading discards them. It is that of a number, so
+/// that discarding is never cheaper than reading.
+pub(super) const DISCARDED_SHARE: f64 = PER_BIT;
 /// The share of their opaque cost that bytes keep: as a float or as valid group metadata, as a
 /// batch with a wrong CRC or a tagged field of another version, and as the start of a batch. The
 /// more of their structure is checked, the less they cost.
@@ -161,7 +173,18 @@ pub(super) const HOPELESS: f64 = 120.0;
 /// The total price of its deviations. So many would explain random bytes too.
 pub(super) const MAX_TOTAL_PRICE: f64 = 180.0;
 
+/// The dearest mistake that is tried by decoding, which is a field out of order. A dearer one would
+/// lag behind a versioned field by more than the margin.
+pub(super) const MAX_EXACT_PRICE: f64 = RARE + OTHER_PLACE;
+
 // Confidence.
+
+/// The elements whose values count in full when two readings are compared. Any bias in the costs of
+/// values repeats in each element, so further ones can refute a reading, but not elect one.
+pub(super) const WEIGHED_ELEMENTS: f64 = 4.0;
+/// How much more a plausible reading's values may cost than the same bytes as noise, summed over its
+/// fields. Beyond it, one more deviation could pay for itself.
+pub(super) const MAX_ODDNESS: f64 = COMMON;
 
 /// The lead that high confidence needs, which is odds of 64 to 1. Each field with an absurd value
 /// adds as much again.

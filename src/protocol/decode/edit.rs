@@ -46,8 +46,6 @@ pub(crate) enum EditEffect {
     Placeholder,
     /// It removes a field that the version lacks. The text gives its name and value.
     RemovesField(&'static OtherField, String),
-    /// It removes bytes that belong to no field, but may be a value.
-    RemovesData,
     /// It removes the rest of a message, which no reading explains.
     Unread,
 }
@@ -93,15 +91,6 @@ impl Edit {
 
     pub(crate) fn placeholder(at: usize, replacement: impl Into<Vec<u8>>) -> Edit {
         Edit { effect: EditEffect::Placeholder, ..Edit::new(at..at, replacement) }
-    }
-
-    /// Removes `bytes`, which start at `at` and belong to no field. Zeros count as padding.
-    pub(crate) fn surplus(at: usize, bytes: &[u8]) -> Edit {
-        let effect = match bytes.iter().all(|&byte| byte == 0) {
-            true => EditEffect::Encoding,
-            false => EditEffect::RemovesData,
-        };
-        Edit { effect, ..Edit::new(at..at + bytes.len(), []) }
     }
 
     /// The length of `len` bytes after `edits`.

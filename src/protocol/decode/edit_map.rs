@@ -25,6 +25,10 @@ impl<'a> EditMap<'a> {
         EditMap(edits.iter().map(place).collect())
     }
 
+    pub(crate) fn placed(&self) -> &[PlacedEdit<'a>] {
+        &self.0
+    }
+
     /// The original bytes of `span`, without bytes that were removed at either end.
     pub(crate) fn span(&self, span: Span) -> Span {
         if span.buffer != BufferId::FRAME {

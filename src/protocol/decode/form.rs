@@ -5,10 +5,10 @@ use crate::protocol::schema::{FieldPlan, TypePlan};
 use crate::protocol::wire::{BufferId, Cursor, Fault};
 
 /// The encoding of a number, and what is added to it first: a compact length is a varint of n+1.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Form(pub Encoding, pub u8);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Encoding {
     /// A big-endian integer of this many bytes.
     Fixed(u8),
@@ -68,6 +68,16 @@ impl Form {
         writer.uvarint(stored.cast_unsigned());
         writer.into_bytes()
     }
+}
+
+/// The numbers that all of `bytes` may stand for, in any form.
+pub(crate) fn numbers_in(bytes: &[u8]) -> impl Iterator<Item = i64> {
+    let width = bytes.len().min(8) as u8;
+    let fixed =
+        width.is_power_of_two().then_some([Encoding::Fixed(width), Encoding::LittleEndian(width)]);
+    let encodings = fixed.into_iter().flatten().chain([Encoding::Varint, Encoding::Zigzag]);
+    let read = encodings.filter_map(|encoding| Form(encoding, 0).read_at(bytes, 0));
+    read.filter(|&(_, end)| end == bytes.len()).map(|(number, _)| number)
 }
 
 impl FieldPlan {

@@ -14,6 +14,13 @@ pub(super) const MAX_ALTERNATIVES: usize = 3;
 /// Readings that the search continues at each offset.
 pub(super) const BEAM_WIDTH: usize = 40;
 
+/// Steps that the search for exact readings takes at one offset, besides those of other versions.
+pub(super) const MAX_EXACT_STEPS_PER_OFFSET: usize = 4 * BEAM_WIDTH;
+
+/// How far before the failure of strict decoding a mistake in only one element is an exact reading.
+/// The beam search finds an earlier one.
+pub(super) const MAX_MISREAD_BYTES: usize = 256;
+
 /// The budget of the searches for one message. It bounds their memory to about 300 MB.
 pub(super) const MAX_SEARCH_STEPS: usize = 1_000_000;
 

@@ -23,14 +23,17 @@ pub(crate) use crate::protocol::payload::group_type_of;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
+#[cfg(feature = "fuzzing")]
+pub(crate) use diagnosis::costed_readings;
 pub(crate) use diagnosis::{
-    Confidence, DiagnosisNote, Doubt, Fix, Precedent, Premises, diagnose_given, diagnose_records,
+    Confidence, DiagnosisNote, Doubt, Fix, Premises, diagnose_given, diagnose_records,
     diagnosis_notes,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub(crate) use diagnosis::{ResponseGuess, diagnose_guess, guess_response};
 pub(crate) use edit::{Edit, EditEffect, EditSite};
 pub(crate) use edit_map::{EditMap, PlacedEdit};
+pub(crate) use form::numbers_in;
 pub use framing::{DecodeAs, Framing};
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
@@ -45,4 +48,4 @@ pub(crate) use message::{
     control_value_format, has_response_context, other_field, response_context, response_given,
     topic_log,
 };
-pub(crate) use search::Anchors;
+pub(crate) use search::{Anchors, uuid_as_text};

@@ -81,7 +81,7 @@ use std::time::Duration;
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::Catalogue;
 use crate::traffic::kafka::Rules;
-use index::Precedents;
+use index::SearchBudget;
 use indexer::Indexer;
 use pipeline::{
     MorePackets, OrderedPackets, PacketOrder, ReadAhead, Scheduler, SegmentReader, SummaryQueue,
@@ -133,7 +133,7 @@ pub struct Session {
     relays: relays::RelayCache,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
-    precedents: Arc<Precedents>,
+    search_budget: Arc<SearchBudget>,
     bytes_read: AtomicU64,
     finished: AtomicBool,
     stopped: AtomicBool,
@@ -164,7 +164,7 @@ impl Session {
             capture,
             options,
             rules: Rules::Current,
-            precedents: Arc::clone(&index.precedents),
+            search_budget: Arc::clone(&index.search_budget),
             index: RwLock::new(index),
             reader_gate: RwLock::default(),
             decrypted: DecryptedRecords::default(),

@@ -139,15 +139,16 @@ fn produced_records_that_are_not_a_batch_are_an_error() {
 }
 
 #[test]
-fn bytes_before_a_batch_are_removed_instead_of_bytes_of_its_records() {
+fn zeros_before_a_batch_are_removed_and_other_bytes_are_not() {
     let mut random = Random(5);
     for version in 3..=13 {
         let batch = random_batch(&mut random);
         let valid = produce(version, &batch);
         let at = valid.windows(batch.len()).position(|window| window == batch).unwrap();
         for n_extra in [1, 4, 1 + random.below(16)] {
-            let broken = [&valid[..at], &random.bytes(n_extra), &valid[at..]].concat();
-            assert_repaired("--request", &broken, &valid);
+            let with = |extra: &[u8]| [&valid[..at], extra, &valid[at..]].concat();
+            assert_repaired("--request", &with(&vec![0; n_extra]), &valid);
+            assert_refused("--request", &with(&random.bytes(n_extra)), "and the record batch");
         }
     }
 }

@@ -71,7 +71,7 @@ impl Editor<'_> {
                 return self.displace(made);
             }
             (Some(Deviation::Unexpected(_) | Deviation::Present), _) => {
-                Edit::surplus(made.start, input.slice(made.start, made.end))
+                Edit::new(made.start..made.end, [])
             }
             (Some(Deviation::Missing), SlotKind::Field(plan)) => match made.datum {
                 Some(known @ Datum::Number(id)) if known != slot.default.1 => {

@@ -2,8 +2,8 @@
 
 use super::{Case, Doubt, Fix, Repair, Subject, diagnose_records_field, wording};
 use crate::protocol::decode::{
-    DecodeAs, Framing, costs::UNUSUAL, edit::Edit, form::Form, limits, request, response,
-    search::Budget, structure_from, trial::EmbeddedContent,
+    DecodeAs, Framing, costs::UNUSUAL, edit::Edit, form::Form, request, response, search::Budget,
+    structure_from, trial::EmbeddedContent,
 };
 use crate::protocol::event::{Code, Descend, DynSink, Node, Problem, Severity, Shape, Sink, Value};
 use crate::protocol::payload::{group_data, group_structures};
@@ -157,8 +157,7 @@ impl Case<'_> {
 
     fn structure(&self, plan: &'static Plan, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
         let case = Case::new(self.catalogue, Subject::Structure(plan), bytes);
-        let found = (!case.fits()).then(|| case.search(limits::BEAM_WIDTH, budget));
-        found.flatten().map(|(repairs, _)| repairs).unwrap_or_default()
+        if case.fits() { Vec::new() } else { case.search(budget) }
     }
 }
 
@@ -236,6 +235,7 @@ fn int16(bytes: &[u8]) -> Option<i16> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::protocol::decode::limits;
     use crate::protocol::encode::{body, example, request_frame};
     use crate::protocol::schema::Catalogue;
     use serde_json::json;

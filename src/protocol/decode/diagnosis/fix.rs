@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::Case;
-use crate::protocol::decode::edit::{Edit, EditEffect};
+use crate::protocol::decode::edit::Edit;
 
 /// The way to make a repair.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub(crate) enum Doubt {
     Implausible,
     /// The API and version of the message are not known.
     GuessedType,
-    /// It removes bytes that may be a value.
+    /// It removes or overwrites bytes that may be a value.
     RemovesData,
     /// It would have to make up a name, an array, a partition or an offset.
     InventsValue,
@@ -42,9 +42,7 @@ pub(crate) enum Doubt {
 
 impl Fix {
     pub(crate) fn of(edits: impl Into<Vec<Edit>>) -> Fix {
-        let edits = edits.into();
-        let removes_data = edits.iter().any(|edit| edit.effect == EditEffect::RemovesData);
-        Fix { edits, doubt: removes_data.then_some(Doubt::RemovesData), ..Fix::default() }
+        Fix { edits: edits.into(), ..Fix::default() }
     }
 
     /// Whether the decoded result can be shown on the bytes that were sent.

@@ -65,7 +65,7 @@ pub(crate) fn guess_response(
         let subject = Subject::Message(DecodeAs::Responses { api, version }, framing);
         let bytes = bytes.get(..round.max_bytes).unwrap_or(bytes);
         let case = Case::new(catalogue, subject, bytes);
-        let (_, gain) = case.search(round.beam_width, &mut Budget(round.max_steps))?;
+        let gain = case.gain(round.beam_width, &mut Budget(round.max_steps))?;
         Some(ResponseGuess { api, version, gain: gain - text_gain(bytes) })
     };
     let probe = |api| {

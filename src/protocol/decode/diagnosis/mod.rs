@@ -12,6 +12,8 @@ mod fix;
 mod guess;
 mod misidentified;
 mod openings;
+mod ranking;
+mod recent;
 mod repair;
 mod text_mode;
 mod trailing;
@@ -23,7 +25,6 @@ pub(crate) use fix::{Doubt, Fix};
 pub(crate) use guess::{ResponseGuess, diagnose_guess, guess_response};
 pub(crate) use repair::{Confidence, DiagnosisNote, diagnosis_notes};
 pub use repair::{Repair, repair_notes};
-pub(crate) use verdict::Precedent;
 
 use super::{
     DecodeAs, Framing, StructurePrefix,
@@ -75,7 +76,8 @@ pub(crate) struct Premises<'a> {
     pub is_direction_known: bool,
     /// For a response, the values of its request.
     pub request: Option<&'a Anchors>,
-    pub precedent: Option<&'a Precedent>,
+    /// Whether only a diagnosis that needs no beam search is wanted.
+    pub is_exact_only: bool,
 }
 
 impl Premises<'_> {
@@ -107,17 +109,20 @@ pub(crate) fn diagnose_given(
         .diagnose(&mut Budget(limits::MAX_SEARCH_STEPS))
 }
 
-impl Precedent {
-    /// The deviations of a message whose fields do not fit its layout.
-    pub(crate) fn of(
-        catalogue: &'static Catalogue,
-        subject: Subject,
-        premises: Premises<'_>,
-        bytes: &[u8],
-    ) -> Option<Precedent> {
-        let case = Case::with_premises(catalogue, subject, premises, bytes);
-        (!case.fits()).then(|| case.precedent(&mut Budget(limits::MAX_SEARCH_STEPS)))?
-    }
+/// The cost and the faults of the likeliest readings, for those who tune the costs.
+#[cfg(feature = "fuzzing")]
+pub(crate) fn costed_readings(
+    subject: Subject,
+    premises: Premises<'_>,
+    bytes: &[u8],
+) -> Vec<(f64, String)> {
+    let case = Case::with_premises(Catalogue::current(), subject, premises, bytes);
+    case.with_readings(&mut Budget(limits::MAX_SEARCH_STEPS), |found, _| {
+        let describe = |(reading, opening): &ranking::Found<'_>| {
+            Some((reading.cost, case.repair(reading, opening, &[])?.message))
+        };
+        found.iter().filter_map(describe).take(2 * limits::MAX_ALTERNATIVES).collect()
+    })
 }
 
 /// The bytes under diagnosis, with the API and version that they are supposed to have.
@@ -192,14 +197,14 @@ impl<'a> Case<'a> {
         if self.fits() && !has_wrong_size {
             return self.embedded_repairs(budget);
         }
-        if let Some(repairs) = self.follow_precedent(budget) {
-            return repairs;
-        }
         let checks = [Case::text_mode_damage, Case::as_request, Case::trailing_data];
         if let Some(repair) = checks.into_iter().find_map(|check| check(self)) {
             return vec![repair];
         }
-        let (repairs, _) = self.search(limits::BEAM_WIDTH, budget).unwrap_or_default();
+        let repairs = self.recall_or(|| self.search(budget));
+        if repairs.is_empty() && self.premises.is_exact_only {
+            return repairs;
+        }
         match self.with_other_types(repairs) {
             repairs if repairs.is_empty() => self.embedded_repairs(budget),
             repairs => repairs,
@@ -239,7 +244,9 @@ impl<'a> Case<'a> {
     /// The case of `bytes`, a changed copy of this one's, if they fit with or without a size prefix.
     fn restored<'b>(&self, bytes: &'b [u8]) -> Option<Case<'b>> {
         let premises = Premises { prefix_len: self.start, ..Premises::default() };
-        [Framing::Sized, Framing::Bare].into_iter().find_map(|framing| {
+        // A correct size would read as a correlation id, and make up for a missing field.
+        let bare = (!self.has_correct_size()).then_some(Framing::Bare);
+        [Framing::Sized].into_iter().chain(bare).find_map(|framing| {
             let subject = match self.subject {
                 Subject::Message(decode_as, _) => Subject::Message(decode_as, framing),
                 structure => structure,

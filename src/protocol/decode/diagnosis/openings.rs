@@ -55,14 +55,32 @@ impl Case<'_> {
                     let is_rejection = self.int16(start.at + 4) == Some(35);
                     let lowest =
                         fallback_version(api).filter(|&lowest| is_rejection && lowest != version);
-                    let of_version = |it| self.interpretation(api, it, start.at).map(opening);
+                    let at = start.at;
+                    let of_version = |it| self.interpretation(api, it, at).map(opening);
+                    let start = self.after_known_id(size, start);
+                    openings.extend(of_version(version).map(|it| Opening { start, ..it }));
                     let start = Start { cost: start.cost + COMMON, ..start };
-                    openings.extend(of_version(version));
                     openings.extend(lowest.and_then(of_version).map(|it| Opening { start, ..it }));
                 }
             }
         }
         openings
+    }
+
+    /// Moves `start` past the correlation id if the size and the request confirm it. Any zeros match 0.
+    fn after_known_id(&self, size: SizePrefix, start: Start) -> Start {
+        let id = self.premises.request.and_then(|request| request.correlation_id);
+        match Form::fixed(4).read_at(self.bytes, start.at).zip(id) {
+            Some(((sent, at), id))
+                if sent == i64::from(id)
+                    && id != 0
+                    && size == SizePrefix::Right
+                    && start.cost == 0.0 =>
+            {
+                Start { at, follows_id: true, ..start }
+            }
+            _ => start,
+        }
     }
 
     /// Each possible size prefix, with the start of what follows it.

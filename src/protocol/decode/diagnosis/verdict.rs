@@ -1,132 +1,31 @@
-//! Runs the search from every opening, and decides how far its best reading can be trusted.
+//! Turns the best readings into repairs, and decides how far the first can be trusted.
 //!
 //! Confidence is high if that reading is clearly cheaper than every reading with other values, and
 //! has few deviations and absurd values.
-
-use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
     Case, Confidence, Doubt, Fault, Fix, Repair,
     changes::{Change, changes},
     faults::{clauses, faults, join_equivalents},
     openings::{Opening, SizePrefix},
+    ranking::Found,
 };
 use crate::protocol::decode::{
     costs::{CEILING, EQUIVALENCE_MARGIN, GUESS_CEILING, MARGIN, MARGIN_PER_BIT, RARE},
     edit::{Edit, EditEffect},
     form::Form,
     limits,
-    search::{
-        Anchors, Budget, Deviation, Effort, Family, Habit, Input, Layout, Reading, SlotId, search,
-    },
+    search::{Budget, Deviation, Family, Reading},
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
 /// The most readings with the same values that are named beside the best one.
 const MAX_EQUIVALENTS: usize = 2;
 
-/// The deviations of an earlier message of the same API and version, which are tried first.
-#[derive(Debug)]
-pub(crate) struct Precedent {
-    layout: Arc<Layout>,
-    /// The deviations of its best reading.
-    own: Vec<Habit>,
-    /// The deviations of every reading that came close to the best.
-    all: Vec<Habit>,
-    /// The slots of its best reading. A message with other fields may have other close readings.
-    slots: BTreeSet<SlotId>,
-}
-
-/// A reading and the opening that it follows.
-type Found<'a> = (Reading<'a>, &'a Opening);
-
 impl Case<'_> {
-    /// The repairs for the cheapest readings, best first, and the bits that the best one saves over
-    /// leaving the bytes unexplained.
-    pub(super) fn search(
-        &self,
-        beam_width: usize,
-        budget: &mut Budget,
-    ) -> Option<(Vec<Repair>, f64)> {
-        // Plausible fields that end with the bytes are not reinterpreted for a slip in the size.
-        let is_valid = self.fits() && self.baseline.as_ref().is_some_and(|it| it.penalty() == 0);
-        let effort =
-            Effort { beam_width, habits: (is_valid && self.has_typical_size()).then_some(&[]) };
-        self.with_readings(effort, budget, |found, _, budget| {
-            let gain = found.first()?.0.gain();
-            Some((self.repairs(found, budget.is_spent()), gain))
-        })
-    }
-
-    /// The repairs, if the best reading with only the deviations of the precedent has the same ones.
-    pub(super) fn follow_precedent(&self, budget: &mut Budget) -> Option<Vec<Repair>> {
-        let precedent = self.premises.precedent?;
-        let effort = Effort { beam_width: limits::BEAM_WIDTH, habits: Some(&precedent.all) };
-        self.with_readings(effort, budget, |found, _, _| {
-            let (best, _) =
-                found.first().filter(|(best, _)| std::ptr::eq(best.layout, &*precedent.layout))?;
-            let is_same = best.is_whole()
-                && best.n_absurd() == 0
-                && best.habits().eq(precedent.own.iter().copied())
-                && best.slots() == precedent.slots;
-            is_same.then(|| self.repairs(found, false))
-        })
-    }
-
-    pub(super) fn precedent(&self, budget: &mut Budget) -> Option<Precedent> {
-        let effort = Effort { beam_width: limits::BEAM_WIDTH, habits: None };
-        self.with_readings(effort, budget, |found, layouts, _| {
-            let (best, _) = found.first().filter(|(best, _)| best.is_whole())?;
-            let layout = layouts.iter().find(|layout| std::ptr::eq(best.layout, &***layout))?;
-            let is_close = |other: &&Reading<'_>| {
-                let margin =
-                    if best.agrees_with(other) { EQUIVALENCE_MARGIN } else { margin(best) };
-                std::ptr::eq(other.layout, best.layout) && other.cost <= best.cost + margin
-            };
-            let all =
-                found.iter().map(|(other, _)| other).filter(is_close).flat_map(Reading::habits);
-            Some(Precedent {
-                layout: Arc::clone(layout),
-                own: best.habits().collect(),
-                all: all.collect(),
-                slots: best.slots(),
-            })
-        })
-    }
-
-    /// Calls `then` with the readings of all layouts, cheapest first.
-    fn with_readings<T>(
-        &self,
-        effort: Effort<'_>,
-        budget: &mut Budget,
-        then: impl FnOnce(Vec<Found<'_>>, &[Arc<Layout>], &Budget) -> T,
-    ) -> T {
-        let mut openings = self.openings();
-        openings.sort_by(|one, other| one.start.cost.total_cmp(&other.start.cost));
-        let mut layouts: Vec<Arc<Layout>> = Vec::new();
-        for Opening { interpretation, .. } in &openings {
-            let is_its = |layout: &Arc<Layout>| std::ptr::eq(layout.body, interpretation.body);
-            if !layouts.iter().any(is_its) {
-                let known = self.premises.precedent.map(|it| Arc::clone(&it.layout)).filter(is_its);
-                layouts.push(
-                    known.unwrap_or_else(|| Arc::new(Layout::new(self.catalogue, *interpretation))),
-                );
-            }
-        }
-        let no_request = Anchors::default();
-        let input = Input::new(self.bytes, self.premises.request.unwrap_or(&no_request));
-        let mut found = Vec::new();
-        for layout in &layouts {
-            let own = Vec::from_iter(
-                openings.iter().filter(|it| std::ptr::eq(it.interpretation.body, layout.body)),
-            );
-            let starts = Vec::from_iter(own.iter().map(|opening| opening.start));
-            for reading in search(&input, layout, &starts, effort, budget) {
-                found.extend(own.get(reading.origin).map(|&opening| (reading, opening)));
-            }
-        }
-        found.sort_by(|(one, _), (other, _)| one.cost.total_cmp(&other.cost));
-        then(found, &layouts, budget)
+    /// The repairs for the likeliest readings, best first.
+    pub(super) fn search(&self, budget: &mut Budget) -> Vec<Repair> {
+        self.with_readings(budget, |found, is_budget_spent| self.repairs(found, is_budget_spent))
     }
 
     fn repairs(&self, mut found: Vec<Found<'_>>, is_budget_spent: bool) -> Vec<Repair> {
@@ -141,10 +40,14 @@ impl Case<'_> {
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
         let margin = margin(best);
-        let close = others.iter().filter(|(other, _)| other.cost < best.cost + margin);
+        // Beside a plausible mistake of versions, a reading with more mistakes must be the cheaper one.
+        let is_exact = best.is_version_mistake() && best.is_plausible();
+        let close = others.iter().filter(|(other, _)| {
+            best.lead_over(other) < if is_exact && other.n_mistakes() > 1 { 0.0 } else { margin }
+        });
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
-        equivalents.retain(|(other, _)| other.cost <= best.cost + EQUIVALENCE_MARGIN);
+        equivalents.retain(|(other, _)| best.lead_over(other) <= EQUIVALENCE_MARGIN);
         equivalents.truncate(if is_under(CEILING) && !best.is_loose() {
             MAX_EQUIVALENTS
         } else {
@@ -189,19 +92,19 @@ impl Case<'_> {
             }
             false => format!("no reading explains the bytes from 0x{end:04x} on"),
         };
-        let repair = match reading.habits().next().and_then(|_| self.repair(reading, opening, &[]))
-        {
-            Some(repair) => repair.concluding(&conclusion),
-            None if is_budget_spent => {
-                Repair::new(end..end, format!("a later field is wrong; {conclusion}"))
-            }
-            None => return None,
-        };
+        let repair =
+            match reading.has_deviations().then(|| self.repair(reading, opening, &[])).flatten() {
+                Some(repair) => repair.concluding(&conclusion),
+                None if is_budget_spent => {
+                    Repair::new(end..end, format!("a later field is wrong; {conclusion}"))
+                }
+                None => return None,
+            };
         Some(Repair { confidence: Confidence::Low, ..repair })
     }
 
     /// The repair by `reading`; `None` if it has no fault.
-    fn repair(
+    pub(super) fn repair(
         &self,
         reading: &Reading<'_>,
         opening: &Opening,
@@ -274,7 +177,7 @@ impl Case<'_> {
         Fix {
             is_partial: !reading.is_whole() || reading.is_truncated(),
             is_sized: size != SizePrefix::NotExpected,
-            doubt: fix.doubt.or(doubt),
+            doubt,
             ..fix
         }
     }

@@ -10,7 +10,7 @@ use crate::protocol::schema::{ApiKey, Catalogue};
 use crate::protocol::wire::{BufferId, Span};
 
 /// What a request says about the values of its response.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Anchors {
     pub(in crate::protocol::decode) correlation_id: Option<i32>,
     /// Every string and UUID that is not empty.
@@ -39,6 +39,11 @@ impl Anchors {
             anchors.closed.clear();
         }
         anchors
+    }
+
+    /// The same for every repeat of the request.
+    pub(in crate::protocol::decode) fn without_id(&self) -> Anchors {
+        Anchors { correlation_id: None, ..self.clone() }
     }
 
     /// Whether the response may have only the request's values in fields of this role.

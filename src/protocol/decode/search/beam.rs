@@ -6,13 +6,13 @@
 
 use super::{
     Budget, Effort, Start,
-    deviation::{Deviation, Family},
+    deviation::{Deviation, Offer},
     frontier::{Candidate, Frontier},
     history::History,
     layout::{DONE, Layout, SlotKind},
-    moves::Reader,
     reading::Reading,
-    step::{Level, Move, Step, StepId},
+    step::{Step, StepId},
+    successors::{Policy, Successors},
     values::Input,
 };
 use crate::protocol::decode::costs::{self, COMMON, SPREAD, WINDOW};
@@ -38,10 +38,10 @@ pub(in crate::protocol::decode) fn search<'a>(
     input: &'a Input<'a>,
     layout: &'a Layout,
     starts: &[Start],
-    effort: Effort<'_>,
+    effort: Effort,
     budget: &mut Budget,
 ) -> Vec<Reading<'a>> {
-    let mut beam = Beam::new(input, layout, starts, effort);
+    let mut beam = Beam::new(Successors::new(input, layout, starts), effort);
     while !budget.is_spent() {
         match beam.frontier.offset() {
             Some(at) => beam.advance(at, budget),
@@ -58,8 +58,8 @@ pub(in crate::protocol::decode) fn search<'a>(
 struct Beam<'a> {
     input: &'a Input<'a>,
     layout: &'a Layout,
-    starts: &'a [Start],
-    effort: Effort<'a>,
+    successors: Successors<'a>,
+    effort: Effort,
     steps: Vec<Step>,
     frontier: Frontier,
     finished: Vec<StepId>,
@@ -71,40 +71,18 @@ struct Beam<'a> {
     furthest: usize,
     /// The place, signature and cost of each step at the current offset.
     seen: Vec<(u64, u64, f64)>,
-    habits: Vec<Move>,
-    moves: Vec<Move>,
 }
 
 impl<'a> Beam<'a> {
-    fn new(
-        input: &'a Input<'a>,
-        layout: &'a Layout,
-        starts: &'a [Start],
-        effort: Effort<'a>,
-    ) -> Beam<'a> {
-        let (mut steps, mut frontier) = (Vec::new(), Frontier::default());
-        for (origin, start) in starts.iter().enumerate() {
-            let made = Move::empty(DONE, layout.first, start.at);
-            steps.push(Step {
-                made: Move { family: Family::LittleEndian, is_new: start.is_little_endian, ..made },
-                parent: None,
-                origin,
-                cost: start.cost,
-                level: Level::default(),
-                displaced: None,
-                habit: None,
-                versions: layout.other_versions,
-                brokers: 0,
-                follows_missing: false,
-                n_regular: 0,
-                signature: 0,
-            });
-            frontier.push(origin, start.cost, &made);
+    fn new(successors: Successors<'a>, effort: Effort) -> Beam<'a> {
+        let (steps, mut frontier) = (successors.first_steps(), Frontier::default());
+        for step in &steps {
+            frontier.push(step.origin, step.cost, &step.made);
         }
         Beam {
-            input,
-            layout,
-            starts,
+            input: successors.input,
+            layout: successors.layout,
+            successors,
             effort,
             steps,
             frontier,
@@ -113,8 +91,6 @@ impl<'a> Beam<'a> {
             checkpoints: None,
             furthest: 0,
             seen: Vec::new(),
-            habits: Vec::new(),
-            moves: Vec::new(),
         }
     }
 
@@ -123,7 +99,7 @@ impl<'a> Beam<'a> {
         let lowest = self.frontier.lowest_cost(self.input, at);
         self.settle(at, lowest);
         let is_at_end = at == self.input.bytes.len();
-        let is_full = self.checkpoints.is_none() && self.effort.habits.is_none();
+        let is_full = self.checkpoints.is_none() && self.effort.may_deviate;
         let unexplained = self.input.unexplained(0, at);
         let mut limit = (unexplained + self.best_prefix.1 + costs::HOPELESS)
             .min(lowest + WINDOW * if is_at_end { 2.0 } else { 1.0 });
@@ -187,72 +163,13 @@ impl<'a> Beam<'a> {
 
     /// Queues the moves after `step`, which lags behind the best reading by `lag` bits.
     fn expand(&mut self, id: StepId, step: &Step, lag: f64) {
-        let Some(start) = self.starts.get(step.origin) else {
-            return;
-        };
-        let (input, layout, slot_id) = (self.input, self.layout, step.made.next);
-        let history = History::new(layout, &self.steps, step, &mut self.habits, input.bytes.len());
-        if history.total_price() > costs::MAX_TOTAL_PRICE {
-            return;
-        }
-        let slot = layout.slot(slot_id);
-        let plain = Move::empty(slot_id, slot.next, step.made.end);
-        let mut reader = Reader {
-            input,
-            layout,
-            start,
-            level: step.level,
-            slot,
-            base: plain,
-            found: &mut self.moves,
-        };
-        // After a precedent, every element must be written like the one before it.
-        let is_replay = self.effort.habits.is_some();
-        if let Some(price) = history.plain_price().filter(|&price| !is_replay || price == 0.0) {
-            reader.base.price = price;
-            reader.read();
-        }
         let is_settled = self.checkpoints.is_some();
-        let may_deviate = match self.effort.habits {
-            Some(habits) => habits.iter().any(|&(id, _)| id == slot_id),
-            None => !is_settled || history.has_habit,
-        };
-        for offer in if may_deviate { slot.offers.as_slice() } else { &[] } {
-            let deviation = offer.deviation;
-            let is_allowed = match self.effort.habits {
-                Some(habits) => {
-                    habits.contains(&(slot_id, deviation)) && history.is_consistent(deviation)
-                }
-                None if is_settled => history.is_habit(deviation),
-                // An unexpected run of any length is slow to try, so only good readings do.
-                None => deviation != Deviation::Unexpected(0) || lag <= SPREAD || slot.next == DONE,
-            };
-            if is_allowed
-                && let Some(price) = history.price(offer)
-                && let rebate = history.rebate(offer, price)
-                && lag + price - rebate
-                    <= if price < COMMON / 2.0 { WINDOW } else { costs::DEVIATION_WINDOW }
-            {
-                reader.base = Move {
-                    next: if deviation.precedes_slot() { slot_id } else { slot.next },
-                    deviation: Some(deviation),
-                    family: offer.family,
-                    price: price - rebate,
-                    rebate,
-                    is_new: deviation != Deviation::Truncated && !history.is_habit(deviation),
-                    ..plain
-                };
-                reader.slot = layout.slot(reader.base.value_slot());
-                reader.read();
-            }
-        }
-        for made in &mut self.moves {
+        let policy = Prospects { lag, is_settled, may_deviate: self.effort.may_deviate };
+        for made in self.successors.after(&self.steps, step, &policy) {
             if !(is_settled && made.is_absurd) {
-                made.bits = history.bits(made);
                 self.frontier.push(id, step.cost, made);
             }
         }
-        self.moves.clear();
     }
 
     /// Settles the search if the best reading is regular, or takes the next checkpoint.
@@ -271,7 +188,7 @@ impl<'a> Beam<'a> {
         let is_regular =
             |best: &Candidate| best.cost <= lowest && n_regular(best) >= SETTLING_STEPS;
         if at > self.furthest
-            && self.effort.habits.is_none()
+            && self.effort.may_deviate
             && self.frontier.peek().is_some_and(is_regular)
         {
             self.checkpoints = Some(([self.frontier.clone(), self.frontier.clone()], 0));
@@ -287,5 +204,32 @@ impl<'a> Beam<'a> {
         self.frontier = earlier;
         self.best_prefix.1 = f64::INFINITY;
         true
+    }
+}
+
+/// Allows the deviations that a reading can afford, which lags behind the best one by `lag` bits.
+struct Prospects {
+    lag: f64,
+    is_settled: bool,
+    may_deviate: bool,
+}
+
+impl Policy for Prospects {
+    fn may_deviate(&self, history: &History<'_>) -> bool {
+        self.may_deviate && (!self.is_settled || history.has_habit)
+    }
+
+    fn tries(&self, history: &History<'_>, offer: &Offer) -> bool {
+        match offer.deviation {
+            deviation if self.is_settled => history.is_habit(deviation),
+            // An unexpected run of any length is slow to try, so only good readings do.
+            Deviation::Unexpected(0) => self.lag <= SPREAD || history.is_at_last_slot(),
+            _ => true,
+        }
+    }
+
+    fn affords(&self, offer: Option<&Offer>, price: f64) -> bool {
+        let window = if price < COMMON / 2.0 { WINDOW } else { costs::DEVIATION_WINDOW };
+        offer.is_none() || self.lag + price <= window
     }
 }

@@ -7,7 +7,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(in crate::protocol::decode) enum Deviation {
     Missing,
     /// A slot that is not expected was sent.
@@ -71,6 +71,12 @@ impl Deviation {
         matches!(self, WrongPrefix(_) | Miscount | Null | NullMarker | Nul { .. } | Padded)
     }
 
+    /// Whether it leaves open where a field ends, and so fits many bytes.
+    pub(super) fn is_vague(self) -> bool {
+        use Deviation::*;
+        matches!(self, Unexpected(_) | WrongPrefix(_) | Miscount | Padded | Truncated)
+    }
+
     /// Whether the slot is still to be read afterwards.
     pub(super) fn precedes_slot(self) -> bool {
         matches!(self, Deviation::Unexpected(_) | Deviation::Displaced(_))
@@ -83,11 +89,13 @@ impl Deviation {
 
 pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     use {Deviation::*, Family::*};
+    let versioned =
+        costs::VERSIONED_FIELD + costs::VERSION_DISTANCE * f64::from(slot.version_distance);
     let mut offers = match slot.kind {
         SlotKind::Field(plan) if slot.is_expected => of_field(plan, slot.quantity),
         SlotKind::Field(plan) if slot.is_versioned => {
             let recoded = Encoded(Form::opposite(plan)).at(costs::RECODED_FIELD, Version);
-            return [Present.at(costs::VERSIONED_FIELD, Version)]
+            return [Present.at(versioned, Version)]
                 .into_iter()
                 .chain(plan.has_length().then_some(recoded))
                 .collect();
@@ -108,7 +116,7 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     };
     if slot.is_member() {
         offers.push(match slot.is_versioned {
-            true => Missing.at(costs::VERSIONED_FIELD, Version),
+            true => Missing.at(versioned, Version),
             false => Missing.at(UNUSUAL, Alone),
         });
     }

@@ -92,7 +92,29 @@ impl<'a> History<'a> {
 
     /// Whether `deviation` agrees with the way that the previous element was written.
     pub(super) fn is_consistent(&self, deviation: Deviation) -> bool {
-        self.is_habit(deviation) || self.inconsistency(Some(deviation)) == 0.0
+        self.inconsistency(Some(deviation)) == 0.0
+    }
+
+    /// Whether `offer` can have the cause of an earlier deviation. It is quicker to tell than a price.
+    pub(super) fn may_share_cause(&self, offer: &Offer) -> bool {
+        match (offer.deviation, offer.family) {
+            (Deviation::Missing, _) if self.step.follows_missing => true,
+            // Each open end multiplies the readings.
+            (Deviation::NoPrefix | Deviation::WrongPrefix(_), _) => false,
+            (_, Family::Alone) => self.step.displaced.is_some(),
+            (_, Family::Version | Family::Flexibility) if self.is_other_version => true,
+            (_, family) => self.habits.iter().any(|habit| habit.family == family),
+        }
+    }
+
+    /// Whether no recent element has read this slot.
+    pub(super) fn is_first_visit(&self) -> bool {
+        self.previous.is_none()
+    }
+
+    /// Whether the slot is the one after the last field.
+    pub(super) fn is_at_last_slot(&self) -> bool {
+        self.slot.next == DONE
     }
 
     /// The sum of the prices of its distinct deviations.
@@ -234,7 +256,7 @@ impl<'a> History<'a> {
             return if made.datum.is_some() && self.recent(is_same).is_some() {
                 made.bits.min(costs::SAME_UNEXPECTED)
             } else {
-                made.bits
+                made.bits + costs::DISCARDED_AGAIN
             };
         }
         if let (Nesting::Open(Some(_)), Some(previous)) = (made.nesting, self.previous) {

@@ -53,6 +53,8 @@ pub(in crate::protocol::decode) struct Slot {
     pub(super) versions: VersionSet,
     /// Whether some versions have it and others do not.
     pub is_versioned: bool,
+    /// The number of versions to the nearest one that differs in it.
+    pub(super) version_distance: u16,
     pub(super) quantity: Quantity,
     /// The encoding and the value that stand in for a missing field.
     pub default: (Vec<u8>, Datum),
@@ -177,7 +179,12 @@ impl Layout {
                 owner.fields.iter().fold(slot.versions, |all, it| all | set_of(it.field.versions));
             let of_owner =
                 if std::ptr::eq(owner, &self.body.body) { VersionSet::MAX } else { of_owner };
-            slot.is_versioned = self.other_versions & of_owner & differing != 0;
+            let differing = self.other_versions & of_owner & differing;
+            let versions =
+                (0..VersionSet::BITS as i16).filter(|version| differing >> version & 1 == 1);
+            let distance = versions.map(|version| version.abs_diff(self.body.version)).min();
+            (slot.is_versioned, slot.version_distance) =
+                (distance.is_some(), distance.unwrap_or(0));
         }
         let bytes = default_bytes(self.body, plan).unwrap_or_default();
         let number = Form::of(plan).read_at(&bytes, 0).map_or(0, |(number, _)| number);
@@ -233,6 +240,7 @@ impl Slot {
             other: None,
             versions: VersionSet::MAX,
             is_versioned: false,
+            version_distance: 0,
             quantity: Quantity::Counter,
             default: (Vec::new(), Datum::Number(0)),
             offers: Vec::new(),

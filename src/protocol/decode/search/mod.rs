@@ -7,25 +7,25 @@
 mod anchors;
 mod beam;
 mod deviation;
+mod exact;
 mod frontier;
 mod history;
 mod layout;
 mod moves;
 mod reading;
 mod step;
+mod successors;
 mod values;
 
 pub(crate) use anchors::Anchors;
 pub(super) use beam::search;
 pub(super) use deviation::{Deviation, Family};
+pub(super) use exact::exact_readings;
 pub(super) use layout::{Layout, Part, Slot, SlotId, SlotKind};
-pub(super) use moves::uuid_as_text;
+pub(crate) use moves::uuid_as_text;
 pub(super) use reading::Reading;
 pub(super) use step::{Datum, Move, Nesting};
 pub(super) use values::Input;
-
-/// A deviation at a slot.
-pub(super) type Habit = (SlotId, Deviation);
 
 /// An assumption about the bytes before the first slot.
 #[derive(Clone, Copy, Debug, Default)]
@@ -38,15 +38,16 @@ pub(super) struct Start {
     /// The price of assuming that the end of the message is not there; `None` if it must be.
     pub truncation_price: Option<f64>,
     pub is_little_endian: bool,
+    /// Whether the correlation id has been read already.
+    pub follows_id: bool,
 }
 
 /// How much a search may try.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Effort<'a> {
+pub(super) struct Effort {
     /// The readings that are continued at each offset.
     pub beam_width: usize,
-    /// If set, no other deviations are tried.
-    pub habits: Option<&'a [Habit]>,
+    pub may_deviate: bool,
 }
 
 /// The steps that the searches for one message may still take. One that tries new deviations counts

@@ -1,9 +1,8 @@
 //! A result of the search, and how it compares with others and with the request.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use super::{
-    Habit,
     anchors::is_identity,
     deviation::{Deviation, Family},
     layout::{DONE, Layout, SlotId},
@@ -24,6 +23,10 @@ pub(in crate::protocol::decode) struct Reading<'a> {
     pub moves: Vec<Move>,
     /// In bits, including those of any bytes that it leaves unread.
     pub cost: f64,
+    /// The part of `cost` that does not grow with the number of elements.
+    fixed_cost: f64,
+    /// How often it has each deviation at each slot.
+    repeats: BTreeMap<(SlotId, Deviation), usize>,
     /// Whether its only deviations are those with which another version differs.
     pub is_other_version: bool,
 }
@@ -38,14 +41,24 @@ impl<'a> Reading<'a> {
         let path = std::iter::successors(steps.get(last), |step| steps.get(step.parent?));
         let mut moves = Vec::from_iter(path.map(|step| step.made).filter(|made| made.slot != DONE));
         moves.reverse();
+        let mut repeats = BTreeMap::new();
+        for made in &moves {
+            if let Some(deviation) = made.deviation {
+                *repeats.entry((made.slot, deviation)).or_default() += 1;
+            }
+        }
         let (origin, cost) = steps.get(last).map_or((0, 0.0), |step| (step.origin, step.cost));
         let is_other_version = steps.get(last).is_some_and(|step| step.versions != 0)
             && moves.iter().all(Move::is_of_a_version);
-        let mut reading = Reading { input, layout, origin, moves, cost, is_other_version };
+        let fixed_cost = steps.get(origin).map_or(0.0, |first| first.cost);
+        let mut reading =
+            Reading { input, layout, origin, moves, cost, fixed_cost, repeats, is_other_version };
+        reading.fixed_cost += reading.fault_bits() + costs::ABSURD * reading.n_absurd() as f64;
         if !reading.is_whole() {
             reading.cost += input.absurd(reading.end(), input.bytes.len()) + costs::UNREAD_REST;
         } else if reading.miscounts_partitions() {
             reading.cost += COMMON;
+            reading.fixed_cost += COMMON;
         }
         reading
     }
@@ -69,16 +82,72 @@ impl<'a> Reading<'a> {
         self.input.unexplained(0, self.input.bytes.len()) - self.cost
     }
 
-    pub(in crate::protocol::decode) fn habits(&self) -> impl Iterator<Item = Habit> {
-        self.moves
-            .iter()
-            .filter(|made| made.is_new)
-            .filter_map(|made| Some((made.slot, made.deviation?)))
+    pub(in crate::protocol::decode) fn has_deviations(&self) -> bool {
+        self.moves.iter().any(|made| made.is_new)
     }
 
-    /// The slots that it passes. Those inside empty arrays are not among them.
-    pub(in crate::protocol::decode) fn slots(&self) -> BTreeSet<SlotId> {
-        self.moves.iter().map(|made| made.slot).collect()
+    /// Whether all its deviations are the same one at the same slot.
+    pub(in crate::protocol::decode) fn has_one_deviation(&self) -> bool {
+        self.repeats.len() == 1
+    }
+
+    /// The number of mistakes that would cause its deviations.
+    pub(in crate::protocol::decode) fn n_mistakes(&self) -> usize {
+        let habits = self.moves.iter().filter(|made| made.is_new);
+        // A field that is missing after another is cheap, but a mistake of its own.
+        let is_mistake = |made: &&Move| made.price >= costs::NEXT_MISSING;
+        match self.is_other_version {
+            true => usize::from(self.has_deviations()),
+            false => habits.filter(is_mistake).count(),
+        }
+    }
+
+    /// Whether the bytes are valid as another version, or with one field of other versions more or
+    /// less in every element.
+    pub(in crate::protocol::decode) fn is_version_mistake(&self) -> bool {
+        self.is_other_version && self.has_deviations()
+            || self.has_one_deviation() && self.moves.iter().all(Move::is_of_a_version)
+    }
+
+    /// Whether it reads every byte as a value or a correct length, and the values look real. Each field
+    /// counts with its mean, so that the number of elements does not matter.
+    pub(in crate::protocol::decode) fn is_plausible(&self) -> bool {
+        let mut by_slot: BTreeMap<SlotId, (f64, f64)> = BTreeMap::new();
+        for made in &self.moves {
+            let (excess, n_values) = by_slot.entry(made.value_slot()).or_default();
+            *excess += made.bits - self.input.unexplained(made.start, made.end);
+            *n_values += 1.0;
+        }
+        let means = by_slot.values().map(|(excess, n_values)| (excess / n_values).max(0.0));
+        let is_doubtful =
+            |made: &Move| made.is_absurd || made.deviation.is_some_and(Deviation::is_vague);
+        self.is_whole()
+            && means.sum::<f64>() <= costs::MAX_ODDNESS
+            && !self.moves.iter().any(is_doubtful)
+            && !self.contradicts_request()
+    }
+
+    /// The bits by which it is cheaper than `other`. If the two read many elements differently, the
+    /// values count as if there were only a few.
+    pub(in crate::protocol::decode) fn lead_over(&self, other: &Reading<'_>) -> f64 {
+        let lead = other.cost - self.cost;
+        if !(self.is_whole() && other.is_whole()) {
+            return lead;
+        }
+        let differing = |one: &Reading<'_>, other: &Reading<'_>| {
+            let own = one.repeats.iter().filter(|(habit, _)| !other.repeats.contains_key(habit));
+            own.map(|(_, &n_repeats)| n_repeats).max().unwrap_or(0)
+        };
+        let fixed_lead = other.fixed_cost - self.fixed_cost;
+        fixed_lead
+            + (lead - fixed_lead) / dilution(differing(self, other).max(differing(other, self)))
+    }
+
+    /// Whether `other` has the same moves.
+    pub(in crate::protocol::decode) fn is_same_as(&self, other: &Reading<'_>) -> bool {
+        std::ptr::eq(self.layout, other.layout)
+            && self.origin == other.origin
+            && self.moves.iter().map(Move::key).eq(other.moves.iter().map(Move::key))
     }
 
     /// The bits of its distinct deviations, with the unexpected bytes inside the message.
@@ -198,10 +267,9 @@ impl<'a> Reading<'a> {
 
     /// The offset from which `other` reads the bytes otherwise.
     pub(in crate::protocol::decode) fn divergence(&self, other: &Reading<'_>) -> usize {
-        let key = |made: &Move| (made.slot, made.end, made.deviation);
         let mut pairs = self.moves.iter().zip(&other.moves);
         pairs
-            .find(|(own, its)| key(own) != key(its))
+            .find(|(own, its)| own.key() != its.key())
             .map_or(0, |(own, its)| own.start.min(its.start))
     }
 
@@ -259,4 +327,9 @@ impl<'a> Reading<'a> {
             is_identity(role).then_some((role, made))
         })
     }
+}
+
+/// By how much the cost of values is divided if a deviation occurs in `n_elements`.
+pub(super) fn dilution(n_elements: usize) -> f64 {
+    (n_elements as f64 / costs::WEIGHED_ELEMENTS).max(1.0)
 }

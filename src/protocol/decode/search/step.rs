@@ -5,8 +5,9 @@ use std::hash::{BuildHasher, Hash};
 use foldhash::fast::FixedState;
 
 use super::{
+    Start,
     deviation::{Deviation, Family},
-    layout::{Layout, Part, SlotId, SlotKind, VersionSet},
+    layout::{DONE, Layout, Part, SlotId, SlotKind, VersionSet},
 };
 use crate::protocol::decode::form::Form;
 use crate::protocol::event::Role;
@@ -96,6 +97,10 @@ pub(super) struct Step {
     pub follows_missing: bool,
     /// Steps since the last new deviation or absurd value.
     pub n_regular: usize,
+    /// The moves that have repeated an earlier deviation.
+    pub n_repeats: usize,
+    /// Whether a correct encoder of some version may have written each field.
+    pub is_of_versions: bool,
     /// A hash of the values that a repair would have.
     pub signature: u64,
 }
@@ -130,6 +135,11 @@ impl Move {
     /// Whether a correct encoder of some version may write this.
     pub(super) fn is_of_a_version(&self) -> bool {
         self.deviation.is_none() || matches!(self.family, Family::Version | Family::Flexibility)
+    }
+
+    /// Equal for moves that read the same bytes in the same way.
+    pub(super) fn key(&self) -> (SlotId, usize, Option<Deviation>) {
+        (self.slot, self.end, self.deviation)
     }
 
     /// The slot that the value belongs to.
@@ -167,6 +177,28 @@ impl Level {
 }
 
 impl Step {
+    /// The step before the first slot, for the start with the index `origin`.
+    pub(super) fn first(layout: &Layout, origin: usize, start: &Start) -> Step {
+        let slot = if start.follows_id { layout.slot(layout.first).next } else { layout.first };
+        let made = Move::empty(DONE, slot, start.at);
+        Step {
+            made: Move { family: Family::LittleEndian, is_new: start.is_little_endian, ..made },
+            parent: None,
+            origin,
+            cost: start.cost,
+            level: Level::default(),
+            displaced: None,
+            habit: None,
+            versions: layout.other_versions,
+            brokers: 0,
+            follows_missing: false,
+            n_regular: 0,
+            n_repeats: 0,
+            is_of_versions: true,
+            signature: 0,
+        }
+    }
+
     /// The step that follows `steps[parent]` with `made`.
     pub(super) fn after(
         steps: &[Step],
@@ -215,10 +247,16 @@ impl Step {
             && (before.follows_missing
                 || made.deviation == Some(Deviation::Missing) && made.datum.is_some());
         step.n_regular = if made.is_new || made.is_absurd { 0 } else { before.n_regular + 1 };
+        step.n_repeats += usize::from(made.deviation.is_some() && !made.is_new);
+        step.is_of_versions &= made.is_of_a_version();
         if let Some(value) = made.kept_value(layout) {
             step.signature = step.signature.wrapping_add(hash((value, step.level.n_items)));
         }
         Some(step)
+    }
+
+    pub(super) fn has_deviated(&self) -> bool {
+        self.made.is_new || self.habit.is_some()
     }
 
     /// Equal for readings that have the same slots left to read.

@@ -64,13 +64,13 @@ impl<'a> Input<'a> {
         [f64::from(to[0].wrapping_sub(from[0])) / 2.0, f64::from(to[1].wrapping_sub(from[1])) / 2.0]
     }
 
-    /// Like [`Input::unexplained`], but padding with zeros is cheap.
+    /// The cost of bytes that a reading drops or overwrites. Padding with zeros is cheap.
     pub(super) fn surplus(&self, start: usize, end: usize) -> f64 {
         let len = (end - start) as f64;
         if self.opaque(start, end) <= len {
             (len + 1.0).log2()
         } else {
-            self.unexplained(start, end)
+            costs::DISCARDED_SHARE * self.unexplained(start, end)
         }
     }
 

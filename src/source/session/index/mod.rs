@@ -10,8 +10,8 @@ mod names;
 mod note;
 mod order;
 mod packed;
-mod precedents;
 mod row;
+mod search_budget;
 mod summaries;
 mod table;
 mod tcp_analysis;
@@ -25,8 +25,8 @@ pub(super) use extent::{Extent, MAX_UNCAPTURED_BYTES};
 pub(super) use names::{Dictionary, Interner};
 pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
-pub(super) use precedents::Precedents;
 pub(super) use row::{IndexRow, RowFlags};
+pub(super) use search_budget::{MAX_SEARCHED, SearchBudget};
 pub(super) use summaries::{MessageSummary, Summaries};
 pub(crate) use tcp_analysis::TcpTrouble;
 
@@ -84,7 +84,7 @@ pub struct Index {
     errors: Vec<Arc<[i16]>>,
     throttles: Throttles,
     order: ServiceOrder,
-    pub(super) precedents: Arc<Precedents>,
+    pub(super) search_budget: Arc<SearchBudget>,
     notes: Vec<Note>,
     n_notes: usize,
     n_packets: u64,
@@ -330,9 +330,9 @@ impl Index {
 
     /// Empties the index. Exchange and connection numbers will be reused.
     pub(super) fn clear(&mut self) {
-        self.precedents.clear();
-        let precedents = Arc::clone(&self.precedents);
-        *self = Index { revision: self.revision + 1, precedents, ..Index::default() };
+        self.search_budget.reset();
+        let search_budget = Arc::clone(&self.search_budget);
+        *self = Index { revision: self.revision + 1, search_budget, ..Index::default() };
     }
 
     /// Records that more packets were indexed.

@@ -60,8 +60,9 @@ impl Index {
         self.throttles.insert(summary.row, summary.throttle_ms);
         if summary.problems > 0
             && let Some(exchange) = self.exchange(summary.row as usize + 1)
+            && let Some(message) = exchange.message(summary.direction)
         {
-            self.precedents.note(exchange, summary.direction);
+            self.search_budget.spend(message);
         }
         let Some(row) = self.row_mut(summary.row) else {
             return;

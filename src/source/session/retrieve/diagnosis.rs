@@ -1,17 +1,19 @@
-//! Diagnoses a message with what its capture knows: the other half of its exchange, and the
-//! mistakes of an earlier message.
+//! Diagnoses a message with the other half of its exchange, and with nothing else of its capture.
 
 use crate::message::annotate::{add_diagnosis_given, add_diagnosis_problems, is_suspect};
 use crate::message::tree::Tree;
-use crate::protocol::decode::{Anchors, DecodeAs, Framing, Precedent, Premises, Subject};
-use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Role, Sink, Value};
+use crate::protocol::decode::{Anchors, DecodeAs, Framing, Premises, Subject};
+use crate::protocol::event::{
+    Code, Descend, FieldRef, Node, Problem, RejectedAt, Role, Severity, Sink, Value,
+};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
-use crate::source::session::{Exchange, Session};
+use crate::source::session::{Exchange, Session, index::MAX_SEARCHED};
 
 impl Session {
     /// A tree with the problems that [`Session::open_message`] finds, or `None` if there are none.
     /// Read only its problems: it may lack the repair, and the secrets that the repair reveals.
+    /// Beyond the search budget, a diagnosis that needs the beam search gives way to a note.
     pub(crate) fn problem_tree(&self, exchange: &Exchange, direction: Direction) -> Option<Tree> {
         if !self.is_redacting && self.is_flawless(exchange, direction) {
             return None;
@@ -19,9 +21,14 @@ impl Session {
         let catalogue = Catalogue::current();
         let mut message = self.decode_message(catalogue, exchange, direction)?;
         if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
+            let is_exact_only = !self.search_budget.covers(exchange.message(direction)?);
             self.with_premises(catalogue, exchange, direction, |subject, premises| {
-                let bytes = &message.gathered.bytes;
-                add_diagnosis_problems(catalogue, subject, premises, bytes, &mut message.tree);
+                let (bytes, tree) = (&message.gathered.bytes, &mut message.tree);
+                let premises = Premises { is_exact_only, ..premises };
+                add_diagnosis_problems(catalogue, subject, premises, bytes, tree);
+                if is_exact_only && tree.has_errors() && tree.confidence().is_none() {
+                    tree.add_problem(budget_problem());
+                }
             });
         }
         Some(message.tree).filter(|tree| !tree.problems().is_empty())
@@ -49,19 +56,6 @@ impl Session {
         });
     }
 
-    /// Searches for the deviations of a message.
-    pub(in crate::source::session) fn learn_precedent(
-        &self,
-        exchange: &Exchange,
-        direction: Direction,
-    ) -> Option<Precedent> {
-        let catalogue = self.options.catalogue;
-        let frame = self.frame(exchange.message(direction)?);
-        self.with_premises(catalogue, exchange, direction, |subject, premises| {
-            Precedent::of(catalogue, subject, premises, &frame.bytes)
-        })?
-    }
-
     /// Calls `then` with what is known about a message, unless its API is unknown.
     fn with_premises<T>(
         &self,
@@ -83,12 +77,10 @@ impl Session {
         let request = exchange.request.filter(|_| direction == Direction::Response);
         let request = request.map(|request| self.frame(&request));
         let anchors = request.map(|it| Anchors::of(catalogue, it.framing(), &it.bytes));
-        let precedent = self.precedents.get(self, exchange, direction);
         let premises = Premises {
             request: anchors.as_ref(),
             is_api_confirmed,
             is_direction_known: true,
-            precedent: precedent.as_deref(),
             ..Premises::default()
         };
         Some(then(Subject::Message(claim, Framing::Sized), premises))
@@ -98,6 +90,18 @@ impl Session {
     fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
         self.decode_original(catalogue, exchange, Direction::Response)
             .is_some_and(|response| !response.tree.has_errors())
+    }
+}
+
+fn budget_problem() -> Problem {
+    Problem {
+        severity: Severity::Note,
+        code: Code::Bound,
+        span: Span::default(),
+        place: FieldRef::Here,
+        message: format!(
+            "not diagnosed: {MAX_SEARCHED} malformed messages came before it; `show` diagnoses it"
+        ),
     }
 }
 

@@ -74,7 +74,13 @@ impl Reader<'_> {
             }
             _ => {
                 let form = self.form(own);
-                let (len, made) = self.number(form)?;
+                let (len, mut made) = self.number(form)?;
+                if (form, len) == (Form::COMPACT, -1)
+                    && made.price >= costs::MIN_CAUSE
+                    && form != own
+                {
+                    made.price += costs::ZERO_AS_NULL;
+                }
                 // Taking a legal null or empty value as off by one would turn it into the other.
                 let is_legal_zero =
                     plan.nullable && form.0 == own.0 && len + i64::from(form.1) == 0;
@@ -113,7 +119,8 @@ impl Reader<'_> {
         made: Move,
         declared: Option<i64>,
     ) -> Option<()> {
-        let (start, wrong_bits) = (made.end, self.input.unexplained(made.start, made.end));
+        let start = made.end;
+        let wrong_bits = costs::DISCARDED_SHARE * self.input.unexplained(made.start, start);
         if !self.slot.is_leaf() {
             // A count that could fit the bytes is tested later, where its elements end.
             let is_possible =
@@ -137,6 +144,8 @@ impl Reader<'_> {
         for end in ends {
             let len = (end - start) as i64;
             let bits = match declared {
+                // No content confirms the end, so the length may as well be the end of a number.
+                Some(declared) if len == 0 && !(-1..=1).contains(&declared) => wrong_bits + UNUSUAL,
                 Some(declared) => {
                     wrong_bits.min(costs::CHOICE + magnitude(declared.saturating_sub(len)))
                 }

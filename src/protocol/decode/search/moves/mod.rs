@@ -91,11 +91,12 @@ impl Reader<'_> {
 
     fn missing(&mut self) -> Option<()> {
         let (plan, anchors) = (self.slot.plan()?, self.input.anchors);
+        let is_needed = is_identity(plan.node.role) || self.slot.quantity == Quantity::BrokerId;
         let (datum, bits) = match (self.slot.quantity, anchors.correlation_id) {
             (Quantity::CorrelationId, Some(id)) => {
                 (Datum::Number(id.into()), costs::MISSING_CORRELATION_ID)
             }
-            _ if is_identity(plan.node.role) && !self.slot.is_versioned => {
+            _ if is_needed && !self.slot.is_versioned => {
                 (self.slot.default.1, costs::MISSING_IDENTITY)
             }
             _ => (self.slot.default.1, costs::CHOICE),
@@ -109,7 +110,9 @@ impl Reader<'_> {
         if len > 0 {
             // These may be an integer that the definition does not have.
             let (number, made) = self.number(Form::fixed(len as u8))?;
-            let bits = input.surplus(at, made.end).min(costs::LENGTH + magnitude(number));
+            let as_number = costs::LENGTH + magnitude(number);
+            let bits =
+                if number == 0 { input.surplus(at, made.end).min(as_number) } else { as_number };
             return self.add(Move { datum: Some(Datum::Number(number)), bits, ..made });
         }
         for len in (3..=MAX_UNEXPECTED_BYTES).filter(|len| !matches!(len, 4 | 8)) {
@@ -350,7 +353,7 @@ impl Reader<'_> {
 }
 
 /// The textual UUID at the start of `bytes`, and its length with a prefix of zero, one or two bytes.
-pub(in crate::protocol::decode) fn uuid_as_text(bytes: &[u8]) -> Option<(Uuid, usize)> {
+pub(crate) fn uuid_as_text(bytes: &[u8]) -> Option<(Uuid, usize)> {
     const LEN: usize = 36;
     let lengths: [&[u8]; 4] = [&[LEN as u8 + 1], &[LEN as u8], &[0, LEN as u8], &[]];
     lengths.into_iter().find_map(|length| {

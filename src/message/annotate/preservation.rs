@@ -1,0 +1,84 @@
+//! Checks that a fix keeps every value that was sent, whichever diagnosis proposed it.
+
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::decode::{Edit, EditEffect, EditMap, numbers_in, uuid_as_text};
+use crate::protocol::event::{Role, Section, Value};
+use crate::protocol::wire::BufferId;
+
+/// How far a plausibly miscounted length exceeds the bytes that it could count: it may include
+/// itself and a header.
+const MAX_EXCESS: i64 = 12;
+
+/// Whether `edits` of the `sent` bytes, which give the message `result`, remove or overwrite only
+/// what is no value, is reported, or reappears.
+pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
+    let is_leaf = |&id: &NodeId| result.value(id).is_some() && result.span(id).len > 0;
+    let leaves = Vec::from_iter(result.nodes_in(BufferId::FRAME).filter(is_leaf));
+    EditMap::new(edits).placed().iter().all(|placed| {
+        let edit = placed.edit;
+        let (old, new) = (sent.get(edit.range.clone()).unwrap_or_default(), &*edit.replacement);
+        let leaf =
+            leaves.get(leaves.partition_point(|&id| result.span(id).end() <= placed.range.start));
+        match edit.effect {
+            EditEffect::Consequence | EditEffect::RemovesField(..) => true,
+            _ if old == new || old.is_empty() || is_text_conversion(old, new) => true,
+            _ if new.is_empty() => is_padding(old, sent.get(edit.range.end..).unwrap_or_default()),
+            _ => leaf.is_some_and(|&id| may_overwrite(old, new, result, id)),
+        }
+    })
+}
+
+/// Whether `old` is what writing `new` as text gives, or the newline that `echo` adds.
+fn is_text_conversion(old: &[u8], new: &[u8]) -> bool {
+    match (old, new) {
+        (b"\r\n", b"\n") => true,
+        (_, &[byte]) => old == char::from(byte).to_string().as_bytes(),
+        _ => uuid_as_text(old).is_some_and(|(id, _)| id.as_bytes() == new),
+    }
+}
+
+/// Whether `bytes`, which precede `following`, are zeros, a final newline or an outer frame.
+fn is_padding(bytes: &[u8], following: &[u8]) -> bool {
+    let is_zeros = |bytes: &[u8]| bytes.iter().all(|&byte| byte == 0);
+    let is_outer_frame = |(size, header): (&[u8; 4], &[u8])| {
+        let excess = i64::from(i32::from_be_bytes(*size)) - following.len() as i64;
+        // The outer header may end with a tagged-field count that the inner one lacks.
+        let id = if let [id @ .., 0] = header { id } else { header };
+        let is_repeated = following.get(4..).is_some_and(|inner| inner.starts_with(id));
+        (0..=MAX_EXCESS).contains(&excess) && is_repeated
+    };
+    match following {
+        [] => is_zeros(bytes) || matches!(bytes, b"\n" | b"\r\n"),
+        _ => is_zeros(bytes) || bytes.split_first_chunk().is_some_and(is_outer_frame),
+    }
+}
+
+/// Whether `new`, which starts the leaf `id` of `result`, may replace `old`.
+fn may_overwrite(old: &[u8], new: &[u8], result: &Tree, id: NodeId) -> bool {
+    let Some((node, value)) = result.node(id).zip(result.value(id)) else {
+        return false;
+    };
+    let length = match (node.role, node.section, value) {
+        // The whole message confirms its size, API key and version, and a batch's header its layout.
+        (Role::FrameSize, ..) | (_, Section::Header, Value::Int16(_)) => return true,
+        (_, Section::RecordBatch | Section::Record, _) if node.role != Role::Records => {
+            return true;
+        }
+        (Role::Length { count: length } | Role::Size { bytes: length }, ..) => length as usize,
+        (.., Value::String(content, _) | Value::Bytes(content, _)) => content.len(),
+        (Role::TaggedCount, ..) | (.., Value::Null(_)) => 0,
+        (Role::Encoding, _, Value::Uvarint(size)) => size as usize,
+        (Role::Encoding, ..) => 1,
+        _ => return numbers_in(old).any(|number| numbers_in(new).next() == Some(number)),
+    };
+    // Nothing confirms that a field is empty, so its length may be the end of a value.
+    let highest = match length {
+        0 => 2,
+        _ => result.span(NodeId::ROOT).len as i64 + MAX_EXCESS,
+    };
+    let n_changed = old.iter().zip(new).filter(|(old, new)| old != new).count();
+    let is_one_byte_off = length > 0 && old.len() == new.len() && n_changed == 1;
+    is_one_byte_off
+        || numbers_in(old)
+            .any(|number| (-1..=highest).contains(&number) || number == i64::from(u32::MAX))
+}
