@@ -15,7 +15,7 @@ use crate::support::{
     program::{Run, kafscope},
     random::{Random, api_plans, example_body},
     sweep,
-    vectors::unhex,
+    vectors::{unhex, vectors},
 };
 
 /// Collects the fields of a message at which a mistake can be injected.
@@ -107,6 +107,16 @@ struct Mutant {
     phrases: &'static str,
     at: usize,
     bytes: Vec<u8>,
+}
+
+impl Mutant {
+    fn is_identified_by(&self, repair: &Repair) -> bool {
+        // A zero more or less gives the same bytes anywhere in a run of zeros.
+        let between = &self.bytes[repair.span.at.min(self.at)..repair.span.at.max(self.at)];
+        let is_same_run = self.mistake.starts_with("tags") && between.iter().all(|&byte| byte == 0);
+        self.phrases.split('|').any(|word| repair.message.contains(word))
+            && (between.len() <= 4 || is_same_run)
+    }
 }
 
 /// Replaces `len` bytes at `at` and updates the size prefix.
@@ -241,11 +251,16 @@ fn repair(claim: DecodeAs, bytes: &[u8]) -> (Run, String) {
     (kafscope(&args, &text), format!("{command} {text}"))
 }
 
-/// For each mistake, the examples in which it was injected and causes an error.
-fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Plan, DecodeAs, Mutant)>> {
+/// For each mistake, the `bodies` in which it was injected and causes an error.
+fn detectable_mutants(
+    bodies: impl Iterator<Item = (&'static Plan, Vec<u8>)>,
+) -> BTreeMap<&'static str, Vec<(&'static Plan, DecodeAs, Mutant)>> {
     let mut mutants: BTreeMap<&str, Vec<_>> = BTreeMap::new();
-    for plan in all_api_plans().into_iter().step_by(2) {
-        let (frame, claim) = frame_of(plan, &example_body(plan)).unwrap();
+    for (plan, body) in bodies {
+        let is_valid = |(frame, claim): &(Vec<u8>, _)| leaves(*claim, frame).errors == 0;
+        let Some((frame, claim)) = frame_of(plan, &body).filter(is_valid) else {
+            continue;
+        };
         let mut found = leaves(claim, &frame).found;
         found.retain(|leaf| !matches!(leaf.section, Section::Record | Section::RecordBatch));
         for mutant in inject_mistakes(&frame, &found) {
@@ -260,22 +275,15 @@ fn detectable_mutants() -> BTreeMap<&'static str, Vec<(&'static Plan, DecodeAs, 
 #[test]
 fn every_known_mistake_is_diagnosed_at_its_offset() {
     let sample_len = sweep::size(20, 110);
-    for (mistake, mutants) in detectable_mutants() {
+    let examples = all_api_plans().into_iter().step_by(2).map(|plan| (plan, example_body(plan)));
+    for (mistake, mutants) in detectable_mutants(examples) {
         assert!(mutants.len() >= sample_len, "{mistake}: {} injected", mutants.len());
         let (mut n_first, mut n_diagnosed, mut misses) = (0, 0, Vec::new());
         for idx in 0..sample_len {
             let (plan, claim, mutant) = &mutants[idx * mutants.len() / sample_len];
             let subject = Subject::Message(*claim, Framing::Sized);
             let repairs = diagnose(Catalogue::current(), subject, &mutant.bytes);
-            let identifies = |repair: &Repair| {
-                // A zero more or less gives the same bytes anywhere in a run of zeros.
-                let between =
-                    &mutant.bytes[repair.span.at.min(mutant.at)..repair.span.at.max(mutant.at)];
-                let is_same_run =
-                    mistake.starts_with("tags") && between.iter().all(|&byte| byte == 0);
-                mutant.phrases.split('|').any(|word| repair.message.contains(word))
-                    && (between.len() <= 4 || is_same_run)
-            };
+            let identifies = |repair: &Repair| mutant.is_identified_by(repair);
             n_diagnosed += usize::from(repairs.iter().any(identifies));
             if repairs.first().is_some_and(identifies) {
                 n_first += 1;
@@ -301,6 +309,28 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             misses.join("\n")
         );
     }
+}
+
+/// The values of the vectors are random, so they tell a right reading from a wrong one far less well.
+#[test]
+fn most_mistakes_are_located_among_random_values() {
+    let small = vectors().iter().step_by(5).filter(|vector| vector.body.len() < 300);
+    let mutants = detectable_mutants(small.map(|vector| (vector.plan(), vector.body.clone())));
+    let (sample_len, mut n_located) = (sweep::size(3, 20), 0);
+    for mutants in mutants.values() {
+        for idx in 0..sample_len {
+            let (_, claim, mutant) = &mutants[idx * mutants.len() / sample_len];
+            let repairs = diagnose(
+                Catalogue::current(),
+                Subject::Message(*claim, Framing::Sized),
+                &mutant.bytes,
+            );
+            n_located += usize::from(repairs.first().is_some_and(|it| mutant.is_identified_by(it)));
+        }
+    }
+    let n_injected = sample_len * mutants.len();
+    println!("{n_located} of {n_injected} located");
+    assert!(n_located * 10 >= n_injected * 7);
 }
 
 #[test]
@@ -389,5 +419,6 @@ fn a_damaged_length_byte_is_restored_or_declined() {
         assert!(repairs[0].span.contains(BufferId::FRAME, at), "{context}");
         n_restored += 1;
     }
-    assert!(2 * n_restored > n_damaged, "{n_restored} restored, {n_declined} declined");
+    println!("{n_restored} restored, {n_declined} declined");
+    assert!(4 * n_restored > 3 * n_damaged, "{n_restored} restored, {n_declined} declined");
 }

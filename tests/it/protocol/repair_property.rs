@@ -2,7 +2,7 @@
 //! keep every value that was sent, or decline.
 
 use crate::support::{
-    planted_mistakes::{Kind, Leaf, MISTAKES, Message, plant, real_messages, sized},
+    planted_mistakes::{Kind, Leaf, MISTAKES, Message, Planted, plant, real_messages, sized},
     random::Random,
     sweep,
     vectors::unhex,
@@ -69,8 +69,11 @@ fn a_mistake_in_every_element_is_named() {
 
 #[test]
 fn a_repair_of_one_to_six_faults_keeps_the_values() {
-    let n_planted = sweep::size(2 * MISTAKES.len(), 100);
-    let (recorded, mut random) = (real_messages(), Random(4));
+    let n_per_seed = sweep::size(2 * MISTAKES.len(), 100);
+    let mut randoms = Vec::from_iter(
+        sweep::size(&[4][..], &[4, 70, 71, 72, 73]).iter().map(|&seed| Random(seed)),
+    );
+    let (recorded, n_planted) = (real_messages(), n_per_seed * randoms.len());
     let enlarged = |message: &Message| {
         Some(message.in_production()).filter(|large| large.frame != message.frame)
     };
@@ -79,11 +82,12 @@ fn a_repair_of_one_to_six_faults_keeps_the_values() {
     let mut scores: [Score; 6] = Default::default();
     for (n_faults, score) in (1..).zip(&mut scores) {
         for nth in 0..n_planted {
+            let random = &mut randoms[nth / n_per_seed];
             // Every mistake comes first in turn, once with recorded and once with large values.
             let mut mistakes = vec![MISTAKES[nth / 2 % MISTAKES.len()]];
             mistakes.resize_with(n_faults, || MISTAKES[random.below(MISTAKES.len())]);
             let rewrites = Vec::from_iter(mistakes.iter().map(|mistake| mistake.1));
-            let Some(planted) = plant([&recorded, &large][nth % 2], &mut random, &rewrites) else {
+            let Some(planted) = plant([&recorded, &large][nth % 2], random, &rewrites) else {
                 continue;
             };
             let faults =
@@ -107,6 +111,47 @@ fn a_repair_of_one_to_six_faults_keeps_the_values() {
     );
     assert!(one.n_repaired * 2 >= n_planted, "too few repairs of one fault");
     assert!(n_repaired * 10 >= several.len() * n_planted, "too few repairs of several faults");
+}
+
+/// More elements confirm a reading, and do not elect one.
+#[test]
+fn a_mistake_has_the_same_diagnosis_with_any_number_of_partitions() {
+    let (mut messages, mut random) = (real_messages(), Random(76));
+    messages.retain(|message| message.frame.len() < 400 && message.with_partitions(8).is_some());
+    let counts = regex::Regex::new(r", and likewise in \d+ more places?|\d+").unwrap();
+    let (n_planted, mut differing, mut score) =
+        (sweep::size(18, 180), Vec::new(), Score::default());
+    let mut nth = 0;
+    while nth < n_planted {
+        let (mistake, rewrite, _) = MISTAKES[nth / 2 % MISTAKES.len()];
+        let message = &messages[random.below(messages.len())];
+        let leaves = message.leaves().found;
+        let path = &leaves[random.below(leaves.len())].path;
+        // One byte cannot hold a count of 128.
+        if mistake.starts_with("one-byte") && path.ends_with(&[""]) {
+            continue;
+        }
+        let planted = [2, 8, 32, 128].into_iter().map(|n_partitions| {
+            let grown = message.with_partitions(n_partitions).unwrap_or_else(|| message.clone());
+            if nth % 2 == 0 { grown } else { grown.in_production() }.with_mistake(path, rewrite)
+        });
+        let Some(planted) = planted.collect::<Option<Vec<_>>>() else {
+            continue;
+        };
+        nth += 1;
+        let mut diagnoses = Vec::new();
+        for Planted { broken, sent, .. } in &planted {
+            score.add_repair(broken, sent, mistake);
+            let diagnosis = broken.diagnosis().unwrap_or_default();
+            diagnoses.push(counts.replace_all(&diagnosis, "").into_owned());
+        }
+        if diagnoses.iter().any(|diagnosis| *diagnosis != diagnoses[0]) {
+            differing.push((mistake, path.clone(), diagnoses));
+        }
+    }
+    println!("{} of {n_planted} differ: {differing:#?}\n{score:?}", differing.len());
+    assert!(differing.len() * 10 <= n_planted);
+    assert!(score.n_harmful == 0 && score.n_repaired >= 2 * n_planted);
 }
 
 #[test]

@@ -6,9 +6,12 @@
 use std::fs::File;
 
 use kafscope::{
+    DecodeOptions,
     decode::{DecodeAs, Framing, Subject, diagnose, request, response},
+    decode_bytes,
+    encode::body,
     event::{Descend, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value},
-    schema::{ApiKey, Catalogue},
+    schema::{ApiKey, Catalogue, Direction},
     wire::{BufferId, Span},
 };
 use serde_json::Value as Json;
@@ -185,6 +188,45 @@ impl Message {
         Message { request, ..self.edited(edits) }
     }
 
+    /// The message and its request with `n` partitions for each topic, each with its own offsets.
+    /// `None` if it lists no partitions.
+    pub(crate) fn with_partitions(&self, n: usize) -> Option<Message> {
+        let (api, version) = self.api_and_version();
+        let (direction, options) = match self.claim {
+            DecodeAs::Requests => (Direction::Request, DecodeOptions::new()),
+            _ => (Direction::Response, DecodeOptions::new().response(&api.to_string(), version)),
+        };
+        let json = decode_bytes(&self.frame, &options).unwrap().messages[0].to_json();
+        let mut value = json["value"].clone();
+        repeat_partitions(&mut value, n);
+        let plan = Catalogue::current().api_plan(api, direction, version).unwrap();
+        let [before, after] = [&json["value"], &value].map(|value| body(plan, value).ok());
+        let header = self.frame[4..].strip_suffix(before?.as_slice())?;
+        let request = self.request.clone().map(Message::of_request);
+        let request = request.map(|it| it.with_partitions(n).unwrap_or(it).frame);
+        let frame = sized(&[header, &after?].concat());
+        (value != json["value"]).then_some(Message { claim: self.claim, frame, request })
+    }
+
+    /// The message with `rewrite` made at `path` in every element, if that breaks it.
+    pub(crate) fn with_mistake(&self, path: &[&str], rewrite: Rewrite) -> Option<Planted> {
+        let mut sent = self.leaves().found;
+        let site = sent.iter().filter(|leaf| leaf.path == path);
+        let edits = site.map(|leaf| self.edit(leaf, rewrite)).collect::<Option<Vec<_>>>()?;
+        let leaf = sent.iter().find(|leaf| leaf.path == path)?.clone();
+        if is_integer(&leaf) && edits[0].1.is_empty() {
+            sent.retain(|leaf| leaf.path != path);
+        }
+        let broken = self.edited(edits);
+        broken.leaves().has_errors.then(|| Planted { broken, sent, fields: vec![leaf.name()] })
+    }
+
+    fn edit(&self, leaf: &Leaf, rewrite: Rewrite) -> Option<(Span, Vec<u8>)> {
+        let bytes =
+            (leaf.kind != Kind::Other).then(|| &self.frame[leaf.span.at..leaf.span.end()])?;
+        Some((leaf.span, rewrite(leaf, bytes).filter(|rewritten| rewritten != bytes)?))
+    }
+
     fn growth(&self, leaf: &Leaf) -> Option<usize> {
         const EPOCHS: usize = 417;
         const OFFSETS: usize = 48_213_977_105;
@@ -246,6 +288,34 @@ impl Message {
         let command = format!("decode --repair --show-secrets {flags}");
         let args: Vec<&str> = command.split_whitespace().collect();
         (kafscope(&args, &text), format!("{command} <<< '{text}'"))
+    }
+}
+
+/// Replaces each list of partitions with `n` copies of its first element.
+fn repeat_partitions(value: &mut Json, n: usize) {
+    const NAMES: [&str; 5] =
+        ["Index", "Partition", "PartitionIndex", "PartitionIndexes", "Partitions"];
+    let copy = |first: &Json, partition: usize| {
+        let mut copy = first.clone();
+        for (name, member) in copy.as_object_mut().into_iter().flatten() {
+            match member.as_u64() {
+                Some(_) if NAMES.contains(&name.as_str()) => *member = partition.into(),
+                Some(offset) if name.ends_with("Offset") || name.ends_with("Watermark") => {
+                    *member = (offset + Random(partition as u64).below(200) as u64).into();
+                }
+                _ => {}
+            }
+        }
+        if first.is_number() { partition.into() } else { copy }
+    };
+    for (name, member) in value.as_object_mut().into_iter().flatten() {
+        let first = member.get(0).cloned().unwrap_or_default();
+        let is_index = first.is_number() && NAMES.contains(&name.as_str());
+        if is_index || NAMES.iter().any(|&name| first[name].is_number()) {
+            *member = (0..n).map(|partition| copy(&first, partition)).collect();
+        } else {
+            member.as_array_mut().into_iter().flatten().for_each(|it| repeat_partitions(it, n));
+        }
     }
 }
 
@@ -359,11 +429,7 @@ fn plant_in(message: &Message, random: &mut Random, rewrites: &[Rewrite]) -> Opt
     let mut intact = sent.clone();
     let (mut edits, mut fields) = (Vec::new(), Vec::new());
     for rewrite in rewrites {
-        let edit = |leaf: &Leaf| {
-            let bytes = (leaf.kind != Kind::Other)
-                .then(|| &message.frame[leaf.span.at..leaf.span.end()])?;
-            Some((leaf.span, rewrite(leaf, bytes).filter(|rewritten| rewritten != bytes)?))
-        };
+        let edit = |leaf: &Leaf| message.edit(leaf, *rewrite);
         let candidates: Vec<&Leaf> = intact.iter().filter(|leaf| edit(leaf).is_some()).collect();
         let chosen = (*candidates.get(random.below(candidates.len().max(1)))?).clone();
         let site = intact.iter().filter(|leaf| leaf.path == chosen.path);

@@ -1,0 +1,99 @@
+//! The diagnosis of messages with production values, and of many messages.
+
+use kafscope::schema::Direction::{Request, Response};
+
+use crate::support::{
+    capture_builder::Traffic, payload::hex, planted_mistakes::sized, program::kafscope,
+    vectors::unhex,
+};
+
+/// An array with the topic `orders`, up to its count of partitions.
+const ORDERS: &str = "00000001 0006 6f7264657273";
+
+fn frame(text: &str) -> Vec<u8> {
+    sized(&unhex(&text.replace(' ', "")))
+}
+
+/// The last frame after its repair; `None` if that is declined.
+fn repaired(frames: &[Vec<u8>]) -> Option<Vec<u8>> {
+    let text = Vec::from_iter(frames.iter().map(|frame| hex(frame))).join("\n");
+    let run = kafscope(&["decode", "--repair"], text);
+    (run.status == 0).then(|| unhex(run.stdout.lines().last().unwrap()))
+}
+
+/// An array of `n` elements, each of which is a partition followed by `rest`.
+fn partitions(n: usize, rest: impl Fn(usize) -> String) -> String {
+    format!("{n:08x}{}", String::from_iter((0..n).map(|idx| format!("{idx:08x}{}", rest(idx)))))
+}
+
+fn offset_fetch(version: i16, n_partitions: usize) -> Vec<u8> {
+    let partitions = partitions(n_partitions, |_| String::new());
+    frame(&format!("0009 {version:04x} 0000004d ffff 0001 67 {ORDERS} {partitions}"))
+}
+
+#[test]
+fn an_offset_after_its_metadata_is_not_overwritten_as_a_length() {
+    let commit = |partition: String| {
+        let head = "0008 0002 0000004d ffff 0001 67 00000007 0001 6d ffffffffffffffff";
+        frame(&format!("{head} {ORDERS} 00000001 00000000 {partition}"))
+    };
+    for offset in [3_u64, 200, 4200, 65_540, 1_234_567, 5_000_000_003] {
+        let result = repaired(&[commit(format!("0000 {offset:016x}"))]);
+        assert!(result.is_none_or(|it| it == commit(format!("{offset:016x} 0000"))), "{offset}");
+    }
+}
+
+#[test]
+fn a_short_error_code_does_not_turn_an_empty_string_into_null() {
+    let response = |error: &str| {
+        let partitions = partitions(2, |idx| format!("{:016x} 0000 {error}", 4200 + idx));
+        frame(&format!("0000004d {ORDERS} {partitions}"))
+    };
+    let result = repaired(&[offset_fetch(1, 2), response("00")]);
+    assert!(result.is_none_or(|it| it == response("0000")));
+}
+
+#[test]
+fn the_error_of_one_partition_does_not_become_its_epoch() {
+    for n_partitions in [8, 24, 100] {
+        let response = |epoch: &str| {
+            let partitions = partitions(n_partitions, |idx| match idx {
+                5 => format!("ffffffffffffffff {epoch} 0000 0003"),
+                _ => format!("{:016x} {epoch} 0000 0000", 8120 + idx % 7 * 31),
+            });
+            frame(&format!("0000004d 00000000 {ORDERS} {partitions} 0000"))
+        };
+        let result = repaired(&[offset_fetch(5, n_partitions), response("")]);
+        assert_eq!(result, Some(response("ffffffff")), "{n_partitions}");
+    }
+}
+
+/// Partition 63 is `?` in ASCII.
+#[test]
+fn a_partition_is_not_taken_for_a_text_conversion() {
+    let response = frame(&format!("0000004d {ORDERS} {}", partitions(100, |_| "0000".to_owned())));
+    let args = ["decode", "--response", "--api", "OffsetCommit", "--version", "3"];
+    let text = kafscope(&args, hex(&response)).stdout;
+    assert!(text.contains("is missing ThrottleTimeMs") && !text.contains("ASCII"), "{text}");
+}
+
+#[test]
+fn list_stops_searching_after_many_messages_and_show_does_not() {
+    let mut traffic = Traffic::new();
+    let mut send = |id: usize, body: &str| {
+        let request = frame(&format!("0014 0003 {id:08x} ffff {ORDERS} 00007530"));
+        traffic.send(1, Request, &request);
+        traffic.send(1, Response, &frame(&format!("{id:08x} {body}")));
+    };
+    let (one_mistake, two_mistakes) = (format!("{ORDERS} 0000"), format!("{ORDERS} 0000 abcdef"));
+    send(100, &two_mistakes);
+    (101..1101).for_each(|id| send(id, &one_mistake));
+    send(1101, &two_mistakes);
+    let listed = traffic.json(&["list"]);
+    let last_code =
+        |idx: usize| listed[idx]["problems"].as_array().unwrap().last().unwrap()["code"].clone();
+    assert_eq!([0, 1000, 1001].map(last_code), ["diagnosis", "diagnosis", "bound"]);
+    assert_eq!(listed[1001]["problems"][0]["severity"], "error");
+    let shown = traffic.run(&["show", "--filter", "n == 1002"]).stdout;
+    assert!(shown.contains("is missing ThrottleTimeMs"), "{shown}");
+}
