@@ -1,6 +1,9 @@
 //! Compares commands on broken messages with the same commands on their correct twins.
 
-use std::fs::{self, File};
+use std::{
+    env,
+    fs::{self, File},
+};
 
 use kafscope::{
     encode::{body, request_frame, response_frame},
@@ -82,31 +85,76 @@ fn growth() {
     }
 }
 
+/// Compares a bug in every response with the twins, with ten times the input, and with the binary that
+/// `$BASELINE` names.
 fn repeated_bug() {
-    const N_EXCHANGES: i32 = 10_000;
-    let (catalogue, api) = (Catalogue::current(), METADATA);
-    let plan = catalogue.plan("MetadataRequest", VERSION).unwrap();
-    let request = body(plan, &json!({"Topics": [{"Name": "orders-0"}]})).unwrap();
-    let [twin, broken] = [VERSION, VERSION - 1].map(|layout| {
-        let response = metadata_response(layout, 1);
-        let exchange = |id| {
-            [
-                request_frame(catalogue, api, VERSION, id, Some("shop"), &request),
-                response_frame(catalogue, api, VERSION, id, &response),
-            ]
+    println!(
+        "\nno LeaderEpoch in any response: time relative to the twins, to a tenth and to $BASELINE"
+    );
+    for (name, input, n_exchanges) in [
+        ("list --json, all alike", Input::Capture, 10_000),
+        ("list --json, after a bootstrap", Input::CaptureAfterBootstrap, 1_000),
+        ("decode, a log", Input::Log, 50),
+    ] {
+        let run = |binary: &str, layout, n_exchanges| {
+            let file = input.write(layout, n_exchanges);
+            let command = if input == Input::Log { "decode" } else { "list" };
+            let args = [command, "--json", file.path().to_str().unwrap()];
+            let printed = std::process::Command::new(binary).args(args).output().unwrap().stdout;
+            let is_diagnosed = String::from_utf8_lossy(&printed).contains("\"diagnosis\"");
+            assert_eq!(is_diagnosed, layout != VERSION);
+            measure(3, binary, &args)
         };
-        let file = NamedTempFile::new().unwrap();
-        let path = file.path().to_str().unwrap();
-        traffic::write_exchanges(path, (0..N_EXCHANGES).map(exchange));
-        let args = ["list", "--json", path];
-        let listed = std::process::Command::new(kafscope()).args(args).output().unwrap().stdout;
-        assert_eq!(String::from_utf8_lossy(&listed).contains("LeaderEpoch"), layout != VERSION);
-        measure(3, &kafscope(), &args)
-    });
-    println!("\nlist --json, {N_EXCHANGES} exchanges");
-    report("correct", &twin, &twin);
-    report("no LeaderEpoch in any response", &broken, &twin);
+        let broken = run(&kafscope(), VERSION - 1, n_exchanges);
+        let twins = run(&kafscope(), VERSION, n_exchanges);
+        let tenth = run(&kafscope(), VERSION - 1, n_exchanges / 10);
+        let baseline = env::var("BASELINE").map(|binary| run(&binary, VERSION - 1, n_exchanges));
+        let others = [twins, tenth].into_iter().chain(baseline);
+        let ratios = others.map(|it| format!(" {:>6.2}x", broken.time.div_duration_f64(it.time)));
+        println!(
+            "{}{}",
+            row(&format!("{name}, {n_exchanges}"), &broken),
+            String::from_iter(ratios)
+        );
+    }
     println!();
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Input {
+    Capture,
+    /// The first response has no topics, and also lacks ThrottleTimeMs if the others are broken.
+    CaptureAfterBootstrap,
+    Log,
+}
+
+impl Input {
+    /// Writes Metadata exchanges whose responses have the body of version `layout`.
+    fn write(self, layout: i16, n_exchanges: i32) -> NamedTempFile {
+        let catalogue = Catalogue::current();
+        let plan = catalogue.plan("MetadataRequest", VERSION).unwrap();
+        let request = body(plan, &json!({"Topics": [{"Name": "orders-0"}]})).unwrap();
+        let bootstrap = metadata_response(if layout == VERSION { VERSION } else { 2 }, 0);
+        let usual = metadata_response(layout, 1);
+        let exchanges = (100..100 + n_exchanges).map(|id| {
+            let is_bootstrap = id == 100 && self == Input::CaptureAfterBootstrap;
+            let response = if is_bootstrap { &bootstrap } else { &usual };
+            [
+                request_frame(catalogue, METADATA, VERSION, id, Some("shop"), &request),
+                response_frame(catalogue, METADATA, VERSION, id, response),
+            ]
+        });
+        let file = NamedTempFile::new().unwrap();
+        if self == Input::Log {
+            let frames = exchanges.flatten().zip(["sent", "received"].into_iter().cycle());
+            let lines =
+                frames.map(|(frame, verb)| format!("DEBUG {verb} b'{}'\n", frame.escape_ascii()));
+            fs::write(&file, String::from_iter(lines)).unwrap();
+        } else {
+            traffic::write_exchanges(file.path().to_str().unwrap(), exchanges);
+        }
+        file
+    }
 }
 
 /// A body without LeaderEpoch, with an int16 count of Brokers and an int64 as the first NodeId.
