@@ -134,8 +134,9 @@ fn a_record_length_without_its_high_bits_is_named() {
 fn a_batch_after_surplus_bytes_is_not_taken_for_a_partial_one() {
     let valid = correct(1).bytes();
     for surplus in [&[0, 0, 0, 99][..], &[0xff; 12]] {
-        let text = decode("", &[surplus, &valid].concat());
-        assert!(text.contains(&format!("start with {} bytes", surplus.len())), "{text}");
+        let records = [surplus, &valid].concat();
+        assert_diagnosed(&records, &format!("start with {} bytes", surplus.len()));
+        assert_eq!(decode("--repair", &records), "");
     }
     for surplus in [&[0; 1][..], &[0; 4], &[0; 8]] {
         let cause = format!("start with {} byte", surplus.len());

@@ -74,7 +74,9 @@ impl<S: Sink> Walker<'_, S> {
     #[cold]
     pub(super) fn check_zero_id(&mut self, node: &Node, span: Span) {
         let message = self.message_mut().map(|(name, _)| name);
-        if node.role == Role::TopicId && message.is_some_and(|it| TOPIC_ID_REQUESTS.contains(&it)) {
+        // A record of an internal topic has topic ids too.
+        let is_own = (node.role, node.section) == (Role::TopicId, Section::Request);
+        if is_own && message.is_some_and(|it| TOPIC_ID_REQUESTS.contains(&it)) {
             let message = "the topic id is all zeros, but this version identifies a topic only by \
                            its id, which Metadata returns (KIP-516)";
             self.reject_value_as(Severity::Warning, node, span, message.to_owned());
