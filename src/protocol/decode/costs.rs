@@ -109,6 +109,8 @@ pub(super) const EMPTY_NAME: f64 = 9.0;
 pub(super) const NO_ELEMENTS: f64 = 4.0;
 /// Divided by its position, an element without a count. Together they cost about as much as a count.
 pub(super) const UNCOUNTED_ELEMENT: f64 = 1.5;
+/// A length that is right but for one byte, which takes 8 bits and 2 for its position.
+pub(super) const DAMAGED_BYTE: f64 = 10.0;
 /// Added to the number of tagged fields. Nearly every struct has none.
 pub(super) const TAGGED_FIELDS: f64 = 3.0;
 /// Added to the magnitude of a tagged-field count that should be 0, for its sign and its length.
@@ -145,7 +147,8 @@ pub(super) const STARTED_SHARE: f64 = 0.9;
 
 /// The same count as in the previous element, as with replicas.
 pub(super) const SAME_COUNT: f64 = 0.4;
-/// The same small or large number as in the previous element. Large ones repeat less often.
+/// The same small number as in the previous element, and the same large number or string, which
+/// repeat less often.
 pub(super) const SAME_SMALL_NUMBER: f64 = 0.8;
 pub(super) const SAME_LARGE_NUMBER: f64 = 3.0;
 /// The next partition or key. Most arrays are sorted.
@@ -192,6 +195,8 @@ pub(super) const MARGIN: f64 = 6.0;
 /// The further lead for each bit of deviations beyond one rare mistake, up to [`MARGIN`]. The more
 /// deviations a reading has, the more of its rivals were pruned.
 pub(super) const MARGIN_PER_BIT: f64 = 0.4;
+/// The rivals of a guess are listed within this lag, which is one rare mistake.
+pub(super) const LISTING_MARGIN: f64 = RARE;
 /// Readings with the same values are named together within this lag. It joins a versioned field
 /// with an unusual mistake, but not with a rare one.
 pub(super) const EQUIVALENCE_MARGIN: f64 = 2.2;

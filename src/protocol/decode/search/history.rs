@@ -2,19 +2,22 @@
 //! elements of an array resemble each other.
 
 use super::{
+    anchors::is_identity,
     deviation::{Deviation, Family, Offer},
     layout::{DONE, Layout, Part, Slot, SlotKind},
     step::{Datum, Displacement, Move, Nesting, Step, broker_bit, versions_with},
+    values::Input,
 };
 use crate::protocol::decode::costs::{self, COMMON, UNUSUAL, magnitude};
 use crate::protocol::event::Role;
-use crate::protocol::schema::Quantity;
+use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
 /// The earlier steps that are searched for the previous element.
 const MAX_LOOK_BACK: usize = 96;
 
 /// What a reading has read and assumed before it reaches `slot`.
 pub(super) struct History<'a> {
+    input: &'a Input<'a>,
     layout: &'a Layout,
     steps: &'a [Step],
     step: &'a Step,
@@ -37,7 +40,7 @@ impl<'a> History<'a> {
         steps: &'a [Step],
         step: &'a Step,
         habits: &'a mut Vec<Move>,
-        len: usize,
+        input: &'a Input<'a>,
     ) -> History<'a> {
         habits.clear();
         let mut habit = Some(step);
@@ -48,12 +51,13 @@ impl<'a> History<'a> {
             habit = found.habit.and_then(|id| steps.get(id));
         }
         let id = step.made.next;
-        let is_at_end = step.made.end == len;
+        let is_at_end = step.made.end == input.bytes.len();
         let has_habit = habits.iter().any(|habit| habit.slot == id);
         let is_of_version =
             |habit: &Move| matches!(habit.family, Family::Version | Family::Flexibility);
         let is_other_version = step.versions != 0 && habits.iter().any(is_of_version);
         let mut history = History {
+            input,
             layout,
             steps,
             step,
@@ -266,6 +270,9 @@ impl<'a> History<'a> {
                 made.bits + costs::CHOICE
             };
         }
+        if self.repeats_string(made) {
+            return made.bits.min(costs::SAME_LARGE_NUMBER);
+        }
         let is_integer =
             self.slot.is_leaf() && self.slot.plan().is_some_and(|plan| !plan.has_length());
         let (Some(Datum::Number(number)), true) =
@@ -314,6 +321,21 @@ impl<'a> History<'a> {
             }
             _ => made.bits,
         }
+    }
+
+    /// Whether `made` reads the string of the previous element, in a field that is not its key.
+    fn repeats_string(&self, made: &Move) -> bool {
+        let previous = self.previous.and_then(|previous| previous.made.datum);
+        let (Some(Datum::Bytes(start, end)), Some(Datum::Bytes(from, to))) = (made.datum, previous)
+        else {
+            return false;
+        };
+        let is_attribute =
+            |plan: &FieldPlan| matches!(plan.ty, TypePlan::String) && !is_identity(plan.node.role);
+        self.slot.is_member()
+            && self.slot.plan().is_some_and(is_attribute)
+            && !made.is_absurd
+            && self.input.slice(start, end) == self.input.slice(from, to)
     }
 
     /// Whether the slot refers to a broker, and the message has listed brokers without this `id`.

@@ -46,7 +46,7 @@ impl<'a> Successors<'a> {
     pub(super) fn after(&mut self, steps: &[Step], step: &Step, policy: &impl Policy) -> &[Move] {
         self.moves.clear();
         let (input, layout, slot_id) = (self.input, self.layout, step.made.next);
-        let history = History::new(layout, steps, step, &mut self.habits, input.bytes.len());
+        let history = History::new(layout, steps, step, &mut self.habits, input);
         let start = self.starts.get(step.origin);
         let Some(start) = start.filter(|_| history.total_price() <= costs::MAX_TOTAL_PRICE) else {
             return &[];

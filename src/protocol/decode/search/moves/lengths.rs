@@ -147,7 +147,15 @@ impl Reader<'_> {
                 // No content confirms the end, so the length may as well be the end of a number.
                 Some(declared) if len == 0 && !(-1..=1).contains(&declared) => wrong_bits + UNUSUAL,
                 Some(declared) => {
-                    wrong_bits.min(costs::CHOICE + magnitude(declared.saturating_sub(len)))
+                    let n_damaged = ((declared ^ len) as u32)
+                        .to_be_bytes()
+                        .iter()
+                        .filter(|it| **it != 0)
+                        .count();
+                    let as_damaged = if n_damaged == 1 { costs::DAMAGED_BYTE } else { wrong_bits };
+                    wrong_bits
+                        .min(as_damaged)
+                        .min(costs::CHOICE + magnitude(declared.saturating_sub(len)))
                 }
                 // A number often has a readable byte or two.
                 None if len <= 2 => COMMON,
