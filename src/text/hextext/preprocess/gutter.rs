@@ -174,7 +174,7 @@ fn blank_borders(code: &mut Cow<'_, [u8]>) {
     }
 }
 
-/// Blanks out the dashes of YAML and Swift lists with one number per line: `- 18`.
+/// Blanks out the dashes of YAML and Swift lists with one number per line: `- 18 # note`.
 fn blank_bullets(code: &mut Cow<'_, [u8]>) {
     let mut bullets = Vec::new();
     let mut run = Vec::new();
@@ -184,7 +184,7 @@ fn blank_bullets(code: &mut Cow<'_, [u8]>) {
         let line = slice(code, at..end);
         let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
         let number = line.get(blanks..).and_then(|rest| rest.strip_prefix(b"- "));
-        let number = number.and_then(|rest| rest.split(|byte| *byte == b'<').next());
+        let number = number.and_then(|rest| rest.split(|byte| b"<#".contains(byte)).next());
         match number.map(<[u8]>::trim_ascii) {
             Some(number) if is_element(number) => run.push(at + blanks),
             _ if line.trim_ascii().is_empty() => {}

@@ -3,6 +3,8 @@
 //! The text before a list on its line may give its type. Without a type, only long lists and
 //! prefixed numbers qualify.
 
+use std::collections::HashMap;
+
 use std::ops::Range;
 
 use super::List;
@@ -18,13 +20,23 @@ use crate::text::hextext::{
 /// Adds one candidate made of the lists that contain bytes.
 pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) {
     let mut kept: Vec<(u8, List)> = Vec::new();
+    // A short list is a piece of the bytes if it is introduced like a list of bytes.
+    let lead = |list: &List| list.open.map(|_| context(list, &scan.code).trim_ascii());
+    let certain = lists.iter().filter(|(confidence, list)| *confidence >= 90 && list.elements > 1);
+    let leads: HashMap<_, _> = certain.filter_map(|(it, list)| Some((lead(list)?, *it))).collect();
+    let as_piece = |list: &List| {
+        let lead = lead(list).filter(|lead| list.explicit > 0 || lead.ends_with(b"("))?;
+        leads.get(lead).copied()
+    };
     for (confidence, list) in lists {
+        let confidence = confidence.max(as_piece(&list).unwrap_or(0));
         if list.out_of_range.is_some() {
             found.errors.extend(range_error(&list));
         } else if confidence > 0 {
             kept.push((confidence, list));
         }
     }
+    let is_piece = |list: &List| is_byte_literal(list, &scan.code) || as_piece(list).is_some();
     let confidences = kept.iter().map(|(confidence, _)| *confidence);
     let best = confidences.max().unwrap_or(0);
     let lens = kept.iter().map(|(_, list)| list.part.bytes.len());
@@ -32,11 +44,11 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
     // Next to long lists, a short one is probably an argument or an index.
     kept.retain(|(confidence, list)| {
         let is_short = longest >= 16 && list.part.bytes.len() < 4 && list.explicit == 0;
-        confidence + 20 >= best && (!is_short || is_byte_literal(list, &scan.code))
+        confidence + 20 >= best && (!is_short || is_piece(list))
     });
     // A lone number next to a list is metadata, such as a checksum.
     if longest >= 16 && kept.iter().any(|(_, list)| list.elements > 1) {
-        kept.retain(|(_, list)| list.elements > 1 || is_byte_literal(list, &scan.code));
+        kept.retain(|(_, list)| list.elements > 1 || is_piece(list));
     }
     let Some((_, first)) = kept.first() else {
         return;

@@ -282,7 +282,7 @@ impl ListParser<'_> {
             self.last_end = self.at;
         }
         let confidence = classify::score(&list, self.code);
-        if confidence > 0 || list.n_out_of_range > 0 {
+        if confidence > 0 || list.n_out_of_range > 0 || list.open.is_some() {
             self.lists.push((confidence, list));
         }
     }
