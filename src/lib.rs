@@ -30,7 +30,7 @@
 pub use api::fuzzing;
 pub use api::{
     Confidence, DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions,
-    Paste, Problem, Severity, Trace, Value, decode_bytes, decode_text,
+    Paste, Problem, Reading, Severity, Trace, Value, decode_bytes, decode_text,
 };
 
 mod analysis;

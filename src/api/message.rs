@@ -48,6 +48,16 @@ pub enum Confidence {
     High,
 }
 
+/// One way to read a message whose faults or type are a guess.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Reading {
+    /// How it differs from the other readings. Its wording may change between releases.
+    pub summary: String,
+    /// The message with the type, the diagnosis and the displayed tree of this reading.
+    pub message: Message,
+}
+
 /// How serious a [`Problem`] is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -92,6 +102,18 @@ impl Message {
     pub fn problems(&self) -> Vec<Problem> {
         let problems = self.tree.problems().iter();
         problems.map(|each| self.problem(each)).collect()
+    }
+
+    /// The readings of a guess, likeliest first. There are none if the message is valid or its
+    /// diagnosis is certain.
+    pub fn readings(&self) -> Vec<Reading> {
+        let readings = self.tree.readings().iter().enumerate().map(|(idx, reading)| {
+            let mut tree = self.tree.clone();
+            tree.choose_reading(idx);
+            let kind = reading.ty.as_ref().map_or_else(|| self.kind.clone(), ItemKind::from);
+            Reading { summary: reading.summary.clone(), message: Message { tree, kind } }
+        });
+        readings.collect()
     }
 
     /// The wire bytes, including the size prefix. Masked secrets are `*`, and bytes that are

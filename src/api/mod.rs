@@ -11,5 +11,5 @@ mod trace;
 pub use decode::{DecodeOptions, Paste, decode_bytes, decode_text};
 pub use error::{Error, ErrorKind};
 pub use field::{Field, Value};
-pub use message::{Confidence, Message, Problem, Severity};
+pub use message::{Confidence, Message, Problem, Reading, Severity};
 pub use trace::{Exchange, Filter, OpenOptions, Trace};

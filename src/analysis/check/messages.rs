@@ -182,7 +182,7 @@ impl<'s> Diagnoser<'s> {
         Diagnoser { session, n_left: MAX_DIAGNOSES }
     }
 
-    /// Appends to `detail` the encoding mistakes behind a message's problems, as `show` words them.
+    /// Puts before `detail` the encoding mistakes behind a message's problems, as `show` words them.
     pub(super) fn explain(
         &mut self,
         detail: String,
@@ -196,6 +196,7 @@ impl<'s> Diagnoser<'s> {
         let opened = self.session.open_message(Catalogue::current(), exchange, direction);
         let problems = opened.iter().flat_map(|opened| opened.tree.problems());
         let faults = problems.filter(|entry| entry.problem.code == Code::Diagnosis);
-        faults.fold(detail, |detail, entry| detail + "; " + &entry.problem.message)
+        String::from_iter(faults.map(|entry| format!("fault: {}; ", entry.problem.message)))
+            + &detail
     }
 }

@@ -124,17 +124,27 @@ fn value_text(tree: &Tree, id: NodeId, wording: Wording, truncation: Truncation)
 /// The words that a recovered tree has in place of the value of node `id`.
 pub(crate) fn value_label(tree: &Tree, id: NodeId) -> Option<&'static str> {
     match id {
+        NodeId::ROOT if tree.is_type_guessed() => Some("guessed type"),
         NodeId::ROOT => tree.is_guess().then_some("low confidence"),
+        _ if tree.is_guess() => tree.is_missing(id).then_some("possibly missing"),
         _ => tree.is_missing(id).then_some("missing"),
     }
 }
 
 /// The end of the displayed value of a faulty node, such as ` (expected 200)`; otherwise empty.
 pub(crate) fn fault_note(tree: &Tree, id: NodeId) -> String {
-    match tree.fault(id).filter(|fault| !fault.note.is_empty()) {
-        Some(fault) if tree.hides_any(fault.span) => " (wrong)".to_owned(),
-        Some(fault) => format!(" ({})", fault.note),
-        None => String::new(),
+    let Some(fault) = tree.fault(id).filter(|_| !tree.is_missing(id)) else {
+        return String::new();
+    };
+    let note = match fault.note.as_str() {
+        "" => "",
+        _ if tree.hides_any(fault.span) => "wrong",
+        note => note,
+    };
+    match (tree.is_guess(), note) {
+        (false, "") => String::new(),
+        (false, _) => format!(" ({note})"),
+        (true, _) => format!(" ({})", format!("possibly {note}").trim_end()),
     }
 }
 
@@ -143,6 +153,9 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
     let node = tree.node(id)?;
     if let Some(fault) = tree.fault(id).filter(|fault| !tree.hides_any(fault.span)) {
         return Some(fault.remark.clone());
+    }
+    if id == NodeId::ROOT && tree.is_type_guessed() {
+        return Some("if it is a response, paste its request first".to_owned());
     }
     if id == NodeId::ROOT && tree.is_guess() {
         return Some("this reading is a guess".to_owned());

@@ -151,7 +151,10 @@ impl Object {
                 members
             }
             Object::Group(members) => members_of(members),
-            Object::Problem => PROBLEM_MEMBERS.map(|(name, ty)| (name, Ty::of(ty))).to_vec(),
+            Object::Problem => {
+                let members = PROBLEM_MEMBERS.map(|(name, ty)| (name, Ty::of(ty)));
+                members.into_iter().chain([("confidence", Ty::Text)]).collect()
+            }
             Object::Embedded => vec![
                 ("path", Ty::Text),
                 ("as", Ty::Text),

@@ -162,6 +162,11 @@ pub(in crate::cli) struct ShowArgs {
     #[arg(long, conflicts_with = "json")]
     pub strict: bool,
 
+    /// Use this reading of each message that has so many. A certain diagnosis is reading 1
+    #[arg(long, value_name = "N", conflicts_with = "strict")]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=4))]
+    pub reading: Option<u8>,
+
     /// Show which packet carried each byte, and the TCP segments around the message
     #[arg(long)]
     pub provenance: bool,

@@ -49,8 +49,8 @@ pub(in crate::cli) struct DecodeArgs {
 
     /// Print the repaired bytes as hex, and what changed to standard error
     ///
-    /// Each message is one line. A valid message is printed as it is. One with no known repair, or
-    /// with several equally likely ones, is left out, and the exit status is 1.
+    /// Each message is one line. A valid message is printed as it is. One with no known repair is
+    /// left out, and the exit status is 1. So is a guess, unless --reading chooses it.
     #[arg(long, conflicts_with_all = ["json", "only", "fail_on"])]
     pub repair: bool,
 
@@ -69,6 +69,11 @@ pub(in crate::cli) struct DecodeArgs {
     /// Show a malformed message as a receiver reads it, not as its diagnosis does
     #[arg(long, conflicts_with = "json")]
     pub strict: bool,
+
+    /// Use this reading of each message that has so many. A certain diagnosis is reading 1
+    #[arg(long, value_name = "N", conflicts_with = "strict")]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=4))]
+    pub reading: Option<u8>,
 
     /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]

@@ -54,10 +54,11 @@ fn repair(
     let name = paste_input::name(&args.input);
     let (mut n_items, mut n_printed) = (0, 0);
     let mut has_skipped_bytes = false;
-    let mut print = |item: PasteItem, output: &mut Output| {
+    let mut print = |mut item: PasteItem, output: &mut Output| {
         n_items += 1;
         let label = format!("{name}: message {n_items}");
-        match repaired_bytes(&item, args.show_secrets) {
+        let is_chosen = choose_reading(args, &mut item);
+        match repaired_bytes(&item, is_chosen, args.show_secrets) {
             Ok((bytes, report)) => {
                 for line in report {
                     output.report(&format!("{label}: {line}"));
@@ -96,17 +97,25 @@ fn repair(
 }
 
 /// The bytes to print and the lines that say what changed, or why there are none.
-fn repaired_bytes(item: &PasteItem, shows_secrets: bool) -> Result<(&[u8], Vec<String>), String> {
+fn repaired_bytes(
+    item: &PasteItem,
+    is_chosen: bool,
+    shows_secrets: bool,
+) -> Result<(&[u8], Vec<String>), String> {
     let tree = &item.tree;
     if !item.is_decoded || tree.has_gaps() {
         return Err("no repair is known: the bytes are incomplete or not recognised".to_owned());
     }
-    let (bytes, report, has_secrets) = match (tree.repaired(), tree.buffers().first()) {
+    let repaired = if is_chosen { tree.repaired_as_chosen() } else { tree.repaired() };
+    let (bytes, report, has_secrets) = match (repaired, tree.buffers().first()) {
         (Ok(repaired), _) => {
             (repaired.bytes.as_slice(), repaired.report(!shows_secrets), repaired.has_secrets)
         }
         (Err(valid @ NoRepair::Valid), Some(frame)) => {
             (frame.bytes.as_slice(), vec![valid.to_string()], tree.has_secrets())
+        }
+        (Err(reason), _) if tree.repaired_as_chosen().is_ok() => {
+            return Err(format!("{reason}; --reading N applies a reading that you choose"));
         }
         (Err(reason), _) => return Err(reason.to_string()),
     };
@@ -166,7 +175,13 @@ fn alternative_json(
     })
 }
 
+/// Applies `--reading`, and returns whether the item has that reading.
+fn choose_reading(args: &DecodeArgs, item: &mut PasteItem) -> bool {
+    args.reading.is_some_and(|number| item.choose_reading(usize::from(number) - 1))
+}
+
 fn prepare(args: &DecodeArgs, item: &mut PasteItem) {
+    choose_reading(args, item);
     item.tree.decode_payloads();
     if args.strict {
         item.tree.show_strict();

@@ -89,6 +89,9 @@ fn print_batch(
 ) -> anyhow::Result<()> {
     let (batch, name) = (&stored.batch, name_of(&stored.file.path));
     let mut tree = stored.open().with_payloads();
+    if let Some(number) = args.reading {
+        tree.choose_reading(usize::from(number) - 1);
+    }
     if args.strict {
         tree.show_strict();
     }

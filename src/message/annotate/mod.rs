@@ -2,6 +2,7 @@
 //!
 //! Shared by captures, pastes and messages edited in the TUI.
 
+mod guess;
 mod preservation;
 mod repair;
 
@@ -141,9 +142,11 @@ pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
 pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
     let (mut tree, repairs) = examine_records(topic, bytes);
     if !tree.problems().is_empty() {
-        repair::apply(&mut tree, repairs, &|_, bytes| {
-            let (tree, repairs) = examine_records(topic, bytes.to_vec());
-            (vec![tree], repairs)
+        guess::apply(&mut tree, repairs, || {
+            Box::new(|_, bytes| {
+                let (tree, repairs) = examine_records(topic, bytes.to_vec());
+                (vec![tree], repairs)
+            })
         });
     }
     tree
@@ -218,13 +221,20 @@ pub(crate) fn apply_diagnosis(
     tree: &mut Tree,
 ) {
     let context = group_context(tree);
-    // A fix may add a size prefix, which later steps must expect.
-    let subject = Cell::new(subject);
-    repair::apply(tree, repairs, &|fix, bytes| {
-        let (trees, now) = decode_repaired(catalogue, subject.get(), premises, context, fix, bytes);
-        subject.set(now);
-        let is_final = fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
-        (trees, if is_final { Vec::new() } else { diagnose_given(catalogue, now, premises, bytes) })
+    guess::apply(tree, repairs, || {
+        // A fix may add a size prefix, which later steps must expect.
+        let subject = Cell::new(subject);
+        Box::new(move |fix, bytes| {
+            let (trees, now) =
+                decode_repaired(catalogue, subject.get(), premises, context, fix, bytes);
+            subject.set(now);
+            let is_final =
+                fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
+            (
+                trees,
+                if is_final { Vec::new() } else { diagnose_given(catalogue, now, premises, bytes) },
+            )
+        })
     });
 }
 

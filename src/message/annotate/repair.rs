@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::preservation::keeps_values;
 use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{
-    Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, diagnosis_notes,
+    Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, diagnosis_note,
 };
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::wire::{BufferId, Span};
@@ -29,7 +29,7 @@ const WRONG_CHECKSUM: &str = "the CRC does not match the bytes that it covers; i
 const UPDATED_CHECKSUM: &str = "the CRC was right, and is updated for the new bytes";
 
 /// Decodes and diagnoses the result of a fix: one tree for each message in it.
-pub(super) type Examine<'a> = &'a dyn Fn(&Fix, &[u8]) -> (Vec<Tree>, Vec<Repair>);
+pub(super) type Examine<'a> = dyn Fn(&Fix, &[u8]) -> (Vec<Tree>, Vec<Repair>) + 'a;
 
 /// One fix, and the diagnosis that proposed it. Checksums are corrected without a diagnosis.
 struct Step {
@@ -50,7 +50,7 @@ struct Steps {
 }
 
 /// Adds the diagnosis `repairs` to `tree`, with the resulting faults, recovered tree and repair.
-pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: Examine<'_>) {
+pub(super) fn apply(tree: &mut Tree, repairs: Vec<Repair>, examine: &Examine<'_>) {
     let steps = Steps::take(tree, repairs, examine);
     steps.report(tree);
     let mut repair = steps.repair(tree);
@@ -72,7 +72,7 @@ pub(super) fn report(tree: &mut Tree, repairs: Vec<Repair>) {
 }
 
 impl Steps {
-    fn take(tree: &Tree, repairs: Vec<Repair>, examine: Examine<'_>) -> Steps {
+    fn take(tree: &Tree, repairs: Vec<Repair>, examine: &Examine<'_>) -> Steps {
         let bytes =
             tree.buffers().first().map(|frame| Arc::clone(&frame.bytes)).unwrap_or_default();
         let max_steps = (MAX_DECODED_BYTES / bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
@@ -85,7 +85,7 @@ impl Steps {
             if let [tree] = trees.as_slice()
                 && !keeps_values(&fix.edits, &steps.bytes, tree)
             {
-                fix.doubt.get_or_insert(Doubt::RemovesData);
+                fix.loss.get_or_insert(Doubt::RemovesData);
             }
             let step = Step {
                 has_secrets: trees.iter().any(Tree::has_secrets),
@@ -148,14 +148,13 @@ impl Steps {
             }
             let confidence = doubt_at.map_or(Confidence::High, |_| Confidence::Low);
             tree.set_confidence(confidence, doubt_at.unwrap_or(0));
-            for mut note in diagnosis_notes(repairs, confidence) {
-                // The same mistake in many batches is reported once.
-                if notes.iter().all(|known| known.summary.message != note.summary.message) {
-                    for problem in note.faults.iter_mut().chain([&mut note.summary]) {
-                        problem.span = original(problem.span);
-                    }
-                    notes.push(note);
+            let mut note = diagnosis_note(best, confidence);
+            // The same mistake in many batches is reported once.
+            if notes.iter().all(|known| known.summary.message != note.summary.message) {
+                for problem in note.faults.iter_mut().chain([&mut note.summary]) {
+                    problem.span = original(problem.span);
                 }
+                notes.push(note);
             }
         }
         match (drawable.last().or(self.taken.first()), notes.first()) {
@@ -176,7 +175,8 @@ impl Steps {
             return Err(state);
         }
         let has_secrets = original.has_secrets() || self.taken.iter().any(|step| step.has_secrets);
-        Ok(Repaired { bytes: self.bytes.to_vec(), steps, has_secrets })
+        let doubt = self.taken.iter().find_map(|step| Some((step.fix.doubt?, step.reason())));
+        Ok(Repaired { bytes: self.bytes.to_vec(), steps, has_secrets, doubt })
     }
 
     fn into_recovery(mut self) -> Option<Recovery> {
@@ -192,23 +192,23 @@ impl Step {
         !self.repairs.is_empty() && self.fix.is_drawable()
     }
 
+    fn reason(&self) -> String {
+        self.repairs.first().map_or(WRONG_CHECKSUM, |best| &best.message).to_owned()
+    }
+
     /// The report of this step, or why it may not be part of a repair.
     fn approved(&self) -> Result<RepairStep, NoRepair> {
-        let mut messages = self.repairs.iter().map(|repair| repair.message.clone());
         if self.fix.is_partial {
-            return Err(NoRepair::Unknown(messages.next().unwrap_or_default()));
+            return Err(NoRepair::Unknown(self.reason()));
         }
-        if let Some(doubt) = self.fix.doubt {
-            return Err(NoRepair::Declined(doubt, messages.collect()));
+        if let Some(loss) = self.fix.loss {
+            return Err(NoRepair::Declined(loss, self.reason()));
         }
         let changes = self.fix.edits.iter().filter_map(|edit| {
             let old = self.bytes.get(edit.range.clone())?;
             (old != edit.replacement).then(|| (edit.clone(), old.to_vec()))
         });
-        Ok(RepairStep {
-            reason: messages.next().unwrap_or_else(|| WRONG_CHECKSUM.to_owned()),
-            changes: changes.collect(),
-        })
+        Ok(RepairStep { reason: self.reason(), changes: changes.collect() })
     }
 }
 

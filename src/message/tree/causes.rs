@@ -50,13 +50,13 @@ impl Tree {
 
     /// The problems that do not merely follow from the diagnosis, with their indices.
     pub(crate) fn independent_problems(&self) -> impl Iterator<Item = (usize, &NodeProblem)> {
-        self.problems_except(self.folded())
+        self.problems_except(self.folded()).filter(|(_, it)| !self.is_other_reading(&it.problem))
     }
 
     /// The problems that are summarised as consequences of the diagnosis, if it is confident.
     fn folded(&self) -> &[usize] {
         match self.confidence() {
-            Some(Confidence::High) => &self.causes.consequences,
+            Some(Confidence::High) if !self.choice.shows_strict => &self.causes.consequences,
             _ => &[],
         }
     }

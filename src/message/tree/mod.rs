@@ -8,6 +8,7 @@ mod causes;
 mod compat;
 mod path;
 mod payloads;
+mod readings;
 mod recovered;
 mod repair;
 mod row_fault;
@@ -16,6 +17,7 @@ mod undo;
 
 pub use builder::Builder;
 pub use compat::*;
+pub(crate) use readings::{MAX_READINGS, Reading, ReadingType};
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 pub(crate) use row_fault::RowFault;
@@ -86,7 +88,8 @@ pub struct Tree {
     payloads: payloads::Payloads,
     /// The result of applying the diagnosis, if there was one.
     repair: Option<Arc<Result<Repaired, NoRepair>>>,
-    readings: recovered::Readings,
+    diagnosis: recovered::Diagnosis,
+    choice: readings::Choice,
 }
 
 /// Whether outputs show or mask credentials.

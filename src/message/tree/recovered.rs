@@ -13,7 +13,7 @@ use crate::protocol::wire::BufferId;
 
 /// What a tree knows of its diagnosis and of its other reading.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Readings {
+pub(super) struct Diagnosis {
     notes: Vec<DiagnosisNote>,
     confidence: Option<Confidence>,
     /// With low confidence, the offset from which the fields may be something else.
@@ -38,58 +38,55 @@ pub(crate) struct Recovery {
 impl Tree {
     /// The tree that people see: the recovered one if there is one, or else this one.
     pub(crate) fn shown(&self) -> &Tree {
-        self.recovered().unwrap_or(self)
+        self.shown_reading().and_then(|_| self.recovered()).unwrap_or(self)
     }
 
     /// Like [`Tree::shown`], by value.
     pub(crate) fn into_shown(self) -> Tree {
-        match &self.readings.recovery {
-            Some(recovery) => self.recover(recovery),
-            None => self,
+        match &self.diagnosis.recovery {
+            Some(recovery) if !self.choice.shows_strict => self.recover(recovery),
+            _ => self,
         }
     }
 
     /// The recovered tree of this strict one.
     pub(crate) fn recovered(&self) -> Option<&Tree> {
-        let recovery = self.readings.recovery.as_ref()?;
-        Some(self.readings.recovered.get_or_init(|| Arc::new(self.recover(recovery))))
+        let recovery = self.diagnosis.recovery.as_ref()?;
+        Some(self.diagnosis.recovered.get_or_init(|| Arc::new(self.recover(recovery))))
     }
 
     /// The strict tree, given either reading.
     pub(crate) fn strict(&self) -> &Tree {
-        self.readings.strict.as_deref().unwrap_or(self)
+        self.diagnosis.strict.as_deref().unwrap_or(self)
     }
 
     pub(crate) fn is_recovered(&self) -> bool {
-        self.readings.strict.is_some()
+        self.diagnosis.strict.is_some()
     }
 
-    /// Makes outputs show this strict tree, with all of its errors.
-    pub(crate) fn show_strict(&mut self) {
-        self.readings.recovery = None;
-        self.causes.consequences.clear();
+    pub(super) fn has_recovery(&self) -> bool {
+        self.diagnosis.recovery.is_some()
     }
 
     pub(crate) fn add_diagnosis(&mut self, note: DiagnosisNote) {
         self.add_problem(note.summary.clone());
-        self.readings.notes.push(note);
+        self.diagnosis.notes.push(note);
     }
 
     /// The separate faults that `problem` sums up, if it is a diagnosis of this strict tree.
     pub(crate) fn faults_of(&self, problem: &Problem) -> &[Problem] {
-        let note = self.readings.notes.iter().find(|note| note.summary == *problem);
+        let note = self.diagnosis.notes.iter().find(|note| note.summary == *problem);
         note.map_or(&[], |note| &note.faults)
     }
 
-    /// Whether `problem` lists the guesses that the diagnosis found less likely.
-    pub(crate) fn is_alternative(&self, problem: &Problem) -> bool {
-        let mut notes = self.strict().readings.notes.iter();
-        notes.any(|note| note.faults.is_empty() && note.summary == *problem)
+    /// Whether `problem` is a guess whose tree is not the one that is shown.
+    pub(super) fn is_other_reading(&self, problem: &Problem) -> bool {
+        self.choice.shows_strict && !self.readings().is_empty() && problem.code == Code::Diagnosis
     }
 
     /// How sure the diagnosis is; `None` without one.
     pub(crate) fn confidence(&self) -> Option<Confidence> {
-        self.readings.confidence
+        self.diagnosis.confidence
     }
 
     /// The confidence of `problem`, if it is part of the diagnosis.
@@ -98,27 +95,37 @@ impl Tree {
     }
 
     pub(crate) fn set_confidence(&mut self, confidence: Confidence, doubt_at: usize) {
-        self.readings.confidence = Some(confidence);
-        self.readings.doubt_at = doubt_at;
+        self.diagnosis.confidence = Some(confidence);
+        self.diagnosis.doubt_at = doubt_at;
     }
 
     pub(crate) fn set_recovery(&mut self, recovery: Recovery) {
         if recovery.edited.has_secrets() {
             self.keep_secrets_of(&self.recover(&recovery));
         }
-        self.readings.recovery = Some(Arc::new(recovery));
-        self.readings.recovered.take();
+        self.diagnosis.recovery = Some(Arc::new(recovery));
+        self.diagnosis.recovered.take();
     }
 
     /// What is wrong with node `id` of a recovered tree.
     pub(crate) fn fault(&self, id: NodeId) -> Option<&RowFault> {
-        let idx = self.readings.faults.binary_search_by_key(&id, |(id, _)| *id).ok()?;
-        self.readings.faults.get(idx).map(|(_, fault)| fault)
+        let idx = self.diagnosis.faults.binary_search_by_key(&id, |(id, _)| *id).ok()?;
+        self.diagnosis.faults.get(idx).map(|(_, fault)| fault)
     }
 
     /// The faulty nodes of a recovered tree, in wire order.
     pub(crate) fn faults(&self) -> &[(NodeId, RowFault)] {
-        &self.readings.faults
+        &self.diagnosis.faults
+    }
+
+    /// Whether leaf `id` is exactly the bytes of an error or a fault that no edit corrects, such as a
+    /// wrong CRC.
+    pub(crate) fn is_blamed(&self, id: NodeId) -> bool {
+        let is_cause = |it: &Problem| it.severity == Severity::Error || it.code == Code::Diagnosis;
+        let mut problems = self.problems.iter().map(|found| &found.problem);
+        self.is_recovered()
+            && self.value(id).is_some()
+            && problems.any(|it| it.span.len > 0 && it.span == self.span(id) && is_cause(it))
     }
 
     /// Whether a faulty row blames byte `at` of `buffer`.
@@ -145,7 +152,7 @@ impl Tree {
             && id != NodeId::ROOT
             && spans
                 .find(|span| span.buffer == BufferId::FRAME)
-                .is_some_and(|span| span.at >= self.readings.doubt_at)
+                .is_some_and(|span| span.at >= self.diagnosis.doubt_at)
     }
 
     /// For a recovered tree, the sentence that says where the strict reading fails, and one for each
@@ -168,8 +175,8 @@ impl Tree {
 
     /// Passes a change of this tree on to its other reading.
     pub(super) fn update_other_reading(&mut self, change: impl FnOnce(&mut Tree)) {
-        self.readings.recovered.take();
-        if let Some(strict) = &mut self.readings.strict {
+        self.diagnosis.recovered.take();
+        if let Some(strict) = &mut self.diagnosis.strict {
             change(Arc::make_mut(strict));
         }
     }
@@ -184,8 +191,8 @@ impl Tree {
         tree.notes = self.notes.clone();
         tree.capture_cluster = self.capture_cluster.clone();
         tree.repair = self.repair.clone();
-        tree.readings.confidence = self.readings.confidence;
-        tree.readings.doubt_at = self.readings.doubt_at;
+        tree.diagnosis.confidence = self.diagnosis.confidence;
+        tree.diagnosis.doubt_at = self.diagnosis.doubt_at;
         match self.confidence() {
             Some(Confidence::High) => tree.mask_content_like(self),
             _ => tree.keep_secrets_of(self),
@@ -196,13 +203,13 @@ impl Tree {
         tree.adopt_problems(self);
         tree.decode_payloads_like(self);
         let mut strict = self.clone();
-        strict.readings.recovered.take();
-        tree.readings.strict = Some(Arc::new(strict));
+        strict.diagnosis.recovered.take();
+        tree.diagnosis.strict = Some(Arc::new(strict));
         tree
     }
 
-    /// Copies the problems that decoding does not find. Each fault of the diagnosis becomes an
-    /// error of its row.
+    /// Copies the problems that decoding does not find. Each fault of the diagnosis becomes a
+    /// problem of its row.
     fn adopt_problems(&mut self, strict: &Tree) {
         let problems =
             strict.problems.iter().flat_map(|found| match strict.faults_of(&found.problem) {
@@ -217,8 +224,7 @@ impl Tree {
                     && !self.problems.iter().any(is_taken)
             };
             let (severity, row) = match problem.code {
-                Code::Diagnosis if strict.is_alternative(problem) => (problem.severity, None),
-                Code::Diagnosis => (Severity::Error, self.faults().iter().find(is_row)),
+                Code::Diagnosis => (self.fault_severity(), self.faults().iter().find(is_row)),
                 Code::Orphan => (problem.severity, None),
                 _ => continue,
             };

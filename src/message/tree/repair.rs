@@ -17,6 +17,8 @@ pub(crate) struct Repaired {
     pub steps: Vec<RepairStep>,
     /// Whether the bytes contain a secret before or after any step.
     pub has_secrets: bool,
+    /// Why it is made only if the user chooses its reading, and the explanation that is in doubt.
+    pub doubt: Option<(Doubt, String)>,
 }
 
 /// The repair of one mistake.
@@ -31,15 +33,22 @@ pub(crate) struct RepairStep {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NoRepair {
     Valid,
-    /// The best fix is too doubtful to apply. Holds the possible explanations, the best first.
-    Declined(Doubt, Vec<String>),
+    /// The best fix is too doubtful to apply. Holds its explanation.
+    Declined(Doubt, String),
     /// No complete fix was found. Holds the diagnosis or, without one, the remaining error.
     Unknown(String),
 }
 
 impl Tree {
-    /// The repair that the diagnosis found.
+    /// The repair that the diagnosis found, if it is beyond doubt.
     pub(crate) fn repaired(&self) -> Result<&Repaired, NoRepair> {
+        let repaired = self.repaired_as_chosen()?;
+        let declined = repaired.doubt.clone().map(|(doubt, why)| NoRepair::Declined(doubt, why));
+        declined.map_or(Ok(repaired), Err)
+    }
+
+    /// The repair for a user who has chosen this reading, whatever its confidence.
+    pub(crate) fn repaired_as_chosen(&self) -> Result<&Repaired, NoRepair> {
         match self.repair.as_deref() {
             Some(repair) => repair.as_ref().map_err(NoRepair::clone),
             None => Err(self.unrepaired()),
@@ -125,17 +134,8 @@ impl fmt::Display for NoRepair {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             NoRepair::Valid => f.write_str("no repair is needed"),
-            NoRepair::Declined(doubt, explanations) => {
-                let why = match doubt {
-                    Doubt::Ambiguous => "several repairs are equally good",
-                    Doubt::Implausible => "a repair would only be a guess",
-                    Doubt::GuessedType => "a repair needs the request, or the API and version",
-                    Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
-                    Doubt::InventsValue => "a repair would have to make up the missing value",
-                    Doubt::LostBytes => "a repair would hide that data may have been lost",
-                    Doubt::ContradictsRequest => "a repair would contradict the request",
-                };
-                write!(f, "{why}, so none is made: {}", explanations.join("; or "))
+            NoRepair::Declined(doubt, explanation) => {
+                write!(f, "{doubt}, so none is made: {explanation}")
             }
             NoRepair::Unknown(reason) => write!(f, "no repair is known: {reason}"),
         }

@@ -6,7 +6,9 @@
 use std::{ops::Range, sync::Arc};
 
 use super::{Builder, NodeId, NodeProblem, RowFault, Tree, repair::leading_hex};
-use crate::protocol::decode::{Edit, EditEffect, EditMap, EditSite, PlacedEdit, other_field};
+use crate::protocol::decode::{
+    Edit, EditEffect, EditMap, EditSite, PlacedEdit, numbers_in, other_field,
+};
 use crate::protocol::event::{
     Code, Meaning, Node, Prefix, Problem, Role, Section, Shape, Sink, Value,
 };
@@ -198,7 +200,9 @@ impl<'a> Undo<'a> {
         };
         let fault = RowFault::replaced(edit, written);
         let (value, fault) = match (value, as_sent.zip(integer(value))) {
-            (_, Some((as_sent, expected))) if is_length => {
+            (_, Some((as_sent, expected)))
+                if is_length || !numbers_in(written).any(|it| it == expected) =>
+            {
                 (as_sent, fault.with_note(format!("expected {expected}")))
             }
             (Value::String([], prefix) | Value::Bytes([], prefix), _)
@@ -325,7 +329,7 @@ impl<'a> Undo<'a> {
             tree.problems.push(NodeProblem { problem: Problem { span, ..problem.clone() }, node });
         }
         tree.add_secrets(self.edited.secrets.iter().map(|&span| self.map.span(span)).collect());
-        tree.readings.faults = self.faults;
+        tree.diagnosis.faults = self.faults;
         tree
     }
 }
@@ -367,6 +371,7 @@ fn read_like(value: Value<'_>, bytes: &[u8]) -> Option<Value<'static>> {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let read = match value {
         Value::Int8(_) => cursor.i8().map(Value::Int8),
+        Value::Int16(_) => cursor.i16().map(Value::Int16),
         Value::Int32(_) => cursor.i32().map(Value::Int32),
         Value::Uvarint(_) => cursor.uvarint().map(Value::Uvarint),
         Value::Varint(_) => cursor.varint().map(Value::Varint),
@@ -378,6 +383,7 @@ fn read_like(value: Value<'_>, bytes: &[u8]) -> Option<Value<'static>> {
 fn integer(value: Value<'_>) -> Option<i64> {
     match value {
         Value::Int8(number) => Some(number.into()),
+        Value::Int16(number) => Some(number.into()),
         Value::Int32(number) | Value::Varint(number) => Some(number.into()),
         Value::Uvarint(number) => Some(number.into()),
         _ => None,

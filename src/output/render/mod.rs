@@ -28,7 +28,7 @@ pub use message::{
 };
 pub(crate) use message::{
     EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, number_line,
-    problem_label, receiver_lines,
+    problem_label, reading_lines, receiver_lines,
 };
 pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{

@@ -191,6 +191,8 @@ pub(crate) struct LayoutMatch {
     pub penalty: u32,
     /// Whether there is enough text to distinguish layouts.
     pub has_text: bool,
+    /// Whether there is a topic id, which newer versions have in place of text.
+    pub has_random_id: bool,
     /// Whether the bytes end inside a field of record batches.
     pub ends_in_records: bool,
     /// Whether bytes remain after the last field.
@@ -223,7 +225,7 @@ impl LayoutMatch {
         const MAX_TRUNCATED_FIELD: i64 = 300;
         let outcome = interpretation.walk(bytes);
         let ends_in_records = outcome.ending == Ending::Truncated
-            && outcome.declared.is_some()
+            && outcome.ends_at_records
             && bytes.get(outcome.at..).is_some_and(looks_like_records);
         let is_short = outcome.declared.unwrap_or(0) <= MAX_TRUNCATED_FIELD;
         LayoutMatch {
@@ -236,6 +238,7 @@ impl LayoutMatch {
             penalty: outcome.penalty(),
             has_text: outcome.text >= limits::MIN_TEXT_EVIDENCE
                 && outcome.implausibility as usize <= outcome.text,
+            has_random_id: outcome.has_random_id,
             ends_in_records,
             has_trailing_bytes: outcome.ending == Ending::Trailing,
         }

@@ -27,10 +27,10 @@ pub use compat::*;
 pub(crate) use diagnosis::costed_readings;
 pub(crate) use diagnosis::{
     Confidence, DiagnosisNote, Doubt, Fix, Premises, diagnose_given, diagnose_records,
-    diagnosis_notes,
+    diagnosis_note, differences,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
-pub(crate) use diagnosis::{ResponseGuess, diagnose_guess, guess_response};
+pub(crate) use diagnosis::{ResponseGuess, guess_response, of_guessed_type};
 pub(crate) use edit::{Edit, EditEffect, EditSite};
 pub(crate) use edit_map::{EditMap, PlacedEdit};
 pub(crate) use form::numbers_in;
@@ -49,3 +49,4 @@ pub(crate) use message::{
     topic_log,
 };
 pub(crate) use search::{Anchors, uuid_as_text};
+pub(crate) use trial::is_plausible_value;

@@ -22,6 +22,15 @@ pub(crate) struct EarlierRequest {
 }
 
 impl EarlierRequest {
+    pub(crate) fn unanswered(self) -> EarlierRequest {
+        EarlierRequest { is_answered: false, ..self }
+    }
+
+    /// Whether it has this correlation id.
+    pub(crate) fn has_id(&self, id: i32) -> bool {
+        self.content.get(4..8) == Some(&id.to_be_bytes())
+    }
+
     /// The last requests among `items`, in order.
     pub(crate) fn among<'a>(items: impl DoubleEndedIterator<Item = DecodedItem<'a>>) -> Vec<Self> {
         let mut answered = HashSet::new();

@@ -23,6 +23,12 @@ pub(super) const EXACT_MARGIN: f32 = 16.0;
 /// The evidence that tells a layout from the many others that fit the same numbers.
 pub(super) const READABLE_STRINGS: &str = "readable strings";
 
+/// The evidence that records are where the layout has them.
+pub(super) const VALID_CHECKSUM: &str = "a valid checksum";
+
+/// The evidence that a response has the type of the request before it.
+pub(super) const PRECEDING_REQUEST: &str = "the preceding request";
+
 /// The evidence that a diagnosis explains the errors of a reading.
 pub(super) const KNOWN_MISTAKE: &str = "a known encoding mistake";
 
@@ -174,6 +180,8 @@ impl<'a> Evidence<'a> {
             true => 0.25,
             false => 1.0,
         };
+        // Many protocols send a JSON document behind its length, and no name is one.
+        let weight = if matches!(text, [b'{', .., b'}']) { weight / 4.0 } else { weight };
         let bits = weight * string_bits(text, prefix);
         self.score.add(bits, READABLE_STRINGS);
     }
@@ -182,7 +190,7 @@ impl<'a> Evidence<'a> {
         match node.role {
             _ if number == 0 => {}
             Role::Checksum { computed } if computed == Some(number as u32) => {
-                self.score.add(32.0, "a valid checksum");
+                self.score.add(32.0, VALID_CHECKSUM);
             }
             Role::Checksum { .. } | Role::Length { .. } | Role::TaggedCount => {}
             // If a size was taken for the correlation id, the real one reads as a throttle time.

@@ -5,18 +5,17 @@
 
 use super::{
     evidence::{
-        CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, READABLE_STRINGS, Score, is_text,
-        small_number_bits,
+        CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, PRECEDING_REQUEST, READABLE_STRINGS,
+        Score, is_text, small_number_bits,
     },
     label::{LABEL, Label},
     raw_evidence::{
-        KNOWN_VERSION, SIGNATURE, add_request_header, header_offset, int16, int32,
-        is_size_prefixed, token_score,
+        KNOWN_VERSION, add_request_header, header_offset, int16, int32, is_size_prefixed,
     },
     reading::{Reading, Scored},
     record_evidence::{records_score, value_score},
-    settle::{Facts, Surroundings},
-    signatures,
+    self_evident::{as_token, by_signature},
+    settle::{Facts, Surroundings, has_size},
 };
 use crate::protocol::decode::{
     COMMON_APIS, Coverage, DecodeAs, Doubt, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
@@ -24,19 +23,13 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::DynSink;
 use crate::protocol::payload::{ContentFormat, named_content};
-use crate::protocol::records::{Codec, decompressed};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
-use crate::source::log_segment::Segment;
-use crate::traffic::capture::Format;
 
 /// Zeros appended to truncated bytes, so that the decoder accepts their array counts.
 const PADDING: usize = 512;
 
 /// Bytes that a guessed layout must decode to be scored at all, unless it matches exactly.
 const MIN_PARTIAL_BYTES: usize = 12;
-
-/// Bytes that are decompressed to see what a block contains.
-pub(super) const MAX_PROBE_BYTES: usize = 1 << 20;
 
 /// The difference in score below which two readings are equally plausible.
 const EQUAL_MARGIN: f32 = 5.0;
@@ -47,6 +40,7 @@ const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
     end: 8,
     penalty: 0,
     has_text: false,
+    has_random_id: false,
     ends_in_records: false,
     has_trailing_bytes: false,
 };
@@ -65,10 +59,8 @@ pub(super) fn rank_readings(
         padded: [bytes, &[0; PADDING]].concat(),
         label,
         surroundings,
-        found: Vec::new(),
+        found: [by_signature(bytes), as_token(bytes, surroundings.has_raw_tokens)].concat(),
     };
-    ranking.signatures();
-    ranking.sasl_tokens();
     if let Some(score) = records_score(bytes) {
         ranking.push(Reading::Records, score);
     }
@@ -108,48 +100,6 @@ struct Ranking<'a> {
 impl Ranking<'_> {
     fn push(&mut self, reading: Reading, score: Score) {
         self.found.push(Scored { reading, score });
-    }
-
-    fn signatures(&mut self) {
-        let bytes = self.bytes;
-        let signature = || Score::of(SIGNATURE, "its signature");
-        if bytes == [0; 4] {
-            self.push(Reading::EmptyFrame, Score::of(CONVINCING, "a size of 0"));
-        }
-        if let Some(name) = signatures::foreign(bytes) {
-            self.push(Reading::Foreign(name), signature());
-        }
-        let codec = signatures::codec(bytes);
-        let content = decompressed(codec.unwrap_or(Codec::Snappy), bytes, MAX_PROBE_BYTES);
-        match codec {
-            Some(_) if Format::detect(&content).is_some() => {
-                self.push(Reading::Foreign("compressed packet capture"), signature());
-            }
-            Some(codec) => self.push(Reading::Compressed(codec), signature()),
-            None if Segment::starts_with_valid_batch(&content) => {
-                let score = Score::of(SIGNATURE, "a valid checksum");
-                self.push(Reading::Compressed(Codec::Snappy), score);
-            }
-            None => {}
-        }
-    }
-
-    fn sasl_tokens(&mut self) {
-        let bytes = self.bytes;
-        if let Some(score) = token_score(bytes) {
-            self.push(Reading::SaslToken(Framing::Bare), score);
-        }
-        let Some(([0, 0, _, _], token)) = bytes.split_first_chunk() else {
-            return;
-        };
-        let is_expected = self.surroundings.has_raw_tokens;
-        let expected = is_expected.then(|| Score::of(CONVINCING, "SaslHandshake version 0"));
-        if let Some(mut score) = token_score(token).or(expected) {
-            score.add_size_prefix(bytes, false);
-            // A token with a wrong size must still be masked.
-            score.bits = score.bits.max(CONVINCING + 1.0);
-            self.push(Reading::SaslToken(Framing::Sized), score);
-        }
     }
 
     fn responses(&mut self) {
@@ -192,16 +142,23 @@ impl Ranking<'_> {
             score.bits = score.bits.max(0.0);
             score.add(40.0, "the correlation id of an earlier request");
         } else {
-            let guess_cost = 8.0 + self.guess_cost(matched, Some(api));
+            let guess_cost = 8.0 + self.guess_cost(start, matched, Some(api));
             match (is_named_frame, is_named) {
                 // Implausible values then only order the versions.
                 (true, _) => score.bits = score.bits.max(score.bits / 8.0),
                 (_, true) => score.bits -= guess_cost.min(20.0),
                 _ => score.bits -= guess_cost,
             }
+            // Few brokers still have the versions that Kafka 4.0 removed.
+            let is_removed = catalogue
+                .api(api, Direction::Response)
+                .is_some_and(|it| !it.valid.contains(version));
+            if is_removed && matched.coverage == Coverage::Truncated {
+                score.bits -= 2.0;
+            }
             if is_expected {
                 let is_exact = matched.coverage == Coverage::Exact;
-                score.add(if is_exact { 32.0 } else { 16.0 }, "the preceding request");
+                score.add(if is_exact { 32.0 } else { 16.0 }, PRECEDING_REQUEST);
             }
             // A broker rejects an unknown ApiVersions version in the layout of version 0 (KIP-511).
             if (api, version, content.get(4..6)) == (ApiKey::API_VERSIONS, 0, Some(&[0, 35])) {
@@ -257,7 +214,7 @@ impl Ranking<'_> {
                 let mut score = self.layout_score(0, matched, api, |bytes, sink| {
                     structure(plan, lead, bytes, sink);
                 });
-                score.bits -= cost + self.guess_cost(matched, api);
+                score.bits -= cost + self.guess_cost(0, matched, api);
                 // Neither its start nor its end confirms a partial body, so a rare one needs more.
                 let is_rare = api.is_some_and(|api| !COMMON_APIS.contains(&api));
                 if is_rare && matched.coverage != Coverage::Exact {
@@ -311,6 +268,21 @@ impl Ranking<'_> {
         self.label.add_evidence(&mut score, Some(Direction::Request), api.name(), version);
         if self.surroundings.is_in_stream {
             score.add(16.0, "the adjacent frames");
+        }
+
+        // A cut response with a low correlation id starts like Produce, up to its first topic.
+        let has_body = score.reasons.contains(&READABLE_STRINGS) || matched.has_random_id;
+        let is_response = |found: &Scored| {
+            found.reading.message().is_some() && found.score.coverage == Coverage::Truncated
+        };
+        if api == ApiKey::PRODUCE
+            && !has_body
+            && self.is_cut(start)
+            && let Some(response) = self.best(is_response)
+            && response >= CONVINCING.max(score.bits - EXACT_MARGIN)
+        {
+            score.bits = score.bits.min(response - 1.0);
+            return self.push(Reading::Request(framing), score);
         }
 
         // A diagnosis makes the request convincing, and more so with a known key after a size.
@@ -433,15 +405,33 @@ impl Ranking<'_> {
         }
         let mut score = evidence.finish(matched.coverage);
         score.bits -= matched.penalty as f32;
+        if matched.has_random_id && matched.coverage == Coverage::Truncated {
+            score.add(12.0, "a topic id");
+        }
         if matched.ends_in_records {
             score.add(16.0, "a plausible batch header");
         }
         score
     }
 
+    /// Whether more bytes follow a message whose header is at `start`, as dots or its size say. Then
+    /// no layout ends with the pasted ones.
+    fn is_cut(&self, start: usize) -> bool {
+        let n_missing =
+            int32(self.bytes, 0).map(|size| i64::from(size) + 4 - self.bytes.len() as i64);
+        match start {
+            _ if n_missing == Some(0) => false,
+            _ if self.surroundings.ends_at_gap => true,
+            0 => false,
+            // A correlation id and a throttle time of 0 look the same.
+            _ if int32(self.bytes, start) == Some(0) => false,
+            _ => n_missing.is_some_and(|n_missing| (1..1 << 24).contains(&n_missing)),
+        }
+    }
+
     /// The cost of a layout that nothing in the bytes names. Many layouts match the start of any
     /// input, and rare APIs lose ties.
-    fn guess_cost(&self, matched: LayoutMatch, api: Option<ApiKey>) -> f32 {
+    fn guess_cost(&self, start: usize, matched: LayoutMatch, api: Option<ApiKey>) -> f32 {
         let rank = |api: ApiKey| COMMON_APIS.iter().position(|&key| key == api);
         let rarity = match api.map(rank) {
             Some(Some(rank)) => rank as f32 / 64.0,
@@ -450,8 +440,12 @@ impl Ranking<'_> {
         };
         rarity
             + match matched.coverage {
+                // A size that is nearly right is a slip of the encoder.
+                Coverage::Exact if self.is_cut(start) && !has_size(self.bytes) => {
+                    2.0 * EXACT_MARGIN
+                }
                 Coverage::Exact => 0.0,
-                Coverage::Truncated if self.surroundings.ends_at_gap => 2.0,
+                Coverage::Truncated if self.is_cut(start) => 2.0,
                 Coverage::Truncated => 12.0,
                 Coverage::Malformed => 32.0,
             }
@@ -472,9 +466,11 @@ fn is_often_pasted(name: &str) -> bool {
 }
 
 /// Whether a guessed layout could become convincing. Scoring costs far more than a trial decode, and
-/// a partial match needs text, records or the API keys of ApiVersions.
+/// a partial match needs text, a topic id, records or the API keys of ApiVersions.
 fn is_worth_scoring(matched: LayoutMatch, api: Option<ApiKey>) -> bool {
-    let has_evidence =
-        matched.has_text || matched.ends_in_records || api == Some(ApiKey::API_VERSIONS);
+    let has_evidence = matched.has_text
+        || matched.has_random_id
+        || matched.ends_in_records
+        || api == Some(ApiKey::API_VERSIONS);
     matched.coverage == Coverage::Exact || has_evidence && matched.end >= MIN_PARTIAL_BYTES
 }

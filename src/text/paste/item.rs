@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::{error::PasteError, verdict::Verdict};
 use crate::message::annotate::records_tree;
-use crate::message::tree::{Builder, Tree};
-use crate::protocol::decode::{Decoded, undecoded};
+use crate::message::tree::{Builder, ReadingType, Tree};
+use crate::protocol::decode::{Confidence, Decoded, undecoded};
 use crate::protocol::schema::Plan;
 use crate::text::hextext::LineColumn;
 
@@ -65,7 +65,7 @@ pub(crate) struct PasteItem {
 }
 
 /// What an item was decoded as.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum ItemKind {
     /// A request or response, with its header fields.
     Message(Decoded),
@@ -77,6 +77,15 @@ pub(crate) enum ItemKind {
     Records,
     /// The named content of a bytes field, or undecoded bytes with a label such as `HTTP`.
     Content(&'static str),
+}
+
+impl From<&ReadingType> for ItemKind {
+    fn from(ty: &ReadingType) -> ItemKind {
+        match ty {
+            ReadingType::Message(header) => ItemKind::Message(header.clone()),
+            ReadingType::Structure(plan) => ItemKind::Structure(plan),
+        }
+    }
 }
 
 impl PasteItem {
@@ -104,6 +113,31 @@ impl PasteItem {
             self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
             self.tree.set_secrecy(secrecy);
             self.tree.set_topic(Some(topic));
+        }
+    }
+
+    pub(super) fn set_type_guessed(&mut self) {
+        self.tree.set_type_guessed();
+        if let Some(verdict) = &mut self.verdict {
+            verdict.confidence = Confidence::Low.name();
+        }
+    }
+
+    /// Turns the item into its reading `idx`. Returns false if there are not so many.
+    pub(crate) fn choose_reading(&mut self, idx: usize) -> bool {
+        let is_chosen = self.tree.choose_reading(idx);
+        if let Some(ty) = self.tree.reading_type() {
+            self.kind = ty.into();
+        }
+        is_chosen
+    }
+
+    /// The type of the item as one of several readings, if it can be one.
+    pub(super) fn reading_type(&self) -> Option<ReadingType> {
+        match &self.kind {
+            ItemKind::Message(header) => Some(ReadingType::Message(header.clone())),
+            ItemKind::Structure(plan) => Some(ReadingType::Structure(plan)),
+            _ => None,
         }
     }
 

@@ -2,32 +2,30 @@
 //! as its best reading.
 
 use super::{
+    confidence::{is_guess, is_unsupported_produce, rests_on_guess},
     earlier::EarlierRequest,
-    evidence::{KNOWN_MISTAKE, POSSIBLE},
+    evidence::KNOWN_MISTAKE,
+    frame::{FrameDecoder, Message, undecoded},
     identify::rank_readings,
-    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
+    item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
     label::{LABEL, noted_response},
     lone_response::{guess_api, guess_version, resembles_response},
     options::DecodeMode,
     pairing::{LookAhead, Request, Requests, may_be_unmatched_response, response_ids},
-    raw_evidence::{SIGNATURE, first_credential, is_size_prefixed},
+    raw_evidence::{SIGNATURE, is_size_prefixed},
     reading::{Reading, Scored},
     salvage::salvage_batches,
     settle::Surroundings,
     signatures::Printable,
-    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
-    structure::{decode_content, decode_records},
     verdict::{Verdict, is_suggested, paired_response, winner},
 };
-use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
-use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
-    Subject, diagnose_given, diagnose_guess, sasl_token, split_messages,
+    split_messages,
 };
-use crate::protocol::event::{self, Code, Context, Problem, Role, Severity};
+use crate::protocol::event::{self, Code, Problem, Role, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::Span;
 use crate::text::hextext::Part;
 
 /// Maximum number of items per input that are diagnosed, and that are tried against every layout.
@@ -37,11 +35,7 @@ const MAX_DIAGNOSED: usize = 1000;
 /// Maximum number of responses per input whose type is searched for.
 const MAX_GUESSED: usize = 32;
 
-/// The closest readings of unrecognised bytes that are searched for secrets.
-const MAX_SEARCHED_FOR_SECRETS: usize = 8;
-
 /// Labels of undecoded items. They appear as `name` in the JSON output.
-const EMPTY_FRAME: &str = "empty frame";
 const AROUND_BATCHES: &str = "bytes outside a batch";
 const POSSIBLE_RESPONSE: &str = "possibly a response";
 const UNRECOGNISED: &str = "not recognised as Kafka";
@@ -49,6 +43,7 @@ const UNRECOGNISED: &str = "not recognised as Kafka";
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
 pub(super) struct MessageDecoder<'a> {
     catalogue: &'static Catalogue,
+    frames: FrameDecoder,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
     /// The API of responses, if the caller gave it without a version.
@@ -73,6 +68,7 @@ impl MessageDecoder<'_> {
         };
         MessageDecoder {
             catalogue,
+            frames: FrameDecoder { catalogue },
             claim,
             api,
             correlator: PasteCorrelator::new(catalogue),
@@ -88,7 +84,7 @@ impl MessageDecoder<'_> {
     /// Matches later responses with `request`, as if it had just been decoded.
     pub(super) fn recall(&mut self, request: &EarlierRequest) {
         let source = SourceMap::new(Vec::new());
-        let mut item = self.item(Reading::Request(Framing::Bare), &request.content, &source);
+        let mut item = self.frames.item(Reading::Request(Framing::Bare), &request.content, &source);
         self.correlator.expect_response(&request.content);
         self.requests.add(&mut item, Framing::Bare, None, None);
         let Some(header) = item.header() else {
@@ -139,12 +135,12 @@ impl MessageDecoder<'_> {
         let mut message = (frame.claim, frame.framing);
         let request = self.request_of(frame, bytes, chunk);
         let context = request.as_ref().map(|request| request.context).unwrap_or_default();
-        let mut item = self.message(message, context, bytes, source);
+        let mut item = self.frames.message(message, context, bytes, source);
         let mut hints = Vec::new();
-        let mut is_layout_guessed = false;
+        let mut ranking = Vec::new();
         let is_trial = visitor.purpose() == Purpose::Trial;
         if frame.known == Identification::EmptyToken {
-            item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
+            item = self.frames.item(Reading::SaslToken(Framing::Sized), bytes, source);
         } else if self.claim.is_some() {
             // SASL tokens are sent where a request is expected, and must be masked.
             let ranking = item.tree.has_errors().then(|| {
@@ -154,7 +150,7 @@ impl MessageDecoder<'_> {
             if let Some(best) = ranking.as_deref().and_then(winner)
                 && matches!(best.reading, Reading::SaslToken(_))
             {
-                item = self.item(best.reading, bytes, source);
+                item = self.frames.item(best.reading, bytes, source);
             }
         } else if !is_certain(frame, &item) {
             self.n_ranked += 1;
@@ -162,33 +158,27 @@ impl MessageDecoder<'_> {
             let mut surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
             // Other layouts could then only be alternatives.
             surroundings.may_search &= !(is_trial && surroundings.identify(self.catalogue, bytes));
-            let mut ranking = rank_readings(self.catalogue, bytes, surroundings);
+            ranking = rank_readings(self.catalogue, bytes, surroundings);
             if let Some(api) = self.api {
                 guess_version(self.catalogue, api, bytes, may_search, &mut ranking);
-            } else if winner(&ranking).is_none()
-&& self.n_guessed < MAX_GUESSED
-&& resembles_response(bytes)
-// A wrong guess would show the secret.
-&& self.first_secret(&ranking, bytes, source).is_none()
-            {
+            } else if winner(&ranking).is_none() && self.may_guess(&ranking, bytes, source) {
                 self.n_guessed += 1;
                 guess_api(self.catalogue, bytes, &mut ranking);
             }
             let is_searched = ranking.first().is_some_and(is_suggested);
-            is_layout_guessed = is_searched
-                || self.previous_request.is_none()
-                    && winner(&ranking).is_some_and(is_partial_guess);
             let reading = winner(&ranking).map(|best| best.reading);
             item = match reading {
-                Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
+                Some(Reading::Foreign(name)) => {
+                    self.frames.unrecognised(name, &ranking, bytes, source)
+                }
                 Some(Reading::Response { is_paired: true, .. }) => item,
-                Some(reading) => self.item(reading, bytes, source),
+                Some(reading) => self.frames.item(reading, bytes, source),
                 None if is_searched => {
-                    self.unrecognised(POSSIBLE_RESPONSE, &ranking, bytes, source)
+                    self.frames.unrecognised(POSSIBLE_RESPONSE, &ranking, bytes, source)
                 }
                 None => {
                     let label = Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name());
-                    self.unrecognised(label, &ranking, bytes, source)
+                    self.frames.unrecognised(label, &ranking, bytes, source)
                 }
             };
             if reading.is_none_or(|reading| may_be_unmatched_response(reading, &item)) {
@@ -200,7 +190,7 @@ impl MessageDecoder<'_> {
             }
             let mut verdict = Verdict::new(&ranking);
             if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item, bytes)) {
-                let secret_at = self.first_secret(&ranking, bytes, source);
+                let secret_at = self.frames.first_secret(&ranking, bytes, source);
                 let around = |bytes: &[u8], at| {
                     let secret_at =
                         secret_at.map(|secret| secret.saturating_sub(at).min(bytes.len()));
@@ -222,6 +212,9 @@ impl MessageDecoder<'_> {
             }
             hints = verdict.hints(reading, &item.tree, visitor.type_advice());
             item.verdict = Some(verdict);
+            if is_guess(&ranking) {
+                item.set_type_guessed();
+            }
         } else if let DecodeAs::Responses { api, .. } = frame.claim {
             hints.push(paired_response(api));
         }
@@ -234,7 +227,15 @@ impl MessageDecoder<'_> {
                 request.as_ref().filter(|_| is_api_confirmed).map(|request| request.anchors());
             let premises =
                 Premises { is_api_confirmed, request: anchors.as_ref(), ..Premises::default() };
-            self.diagnose(message, premises, is_layout_guessed, bytes, &mut item.tree);
+            self.diagnose(message, premises, bytes, &mut item);
+            if rests_on_guess(&ranking, &item.tree) {
+                item.set_type_guessed();
+            }
+        }
+        if !is_trial && item.tree.is_type_guessed() {
+            let diagnoses = !ends_at_gap && self.n_malformed <= MAX_GUESSED;
+            let awaited = self.requests.awaited(chunk.way);
+            self.frames.add_rival_types(&mut item, &ranking, bytes, diagnoses, awaited);
         }
         let request = item.header();
         let request = request.filter(|header| header.direction == Direction::Request);
@@ -248,10 +249,17 @@ impl MessageDecoder<'_> {
         Ok(())
     }
 
+    /// Whether to search for the type of a malformed response. A wrong guess would show a secret.
+    fn may_guess(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> bool {
+        self.n_guessed < MAX_GUESSED
+            && resembles_response(bytes)
+            && self.frames.first_secret(ranking, bytes, source).is_none()
+    }
+
     /// The earlier request that has the correlation id of `frame`.
     fn request_of(&self, frame: &IdentifiedMessage, bytes: &[u8], chunk: &Part) -> Option<Request> {
-        let (DecodeAs::Responses { api, .. }, Identification::Paired) = (frame.claim, &frame.known)
-        else {
+        let is_paired = frame.known == Identification::Paired || self.claim.is_some();
+        let (DecodeAs::Responses { api, .. }, true) = (frame.claim, is_paired) else {
             return None;
         };
         let mut ids = response_ids(frame.framing, bytes).into_iter().flatten();
@@ -296,108 +304,29 @@ impl MessageDecoder<'_> {
         }
     }
 
-    /// Decodes `bytes` as `reading`, without diagnosing them.
-    fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
-        let content = |name| decode_content(name, bytes.to_vec(), source.clone());
-        let message = |message| self.message(message, Context::default(), bytes, source);
-        let mut item = match reading {
-            Reading::Request(framing) => message((DecodeAs::Requests, framing)),
-            Reading::Response { api, version, framing, .. } => {
-                message((DecodeAs::Responses { api, version }, framing))
-            }
-            Reading::Structure(plan, lead) => {
-                let tree = decode_plan(plan, lead, bytes);
-                PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
-            }
-            Reading::Content(name) => content(name),
-            Reading::Records => decode_records(bytes.to_vec(), source.clone()),
-            Reading::SaslToken(Framing::Bare) => content("SaslToken"),
-            Reading::SaslToken(framing) => {
-                let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-                    sasl_token(framing, bytes, sink);
-                });
-                PasteItem::new(tree, ItemKind::SaslToken, source.clone())
-            }
-            Reading::Compressed(_) => {
-                // Any file can be compressed; only records make the block Kafka's.
-                let mut item = content(COMPRESSED_BLOCK);
-                let tree = &item.tree;
-                let is_records = |id| tree.node(id).is_some_and(|node| node.role == Role::Records);
-                item.is_decoded = tree.nodes().any(is_records);
-                item
-            }
-            Reading::RegistryValue { .. } => content(REGISTRY_VALUE),
-            Reading::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
-            Reading::Foreign(name) => undecoded(name, bytes, None, source),
-        };
-        item.is_guess = match reading {
-            Reading::Response { is_paired, .. } => !is_paired,
-            Reading::Structure(..) | Reading::Content(_) | Reading::RegistryValue { .. } => true,
-            _ => false,
-        };
-        item
-    }
-
-    fn message(
-        &self,
-        (claim, framing): Message,
-        context: Context,
-        bytes: &[u8],
-        source: &SourceMap,
-    ) -> PasteItem {
-        let (tree, header) = decode_message_given(self.catalogue, claim, framing, context, bytes);
-        PasteItem::new(tree, ItemKind::Message(header), source.clone())
-    }
-
-    /// Displays `bytes`, masked from the first that may be a secret.
-    fn unrecognised(
-        &self,
-        label: &'static str,
-        ranking: &[Scored],
-        bytes: &[u8],
-        source: &SourceMap,
-    ) -> PasteItem {
-        undecoded(label, bytes, self.first_secret(ranking, bytes, source), source)
-    }
-
-    /// The offset of the first byte that a request or a close reading would mask, or that names a
-    /// credential.
-    fn first_secret(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> Option<usize> {
-        let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
-        let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
-        let requests = [Framing::Sized, Framing::Bare].map(Reading::Request);
-        let offsets = closest.chain(requests).filter_map(|reading| {
-            let item = self.item(reading, bytes, source);
-            let first = item.tree.hidden().first().copied();
-            first.filter(|span| span.buffer == BufferId::FRAME)
-        });
-        offsets.map(|span| span.at).chain(first_credential(bytes)).min()
-    }
-
+    /// Diagnoses the malformed message `item`, and notes if that leaves its type a guess.
     fn diagnose(
         &mut self,
-        (claim, framing): Message,
+        message: Message,
         premises: Premises<'_>,
-        is_guess: bool,
         bytes: &[u8],
-        tree: &mut Tree,
+        item: &mut PasteItem,
     ) {
         self.n_malformed += 1;
         if self.n_malformed > MAX_DIAGNOSED {
-            tree.add_problem(diagnosis_limit_problem());
-        } else {
-            let subject = Subject::Message(claim, framing);
-            let repairs = match is_guess {
-                true => diagnose_guess(self.catalogue, subject, bytes),
-                false => diagnose_given(self.catalogue, subject, premises, bytes),
-            };
-            apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
+            return item.tree.add_problem(diagnosis_limit_problem());
+        }
+        let is_request = item.verdict.is_some() && message.0 == DecodeAs::Requests;
+        let api = item.header().map(|header| header.api).filter(|_| is_request);
+        let undiagnosed = (api == Some(ApiKey::PRODUCE)).then(|| item.tree.clone());
+        self.frames.diagnose(message, premises, bytes, &mut item.tree);
+        if let Some(tree) = undiagnosed.filter(|_| is_unsupported_produce(&item.tree)) {
+            item.tree = tree;
+            item.set_type_guessed();
+            self.frames.diagnose(message, premises, bytes, &mut item.tree);
         }
     }
 }
-
-/// The type and framing of a request or response.
-type Message = (DecodeAs, Framing<'static>);
 
 /// Whether `item` is valid in a layout that its header or its request names, so that no other
 /// reading could outscore it. The zeros that name Produce are not enough without a size prefix.
@@ -410,13 +339,6 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
         _ => false,
     };
     is_named && !item.tree.has_errors()
-}
-
-/// Whether `best` is a response whose API and version rest only on the fields before a fault.
-fn is_partial_guess(best: &Scored) -> bool {
-    matches!(best.reading, Reading::Response { is_paired: false, .. })
-        && best.score.coverage == Coverage::Malformed
-        && !best.score.is_settled
 }
 
 /// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
@@ -456,19 +378,6 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
         _ => false,
     };
     is_weak && !tree.nodes().any(is_verified)
-}
-
-pub(super) fn undecoded(
-    label: &'static str,
-    bytes: &[u8],
-    secret_at: Option<usize>,
-    source: &SourceMap,
-) -> PasteItem {
-    let tree = opaque(label, bytes, secret_at);
-    PasteItem {
-        is_decoded: false,
-        ..PasteItem::new(tree, ItemKind::Content(label), source.clone())
-    }
 }
 
 /// Splits `bytes` into frames of the type given by the caller.

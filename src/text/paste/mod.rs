@@ -8,11 +8,13 @@
 //! may quote the input, so escape it before display.
 
 mod compat;
+mod confidence;
 mod dump_capture;
 mod earlier;
 mod error;
 mod evidence;
 pub(crate) mod flags;
+mod frame;
 mod gaps;
 mod headings;
 mod identify;
@@ -36,6 +38,7 @@ mod reading;
 mod record_evidence;
 mod records;
 mod salvage;
+mod self_evident;
 mod settle;
 mod signatures;
 mod standalone;

@@ -140,11 +140,8 @@ impl Requests {
 impl Request {
     pub(super) fn anchors(&self) -> Anchors {
         let (bytes, header_at) = &self.frame;
-        Anchors::of(
-            Catalogue::current(),
-            Framing::Bare,
-            bytes.get(*header_at..).unwrap_or_default(),
-        )
+        let framing = if *header_at == 0 { Framing::Bare } else { Framing::Sized };
+        Anchors::of(Catalogue::current(), framing, bytes)
     }
 
     /// Whether a response with these endpoints may be on the connection of the request.

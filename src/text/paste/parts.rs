@@ -3,9 +3,10 @@
 use super::{
     earlier::EarlierRequest,
     error::PasteError,
+    frame,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
     item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
-    messages::{self, MessageDecoder},
+    messages::MessageDecoder,
     options::{DecodeMode, PasteOptions},
     pairing::{LookAhead, Requests},
     salvage::salvage_batches,
@@ -97,7 +98,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         // A secret that the gap interrupts continues after it.
         let is_secret = self.visitor.last_had_secrets || is_config_fragment(&skipped.bytes);
         let undecoded = |bytes: &[u8], at| match is_secret {
-            true => messages::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at)),
+            true => frame::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at)),
             false => PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at)),
         };
         if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {

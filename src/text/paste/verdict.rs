@@ -10,7 +10,7 @@ use super::{
     standalone::RECORD_VALUE,
 };
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::decode::Coverage;
+use crate::protocol::decode::{Confidence, Coverage};
 use crate::protocol::wire::{BufferId, Cursor};
 use crate::traffic::capture::with_article;
 
@@ -29,6 +29,8 @@ const STRING_LENGTHS: std::ops::RangeInclusive<usize> = 5..=48;
 pub(crate) struct Verdict {
     /// False if the bytes are of another format, or no reading is convincing.
     pub recognised: bool,
+    /// `low` if the chosen type is a guess, or if none is chosen.
+    pub confidence: &'static str,
     /// `None` if no reading is convincing.
     pub chosen: Option<Alternative>,
     /// The runners-up, or the closest readings if none was chosen.
@@ -90,6 +92,7 @@ impl Verdict {
         let alternatives = described.by_ref().take(MAX_ALTERNATIVES).collect();
         Verdict {
             recognised: winner.is_some_and(|found| !matches!(found.reading, Reading::Foreign(_))),
+            confidence: if winner.is_some() { Confidence::High } else { Confidence::Low }.name(),
             chosen,
             alternatives,
             more_alternatives: described.len(),
@@ -234,7 +237,7 @@ pub(super) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
     format!("decoded as the response to the earlier {api} request with the same correlation id")
 }
 
-fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
+pub(super) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
     let Scored { reading, score } = scored;
     let ties = ranking.iter().filter(|other| {
         other.reading.is_same_type(*reading)

@@ -151,7 +151,7 @@ fn with_way_back(app: &App, hints: Vec<Hint>) -> Vec<Hint> {
 
 fn in_detour(app: &App) -> Vec<Hint> {
     let mut hints = vec![HELP];
-    hints.extend(repair_hint(app));
+    hints.extend(diagnosis_hints(app));
     let other_side = |side: Side| -> Hint { (&[Action::OtherSide], side.other().name()) };
     match app.subject() {
         Some(Subject::Layout(id, _)) => hints.extend::<[Hint; 9]>([
@@ -217,7 +217,7 @@ fn in_batches(app: &App) -> Vec<Hint> {
         records_hint(app),
         SEARCH,
     ];
-    hints.extend(repair_hint(app));
+    hints.extend(diagnosis_hints(app));
     hints.push((&[Action::NextProblem], "problem"));
     hints.extend(ROW_KEYS);
     hints.extend(within_message(app));
@@ -312,7 +312,7 @@ fn in_panes(app: &App) -> Vec<Hint> {
     if app.is_indexing() {
         hints.push(follow_hint(app.list.follows));
     }
-    hints.extend(repair_hint(app));
+    hints.extend(diagnosis_hints(app));
     match app.layout.focus {
         Pane::Exchanges => hints.extend(in_list(app)),
         Pane::Tree | Pane::Grid => hints.extend(in_message(app)),
@@ -385,15 +385,23 @@ fn within_message(app: &App) -> Vec<Hint> {
     }
 }
 
-/// The key that repairs the open message, if it can be repaired here.
-fn repair_hint(app: &App) -> Option<Hint> {
+/// The keys that choose a reading of the open message and repair it, if they apply here.
+fn diagnosis_hints(app: &App) -> Vec<Hint> {
     let can_change = app.screen() != Screen::Linked && !app.panes.is_editing();
-    (can_change && app.panes.message()?.tree.has_repair()).then_some((&[Action::Repair], "repair"))
+    let Some(message) = app.panes.message().filter(|_| can_change) else {
+        return Vec::new();
+    };
+    let has_choice = !message.tree.readings().is_empty() || message.tree.shown_reading().is_none();
+    let hints: [(bool, Hint); 2] = [
+        (has_choice && message.tree.n_readings() > 0, (&[Action::NextReading], "next reading")),
+        (message.tree.has_repair(), (&[Action::Repair], "repair")),
+    ];
+    hints.into_iter().filter_map(|(applies, hint)| applies.then_some(hint)).collect()
 }
 
 fn in_pasted(app: &App) -> Vec<Hint> {
     let mut hints = vec![HELP];
-    hints.extend(repair_hint(app));
+    hints.extend(diagnosis_hints(app));
     hints.extend([COPY, SAVE, (&[Action::NextPane], "pane")]);
     if app.pastes.listed().len() > 1 {
         hints.push((NEXT_PREVIOUS, "message"));

@@ -328,6 +328,12 @@ impl App {
                 return Some(self.step_edits(OpenMessage::redo, "nothing to redo"));
             }
             (Action::Repair, _) => return Some(self.repair()),
+            (Action::NextReading, _) => {
+                let secrecy = self.panes.secrecy();
+                if !self.panes.message_mut().is_some_and(|message| message.next_reading(secrecy)) {
+                    self.notify("the message has only this reading");
+                }
+            }
             (Action::Meanings, _) => self.panes.tree_options.describes_below ^= true,
             (Action::Secrets, _) => {
                 let notice = self.panes.toggle_secrets();
@@ -366,7 +372,7 @@ impl App {
         let result = match (self.screen(), self.panes.message_mut()) {
             (Screen::Linked, _) => Err("the message cannot be changed here".to_owned()),
             (_, None) => Err("no message is open".to_owned()),
-            (_, Some(message)) => message.repair(),
+            (_, Some(message)) => message.repair(&self.keymap),
         };
         let is_repaired = result.is_ok();
         let mut lines = result.unwrap_or_else(|reason| vec![reason]);

@@ -344,6 +344,7 @@ impl App {
                 }
                 Some(Subject::Segments(_)) => ListShare::Large,
                 _ if self.shows_single_paste() => ListShare::Nothing,
+                _ if self.folds_paste_list() => ListShare::Heading,
                 _ => ListShare::Normal,
             },
             cause_rows: tree.map_or(0, |tree| cause_lines(tree, width).len()),

@@ -1,6 +1,7 @@
 //! Determines which screen is on top. Keys, the mouse, hints and drawing all match on it.
 
 use super::{App, Subject};
+use crate::tui::Pane;
 
 /// What fills the terminal between the header and the status line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,6 +40,15 @@ impl App {
     /// Whether the panes show the only pasted message, which needs no list.
     pub(super) fn shows_single_paste(&self) -> bool {
         self.screen_under_pager() == Screen::Pastes && self.pastes.len() == 1
+    }
+
+    /// Whether the list of a pasted exchange gives its rows to a diagnosis, until it gets the focus.
+    pub(super) fn folds_paste_list(&self) -> bool {
+        const MIN_HEIGHT_FOR_BOTH: u16 = 30;
+        self.screen_under_pager() == Screen::Pastes
+            && self.layout.size.1 < MIN_HEIGHT_FOR_BOTH
+            && self.layout.enlarged() != Pane::Exchanges
+            && self.pastes.is_one_faulty_exchange()
     }
 
     /// The screen that closing every text view would show.

@@ -127,6 +127,8 @@ pub(crate) enum Action {
     MarkTime,
     /// Applies the diagnosis to the open message.
     Repair,
+    /// Steps through the readings of the open message and its strict tree.
+    NextReading,
     RemovePaste,
     /// Starts or extends a range of bytes in the grid.
     Select(Arrow),

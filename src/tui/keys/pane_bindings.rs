@@ -76,6 +76,7 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
             bind(&[Char('a')], Message, DecodeAs, "decode as another API, version or direction"),
             bind(&[Char('c')], Message, Edit, "edit bytes"),
             bind(&[Char('!')], Everywhere, Repair, "repair the message as diagnosed"),
+            bind(&[Char('#')], Everywhere, NextReading, "next reading, or the strict tree"),
             bind(&[Char('u')], Message, Undo, "undo"),
             bind(&[Ctrl('r')], Message, Redo, "redo"),
             bind(&[Char('t')], Message, FieldAsColumn, "add or remove the field as a list column"),

@@ -70,6 +70,8 @@ const MIN_CONTENT_ROWS: u16 = 3;
 /// Minimum pane heights, including the header rows.
 const MIN_LIST_HEIGHT: u16 = LIST_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
+/// The height in which a fault can be read with the fields around it.
+const USEFUL_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + 10;
 const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 
 /// Below a tree that leaves it the room, the grid is this tall, for the selected field beside it.
@@ -169,12 +171,15 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     areas
 }
 
-/// The height of the notes within `height` rows. They get a quarter, or what the diagnosis needs.
+/// The height of the notes within `height` rows. They get a quarter if the tree can spare it, or what
+/// the diagnosis needs.
 fn notes_height(content: LayoutContent, height: u16) -> u16 {
-    // One more line says that there are further notes.
-    let essential = content.cause_rows + content.note_rows.min(1);
-    let rows = (content.cause_rows + content.note_rows).min(usize::from(height / 4 + 2));
-    saturate(rows.max(essential)).min(height.saturating_sub(MIN_TREE_HEIGHT + MIN_GRID_HEIGHT))
+    let spare = height.saturating_sub(1 + USEFUL_TREE_HEIGHT + MIN_GRID_HEIGHT);
+    let quarter = height / 4 + 2;
+    let max = if content.cause_rows > 0 { quarter.min(spare) } else { quarter };
+    let essential = saturate(content.cause_rows).min(spare.max(quarter));
+    let rows = saturate(content.cause_rows + content.note_rows).min(max);
+    rows.max(essential).min(height.saturating_sub(MIN_TREE_HEIGHT + MIN_GRID_HEIGHT))
 }
 
 fn saturate(rows: usize) -> u16 {

@@ -256,7 +256,7 @@ impl Grid<'_> {
     fn mark_missing(&self, y: u16, row: Range<usize>, buffer: &mut Buffer) {
         let Grid { ui, message, body, layout, .. } = *self;
         let end = row.end + usize::from(row.end == message.bytes().len());
-        let style = ui.theme.error().add_modifier(Modifier::REVERSED);
+        let style = message.fault_style(ui.theme).add_modifier(Modifier::REVERSED);
         for at in row.start..end {
             if message.faults.lacks_bytes_before(message.buffer(), at) {
                 let x = layout.hex + 3 * (at - row.start) as u16;

@@ -5,7 +5,6 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     ancestors::{SEPARATOR, ancestors_line},
-    faults::diagnoses,
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
     tree_lines::TreeLines,
@@ -82,13 +81,15 @@ fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> Str
     if *message.interpretation() != Interpretation::Captured {
         text.push_str(", reinterpreted");
     }
-    if tree.is_guess() {
+    if tree.is_type_guessed() {
+        text.push_str(", guessed type");
+    } else if tree.is_guess() {
         text.push_str(", low confidence");
+    } else if tree.shown_reading().is_none() && tree.n_readings() > 0 {
+        text.push_str(", strict");
     }
     // The diagnosis counts as one error in place of those that follow from it.
-    let (_, alternatives) = diagnoses(tree);
-    let problems = tree.independent_problems().map(|(_, found)| &found.problem);
-    let severities = problems.filter(|it| !alternatives.contains(it)).map(|it| it.severity);
+    let severities = tree.independent_problems().map(|(_, found)| found.problem.severity);
     let severities = severities.chain(tree.consequences().map(|(severity, _)| severity));
     if let n_errors @ 1.. = severities.filter(|&severity| severity == Severity::Error).count() {
         let key = ui.keymap.name_of(Action::NextProblem);

@@ -21,7 +21,7 @@ use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::BufferId;
 use crate::text::paste::flags::DecodeFlags;
-use crate::tui::source::{SIZED_TOKEN_FLAGS, flags_of, with_flags};
+use crate::tui::source::{SIZED_TOKEN_FLAGS, after_request, flags_of, with_flags};
 
 impl OpenMessage {
     /// The frame, including any edits.
@@ -41,7 +41,7 @@ impl OpenMessage {
     /// The interpretation to use when decoding the frame again.
     pub(crate) fn redecode_interpretation(&self, is_pasted: bool) -> Interpretation {
         match &self.interpretation {
-            Interpretation::Captured if is_pasted => self.detected.clone(),
+            Interpretation::Captured if is_pasted => after_request(&self.detected, &self.request),
             interpretation => interpretation.clone(),
         }
     }
@@ -82,27 +82,21 @@ impl OpenMessage {
         self.change(self.byte, 1, &[]);
     }
 
-    /// Makes the diagnosed repair as one change, and returns the lines that describe it.
-    pub(crate) fn repair(&mut self) -> Result<Vec<String>, String> {
-        if !self.is_decoded() {
-            return Err("the edited message is still being decoded".to_owned());
-        }
-        let tree = Arc::clone(&self.tree);
-        let repaired = tree.repaired().map_err(|reason| reason.to_string())?;
-        let pairs = self.frame().iter().zip(&repaired.bytes);
-        let at = pairs.take_while(|(old, new)| old == new).count();
-        self.change(at, usize::MAX, repaired.bytes.get(at..).unwrap_or_default());
-        self.move_to_change(at);
-        Ok(repaired.report(tree.secrecy() == Secrecy::Hide))
-    }
-
-    fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
+    pub(super) fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
+        self.keep_unedited();
         let Some(frame) = self.tree.buffers().first() else {
             return;
         };
         let edit = self.edit.get_or_insert_with(|| EditBuffer::new(frame.bytes.clone()));
         edit.replace(at, len, bytes);
         self.byte = self.byte.min(self.frame().len().saturating_sub(1));
+    }
+
+    /// Remembers the tree of the original bytes, which is shown again once every edit is undone.
+    fn keep_unedited(&mut self) {
+        if self.is_unmodified() && self.is_decoded() {
+            self.unedited = Some((Arc::clone(&self.tree), self.decoded.clone()));
+        }
     }
 
     /// Undoes the last change. Returns false if there is none.
@@ -123,7 +117,7 @@ impl OpenMessage {
         true
     }
 
-    fn move_to_change(&mut self, at: usize) {
+    pub(super) fn move_to_change(&mut self, at: usize) {
         if self.buffer() != BufferId::FRAME {
             self.select(self.tree.at(BufferId::FRAME, at).unwrap_or_default());
         }
@@ -155,6 +149,7 @@ impl OpenMessage {
     ) -> bool {
         let is_same = edit.has_original(self.frame());
         if is_same {
+            self.keep_unedited();
             self.edit = Some(edit);
             self.interpretation = interpretation;
         }
@@ -171,7 +166,7 @@ impl OpenMessage {
         let view_state = ViewState::of(self);
         let was_in_frame = self.buffer() == BufferId::FRAME;
         let byte = self.byte;
-        self.tree = tree;
+        (self.tree, self.is_repair_offered) = (tree, false);
         if let Some(first) = &self.with_secrets {
             let first = if self.tree.is_recovered() { first } else { first.strict() };
             Arc::make_mut(&mut self.tree).keep_secrets_of(first);

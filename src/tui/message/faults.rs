@@ -1,10 +1,13 @@
 //! The rows and bytes that are at fault in a malformed message, and those that are doubtful.
 
+use ratatui::style::Style;
+
 use super::{leaf_index::LeafIndex, open_message::OpenMessage};
 use crate::analysis::model::MisreadRegion;
 use crate::message::tree::{NodeId, NodeProblem, Tree};
 use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::wire::{BufferId, Span};
+use crate::tui::theme::Theme;
 
 /// The faults of a recovered tree, or the root cause of the errors in a strict one.
 #[derive(Debug, Default)]
@@ -27,8 +30,13 @@ impl Faults {
             let rows = Vec::from_iter(leaves.at(tree, span.buffer, span.at));
             return Faults { rows, spans: vec![span], misread: MisreadRegion::of(tree) };
         }
-        let (rows, mut spans): (Vec<_>, Vec<_>) =
-            tree.faults().iter().map(|(id, fault)| (*id, fault.span)).unzip();
+        let blamed = causes(tree).into_iter().filter_map(|Problem { span, .. }| {
+            let id = leaves.at(tree, span.buffer, span.at)?;
+            (tree.span(id) == *span && tree.fault(id).is_none()).then_some((id, *span))
+        });
+        let faults = tree.faults().iter().map(|(id, fault)| (*id, fault.span));
+        let (mut rows, mut spans): (Vec<_>, Vec<_>) = faults.chain(blamed).unzip();
+        rows.sort_unstable();
         spans.sort_by_key(|span| (span.buffer, span.end(), span.at));
         Faults { rows, spans, misread: None }
     }
@@ -45,29 +53,29 @@ impl Faults {
 }
 
 /// The most likely diagnosis or else the first error. A wrong checksum comes last, because it does
-/// not say which byte is wrong. Bytes that the capture lacks are no fault of the message.
+/// not say which byte is wrong.
 pub(crate) fn root_cause(tree: &Tree) -> Option<&NodeProblem> {
-    let is_error = |it: &Problem| it.severity == Severity::Error && it.code != Code::Gap;
-    let diagnosis = tree.problems().iter().find(|found| found.problem.code == Code::Diagnosis);
+    let mut problems = tree.independent_problems().map(|(_, found)| found);
+    let diagnosis = problems.find(|found| found.problem.code == Code::Diagnosis);
     let errors = tree.problems().iter().filter(|found| is_error(&found.problem));
     diagnosis.or_else(|| errors.min_by_key(|found| found.problem.code == Code::Checksum))
 }
 
-/// Each fault of the diagnosis, or else the root cause.
+/// Each fault of the diagnosis and each error that it leaves, or else the root cause.
 pub(crate) fn causes(tree: &Tree) -> Vec<&Problem> {
-    let (mut causes, _) = diagnoses(tree);
+    let problems = || tree.independent_problems().map(|(_, found)| &found.problem);
+    let mut causes = Vec::from_iter(problems().filter(|it| it.code == Code::Diagnosis));
     if causes.is_empty() {
         causes.extend(root_cause(tree).map(|found| &found.problem));
+    } else if tree.is_recovered() {
+        causes.extend(problems().filter(|it| it.code != Code::Diagnosis && is_error(it)));
     }
     causes
 }
 
-/// The faults of the diagnosis, and the other guesses, which the tree does not follow.
-pub(super) fn diagnoses(tree: &Tree) -> (Vec<&Problem>, Vec<&Problem>) {
-    let problems = tree.problems().iter().map(|found| &found.problem);
-    problems
-        .filter(|problem| problem.code == Code::Diagnosis)
-        .partition(|it| !tree.is_alternative(it))
+/// Bytes that the capture lacks are no fault of the message.
+fn is_error(problem: &Problem) -> bool {
+    problem.severity == Severity::Error && problem.code != Code::Gap
 }
 
 impl OpenMessage {
@@ -77,6 +85,11 @@ impl OpenMessage {
         rows.get(rows.partition_point(|&row| row < id)).is_some_and(|&next| {
             self.rows().get(self.folding.row_of(&self.tree, next)) == Some(&id)
         })
+    }
+
+    /// The style of the rows and bytes that are at fault.
+    pub(super) fn fault_style(&self, theme: Theme) -> Style {
+        if self.tree.is_guess() { theme.warning() } else { theme.error() }
     }
 
     /// Whether node `id` may not be what the sender meant. Undecoded bytes claim no meaning.

@@ -15,7 +15,7 @@ pub(super) fn byte_style(
     let style = banded(theme, theme.section(owner.section), owner);
     if message.faults.has_byte(message.buffer(), at) {
         // Bold and underlined bytes stand out in a terminal without colours.
-        style.patch(theme.error()).add_modifier(Modifier::UNDERLINED)
+        style.patch(message.fault_style(theme)).add_modifier(Modifier::UNDERLINED)
     } else if message.is_undecoded(owner.node) {
         // The terminal's own colours are legible in every theme, and belong to no section.
         Style::new()

@@ -4,6 +4,7 @@ mod ancestors;
 mod borrowing;
 mod byte_range;
 mod cache;
+mod choosing;
 mod decode_as;
 mod draw_field;
 mod draw_grid;

@@ -3,10 +3,10 @@
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
-use super::faults::{causes, diagnoses, root_cause};
+use super::faults::{causes, root_cause};
 use crate::analysis::model::{Truncation, escape_str, escape_unquoted, range};
 use crate::message::tree::Tree;
-use crate::output::render::{problem_label, receiver_lines, wrap};
+use crate::output::render::{cut_to_width, problem_label, reading_lines, receiver_lines, wrap};
 use crate::protocol::event::Severity;
 use crate::tui::{
     TextLine, ViewText,
@@ -14,40 +14,49 @@ use crate::tui::{
 };
 
 const LABEL: &str = "note: ";
+const HEADING: &str = "possibly one of these:";
 
 pub(crate) fn has_notes(tree: &Tree) -> bool {
-    !tree.notes().is_empty() || root_cause(tree).is_some()
+    !tree.notes().is_empty() || root_cause(tree).is_some() || !tree.readings().is_empty()
 }
 
-/// The faults of `tree`, or else its first error, and then where a receiver fails. Lines are
-/// wrapped to `width` columns, and those of a fault carry the severity that colours them.
+/// The faults of `tree` or else its first error, and the readings of a guess. Lines are wrapped to
+/// `width` columns, and carry the severity that colours them.
 pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severity>)> {
-    let causes = causes(tree).into_iter().map(|cause| {
-        let (label, severity) = problem_label(tree, cause);
-        (format!("{label} {}: {}", range(cause.span), escape_str(&cause.message)), Some(severity))
-    });
-    let receiver = receiver_lines(tree, Truncation::Short).take(1).map(|text| (text, None));
-    let lines = causes.chain(receiver).flat_map(|(text, severity)| {
-        wrap_anywhere(&text, width.into()).into_iter().map(move |line| (line, severity))
-    });
-    lines.collect()
+    let readings = reading_lines(tree)
+        .into_iter()
+        .map(|line| (cut_to_width(&line, width.into()), Some(Severity::Warning)));
+    let readings = Vec::from_iter(readings);
+    // The rows of a shown guess say its faults, so its readings come first.
+    let shows_faults = readings.is_empty() || !tree.is_recovered();
+    let faults = fault_lines(tree, width).filter(|_| shows_faults);
+    let heading = (!readings.is_empty()).then(|| (HEADING.to_owned(), Some(Severity::Warning)));
+    faults.chain(heading).chain(readings).collect()
 }
 
-/// The further errors and the alternatives of a guess, and the notes, wrapped to `width` columns.
+fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<Severity>)> {
+    causes(tree).into_iter().flat_map(move |cause| {
+        let (label, severity) = problem_label(tree, cause);
+        let text = format!("{label} {}: {}", range(cause.span), escape_str(&cause.message));
+        wrap_anywhere(&text, width.into()).into_iter().map(move |line| (line, Some(severity)))
+    })
+}
+
+/// The faults of a shown guess, where a receiver fails, and the notes, wrapped to `width` columns.
 pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
-    let errors = receiver_lines(tree, Truncation::Short).skip(1);
+    let has_readings = tree.is_recovered() && !reading_lines(tree).is_empty();
+    let faults = fault_lines(tree, width).filter(move |_| has_readings).map(|(line, _)| line);
+    let errors = receiver_lines(tree, Truncation::Short);
     let errors = errors.flat_map(move |text| wrap_anywhere(&text, width.into()));
     let width = usize::from(width).saturating_sub(LABEL.len() + 1);
-    let (_, alternatives) = diagnoses(tree);
-    let alternatives = alternatives.into_iter().map(|problem| &problem.message);
-    let notes = alternatives.chain(tree.notes()).flat_map(move |note| {
+    let notes = tree.notes().iter().flat_map(move |note| {
         let lines = note.lines().flat_map(move |line| wrap(&escape_unquoted(line), width));
         lines.enumerate().map(|(idx, line)| {
             let label = if idx == 0 { LABEL } else { "" };
             format!("{label:0$}{line}", LABEL.len())
         })
     });
-    errors.chain(notes)
+    faults.chain(errors).chain(notes)
 }
 
 /// All these lines, for the pager.
@@ -66,13 +75,15 @@ pub(crate) fn notes_view(tree: &Tree, width: u16) -> ViewText {
 /// Draws as many lines as fit, and says so if there are more.
 pub(crate) fn draw_notes(ui: DrawContext<'_>, tree: &Tree, area: Rect, buffer: &mut Buffer) {
     let cause = cause_lines(tree, area.width).into_iter();
+    // The causes keep the last line if they end there.
+    let is_filled = cause.len() == usize::from(area.height);
     let notes = note_lines(tree, area.width).map(|line| (line, None));
     let mut lines = cause.chain(notes).peekable();
     for row in 0..area.height {
         let Some((line, severity)) = lines.next() else {
             return;
         };
-        if row + 1 == area.height && lines.peek().is_some() {
+        if row + 1 == area.height && !is_filled && lines.peek().is_some() {
             text_at(buffer, area, 0, row, "... N in the tree shows all notes", ui.theme.dim());
         } else {
             let style = severity.map_or(Style::new(), |severity| ui.theme.severity(severity));

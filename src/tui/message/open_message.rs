@@ -19,6 +19,7 @@ use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::record_scan::record_node;
 use crate::source::session::Origin;
+use crate::text::paste::EarlierRequest;
 use crate::tui::{DecodedMessage, Pattern, Step};
 
 /// A message shown in the object tree and the hex grid.
@@ -65,6 +66,12 @@ pub(crate) struct OpenMessage {
     pub(super) interpretation: Interpretation,
     /// What the message was first decoded as, which a pasted one stays however it is edited.
     pub(super) detected: Interpretation,
+    /// The pasted request that a pasted response answers, however it is edited.
+    pub request: Option<EarlierRequest>,
+    /// The tree and the header before the first edit.
+    pub(super) unedited: Option<(Arc<Tree>, Option<Decoded>)>,
+    /// Whether the user has been asked to confirm the repair of this tree.
+    pub(super) is_repair_offered: bool,
     /// The first tree, if it has secrets, which another interpretation might not recognise.
     pub(super) with_secrets: Option<Tree>,
     origins: Vec<Origin>,
@@ -94,6 +101,9 @@ impl OpenMessage {
             is_at_start: true,
             detected: detected_interpretation(tree.strict(), decoded.as_ref()),
             with_secrets: tree.strict().has_secrets().then(|| tree.clone()),
+            request: None,
+            unedited: None,
+            is_repair_offered: false,
             tree: tree.into(),
             decoded,
             cursor: 0,

@@ -464,7 +464,9 @@ impl MessagePanes {
             if *message.interpretation() != Interpretation::Captured {
                 tree.show_strict();
             }
-            message.replace_tree(tree.into_shown().into(), decoded, secrecy);
+            let unedited = message.unedited.clone().filter(|_| message.is_unmodified());
+            let (tree, decoded) = unedited.unwrap_or_else(|| (tree.into_shown().into(), decoded));
+            message.replace_tree(tree, decoded, secrecy);
         }
     }
 

@@ -182,8 +182,8 @@ impl RowStyles {
         let (mut name, mut value) = (theme.section(section), Style::new());
         let mut secondary = theme.dim();
         if message.is_faulty(id) {
-            [name, value, secondary] = [theme.error(); 3];
-        } else if id == NodeId::ROOT && tree.is_guess() {
+            [name, value, secondary] = [message.fault_style(theme); 3];
+        } else if id == NodeId::ROOT && (tree.is_guess() || tree.is_type_guessed()) {
             value = theme.warning();
         } else if message.is_doubtful(id) {
             [name, value, secondary] = [theme.unreliable(); 3];

@@ -15,6 +15,9 @@ use crate::tui::{layout::TREE_HEADER_ROWS, widgets::scrollbar};
 /// A shorter pane has a row on every line.
 const MIN_DESCRIBED_HEIGHT: u16 = 3;
 
+/// A shorter pane has no lines to spare for the remarks on faults, which the notes repeat.
+const MIN_REMARK_HEIGHT: u16 = 14;
+
 /// The visible part of a tree.
 #[derive(Clone, Copy)]
 pub(super) struct TreeWindow<'m> {
@@ -117,7 +120,7 @@ impl<'m> TreeWindow<'m> {
         let tree = &self.message.tree;
         let room = match tree.fault(id) {
             _ if self.describes_below => 0,
-            Some(_) if self.area.height >= MIN_DESCRIBED_HEIGHT => self.meaning_width,
+            Some(_) if self.area.height >= MIN_REMARK_HEIGHT => self.meaning_width,
             _ => return false,
         };
         full_meaning(tree, id, self.message.wording()).is_some_and(|text| text.width() > room)

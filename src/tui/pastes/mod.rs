@@ -16,6 +16,7 @@ use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeProblem, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Severity, counted};
+use crate::protocol::schema::Direction;
 use crate::text::paste::{DecodedItem, EarlierRequest};
 use search::MessageSnapshot;
 
@@ -177,6 +178,9 @@ impl Pastes {
         let original = self.messages.get(nth);
         let mut message =
             original.map(|original| panes.prepare_pasted(DecodedMessage::clone(original)));
+        if let Some(message) = &mut message {
+            message.request = self.request_of(nth);
+        }
         let mut is_pending = false;
         if let (Some(message), Some(edit)) = (&mut message, self.edits.remove(&nth))
             && message.restore_edits((edit.buffer, edit.interpretation))
@@ -190,6 +194,23 @@ impl Pastes {
         }
         panes.open_pasted(message);
         is_pending
+    }
+
+    /// The latest request before message `nth` that has its correlation id, if it is a response.
+    fn request_of(&self, nth: usize) -> Option<EarlierRequest> {
+        let header = self.messages.get(nth)?.decoded.as_ref()?;
+        let id = header.correlation_id.filter(|_| header.direction == Direction::Response)?;
+        let earlier = Vec::from_iter(self.all_items(None).take(nth));
+        let request =
+            EarlierRequest::among(earlier.into_iter()).into_iter().rfind(|it| it.has_id(id))?;
+        Some(request.unanswered())
+    }
+
+    /// Whether the messages are one request and one response, of which either has a diagnosis.
+    pub(super) fn is_one_faulty_exchange(&self) -> bool {
+        let directions = self.messages.iter().map(|it| it.decoded.as_ref().map(|it| it.direction));
+        directions.eq([Direction::Request, Direction::Response].map(Some))
+            && self.messages.iter().any(|it| it.tree.confidence().is_some())
     }
 
     /// Hides the list, and removes the selected message and its edits from it.
@@ -218,12 +239,14 @@ impl Pastes {
         }
     }
 
-    /// The first of these messages that is malformed, or else has a warning, or else the first.
+    /// The first of these messages with a diagnosis, or else an error, or else a warning, or else
+    /// the first.
     pub(super) fn first_faulty(&self, messages: Range<usize>) -> usize {
         let first_with = |test: fn(&Tree) -> bool| {
             messages.clone().find(|&nth| self.current(nth).1.is_some_and(test))
         };
-        first_with(|tree| root_cause(tree).is_some())
+        first_with(|tree| tree.confidence().is_some())
+            .or_else(|| first_with(|tree| root_cause(tree).is_some()))
             .or_else(|| first_with(|tree| worst_problem_text(tree).is_some()))
             .unwrap_or(messages.start)
     }

@@ -27,8 +27,8 @@ pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use paste::messages_in;
 pub(super) use paste::{
-    SIZED_TOKEN_FLAGS, explain_log_numbers, flags_of, split_earlier, stated_mode, with_earlier,
-    with_flags,
+    SIZED_TOKEN_FLAGS, after_request, explain_log_numbers, flags_of, split_earlier, stated_mode,
+    with_earlier, with_flags,
 };
 pub(super) use pasted_input::PastedInput;
 pub(super) use pattern::MAX_MATCHES;

@@ -47,6 +47,20 @@ pub(crate) fn with_flags(flags: impl Into<String>) -> Interpretation {
     Interpretation::Structure { name: flags.into(), version: 0, at: 0 }
 }
 
+/// `interpretation`, with the `request` that it answers if it is that of a response.
+pub(crate) fn after_request(
+    interpretation: &Interpretation,
+    request: &Option<EarlierRequest>,
+) -> Interpretation {
+    match (interpretation, request) {
+        (Interpretation::Message { direction: Direction::Response, api, version }, Some(_)) => {
+            let earlier = with_earlier(request.as_slice(), String::new());
+            with_flags(format!("--response --api {} --version {version}\n{earlier}", api.0))
+        }
+        _ => interpretation.clone(),
+    }
+}
+
 /// The inverse of [`with_flags`].
 pub(crate) fn flags_of(interpretation: &Interpretation) -> Option<&str> {
     match interpretation {
@@ -101,7 +115,11 @@ pub(super) fn redecode_paste(
     bytes: &[u8],
     interpretation: &Interpretation,
 ) -> Option<DecodedMessage> {
-    let mode = match (flags_of(interpretation), interpretation) {
+    let (flags, earlier) = match flags_of(interpretation).and_then(|it| it.split_once('\n')) {
+        Some((flags, rest)) => (Some(flags), split_earlier(rest).0),
+        None => (flags_of(interpretation), Vec::new()),
+    };
+    let mode = match (flags, interpretation) {
         (Some(SIZED_TOKEN_FLAGS), _) => {
             let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
                 sasl_token(Framing::Sized, bytes, sink);
@@ -118,7 +136,8 @@ pub(super) fn redecode_paste(
             return annotate(catalogue, bytes, interpretation).map(DecodedMessage::from_annotated);
         }
     };
-    let messages = match collect(Paste::from_bytes(catalogue, bytes, options(mode))) {
+    let paste = Paste::from_bytes(catalogue, bytes, options(mode));
+    let messages = match collect(paste.map(|paste| paste.after(earlier))) {
         Ok(messages) => messages,
         Err(error) => {
             let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
@@ -134,8 +153,11 @@ pub(super) fn redecode_paste(
         frame.is_some_and(|frame| frame.bytes.as_slice() == bytes)
     };
     messages.into_iter().find(is_whole).or_else(|| {
-        let one_frame = match interpretation {
-            Interpretation::Message { .. } => interpretation,
+        let one_frame = match (mode, interpretation) {
+            (DecodeMode::Messages(DecodeAs::Responses { api, version }), _) => {
+                &Interpretation::Message { direction: Direction::Response, api, version }
+            }
+            (_, Interpretation::Message { .. }) => interpretation,
             _ => &Interpretation::Captured,
         };
         annotate(catalogue, bytes, one_frame).map(DecodedMessage::from_annotated)

@@ -98,8 +98,8 @@ fn a_malformed_message_is_found_with_its_diagnosis() {
     assert_eq!(malformed[0]["subject"], "DeleteTopics 6 request");
     assert_eq!(malformed[0]["count"], 2);
     let message = malformed[0]["message"].as_str().unwrap();
-    assert!(message.starts_with("[trailing-bytes] 1 trailing byte"), "{message}");
-    assert!(message.contains("; "), "no diagnosis: {message}");
+    assert!(message.starts_with("fault: "), "no diagnosis: {message}");
+    assert!(message.contains("; [trailing-bytes] 1 trailing byte"), "{message}");
     assert_eq!(traffic.run(&["check", "--fail-on", "error"]).status, 1);
 }
 

@@ -50,7 +50,6 @@ fn faults<'j>(messages: impl IntoIterator<Item = &'j Json>) -> Faults {
     let all = messages.into_iter().flat_map(problems);
     all.filter(|problem| problem["code"] == "diagnosis")
         .map(|it| (it["offset"].as_u64().unwrap(), it["message"].as_str().unwrap().to_owned()))
-        .filter(|(_, sentence)| !sentence.starts_with("also possible"))
         .collect()
 }
 

@@ -2,6 +2,7 @@
 
 mod comparison;
 mod malformed_secrets;
+mod readings;
 mod recovered;
 mod redaction;
 mod secret_leaks;

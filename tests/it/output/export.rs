@@ -81,7 +81,7 @@ fn single_message_page_uses_short_ids() {
     assert_eq!(classes, "d2 frame has-error");
     let problems = by_class(&all, "problems");
     assert_eq!(problems.len(), 1);
-    assert!(page.contains("the rest of the message is valid"));
+    assert!(page.contains("the last field ends at the last byte"));
     assert!(page.contains("(line 2, column 12)"));
     assert_eq!(by_class(&all, "b")[0].attributes["class"], "b frame has-error");
 }

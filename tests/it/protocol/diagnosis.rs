@@ -93,7 +93,7 @@ fn wrong_size_is_diagnosed() {
     );
     assert_eq!(
         diagnose_request("00000004 002a 0002 00000007 0002 6d65 00 02 02 67 00"),
-        "0x0000+4 the size prefix is 4, expected 17 (0x11); the rest of the message is valid"
+        "0x0000+4 the size prefix is 4, expected 17 (0x11); the last field ends at the last byte"
     );
 }
 
@@ -121,7 +121,7 @@ fn truncated_message_gets_no_diagnosis() {
     );
     assert_eq!(
         diagnose_request(&format!("00000018 {heartbeat} 0001 6d")),
-        "0x0000+4 the size prefix is 24, expected 22 (0x16); the rest of the message is valid"
+        "0x0000+4 the size prefix is 24, expected 22 (0x16); the last field ends at the last byte"
     );
 }
 

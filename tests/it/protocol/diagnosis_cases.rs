@@ -367,7 +367,7 @@ fn error_codes_unaffected_by_a_mistake_are_explained() {
     // A wrong size prefix does not affect the error code either.
     bytes[3] = bytes[3].wrapping_add(1);
     let output = decode("DescribeGroups", "4", &bytes);
-    assert!(output.contains("the rest of the message is valid"), "{output}");
+    assert!(output.contains("the last field ends at the last byte"), "{output}");
     assert!(output.contains("note [error 15]"), "{output}");
     // The first four bytes of a bare body are not a size prefix.
     let plan = catalogue.api_plan(ApiKey(20), Direction::Response, 1).unwrap();
@@ -422,14 +422,13 @@ fn diagnoses_two_requests_without_size_prefixes() {
     );
 }
 
-/// The likeliest diagnosis gets its own line; the others share one.
 #[test]
-fn alternative_diagnoses_share_one_line() {
+fn the_strict_tree_lists_the_readings_of_a_guess() {
     // A JoinGroup request with one of its two timeouts.
     let body = "0005 67726f7570 0000afc8 0000 0008 636f6e73756d6572 00000000 00";
     let output = kafscope(&["decode", "--strict"], request_of("000b 0001", 7, body)).stdout;
-    assert_eq!(output.matches("note [diagnosis]").count(), 2, "{output}");
-    assert_eq!(output.matches("also possible: ").count(), 1, "{output}");
+    assert!(output.contains("\n  1  ") && output.contains("\n  2  "), "{output}");
+    assert!(!output.contains("note [diagnosis]"), "{output}");
 }
 
 /// A size-prefixed request from client "me".

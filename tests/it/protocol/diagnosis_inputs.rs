@@ -256,9 +256,14 @@ fn a_surplus_throttle_time_is_named_with_or_without_a_size_prefix() {
     for (api, version) in [("Metadata", 1), ("OffsetFetch", 1), ("JoinGroup", 0)] {
         let frame = insert(&response(api, version, 541, &Json::Null), 8, &[0; 4]);
         let flags = response_flags(api, version);
-        let output = decode(&flags, &frame[4..]);
-        assert_problem(&output, "diagnosis", "the size prefix is missing");
-        assert_problem(&output, "diagnosis", "the response has ThrottleTimeMs");
+        // The same bytes are a valid response with a wrong size, which may be the first reading.
+        let names_both = |number| {
+            let output = decode(&format!("{flags} --reading {number}"), &frame[4..]);
+            let lines = Vec::from_iter(output.lines().filter(|line| line.contains("[diagnosis]")));
+            let names = |fault| lines.iter().any(|line| line.contains(fault));
+            names("the size prefix is missing") && names("the response has ThrottleTimeMs")
+        };
+        assert!((1..=2).any(names_both), "{api}");
     }
     let frame = insert(&response("Metadata", 1, 541, &Json::Null), 8, &[0; 4]);
     let output = decode(&response_flags("Metadata", 1), &frame);

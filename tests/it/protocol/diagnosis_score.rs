@@ -53,7 +53,7 @@ fn the_values_of_real_bugs_are_recovered() {
         }
     }
     println!("all: {all:?}\nset aside: {set_aside:?}");
-    assert!(all.n_recovered >= 144 && all.n_confident >= 111, "{all:?}");
+    assert!(all.n_recovered >= 145 && all.n_confident >= 112, "{all:?}");
     assert!(all.n_overconfident <= 1 && set_aside.n_recovered >= 46, "{all:?}, {set_aside:?}");
 }
 
@@ -65,11 +65,13 @@ struct Row {
     span: Option<Range<usize>>,
 }
 
-/// What `decode` prints for the last of `frames`.
+/// The first reading of the last of `frames`, even if `decode` would rather show the strict tree.
 fn last_tree(bug: &Bug, frames: &[String]) -> String {
     static ROOT: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"(?m)^\w.*\[0x\w+, \d+B\].*\n\+-- ").unwrap());
-    let args = ["decode", "--only", "tree"].into_iter().chain(bug.args.iter().map(String::as_str));
+    let args = ["decode", "--only", "tree", "--reading", "1"]
+        .into_iter()
+        .chain(bug.args.iter().map(String::as_str));
     let text = kafscope(&Vec::from_iter(args), frames.join("\n\n")).stdout;
     ROOT.find_iter(&text).nth(frames.len() - 1).map_or("", |root| &text[root.start()..]).to_owned()
 }

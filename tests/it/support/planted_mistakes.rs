@@ -142,7 +142,7 @@ impl Message {
         Message { claim: DecodeAs::Requests, frame, request: None }
     }
 
-    fn api_and_version(&self) -> (ApiKey, i16) {
+    pub(crate) fn api_and_version(&self) -> (ApiKey, i16) {
         let int16 = |at: usize| i16::from_be_bytes([self.frame[at], self.frame[at + 1]]);
         match self.claim {
             DecodeAs::Requests => (ApiKey(int16(4)), int16(6)),

@@ -282,7 +282,8 @@ fn unrecognised_bytes_get_a_grid_strings_and_advice() {
     assert!(run.stderr.contains("readable strings: \"some readable text\""));
     assert!(run.stderr.contains("--as NAME"));
     let expected = json!({
-        "recognised": false, "chosen": null, "alternatives": [], "more_alternatives": 0,
+        "recognised": false,
+        "confidence": "low", "chosen": null, "alternatives": [], "more_alternatives": 0,
         "strings": ["some readable text"],
     });
     assert_eq!(line(bytes)["identification"], expected);

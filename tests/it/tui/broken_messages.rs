@@ -133,8 +133,12 @@ fn a_pasted_or_captured_pair_opens_on_the_fault_in_its_response() {
         captured.press("<enter>");
         for mut tui in [pasted(&pair(), width, height), captured] {
             tui.assert_selected("+-- ThrottleTimeMs");
-            assert_eq!(tui.cell("versions 3+ have it").fg, Color::Red);
-            assert_ne!(tui.cell("a strict receiver fails").fg, Color::Red);
+            assert_eq!(tui.cell("fault [0x0008").fg, Color::Red);
+            // The small screen gives these lines to the tree.
+            if height > 24 {
+                assert_eq!(tui.cell("versions 3+ have it").fg, Color::Red);
+                assert_ne!(tui.cell("a strict receiver fails").fg, Color::Red);
+            }
             tui.press("e").assert_selected("+-- ClusterId");
             tui.press("e").assert_selected("+-- ThrottleTimeMs");
             tui.press("r").lacks("+-- ThrottleTimeMs");

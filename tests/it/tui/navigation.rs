@@ -381,7 +381,7 @@ fn paste_is_labelled_and_diagnosed() {
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     tui.send(Msg::Paste(text));
     assert!(tui.heading().starts_with("▌pasted: DeleteGroups"), "{}", tui.heading());
-    assert!(tui.shows("the rest of the message is valid"), "{}", tui.screen(140, 40));
+    assert!(tui.shows("the last field ends at the last byte"), "{}", tui.screen(140, 40));
 }
 
 #[test]

@@ -115,9 +115,11 @@ fn an_unknown_or_ambiguous_repair_is_refused() {
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{}", run.stderr);
         assert!(run.stderr.contains(reason), "{}", run.stderr);
         let mut session = pasted(&format!("--request\n{broken}"));
-        assert!(!session.screen(80, 24).contains("! repair"));
+        let can_be_chosen = run.stderr.contains("--reading N");
+        assert_eq!(session.screen(80, 24).contains("! repair"), can_be_chosen);
         session.press("!");
-        assert!(session.screen(80, 24).contains(reason));
+        let screen = session.screen(80, 24);
+        assert!(screen.contains(reason) && !screen.contains("edited"), "{screen}");
     }
 }
 

@@ -1,6 +1,7 @@
 //! The JSON line of a message, as specified in docs/JSON.md.
 
 mod field;
+mod readings;
 mod records;
 mod tree;
 mod value;
@@ -115,6 +116,9 @@ impl Serialize for JsonLine<'_> {
             line.serialize_entry("secrets_hidden", &true)?;
         }
         line.serialize_entry("problems", &Problems(tree, self.places))?;
+        if !tree.readings().is_empty() {
+            line.serialize_entry("readings", &readings::readings(tree))?;
+        }
         let errors = errors(tree);
         if !errors.is_empty() {
             line.serialize_entry("error_codes", &errors)?;
@@ -392,10 +396,10 @@ fn problem(tree: &Tree, found: &NodeProblem, places: Option<&[LineColumn]>) -> J
         }
         if let Some(confidence) = tree.confidence_of(problem) {
             object.insert("confidence".into(), confidence.name().into());
-            let faults = tree.faults_of(problem).iter().map(|fault| {
-                json!({"offset": fault.span.at, "size": fault.span.len, "message": fault.message})
-            });
-            object.insert("faults".into(), faults.collect());
+            object.insert(
+                "faults".into(),
+                tree.faults_of(problem).iter().map(readings::fault).collect(),
+            );
         }
         if let Some(place) = problem_position(found, places) {
             object.insert("line".into(), place.line.into());

@@ -160,6 +160,9 @@ impl Printer<'_> {
             match self.session.open_message(catalogue, exchange, direction) {
                 Some(mut opened) => {
                     opened.tree.decode_payloads();
+                    if let Some(number) = args.reading {
+                        opened.tree.choose_reading(usize::from(number) - 1);
+                    }
                     if args.strict {
                         opened.tree.show_strict();
                     }

@@ -191,7 +191,7 @@ impl Tree {
         for problem in &mut self.problems {
             problem.node = new_id(&moved, problem.node.idx());
         }
-        for (id, fault) in &mut self.readings.faults {
+        for (id, fault) in &mut self.diagnosis.faults {
             // An expanded value has a child row for its length, which takes over a fault in that
             // length.
             let [new, next] = [id.idx(), id.idx() + 1].map(|old| new_id(&moved, old));

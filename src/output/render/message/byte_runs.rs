@@ -118,7 +118,7 @@ fn styles(tree: &Tree, buffer: BufferId, len: usize) -> Vec<ByteStyle> {
         run.fill(ByteStyle { node: Some(id), section: node.section, problem: None });
     }
     let problems = tree.problems().iter().map(|found| (found.problem.span, found.problem.severity));
-    let faults = tree.faults().iter().map(|(_, fault)| (fault.span, Severity::Error));
+    let faults = tree.faults().iter().map(|(_, fault)| (fault.span, tree.fault_severity()));
     for (span, severity) in problems.chain(faults) {
         if span.buffer != buffer || span.len == 0 || covers_buffer(tree, buffer, span.len) {
             continue;

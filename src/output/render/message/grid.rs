@@ -65,7 +65,7 @@ pub(super) fn grid_up_to(
     let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
     let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
     let style_of = |at, section| match tree.is_faulty_byte(buffer, at) {
-        true => palette.fault(),
+        true => palette.severity(tree.fault_severity()),
         false => palette.section(section),
     };
     let dim = palette.dim();

@@ -8,6 +8,7 @@ mod log_number;
 mod object_tree;
 mod problems;
 pub mod provenance;
+mod readings;
 mod tree_format;
 mod tree_row;
 
@@ -21,6 +22,7 @@ pub(crate) use log_number::number_line;
 pub use object_tree::object_tree;
 pub use problems::problems;
 pub(crate) use problems::{problem_label, receiver_lines};
+pub(crate) use readings::{READINGS_HEADING, reading_lines};
 pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
 pub(crate) use tree_row::{EQUALS, RowText, ValueText};
 
@@ -29,7 +31,7 @@ use std::fmt::{self, Write};
 use crate::analysis::model::{Truncation, Wording, range};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::text::{Palette, fitted_width, reflowed};
-use crate::protocol::event::{Code, n_bytes};
+use crate::protocol::event::{Code, Severity, n_bytes};
 use crate::protocol::wire::BufferId;
 
 /// Which parts of a message to print.
@@ -68,7 +70,7 @@ pub fn message(
     };
     let (diagnosis, others): (Vec<_>, Vec<_>) =
         shown.into_iter().partition(|found| found.problem.code == Code::Diagnosis);
-    let columns = fitted_width(truncation);
+    let (columns, readings) = (fitted_width(truncation), reading_lines(tree));
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
             object_tree(out, tree, Wording::Counted, truncation, palette)?;
@@ -90,13 +92,22 @@ pub fn message(
             }
             decompressed(out, tree, truncation, palette)?;
         }
-        if parts == Parts::All && !diagnosis.is_empty() {
+        if parts == Parts::All && !(diagnosis.is_empty() && readings.is_empty()) {
             writeln!(out)?;
         }
         if parts != Parts::Grid {
+            if !diagnosis.is_empty() {
+                let style = palette.severity(tree.fault_severity());
+                let plural = if diagnosis.len() > 1 { "s" } else { "" };
+                writeln!(out, "{style}fault{plural}:{style:#}")?;
+            }
             problems::fitted_problems(out, tree, diagnosis, columns, palette, &source)?;
             for line in receiver_lines(tree, truncation) {
                 writeln!(out, "{line}")?;
+            }
+            if !readings.is_empty() {
+                let style = palette.severity(Severity::Warning);
+                writeln!(out, "{style}{READINGS_HEADING}{style:#}\n{}", readings.join("\n"))?;
             }
         }
         Ok(())

@@ -8,7 +8,9 @@ use super::{
     tree_format::{NeededWidths, TreeColumn, TreeFormat},
     tree_row::{RowText, ValueText},
 };
-use crate::analysis::model::{MisreadRegion, Truncation, Wording, full_meaning, node_text};
+use crate::analysis::model::{
+    MisreadRegion, Truncation, Wording, full_meaning, node_text, value_label,
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::{Palette, fitted_width, wrap};
 use crate::protocol::event::Severity;
@@ -122,7 +124,8 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         };
         let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
         let mut cells = format.row(&format.printed_branch(&row.levels), row);
-        let is_faulty = self.tree.fault(id).is_some();
+        let is_faulty = self.tree.fault(id).is_some() || self.tree.is_blamed(id);
+        let fault = self.palette.severity(self.tree.fault_severity());
         let is_doubtful = self.tree.is_guessed(id)
             || self.misread.as_ref().is_some_and(|region| region.covers(self.tree, id));
         let room = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
@@ -131,8 +134,10 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         let mut x = 0;
         for cell in cells.iter().filter(|cell| !cell.text.is_empty()) {
             let style = match cell.column {
-                Some(_) if is_faulty => self.palette.fault(),
-                Some(TreeColumn::Value) if id == NodeId::ROOT && self.tree.is_guess() => {
+                Some(_) if is_faulty => fault,
+                Some(TreeColumn::Value)
+                    if id == NodeId::ROOT && value_label(self.tree, id).is_some() =>
+                {
                     self.palette.severity(Severity::Warning)
                 }
                 _ if is_doubtful => self.palette.dim(),
@@ -153,7 +158,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             }
             let guides = format.indentation.guides(&levels);
             let dim = self.palette.dim();
-            let style = if is_faulty { self.palette.fault() } else { dim };
+            let style = if is_faulty { fault } else { dim };
             let width = fitted_width(self.truncation).unwrap_or(usize::MAX);
             let room = width.saturating_sub(guides.len()).max(1);
             for line in wrap(&row.meaning, room) {

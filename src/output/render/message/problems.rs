@@ -6,7 +6,6 @@ use super::grid::UNCAPTURED_BYTE;
 use crate::analysis::model::{Truncation, escape_str, range};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::text::Palette;
-use crate::protocol::decode::Confidence;
 use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::Span;
 
@@ -58,8 +57,7 @@ pub(super) fn fitted_problems<'a>(
 /// The word that introduces a problem, and the severity whose colour it has.
 pub(crate) fn problem_label(tree: &Tree, problem: &Problem) -> (&'static str, Severity) {
     match tree.confidence_of(problem) {
-        Some(Confidence::High) => ("fault", Severity::Error),
-        Some(Confidence::Low) => ("guess", Severity::Warning),
+        Some(_) => ("fault", tree.fault_severity()),
         None => (problem.severity.name(), problem.severity),
     }
 }

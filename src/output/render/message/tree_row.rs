@@ -18,6 +18,7 @@ pub(crate) const EQUALS: &str = "= ";
 
 /// Follows a faulty value if the note on its fault does not fit.
 const FAULT_MARK: &str = " (!)";
+const GUESS_MARK: &str = " (?)";
 
 /// The end of a branch.
 pub(crate) const JOINT: &str = "+-- ";
@@ -133,8 +134,8 @@ impl ValueText {
             ValueText { forms: vec![format!("{EQUALS}{printed}")], ..ValueText::default() };
         let fault = fault_note(tree, id);
         if let Some(value) = printed.strip_suffix(&fault).filter(|_| !fault.is_empty()) {
-            text.kept = FAULT_MARK.to_owned();
-            text.forms.push(format!("{EQUALS}{value}{FAULT_MARK}"));
+            text.kept = if tree.is_guess() { GUESS_MARK } else { FAULT_MARK }.to_owned();
+            text.forms.push(format!("{EQUALS}{value}{}", text.kept));
             return text;
         }
         let note = length_note_of(tree, id);

@@ -43,11 +43,6 @@ impl Palette {
         self.only_coloured(colour.on_default().bold())
     }
 
-    /// The style of a faulty row and its bytes.
-    pub(crate) fn fault(self) -> Style {
-        self.severity(Severity::Error)
-    }
-
     /// The style of headings.
     pub fn title(self) -> Style {
         self.only_coloured(Style::new().bold())

@@ -16,6 +16,8 @@ use crate::protocol::wire::{BufferId, Span};
 pub(super) struct Fault {
     pub span: Span,
     pub message: String,
+    /// The message without its further places and its conclusion.
+    pub brief: String,
     field: Option<VersionField>,
 }
 
@@ -41,7 +43,13 @@ enum Cause {
 
 impl Fault {
     pub(super) fn new(range: Range<usize>, message: String) -> Fault {
-        Fault { span: Span::new(BufferId::FRAME, range.start, range.end), message, field: None }
+        let span = Span::new(BufferId::FRAME, range.start, range.end);
+        Fault { span, brief: message.clone(), message, field: None }
+    }
+
+    /// Whether it is a field that only some versions have. One mistake causes all of those.
+    pub(super) fn is_version_field(&self) -> bool {
+        self.field.is_some()
     }
 }
 
@@ -101,7 +109,7 @@ fn cause(reading: &Reading<'_>, made: &Move, usage: &Flexibility) -> Cause {
 fn fault(reading: &Reading<'_>, cause: &Cause, run: &[Change], n_more: usize) -> Option<Fault> {
     let first = run.first()?;
     let field = version_field(reading, first).filter(|_| run.len() == 1);
-    let mut message = match (cause, &field) {
+    let brief = match (cause, &field) {
         (Cause::Throughout(sentence), _) => {
             return Some(Fault::new(first.edit.range.clone(), (*sentence).to_owned()));
         }
@@ -109,10 +117,11 @@ fn fault(reading: &Reading<'_>, cause: &Cause, run: &[Change], n_more: usize) ->
         (Cause::Run(_), _) => wording::missing_run(reading, run),
         _ => wording::describe(reading, first),
     };
+    let mut message = brief.clone();
     if n_more > 0 && field.is_none() {
         message += &format!(", and likewise in {}", counted(n_more, "more place"));
     }
-    Some(Fault { field, ..Fault::new(first.edit.range.clone(), message) })
+    Some(Fault { field, message, ..Fault::new(first.edit.range.clone(), brief) })
 }
 
 fn version_field(reading: &Reading<'_>, change: &Change) -> Option<VersionField> {
@@ -234,6 +243,7 @@ pub(super) fn join_equivalents(plan: &Plan, faults: &mut Vec<Fault>, equivalents
         span: first.span,
         message: format!("either {}", causes.join(", or ")),
         field: None,
+        brief: first.brief.clone(),
     };
     let common = faults.iter().filter(|fault| !differs(fault)).cloned();
     *faults = common.chain([joined]).collect();

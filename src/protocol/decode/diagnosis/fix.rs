@@ -1,6 +1,6 @@
 //! The edits that make a repair, and the reasons not to make it.
 
-use std::ops::Range;
+use std::{fmt, ops::Range};
 
 use super::Case;
 use crate::protocol::decode::edit::Edit;
@@ -18,7 +18,10 @@ pub(crate) struct Fix {
     pub is_sized: bool,
     /// Whether it compresses records anew, so that their content is not what was sent.
     pub(super) recompresses: bool,
+    /// Why it is applied only if the user chooses its reading.
     pub doubt: Option<Doubt>,
+    /// Why it is never applied: it would lose a value, or hide that one was lost.
+    pub loss: Option<Doubt>,
 }
 
 /// Why a fix is shown, but not applied.
@@ -75,5 +78,21 @@ impl Case<'_> {
     /// The fix that writes `value` as the int16 at `at`.
     pub(super) fn int16_fix(&self, at: usize, value: i16) -> Fix {
         self.fix([Edit::new(at..at + 2, value.to_be_bytes())])
+    }
+}
+
+impl fmt::Display for Doubt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Doubt::Ambiguous => "another reading is about as likely",
+            Doubt::Implausible => "a repair would only be a guess",
+            Doubt::GuessedType => "a repair needs the request, or the API and version",
+            Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
+            Doubt::InventsValue => "a repair would have to make up the missing value",
+            Doubt::LostBytes => "a repair would hide that data may have been lost",
+            Doubt::ContradictsRequest => {
+                "a repair would contradict the request's topics or partitions"
+            }
+        })
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A narrow search probes a few versions of each likely API, and then every version of the best APIs.
 
-use super::{Case, Doubt, Repair, Subject, diagnose};
+use super::{Case, Doubt, Repair, Subject};
 use crate::protocol::decode::{COMMON_APIS, DecodeAs, Framing, search::Budget};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -82,14 +82,9 @@ pub(crate) fn guess_response(
     ranked(types.filter_map(|(api, version)| guess(api, version, FINAL)))
 }
 
-/// Like [`diagnose`] for a guessed type. Confidence is low, because what is a fault in this version
-/// may be right in the real one.
-pub(crate) fn diagnose_guess(
-    catalogue: &'static Catalogue,
-    subject: Subject,
-    bytes: &[u8],
-) -> Vec<Repair> {
-    let repairs = diagnose(catalogue, subject, bytes);
+/// The `repairs` of a guessed type. Confidence is low, because what is a fault in this version may be
+/// right in the real one.
+pub(crate) fn of_guessed_type(repairs: Vec<Repair>) -> Vec<Repair> {
     repairs.into_iter().map(|repair| repair.doubted(Doubt::GuessedType)).collect()
 }
 

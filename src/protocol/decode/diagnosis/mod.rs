@@ -22,8 +22,8 @@ mod wording;
 
 use faults::Fault;
 pub(crate) use fix::{Doubt, Fix};
-pub(crate) use guess::{ResponseGuess, diagnose_guess, guess_response};
-pub(crate) use repair::{Confidence, DiagnosisNote, diagnosis_notes};
+pub(crate) use guess::{ResponseGuess, guess_response, of_guessed_type};
+pub(crate) use repair::{Confidence, DiagnosisNote, diagnosis_note, differences};
 pub use repair::{Repair, repair_notes};
 
 use super::{

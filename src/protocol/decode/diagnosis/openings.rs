@@ -109,7 +109,9 @@ impl Case<'_> {
         let mut found =
             Vec::from_iter(doubled.map(|at| (SizePrefix::Doubled(at), start(at + 4, UNUSUAL))));
         if self.start == 0 {
-            found.push(without_size(UNUSUAL));
+            let (absent, start) = without_size(UNUSUAL);
+            let is_expected = self.premises.request.is_some_and(|request| request.has_size);
+            found.push((if is_expected { SizePrefix::Short(0) } else { absent }, start));
         }
         if size == actual {
             found.push((SizePrefix::Right, start(4, if self.start == 0 { COMMON } else { 0.0 })));

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{Doubt, Fault, Fix};
 use crate::protocol::decode::limits;
-use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::event::{Code, FieldRef, Problem, Severity, counted};
 use crate::protocol::wire::{BufferId, Span};
 
 /// The mistakes that would explain a malformed message, and the location of the first.
@@ -21,6 +21,8 @@ pub struct Repair {
     pub(crate) fix: Option<Fix>,
     /// The separate faults that `message` sums up.
     pub(super) faults: Vec<Fault>,
+    /// A topic, group or partition of its reading that the request does not have. No edit corrects it.
+    pub(super) contradiction: Option<Fault>,
     /// The bits of its reading, if the search found it.
     pub(super) cost: u32,
 }
@@ -52,6 +54,12 @@ impl Repair {
         note(self.span, self.message.clone())
     }
 
+    /// The number of its faults that have separate causes.
+    pub(crate) fn n_unrelated_faults(&self) -> usize {
+        let n_fields = self.faults.iter().filter(|fault| fault.is_version_field()).count();
+        self.faults.len() - n_fields.saturating_sub(1)
+    }
+
     /// One fault, with high confidence.
     pub(super) fn new(range: Range<usize>, message: String) -> Repair {
         Repair {
@@ -61,6 +69,7 @@ impl Repair {
             doubt_at: range.start,
             fix: None,
             faults: vec![Fault::new(range, message)],
+            contradiction: None,
             cost: 0,
         }
     }
@@ -131,20 +140,35 @@ pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
     problems
 }
 
-/// Like [`repair_notes`], with each note's separate faults. A guess is worded as one.
-pub(crate) fn diagnosis_notes(repairs: &[Repair], confidence: Confidence) -> Vec<DiagnosisNote> {
-    let Some(best) = repairs.first() else {
-        return Vec::new();
-    };
+/// The note for `repair` with its separate faults. A guess is worded as one.
+pub(crate) fn diagnosis_note(repair: &Repair, confidence: Confidence) -> DiagnosisNote {
     let hedge = if confidence == Confidence::Low { "possibly " } else { "" };
     let hedged = |span, message: &str| note(span, format!("{hedge}{message}"));
-    let faults = best.faults.iter().map(|fault| hedged(fault.span, &fault.message)).collect();
-    let first = DiagnosisNote { summary: hedged(best.span, &best.message), faults };
-    let others = repair_notes(repairs).into_iter().skip(1);
-    [first]
-        .into_iter()
-        .chain(others.map(|summary| DiagnosisNote { summary, faults: Vec::new() }))
-        .collect()
+    let faults = repair.faults.iter().chain(&repair.contradiction);
+    let faults = faults.map(|fault| hedged(fault.span, &fault.message)).collect();
+    DiagnosisNote { summary: hedged(repair.span, &repair.message), faults }
+}
+
+/// For each of `repairs`, the fault that tells it best from the others.
+pub(crate) fn differences(repairs: &[Repair]) -> Vec<String> {
+    let n_sharing = |fault: &&Fault| {
+        let has_it = |other: &&Repair| other.faults.iter().any(|it| it.brief == fault.brief);
+        repairs.iter().filter(has_it).count()
+    };
+    let describe = |repair: &Repair| {
+        let is_own = |fault: &&Fault| repairs.len() == 1 || n_sharing(fault) < repairs.len();
+        let mut own = Vec::from_iter(repair.faults.iter().filter(is_own));
+        // Any fault of the fields says more than one of the size prefix.
+        own.sort_by_key(|fault| (fault.span.at == 0, n_sharing(fault)));
+        match own.as_slice() {
+            [] => "only the faults that all readings share".to_owned(),
+            [fault] => fault.brief.clone(),
+            [fault, more @ ..] => {
+                format!("{} (and {})", fault.brief, counted(more.len(), "more fault"))
+            }
+        }
+    };
+    repairs.iter().map(describe).collect()
 }
 
 fn note(span: Span, message: String) -> Problem {

@@ -9,9 +9,12 @@ use super::{
     faults::{clauses, faults, join_equivalents},
     openings::{Opening, SizePrefix},
     ranking::Found,
+    wording,
 };
 use crate::protocol::decode::{
-    costs::{CEILING, EQUIVALENCE_MARGIN, GUESS_CEILING, MARGIN, MARGIN_PER_BIT, RARE},
+    costs::{
+        CEILING, EQUIVALENCE_MARGIN, GUESS_CEILING, LISTING_MARGIN, MARGIN, MARGIN_PER_BIT, RARE,
+    },
     edit::{Edit, EditEffect},
     form::Form,
     limits,
@@ -68,11 +71,17 @@ impl Case<'_> {
         } else {
             Doubt::Ambiguous
         })];
-        for other in rivals.iter().filter_map(|(rival, opening)| self.repair(rival, opening, &[])) {
+        // The user may recognise a reading that the costs do not favour.
+        let mut listed = vec![&*best];
+        for (other, opening) in others.iter().filter(|(it, _)| best.lead_over(it) < LISTING_MARGIN)
+        {
             if repairs.len() <= limits::MAX_ALTERNATIVES
-                && repairs.iter().all(|known| known.message != other.message)
+                && !listed.iter().any(|known| known.agrees_with(other))
+                && let Some(repair) = self.repair(other, opening, &[])
+                && repairs.iter().all(|known| known.message != repair.message)
             {
-                repairs.push(other.doubted(Doubt::Ambiguous));
+                listed.push(other);
+                repairs.push(repair.doubted(Doubt::Ambiguous));
             }
         }
         repairs
@@ -123,7 +132,7 @@ impl Case<'_> {
                 Some("otherwise the bytes are valid up to where they are truncated".to_owned())
             }
             SizePrefix::Wrong(size) if changes.is_empty() && size != self.bytes.len() as i64 => {
-                Some("the rest of the message is valid".to_owned())
+                Some("the last field ends at the last byte".to_owned())
             }
             _ if !changes.is_empty() && reading.is_other_version => {
                 self.valid_versions(opening.interpretation)
@@ -134,12 +143,16 @@ impl Case<'_> {
             Repair::new(span.at..span.end(), clauses(plan, faults.iter()).join("; and "));
         repair.fix = Some(self.fix_of(reading, opening, changes));
         repair.faults = faults;
+        repair.contradiction = reading.unrequested().map(|made| {
+            let name = reading.layout.slot(made.value_slot()).plan().map_or("", wording::name);
+            Fault::new(made.start..made.end, format!("this {name} is not in the request"))
+        });
         repair.cost = reading.cost as u32;
         Some(conclusion.iter().fold(repair, |repair, conclusion| repair.concluding(conclusion)))
     }
 
     fn faults(&self, reading: &Reading<'_>, opening: &Opening, changes: &[Change]) -> Vec<Fault> {
-        let size = self.size_prefix(reading, opening).fault(self.bytes.len());
+        let size = self.size_prefix(reading, opening, changes).fault(self.bytes.len());
         let key = opening.key_fault.iter().map(|(fault, _)| fault.clone());
         // The fault of a little-endian API key covers the other integers.
         let is_covered = |change: &Change| {
@@ -150,8 +163,16 @@ impl Case<'_> {
         size.into_iter().chain(key).chain(rest).collect()
     }
 
-    /// The size prefix of `opening`, which is right after all if `reading` is truncated or ends with it.
-    fn size_prefix(&self, reading: &Reading<'_>, opening: &Opening) -> SizePrefix {
+    /// The size prefix of `opening`, which is right after all if `reading` is truncated, ends with it or
+    /// has that size once its `changes` restore missing bytes.
+    fn size_prefix(
+        &self,
+        reading: &Reading<'_>,
+        opening: &Opening,
+        changes: &[Change],
+    ) -> SizePrefix {
+        let edits = Vec::from_iter(changes.iter().map(|change| change.edit.clone()));
+        let restored_size = Edit::len_after(&edits, self.bytes.len()) as i64 - 4;
         let ends_with_size =
             reading.moves.last().map(|last| last.start) == opening.start.declared_end;
         match opening.size {
@@ -160,13 +181,23 @@ impl Case<'_> {
             {
                 SizePrefix::Right
             }
+            SizePrefix::Wrong(size)
+                if size == restored_size && size > self.bytes.len() as i64 - 4 =>
+            {
+                SizePrefix::Right
+            }
             size => size,
         }
     }
 
     fn fix_of(&self, reading: &Reading<'_>, opening: &Opening, changes: Vec<Change>) -> Fix {
-        let (len, size) = (self.bytes.len(), self.size_prefix(reading, opening));
-        let doubt = self.doubt(reading, size, &changes);
+        let (len, size) = (self.bytes.len(), self.size_prefix(reading, opening, &changes));
+        let loss = self.loss(reading, size, &changes);
+        let doubt = match reading.lacks_identity() {
+            true => Some(Doubt::InventsValue),
+            false => (!changes.is_empty() && reading.contradicts_request())
+                .then_some(Doubt::ContradictsRequest),
+        };
         let key = opening.key_fault.iter().map(|(_, edit)| edit.clone());
         let mut edits = Vec::from_iter(key.chain(changes.into_iter().map(|change| change.edit)));
         if !reading.is_whole() {
@@ -178,12 +209,13 @@ impl Case<'_> {
             is_partial: !reading.is_whole() || reading.is_truncated(),
             is_sized: size != SizePrefix::NotExpected,
             doubt,
+            loss,
             ..fix
         }
     }
 
-    /// Why the repair by `reading` is not safe, even if the reading is right.
-    fn doubt(&self, reading: &Reading<'_>, size: SizePrefix, changes: &[Change]) -> Option<Doubt> {
+    /// What the repair by `reading` would lose, even if the reading is right.
+    fn loss(&self, reading: &Reading<'_>, size: SizePrefix, changes: &[Change]) -> Option<Doubt> {
         let slot = |change: &Change| reading.layout.slot(change.made.slot);
         let lacks_content = changes.iter().any(|change| {
             let is_content =
@@ -216,13 +248,7 @@ impl Case<'_> {
                 },
             )
         });
-        let doubts = [
-            (drops_value, Doubt::RemovesData),
-            (reading.lacks_identity(), Doubt::InventsValue),
-            (has_lost_bytes, Doubt::LostBytes),
-            (!changes.is_empty() && reading.contradicts_request(), Doubt::ContradictsRequest),
-        ];
-        doubts.into_iter().find_map(|(applies, doubt)| applies.then_some(doubt))
+        drops_value.then_some(Doubt::RemovesData).or(has_lost_bytes.then_some(Doubt::LostBytes))
     }
 }
 

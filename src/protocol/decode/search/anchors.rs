@@ -13,6 +13,8 @@ use crate::protocol::wire::{BufferId, Span};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Anchors {
     pub(in crate::protocol::decode) correlation_id: Option<i32>,
+    /// Whether the request was sent with a size prefix, so that its response should have one.
+    pub(in crate::protocol::decode) has_size: bool,
     /// Every string and UUID that is not empty.
     texts: HashSet<Vec<u8>>,
     partitions: HashSet<i64>,
@@ -28,6 +30,7 @@ impl Anchors {
         let mut anchors = Anchors::default();
         let header = request(catalogue, framing, bytes, &mut DynSink(&mut anchors));
         anchors.correlation_id = header.correlation_id;
+        anchors.has_size = framing != Framing::Bare;
         // These responses assign partitions, whichever the request names.
         let is_assignment = matches!(
             header.api,

@@ -275,8 +275,17 @@ impl<'a> Reading<'a> {
 
     /// Whether a repair would name a topic, group or partition that the request does not have.
     pub(in crate::protocol::decode) fn contradicts_request(&self) -> bool {
+        self.miscounts_partitions() || self.unknown_identities().next().is_some()
+    }
+
+    /// The first topic, group or partition that was sent, and that the request does not have.
+    pub(in crate::protocol::decode) fn unrequested(&self) -> Option<&Move> {
+        self.unknown_identities().find(|made| made.deviation.is_none())
+    }
+
+    fn unknown_identities(&self) -> impl Iterator<Item = &Move> {
         let anchors = self.input.anchors;
-        let is_unknown = |(role, made): (Role, &Move)| match made.datum {
+        let is_unknown = move |&(role, made): &(Role, &Move)| match made.datum {
             _ if !anchors.lists_all(role) => false,
             Some(Datum::Bytes(start, end)) if made.deviation != Some(Deviation::UuidAsText) => {
                 anchors.text_bits(self.input.slice(start, end)).is_none()
@@ -287,7 +296,7 @@ impl<'a> Reading<'a> {
             }
             _ => false,
         };
-        self.miscounts_partitions() || self.identities().any(is_unknown)
+        self.identities().filter(is_unknown).map(|(_, made)| made)
     }
 
     /// Whether a default would have to stand in for a value that says which data is meant: a

@@ -3,7 +3,7 @@
 
 use uuid::Uuid;
 
-use crate::protocol::event::{Meaning, Names, Node, Role, Section};
+use crate::protocol::event::{Meaning, Names, Node, Role, Section, Value};
 use crate::protocol::records::{Extent, looks_like_records, may_start_a_batch};
 use crate::protocol::schema::{ApiKey, FieldContent, error_codes::PLAUSIBLE_CODES};
 
@@ -25,6 +25,19 @@ const YEAR_2200: i64 = 7_258_118_400_000;
 
 /// The longest plausible throttle time, in milliseconds.
 const MAX_THROTTLE_MS: i64 = 3_600_000;
+
+/// Whether real messages have this value in this field.
+pub(crate) fn is_plausible_value(node: &Node, value: Value<'_>) -> bool {
+    let of_number = |size, value| number(node, size, value) + unusual(node, size, value);
+    let score = match value {
+        Value::Int16(value) => of_number(2, value.into()),
+        Value::Int32(value) => of_number(4, value.into()),
+        Value::Int64(value) => of_number(8, value),
+        Value::String(bytes, _) => str::from_utf8(bytes).map_or(IMPLAUSIBLE, |it| text(node, it)),
+        _ => 0,
+    };
+    score < UNUSUAL
+}
 
 /// Scores an integer of `size` bytes for implausibility.
 pub(super) fn number(node: &Node, size: usize, value: i64) -> u32 {
@@ -121,8 +134,11 @@ pub(super) fn float(value: f64) -> u32 {
 
 /// Scores a UUID. Kafka generates random ones (RFC 9562, version 4) and reserves small values.
 pub(super) fn id(id: Uuid) -> u32 {
-    let is_random = id.get_version_num() == 4 && id.get_variant() == uuid::Variant::RFC4122;
-    unless(is_random || id.as_u128() < 1 << 16, UNUSUAL)
+    unless(is_random_id(id) || id.as_u128() < 1 << 16, UNUSUAL)
+}
+
+pub(crate) fn is_random_id(id: Uuid) -> bool {
+    id.get_version_num() == 4 && id.get_variant() == uuid::Variant::RFC4122
 }
 
 /// Scores a string for implausibility.

@@ -5,6 +5,7 @@ mod implausibility;
 mod walk;
 
 pub(super) use implausibility::IMPLAUSIBLE;
+pub(crate) use implausibility::is_plausible_value;
 pub(super) use walk::{EmbeddedContent, Ending, Outcome};
 
 use crate::protocol::schema::{

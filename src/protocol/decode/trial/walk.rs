@@ -34,11 +34,15 @@ pub(in crate::protocol::decode) struct Outcome {
     pub unusual: u32,
     /// Bytes of readable text, which is evidence for the interpretation.
     pub text: usize,
+    /// Whether it has read a UUID that Kafka may have generated.
+    pub has_random_id: bool,
     /// The part of `text` that is in the header.
     pub header_text: usize,
     pub contents: Vec<EmbeddedContent>,
     /// The length that ended the decode, if one did.
     pub declared: Option<i64>,
+    /// Whether that length is of a records field.
+    pub ends_at_records: bool,
     /// Offset of the first array count that exceeds the remaining bytes.
     excess_count_at: Option<usize>,
 }
@@ -126,7 +130,9 @@ impl TrialWalker<'_> {
             TypePlan::Bool => require(self.cursor.u8()? <= 1)?,
             TypePlan::Float64 => self.outcome.unusual += implausibility::float(self.cursor.f64()?),
             TypePlan::Uuid => {
-                self.outcome.unusual += implausibility::id(Uuid::from_bytes(self.cursor.array()?));
+                let id = Uuid::from_bytes(self.cursor.array()?);
+                self.outcome.unusual += implausibility::id(id);
+                self.outcome.has_random_id |= implausibility::is_random_id(id);
             }
             TypePlan::String => self.string(plan)?,
             TypePlan::Bytes | TypePlan::Records => self.bytes(plan)?,
@@ -212,6 +218,7 @@ impl TrialWalker<'_> {
             Err(_) => Ending::Invalid,
         };
         self.outcome.declared = Some(declared);
+        self.outcome.ends_at_records = matches!(plan.ty, TypePlan::Records);
         Err(ending)
     }
 

@@ -7,7 +7,7 @@ use crate::analysis::model::{ErrorNote, error_notes, range};
 use crate::message::tree::NodeId;
 use crate::output::render::{
     document::section::MessageSection,
-    message::{problem_label, receiver_lines},
+    message::{problem_label, reading_lines, receiver_lines},
     text::Markup,
 };
 use crate::protocol::event::Severity;
@@ -24,7 +24,7 @@ pub(super) fn problems(
 ) -> fmt::Result {
     let tree = message_section.tree;
     let notes = error_notes(tree);
-    if tree.problems().is_empty() && notes.is_empty() {
+    if tree.problems().is_empty() && notes.is_empty() && tree.readings().is_empty() {
         return Ok(());
     }
     writeln!(out, "<ul class=\"problems\">")?;
@@ -44,6 +44,14 @@ pub(super) fn problems(
     }
     for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
         writeln!(out, "<li class=\"has-note\">{}</li>", Markup(line))?;
+    }
+    for line in reading_lines(tree) {
+        writeln!(
+            out,
+            "<li class=\"{}\">possibly {}</li>",
+            severity_class(Severity::Warning),
+            Markup(line)
+        )?;
     }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
     if more > 0 {

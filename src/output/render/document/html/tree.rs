@@ -165,7 +165,7 @@ impl TreeRow<'_> {
 
 /// The worst severity for each node that has problems.
 fn severities(tree: &Tree) -> HashMap<NodeId, Severity> {
-    let faults = tree.faults().iter().map(|&(id, _)| (id, Severity::Error));
+    let faults = tree.faults().iter().map(|&(id, _)| (id, tree.fault_severity()));
     let mut severities: HashMap<NodeId, Severity> = faults.collect();
     for found in tree.problems() {
         let worst = severities.entry(node_of(tree, found)).or_insert(found.problem.severity);

@@ -10,10 +10,12 @@ pub use compat::*;
 use std::fmt::{self, Write};
 
 use super::section::{Fact, MessageSection};
+use crate::analysis::model::range;
 use crate::output::render::{
     message::{Parts, message as message_text},
     text::{Palette, markdown_block, markdown_cell, markdown_code},
 };
+use crate::protocol::event::Code;
 
 /// GitHub's limit on the length of an issue or comment, in characters.
 pub const MAX_ISSUE_CHARS: usize = 65_536;
@@ -46,13 +48,21 @@ pub fn exchange_list(
     writeln!(out)
 }
 
-/// Writes a message: its heading, facts, tree, problems and grids.
+/// Writes a message: its heading, facts, faults, tree, problems and grids.
 pub fn message(
     out: &mut dyn Write,
     message_section: &MessageSection<'_>,
     level: usize,
 ) -> fmt::Result {
     heading(out, level, &message_section.title, &message_section.facts)?;
+    let problems = message_section.tree.independent_problems().map(|(_, found)| &found.problem);
+    for fault in problems.filter(|problem| problem.code == Code::Diagnosis) {
+        writeln!(
+            out,
+            "**fault** {}\n",
+            markdown_code(&format!("{}: {}", range(fault.span), fault.message))
+        )?;
+    }
     let mut text = String::new();
     message_text(
         &mut text,

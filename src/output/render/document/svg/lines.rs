@@ -7,7 +7,7 @@ use crate::output::render::{
     document::{html::section_class, section::MessageSection},
     message::{
         BYTES_PER_ROW, ByteRun, GridRow, grid_rows, label_width, legend_sections, problem_label,
-        receiver_lines,
+        reading_lines, receiver_lines,
     },
 };
 use crate::protocol::event::Severity;
@@ -38,6 +38,9 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
     }
     for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
         image.wrapped("ink", &line);
+    }
+    for line in reading_lines(tree) {
+        image.wrapped(Severity::Warning.name(), &format!("possibly {line}"));
     }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
     if more > 0 {

@@ -64,7 +64,7 @@ fn rows(message_section: &MessageSection<'_>, max_rows: usize) -> Vec<TreeRow> {
         let value = ValueText::of_field(tree, id, columns.value.as_deref());
         Some(TreeRow {
             classes: match tree.fault(id) {
-                Some(_) => ("error", "error"),
+                Some(_) => (tree.fault_severity().name(), tree.fault_severity().name()),
                 None if tree.is_guessed(id) => ("soft", "soft"),
                 None => (section_class(tree.node(id)?.section), "ink"),
             },

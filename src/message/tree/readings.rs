@@ -1,0 +1,136 @@
+//! The numbered readings of a message whose faults or type are a guess, and the choice among them.
+//!
+//! Invariant: every reading masks the secrets that the first one masks.
+
+use std::sync::Arc;
+
+use super::{NoRepair, Tree};
+use crate::protocol::decode::{Confidence, Decoded};
+use crate::protocol::event::Severity;
+use crate::protocol::schema::Plan;
+
+/// The most readings that a message has.
+pub(crate) const MAX_READINGS: usize = 4;
+
+/// The most words in the summary of a reading, which leaves room for its number on a line of 30.
+const MAX_SUMMARY_WORDS: usize = 27;
+
+/// One way to read a message.
+#[derive(Clone, Debug)]
+pub(crate) struct Reading {
+    /// How it differs from the other readings.
+    pub summary: String,
+    /// Its strict tree, with its diagnosis.
+    pub tree: Tree,
+    /// `None` if all readings have the same type.
+    pub ty: Option<ReadingType>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum ReadingType {
+    Message(Decoded),
+    Structure(&'static Plan),
+}
+
+/// The readings of a tree, and which of them it has.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Choice {
+    readings: Arc<[Reading]>,
+    idx: usize,
+    /// Whether outputs show the strict tree in place of the recovered one.
+    pub shows_strict: bool,
+    is_type_guessed: bool,
+}
+
+impl Reading {
+    pub(crate) fn new(summary: &str, tree: Tree, ty: Option<ReadingType>) -> Reading {
+        let words = Vec::from_iter(summary.split(' '));
+        let summary = match words.split_at_checked(MAX_SUMMARY_WORDS) {
+            Some((kept, [_, ..])) => kept.join(" ") + "...",
+            _ => summary.to_owned(),
+        };
+        Reading { summary, tree, ty }
+    }
+}
+
+impl Tree {
+    /// The readings, likeliest first; none if the message is valid or its diagnosis certain.
+    pub(crate) fn readings(&self) -> &[Reading] {
+        &self.strict().choice.readings
+    }
+
+    /// The index of the reading that outputs show; `None` if they show what a receiver sees.
+    pub(crate) fn shown_reading(&self) -> Option<usize> {
+        let choice = &self.strict().choice;
+        (!choice.shows_strict).then_some(choice.idx)
+    }
+
+    /// The number of readings to choose from. A certain diagnosis is one.
+    pub(crate) fn n_readings(&self) -> usize {
+        self.readings().len().max(usize::from(self.strict().has_recovery()))
+    }
+
+    /// Whether the API or structure of the message is a guess.
+    pub(crate) fn is_type_guessed(&self) -> bool {
+        self.strict().choice.is_type_guessed
+    }
+
+    /// The severity whose colour the faulty rows and bytes have.
+    pub(crate) fn fault_severity(&self) -> Severity {
+        match self.confidence() {
+            Some(Confidence::Low) => Severity::Warning,
+            _ => Severity::Error,
+        }
+    }
+
+    /// Makes outputs show this strict tree, with all of its errors.
+    pub(crate) fn show_strict(&mut self) {
+        self.choice.shows_strict = true;
+    }
+
+    /// Gives this strict tree its `readings`, of which it is the first.
+    pub(crate) fn set_readings(&mut self, mut readings: Vec<Reading>) {
+        readings.truncate(MAX_READINGS);
+        for Reading { tree, .. } in &mut readings {
+            tree.choice = Choice::default();
+            tree.keep_secrets_of(self);
+            // The repaired bytes would be decoded afresh, as a type that shows the secret.
+            if tree.has_secrets() && tree.repaired_as_chosen().is_ok_and(|it| !it.has_secrets) {
+                tree.set_repair(Err(NoRepair::Unknown(
+                    "another reading has a secret here".to_owned(),
+                )));
+            }
+        }
+        self.choice.readings = readings.into();
+        self.update_other_reading(|_| {});
+    }
+
+    pub(crate) fn set_type_guessed(&mut self) {
+        self.choice.is_type_guessed = true;
+        self.update_other_reading(|_| {});
+    }
+
+    /// Turns this strict tree into reading `idx`. Returns false if there are not so many.
+    pub(crate) fn choose_reading(&mut self, idx: usize) -> bool {
+        if idx >= self.n_readings() {
+            return false;
+        }
+        let choice = Choice { idx, shows_strict: false, ..self.choice.clone() };
+        if let Some(reading) = choice.readings.get(idx).filter(|_| idx != self.choice.idx) {
+            let mut tree = reading.tree.clone();
+            tree.keep_secrets_of(self);
+            tree.secrecy = self.secrecy;
+            tree.notes = std::mem::take(&mut self.notes);
+            tree.decode_payloads_like(self);
+            *self = tree;
+        }
+        self.choice = choice;
+        self.update_other_reading(|_| {});
+        true
+    }
+
+    /// The type of the reading that this tree has, if the readings differ in it.
+    pub(crate) fn reading_type(&self) -> Option<&ReadingType> {
+        self.readings().get(self.strict().choice.idx)?.ty.as_ref()
+    }
+}

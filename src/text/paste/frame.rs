@@ -1,0 +1,181 @@
+//! Decodes one frame as a given reading.
+
+use super::{
+    confidence::rivals,
+    evidence::POSSIBLE,
+    item::{ItemKind, PasteItem, SourceMap},
+    raw_evidence::first_credential,
+    reading::{Reading, Scored},
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
+    structure::{decode_content, decode_records},
+    verdict::describe,
+};
+use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
+use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
+use crate::protocol::decode::{
+    DecodeAs, Framing, Premises, Subject, diagnose_given, of_guessed_type, sasl_token,
+};
+use crate::protocol::event::{Context, Role};
+use crate::protocol::schema::Catalogue;
+use crate::protocol::wire::BufferId;
+
+/// The closest readings of unrecognised bytes that are searched for secrets.
+const MAX_SEARCHED_FOR_SECRETS: usize = 8;
+
+/// The label of a size of 0. It appears as `name` in the JSON output.
+const EMPTY_FRAME: &str = "empty frame";
+
+/// The type and framing of a request or response.
+pub(super) type Message = (DecodeAs, Framing<'static>);
+
+pub(super) struct FrameDecoder {
+    pub catalogue: &'static Catalogue,
+}
+
+impl FrameDecoder {
+    /// Decodes `bytes` as `reading`, without diagnosing them.
+    pub(super) fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let content = |name| decode_content(name, bytes.to_vec(), source.clone());
+        let message = |message| self.message(message, Context::default(), bytes, source);
+        let mut item = match reading {
+            Reading::Request(framing) => message((DecodeAs::Requests, framing)),
+            Reading::Response { api, version, framing, .. } => {
+                message((DecodeAs::Responses { api, version }, framing))
+            }
+            Reading::Structure(plan, lead) => {
+                let tree = decode_plan(plan, lead, bytes);
+                PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
+            }
+            Reading::Content(name) => content(name),
+            Reading::Records => decode_records(bytes.to_vec(), source.clone()),
+            Reading::SaslToken(Framing::Bare) => content("SaslToken"),
+            Reading::SaslToken(framing) => {
+                let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+                    sasl_token(framing, bytes, sink);
+                });
+                PasteItem::new(tree, ItemKind::SaslToken, source.clone())
+            }
+            Reading::Compressed(_) => {
+                // Any file can be compressed; only records make the block Kafka's.
+                let mut item = content(COMPRESSED_BLOCK);
+                let tree = &item.tree;
+                let is_records = |id| tree.node(id).is_some_and(|node| node.role == Role::Records);
+                item.is_decoded = tree.nodes().any(is_records);
+                item
+            }
+            Reading::RegistryValue { .. } => content(REGISTRY_VALUE),
+            Reading::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
+            Reading::Foreign(name) => undecoded(name, bytes, None, source),
+        };
+        item.is_guess = match reading {
+            Reading::Response { is_paired, .. } => !is_paired,
+            Reading::Structure(..) | Reading::Content(_) | Reading::RegistryValue { .. } => true,
+            _ => false,
+        };
+        item
+    }
+
+    pub(super) fn message(
+        &self,
+        (claim, framing): Message,
+        context: Context,
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        let (tree, header) = decode_message_given(self.catalogue, claim, framing, context, bytes);
+        PasteItem::new(tree, ItemKind::Message(header), source.clone())
+    }
+
+    /// Displays `bytes`, masked from the first that may be a secret.
+    pub(super) fn unrecognised(
+        &self,
+        label: &'static str,
+        ranking: &[Scored],
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        undecoded(label, bytes, self.first_secret(ranking, bytes, source), source)
+    }
+
+    /// The offset of the first byte that a request or a close reading would mask, or that names a
+    /// credential.
+    pub(super) fn first_secret(
+        &self,
+        ranking: &[Scored],
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> Option<usize> {
+        let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
+        let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
+        let requests = [Framing::Sized, Framing::Bare].map(Reading::Request);
+        let offsets = closest.chain(requests).filter_map(|reading| {
+            let item = self.item(reading, bytes, source);
+            let first = item.tree.hidden().first().copied();
+            first.filter(|span| span.buffer == BufferId::FRAME)
+        });
+        offsets.map(|span| span.at).chain(first_credential(bytes)).min()
+    }
+
+    /// Adds the diagnosis to the `tree` of a message. With a guessed type, it is a guess too.
+    pub(super) fn diagnose(
+        &self,
+        (claim, framing): Message,
+        premises: Premises<'_>,
+        bytes: &[u8],
+        tree: &mut Tree,
+    ) {
+        let subject = Subject::Message(claim, framing);
+        let repairs = diagnose_given(self.catalogue, subject, premises, bytes);
+        let repairs = if tree.is_type_guessed() { of_guessed_type(repairs) } else { repairs };
+        apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
+    }
+
+    /// Makes the closest types in `ranking` the readings of `item`, whose type is a guess. They are
+    /// diagnosed if `diagnoses` is set, and masked as for the `awaited` response.
+    pub(super) fn add_rival_types(
+        &self,
+        item: &mut PasteItem,
+        ranking: &[Scored],
+        bytes: &[u8],
+        diagnoses: bool,
+        awaited: Awaited,
+    ) {
+        let as_reading = |item: &PasteItem, scored| {
+            let mut summary = describe(scored, ranking).what;
+            if let Some(first) = item.tree.readings().first() {
+                summary += &format!("; {}", first.summary);
+            }
+            Some(tree::Reading::new(&summary, item.tree.clone(), Some(item.reading_type()?)))
+        };
+        let others = rivals(ranking).filter_map(|scored| {
+            let mut other = self.item(scored.reading, bytes, &item.source);
+            other.tree.set_type_guessed();
+            other.tree.mask_as_guess(awaited);
+            if let Some(message) =
+                scored.reading.message().filter(|_| diagnoses && other.tree.needs_diagnosis())
+            {
+                self.diagnose(message, Premises::default(), bytes, &mut other.tree);
+            }
+            as_reading(&other, scored)
+        });
+        let first = ranking.first().and_then(|best| as_reading(item, best));
+        let readings =
+            first.map(|first| Vec::from_iter([first].into_iter().chain(others).take(MAX_READINGS)));
+        if let Some(readings) = readings.filter(|readings| readings.len() > 1) {
+            item.tree.set_readings(readings);
+        }
+    }
+}
+
+pub(super) fn undecoded(
+    label: &'static str,
+    bytes: &[u8],
+    secret_at: Option<usize>,
+    source: &SourceMap,
+) -> PasteItem {
+    let tree = opaque(label, bytes, secret_at);
+    PasteItem {
+        is_decoded: false,
+        ..PasteItem::new(tree, ItemKind::Content(label), source.clone())
+    }
+}
