@@ -36,6 +36,13 @@ fn a_guess_is_repaired_only_if_it_is_chosen() {
     assert!(true_reading() > 1);
 }
 
+/// The zeros after its configs also read as one more config, without a name.
+#[test]
+fn an_array_without_a_count_is_not_extended_by_a_repair() {
+    let paste = paste_of("createtopics-v0-configs-without-count");
+    assert_eq!(kafscope(&["decode", "--repair"], paste).status, 1);
+}
+
 #[test]
 fn every_front_end_has_the_same_short_readings() {
     let mut n_guesses = 0;

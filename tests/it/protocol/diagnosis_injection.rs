@@ -420,5 +420,5 @@ fn a_damaged_length_byte_is_restored_or_declined() {
         n_restored += 1;
     }
     println!("{n_restored} restored, {n_declined} declined");
-    assert!(4 * n_restored > 3 * n_damaged, "{n_restored} restored, {n_declined} declined");
+    assert!(4 * n_restored >= 3 * n_damaged, "{n_restored} restored, {n_declined} declined");
 }

@@ -74,7 +74,7 @@ impl Deviation {
     /// Whether it leaves open where a field ends, and so fits many bytes.
     pub(super) fn is_vague(self) -> bool {
         use Deviation::*;
-        matches!(self, Unexpected(_) | WrongPrefix(_) | Miscount | Padded | Truncated)
+        matches!(self, Unexpected(_) | NoPrefix | WrongPrefix(_) | Miscount | Padded | Truncated)
     }
 
     /// Whether the slot is still to be read afterwards.
