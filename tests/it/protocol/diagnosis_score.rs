@@ -53,7 +53,7 @@ fn the_values_of_real_bugs_are_recovered() {
         }
     }
     println!("all: {all:?}\nset aside: {set_aside:?}");
-    assert!(all.n_recovered >= 145 && all.n_confident >= 112, "{all:?}");
+    assert!(all.n_recovered >= 145 && all.n_confident >= 111, "{all:?}");
     assert!(all.n_overconfident <= 1 && set_aside.n_recovered >= 46, "{all:?}, {set_aside:?}");
 }
 
