@@ -247,7 +247,7 @@ impl<'s> Excerpt<'s> {
             let mut next = reader.read(&packet);
             while let Some(mut segment) = next {
                 if segment.matches_ports(session.ports()) {
-                    let first = addresses.restore(self.capture, &packet, &mut segment);
+                    let first = addresses.restore(self.capture, &mut segment);
                     copies.extend(first.map(|first| [first, packet.number]));
                 }
                 let stream = streams.entry((segment.source, segment.destination)).or_default();

@@ -1,19 +1,18 @@
-//! Joins the endpoint pairs under which one TCP connection was captured, on any link type. It
-//! follows [`Nat`](super::Nat), which needs the packet types of a cooked capture.
+//! Joins the endpoint pairs under which one TCP connection was captured.
 //!
-//! A new pair belongs to a known connection in two cases:
-//! - It has the same client endpoint and continues its sequence numbers. Destination NAT shows both
-//!   directions twice. Netfilter's REDIRECT shows each once, with different server endpoints.
-//! - Its first packet is a forwarded copy of a recent one, as with source NAT.
+//! Address translation (RFC 3022) rewrites addresses and ports, but not sequence numbers. So a new
+//! pair belongs to a known connection if its first segment continues that connection's numbers: it
+//! may be a copy from another capture point, or the other direction under other addresses.
 //!
-//! Invariant: a pair is joined at its first segment or never, so no stream is split.
+//! Invariant: a pair is joined at its first segment or never, so no stream is split. If the
+//! server answers a copy with other numbers, those answers are another connection.
 
 use foldhash::HashMap;
 
 use super::limits::{MAX_SEQ_DISTANCE, REORDER_TIMEOUT};
 use super::{End, Endpoint, Sender, Translation, pairs};
 use crate::traffic::capture::Capture;
-use crate::traffic::net::{Ends, Flags, Segment};
+use crate::traffic::net::{Ends, Flags, Passage, Segment};
 
 /// Segments remembered. A host forwards a packet before it has handled many others.
 const MAX_RECENT_SEGMENTS: usize = 256;
@@ -34,8 +33,10 @@ pub(crate) struct Joiner {
     routes: Vec<Option<Route>>,
     /// Indexed by the number of their first pair.
     connections: Vec<Option<Tracked>>,
-    /// The latest connection of each client endpoint.
-    by_client: HashMap<Endpoint, ConnectionId>,
+    /// The latest connection with such sequence numbers.
+    by_numbers: HashMap<Numbers, ConnectionId>,
+    /// The joined pairs that have had only bare ACKs, and so have neither a number nor a route.
+    unnumbered: HashMap<Ends, Sighting>,
     /// Indexed by a hash of the sequence numbers.
     recent: Vec<Option<(Segment, Sighting)>>,
     /// The address translations found since the caller last drained this list.
@@ -72,6 +73,19 @@ struct ConnectionId {
 struct Route {
     id: ConnectionId,
     client_end: End,
+    /// Whether the server has sent a segment on this pair.
+    is_answered: bool,
+    /// Whether the server took the copies on this pair for another connection.
+    is_stray: bool,
+}
+
+/// The sequence numbers of a connection, as a key that changes rarely.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Numbers {
+    /// The only one that is known, as after a SYN.
+    One(u32),
+    /// Both, in ascending order and in units of [`MAX_JOIN_DISTANCE`].
+    Both(u16, u16),
 }
 
 /// The connection and direction of a segment.
@@ -97,6 +111,10 @@ struct Tracked {
     has_client_sent: bool,
     has_server_sent: bool,
     is_joined: bool,
+    /// Whether the server has sent a RST.
+    is_reset: bool,
+    /// Whether the server answered the first pair differently, so that all others are stray.
+    has_strays: bool,
 }
 
 impl Joiner {
@@ -122,9 +140,12 @@ impl Joiner {
             .follow_route(segment, *sender)
             .or_else(|| self.add_alias(capture, segment, *sender))
             .or_else(|| self.open(segment, *sender))?;
+        if self.is_stray(segment, *sender, sighting) == Some(true) {
+            return None;
+        }
         let first_copy = self.remember(segment, sighting);
-        let connection = self.connection_mut(sighting.id)?;
-        connection.update(segment, sighting.is_from_client);
+        self.update(segment, sighting);
+        let connection = self.connection(sighting.id)?;
         (segment.source, segment.destination) = connection.ends(sighting.is_from_client);
         *sender = connection.sender(sighting.is_from_client);
         let is_two_way = connection.has_client_sent && connection.has_server_sent;
@@ -135,7 +156,7 @@ impl Joiner {
 
     /// The connection of a known pair, unless a new one reuses its ports.
     fn follow_route(&self, segment: &Segment, sender: Sender) -> Option<Sighting> {
-        let Route { id, client_end } = (*self.routes.get(sender.pair as usize)?)?;
+        let Route { id, client_end, .. } = (*self.routes.get(sender.pair as usize)?)?;
         let (connection, is_from_client) = (self.connection(id)?, sender.from == client_end);
         let distances = connection.distances(segment, is_from_client);
         let continues = match connection.syn.zip(opening_seq(segment)) {
@@ -145,6 +166,24 @@ impl Joiner {
         continues.then_some(Sighting { id, is_from_client })
     }
 
+    /// Whether a segment belongs to the other connection that a stray copy has caused on its pair.
+    /// Only further copies of the client's packets do not, which acknowledge the first connection.
+    fn is_stray(&mut self, segment: &Segment, sender: Sender, sighting: Sighting) -> Option<bool> {
+        let Sighting { id, is_from_client } = sighting;
+        let route = self.routes.get_mut(sender.pair as usize)?.as_mut()?;
+        let connection = self.connections.get_mut(id.pair as usize)?.as_mut()?;
+        let is_first_answer = !is_from_client && !std::mem::replace(&mut route.is_answered, true);
+        let differs = is_first_answer && connection.is_contradicted_by(segment);
+        if id.pair == sender.pair {
+            connection.has_strays |= differs && segment.flags.has(Flags::SYN);
+            return Some(false);
+        }
+        route.is_stray |= differs || connection.has_strays;
+        let [_, server] = connection.distances(segment, is_from_client);
+        let is_copy = is_from_client && server.is_some_and(|it| it <= MAX_SEQ_DISTANCE);
+        Some(route.is_stray && !is_copy)
+    }
+
     /// Adds a segment's pair to the connection of another pair, if there is evidence for that.
     fn add_alias(
         &mut self,
@@ -152,36 +191,49 @@ impl Joiner {
         segment: &Segment,
         sender: Sender,
     ) -> Option<Sighting> {
-        let sighting = self.find_by_client(segment).or_else(|| {
+        let known = self.unnumbered.remove(&segment.ends()).filter(|it| {
+            self.connection(it.id).is_some_and(|known| known.is_near(segment, it.is_from_client))
+        });
+        let sighting = known.or_else(|| self.find_by_numbers(segment)).or_else(|| {
             let (first, sighting) = self.first_copy(segment)?;
-            segment.is_forwarded(first, capture).then_some(*sighting)
+            // A tool that multiplies a recording also repeats packets, but at one capture point.
+            let is_copy = match segment.passage(first, capture)? {
+                Passage::Routed => true,
+                Passage::Bridged => is_random(segment),
+            };
+            is_copy.then_some(*sighting)
         });
         let Sighting { id, is_from_client } = sighting.filter(|it| it.id.pair != sender.pair)?;
         let connection = self.connection_mut(id)?;
         let packet = segment.payload.packet;
         let was_joined = std::mem::replace(&mut connection.is_joined, true);
         // What reaches the client comes from the endpoint that it dialled.
-        if !is_from_client && !connection.has_server_sent && !was_joined {
+        let is_first_answer = !is_from_client && !connection.has_server_sent && !was_joined;
+        if is_first_answer && connection.server != segment.source {
             let alias = connection.ends(true);
             connection.server = segment.source;
             let translation = Translation { packet, alias, original: connection.ends(true) };
             let redirect = Redirect { sender: connection.sender(true), translation };
             self.redirects.push(redirect);
             self.translations.push(translation);
-        } else if segment.ends() != connection.ends(is_from_client) {
-            let original = connection.ends(is_from_client);
+        }
+        let original = self.connection(id)?.ends(is_from_client);
+        if segment.ends() != original && known.is_none() {
             self.translations.push(Translation { packet, alias: segment.ends(), original });
         }
-        self.set_route(sender, id, is_from_client);
+        if self.set_route(sender, id, is_from_client).is_none() {
+            self.unnumbered.insert(segment.ends(), Sighting { id, is_from_client });
+        }
         sighting
     }
 
-    fn find_by_client(&self, segment: &Segment) -> Option<Sighting> {
-        let roles = [(segment.source, true), (segment.destination, false)];
-        roles.into_iter().find_map(|(client, is_from_client)| {
-            let id = *self.by_client.get(&client)?;
-            let is_same = self.connection(id)?.is_continued_by(segment, is_from_client);
-            is_same.then_some(Sighting { id, is_from_client })
+    fn find_by_numbers(&self, segment: &Segment) -> Option<Sighting> {
+        Numbers::near(segment).find_map(|numbers| {
+            let id = *self.by_numbers.get(&numbers)?;
+            let connection = self.connection(id)?;
+            let mut roles = [true, false].into_iter();
+            let is_from_client = roles.find(|&role| connection.is_continued_by(segment, role))?;
+            Some(Sighting { id, is_from_client })
         })
     }
 
@@ -206,8 +258,9 @@ impl Joiner {
             has_client_sent: false,
             has_server_sent: false,
             is_joined: false,
+            is_reset: false,
+            has_strays: false,
         });
-        self.by_client.insert(client, id);
         Some(Sighting { id, is_from_client })
     }
 
@@ -222,7 +275,21 @@ impl Joiner {
         }
         *self.is_plain.get_mut(pair)? = false;
         let client_end = if is_client { sender.from } else { sender.from.other() };
-        Some(*self.routes.get_mut(pair)?.insert(Route { id, client_end }))
+        Some(*self.routes.get_mut(pair)?.insert(Route {
+            id,
+            client_end,
+            is_answered: false,
+            is_stray: false,
+        }))
+    }
+
+    fn update(&mut self, segment: &Segment, sighting: Sighting) -> Option<()> {
+        let connection = self.connection_mut(sighting.id)?;
+        let before = Numbers::of(connection.seqs);
+        connection.update(segment, sighting.is_from_client);
+        let changed = Numbers::of(connection.seqs).filter(|&now| Some(now) != before)?;
+        self.by_numbers.insert(changed, sighting.id);
+        Some(())
     }
 
     /// Returns the packet number of a segment's first copy, or else stores it as the first.
@@ -255,19 +322,41 @@ impl Joiner {
 }
 
 impl Tracked {
-    /// Whether a segment with this client and another server endpoint belongs to the connection.
+    /// Whether a segment with other endpoints belongs to the connection. Both of its numbers must be
+    /// near the connection's. Among thousands of connections that can be chance, so one of them
+    /// must also be equal, or else the client's endpoint. A copy with another client needs more.
     fn is_continued_by(&self, segment: &Segment, is_from_client: bool) -> bool {
         let is_copy = if is_from_client { self.has_client_sent } else { self.has_server_sent };
-        let is_random = segment.seq.max(segment.ack) >= MIN_RANDOM_SEQ;
-        if is_copy && !self.is_joined && !is_recent(self.time, segment) {
-            return false;
+        let distances = self.distances(segment, is_from_client);
+        let is_near = self.is_near(segment, is_from_client);
+        let (client, _) = swap_unless(is_from_client, segment.ends());
+        if client == self.client {
+            let is_timely = !is_copy || self.is_joined || is_recent(self.time, segment);
+            return is_near
+                && is_timely
+                && (is_random(segment) || !is_copy && distances[1].is_none());
         }
+        let mut numbers = self.seqs.into_iter().zip(distances);
+        let is_equal =
+            numbers.any(|(seq, distance)| seq >= Some(MIN_RANDOM_SEQ) && distance == Some(0));
+        is_near && is_equal && !is_copy
+    }
+
+    fn is_near(&self, segment: &Segment, is_from_client: bool) -> bool {
         match self.distances(segment, is_from_client) {
-            [Some(client), Some(server)] => is_random && client.max(server) <= MAX_JOIN_DISTANCE,
+            [Some(client), Some(server)] => client.max(server) <= MAX_JOIN_DISTANCE,
             // A copy of the SYN, or the answer to it.
-            [Some(0), None] => is_random || !is_copy,
-            _ => false,
+            [client, server] => client == Some(0) && server.is_none(),
         }
+    }
+
+    /// Whether the server's first segment on a pair differs from what it sent on the others: it
+    /// starts with another sequence number, or it knows no such connection.
+    fn is_contradicted_by(&self, answer: &Segment) -> bool {
+        let [_, distance] = self.distances(answer, false);
+        self.has_server_sent
+            && (answer.flags.has(Flags::SYN) && distance > Some(MAX_JOIN_DISTANCE)
+                || answer.flags.has(Flags::RST) && !self.is_reset)
     }
 
     /// How far a segment's numbers are from the latest ones of client and server.
@@ -285,6 +374,7 @@ impl Tracked {
         self.time = segment.payload.time;
         self.has_client_sent |= is_from_client;
         self.has_server_sent |= !is_from_client;
+        self.is_reset |= !is_from_client && segment.flags.has(Flags::RST);
     }
 
     fn ends(&self, is_from_client: bool) -> Ends {
@@ -292,8 +382,32 @@ impl Tracked {
     }
 
     fn sender(&self, is_client: bool) -> Sender {
-        let Route { id, client_end } = self.route;
+        let Route { id, client_end, .. } = self.route;
         Sender { pair: id.pair, from: if is_client { client_end } else { client_end.other() } }
+    }
+}
+
+impl Numbers {
+    fn of(seqs: [Option<u32>; 2]) -> Option<Numbers> {
+        match seqs {
+            [Some(one), Some(other)] => {
+                let [one, other] = [one, other].map(|seq| (seq / MAX_JOIN_DISTANCE) as u16);
+                Some(Numbers::Both(one.min(other), one.max(other)))
+            }
+            [one, other] => one.or(other).map(Numbers::One),
+        }
+    }
+
+    /// The keys of the connections that a segment may continue.
+    fn near(segment: &Segment) -> impl Iterator<Item = Numbers> {
+        let (seq, ack) = seqs(segment, true);
+        let around = |seq: Option<u32>| {
+            let steps = [0, MAX_JOIN_DISTANCE, MAX_JOIN_DISTANCE.wrapping_neg()];
+            steps.into_iter().filter_map(move |step| Some(seq?.wrapping_add(step)))
+        };
+        let both =
+            around(ack).flat_map(move |ack| around(seq).map(move |seq| [seq, ack].map(Some)));
+        [[seq, None], [ack, None]].into_iter().chain(both).filter_map(Numbers::of)
     }
 }
 
@@ -305,6 +419,10 @@ fn seqs(segment: &Segment, is_from_client: bool) -> (Option<u32>, Option<u32>) {
 
 fn opening_seq(segment: &Segment) -> Option<u32> {
     (segment.flags.has(Flags::SYN) && !segment.flags.has(Flags::ACK)).then_some(segment.seq)
+}
+
+fn is_random(segment: &Segment) -> bool {
+    segment.seq.max(segment.ack) >= MIN_RANDOM_SEQ
 }
 
 fn recent_slot(segment: &Segment) -> usize {

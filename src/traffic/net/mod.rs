@@ -19,8 +19,8 @@ mod tests;
 pub use crate::traffic::capture::{FileOffset, Piece};
 pub use compat::*;
 pub use hop::{Fingerprint, Hop, Stage};
-pub(crate) use segment::headers_ending_at;
 pub use segment::{Endpoint, Ends, Flags, Segment};
+pub(crate) use segment::{Passage, headers_ending_at};
 
 use crate::traffic::capture::{LinkType, Packet};
 

@@ -11,6 +11,10 @@ use crate::traffic::capture::Capture;
 /// Offset of the flag byte in a TCP header.
 const FLAGS_AT: usize = 13;
 
+/// The bytes before the IP header that hold Ethernet's addresses, or the packet type and interface
+/// of a Linux cooked header.
+const LINK_TAIL_LEN: usize = 16;
+
 /// A source and a destination endpoint.
 pub type Ends = (Endpoint, Endpoint);
 
@@ -86,6 +90,24 @@ pub struct Segment {
     pub missing: u32,
 }
 
+/// How a packet got from one capture point to the next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Passage {
+    /// Its TTL is lower.
+    Routed,
+    /// Only its link-layer header has changed.
+    Bridged,
+}
+
+/// The fields below TCP that show a packet's way.
+struct LowerLayers<'c> {
+    /// The end of the link-layer header.
+    link: &'c [u8],
+    /// The IPv4 identification, or the IPv6 flow label.
+    id: u32,
+    ttl: u8,
+}
+
 impl Segment {
     #[inline(always)]
     pub(super) fn new(
@@ -113,24 +135,33 @@ impl Segment {
         })
     }
 
-    /// Whether the IP headers show that a router made this packet out of `earlier`.
-    pub(crate) fn is_forwarded(&self, earlier: &Segment, capture: &Capture) -> bool {
-        let both = earlier.id_and_ttl(capture).zip(self.id_and_ttl(capture));
-        both.is_some_and(|((id, ttl), now)| now == (id, ttl.wrapping_sub(1)))
+    /// How a host made this packet out of `earlier`, if the lower layers show that it did.
+    pub(crate) fn passage(&self, earlier: &Segment, capture: &Capture) -> Option<Passage> {
+        let (before, now) = (earlier.lower_layers(capture)?, self.lower_layers(capture)?);
+        if before.id != now.id {
+            None
+        } else if now.ttl < before.ttl {
+            Some(Passage::Routed)
+        } else {
+            (now.link != before.link).then_some(Passage::Bridged)
+        }
     }
 
-    /// The IPv4 identification and TTL, or the IPv6 flow label and hop limit. `None` if there are
-    /// IP options or extension headers.
-    fn id_and_ttl(&self, capture: &Capture) -> Option<(u32, u8)> {
-        let tcp_len = 4 * self.header(capture)?.data_offset();
-        let ip =
-            |len: usize| capture.bytes(self.payload.place.minus((tcp_len + len as u8).into()), len);
-        if self.source.addr.is_ipv4() {
-            let header = Ipv4HeaderSlice::from_slice(ip(Ipv4Header::MIN_LEN)).ok()?;
-            return Some((header.identification().into(), header.ttl()));
-        }
-        let header = Ipv6HeaderSlice::from_slice(ip(Ipv6Header::LEN)).ok()?;
-        Some((header.flow_label().value(), header.hop_limit()))
+    /// `None` if there are IP options or extension headers.
+    fn lower_layers<'c>(&self, capture: &'c Capture) -> Option<LowerLayers<'c>> {
+        let is_v4 = self.source.addr.is_ipv4();
+        let ip_len = if is_v4 { Ipv4Header::MIN_LEN } else { Ipv6Header::LEN };
+        let len = LINK_TAIL_LEN + ip_len;
+        let tcp_len = 4 * usize::from(self.header(capture)?.data_offset());
+        let bytes = capture.bytes(self.payload.place.minus((tcp_len + len) as u64), len);
+        let (link, ip) = bytes.split_at_checked(LINK_TAIL_LEN)?;
+        Some(if is_v4 {
+            let header = Ipv4HeaderSlice::from_slice(ip).ok()?;
+            LowerLayers { link, id: header.identification().into(), ttl: header.ttl() }
+        } else {
+            let header = Ipv6HeaderSlice::from_slice(ip).ok()?;
+            LowerLayers { link, id: header.flow_label().value(), ttl: header.hop_limit() }
+        })
     }
 
     /// The source and destination.

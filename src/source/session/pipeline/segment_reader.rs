@@ -16,8 +16,8 @@ pub(crate) struct SegmentBatch {
     pub(crate) segments: Vec<Segment>,
     /// The sender of each segment.
     pub(crate) senders: Vec<Sender>,
-    /// Routing details of each segment's packet, up to the last one that has any.
-    hops: Vec<Option<Hop>>,
+    /// For [`Nat`]: routing details of each segment's packet.
+    hops: Option<Vec<Option<Hop>>>,
     /// Newly detected address translations.
     pub(crate) translations: Vec<Translation>,
     /// The redirects that also apply to the segments of earlier batches.
@@ -67,9 +67,9 @@ pub(crate) struct SegmentReader<'a> {
     packets: OrderedPackets,
     reader: SegmentParser,
     pairs: EndpointPairs,
-    nat: Nat,
-    /// `None` under the rules of release 0.1.0.
-    joiner: Option<Joiner>,
+    joiner: Joiner,
+    /// Takes the place of `joiner` under the rules of release 0.1.0.
+    nat: Option<Nat>,
     /// The state after the previous batch.
     more: MorePackets,
     /// The bytes between two horizons, and how many had been read at the last one.
@@ -89,8 +89,8 @@ impl<'a> SegmentReader<'a> {
             packets,
             reader: SegmentParser::new(),
             pairs: EndpointPairs::default(),
-            nat: Nat::default(),
-            joiner: Some(Joiner::default()),
+            joiner: Joiner::default(),
+            nat: None,
             more: MorePackets::Yes,
             horizon_step: u64::MAX,
             last_horizon_at: 0,
@@ -107,7 +107,7 @@ impl<'a> SegmentReader<'a> {
     pub(crate) fn with_rules(mut self, rules: Rules) -> SegmentReader<'a> {
         if rules == Rules::FirstRelease {
             self.reader = SegmentParser::as_of_first_release();
-            self.joiner = None;
+            self.nat = Some(Nat::default());
         }
         self
     }
@@ -116,6 +116,7 @@ impl<'a> SegmentReader<'a> {
     #[inline(never)]
     pub(crate) fn fill(&mut self, batch: &mut SegmentBatch) {
         batch.segments.clear();
+        batch.hops = self.nat.as_ref().map(|_| Vec::new());
         if self.more == MorePackets::Later {
             self.packets.wait(self.capture, POLL_INTERVAL);
         }
@@ -158,9 +159,9 @@ impl<'a> SegmentReader<'a> {
         }
         self.more = batch.more;
         batch.senders = self.pairs.senders(&batch.segments);
-        batch.undo_translation(&mut self.nat);
-        if let Some(joiner) = &mut self.joiner {
-            batch.join_pairs(capture, joiner);
+        match &mut self.nat {
+            Some(nat) => batch.undo_translation(nat),
+            None => batch.join_pairs(capture, &mut self.joiner),
         }
         batch.notes = self.packets.take_notes();
         batch.unread = self.reader.take_unsupported_links();
@@ -194,19 +195,16 @@ impl SegmentBatch {
             return;
         }
         self.segments.push(segment);
-        if let Some(hop) = Hop::of(packet) {
-            self.hops.resize(self.segments.len() - 1, None);
-            self.hops.push(Some(hop));
+        if let Some(hops) = &mut self.hops {
+            hops.push(Hop::of(packet));
         }
     }
 
     #[inline(never)]
     fn undo_translation(&mut self, nat: &mut Nat) {
-        if !self.hops.is_empty() || !nat.is_idle() {
-            let mut hops = self.hops.drain(..);
-            for (segment, sender) in self.segments.iter_mut().zip(&mut self.senders) {
-                nat.undo(segment, sender, hops.next().flatten());
-            }
+        let segments = self.segments.iter_mut().zip(&mut self.senders);
+        for ((segment, sender), hop) in segments.zip(self.hops.take().unwrap_or_default()) {
+            nat.undo(segment, sender, hop);
         }
         self.translations = nat.take_translations();
     }
@@ -218,7 +216,7 @@ impl SegmentBatch {
                 joiner.join(capture, segment, sender);
             }
         }
-        self.translations.append(&mut joiner.translations);
+        self.translations = std::mem::take(&mut joiner.translations);
         self.redirects = std::mem::take(&mut joiner.redirects);
         for redirect in &self.redirects {
             let revealed = redirect.translation.packet;

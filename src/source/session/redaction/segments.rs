@@ -29,7 +29,7 @@ pub(super) fn segments<'s>(
             .chain(iter::from_fn(|| parser.released()))
             .filter(|segment| segment.matches_ports(&session.options.ports))
             .map(|mut segment| {
-                let alias = addresses.restore(session.capture(), &packet, &mut segment);
+                let alias = addresses.restore(session.capture(), &mut segment);
                 Original { packet, segment, is_nat_copy: alias.is_some() }
             })
             .collect::<Vec<_>>()

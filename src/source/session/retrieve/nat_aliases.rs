@@ -7,9 +7,9 @@ use std::sync::{PoisonError, RwLock};
 
 use foldhash::{HashMap, HashSet};
 
-use crate::traffic::capture::{Capture, Packet};
-use crate::traffic::flow::{EndpointPairs, Joiner, Nat, Redirect, Translation};
-use crate::traffic::net::{Ends, Hop, Segment};
+use crate::traffic::capture::Capture;
+use crate::traffic::flow::{EndpointPairs, Joiner, Redirect, Translation};
+use crate::traffic::net::{Ends, Segment};
 
 /// Pairs of original and translated addresses. Locked separately and only briefly, because messages
 /// are reassembled with the index locked.
@@ -42,6 +42,15 @@ impl NatAliases {
         all.iter().any(|&(ends, _)| ends == original || ends == (original.1, original.0))
     }
 
+    /// The streams that were redirected to a port on the sender's own host, as to a sidecar.
+    pub(crate) fn redirected(&self) -> HashSet<Ends> {
+        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
+        let local = all.iter().filter(|((_, dialled), (_, reached))| {
+            reached.addr.is_loopback() && !dialled.addr.is_loopback()
+        });
+        local.map(|&(original, _)| original).collect()
+    }
+
     /// Whether a packet with the addresses `ends` belongs to the stream `original`.
     pub(crate) fn matches(&self, ends: Ends, original: Ends) -> bool {
         if ends == original {
@@ -57,26 +66,20 @@ impl NatAliases {
 #[derive(Default)]
 pub(crate) struct AddressRestorer {
     pairs: EndpointPairs,
-    nat: Nat,
     joiner: Joiner,
     redirects: HashMap<Ends, Vec<Redirect>>,
 }
 
 impl AddressRestorer {
     /// If the packet was seen before with other addresses, returns the number of that first copy.
-    pub(crate) fn restore(
-        &mut self,
-        capture: &Capture,
-        packet: &Packet<'_>,
-        segment: &mut Segment,
-    ) -> Option<u64> {
+    pub(crate) fn restore(&mut self, capture: &Capture, segment: &mut Segment) -> Option<u64> {
         let mut sender = self.pairs.sender(segment);
-        let forwarded = self.nat.undo(segment, &mut sender, Hop::of(packet));
-        let joined = self.joiner.join(capture, segment, &mut sender);
+        let first_copy = self.joiner.join(capture, segment, &mut sender);
         let mut redirects = self.redirects.get(&segment.ends()).into_iter().flatten();
-        if let Some(redirect) = redirects.find(|it| packet.number < it.translation.packet) {
+        if let Some(redirect) = redirects.find(|it| segment.payload.packet < it.translation.packet)
+        {
             redirect.undo(segment);
         }
-        forwarded.or(joined)
+        first_copy
     }
 }

@@ -131,7 +131,7 @@ fn equal_sequence_numbers_alone_do_not_imply_a_copy() {
         all[2..].iter_mut().for_each(|(_, record)| record[TTL] -= 1);
         all
     });
-    for records in [twins.concat(), all_received.collect(), routed.collect()] {
+    for records in [Vec::from_iter(all_received), routed.collect()] {
         let session = index(vec![cooked(SLL, records)]);
         assert_eq!(session.index().len(), 2 * n_exchanges);
         assert_eq!(n_nat_notes(&session), 0);
