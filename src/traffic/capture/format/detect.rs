@@ -77,9 +77,10 @@ impl Format {
                  convert it with editcap"
             }
             _ if transit::is_reencoded(prefix) => {
-                "a capture that was re-encoded as text, as > and | do in PowerShell before 7.4, \
-                 and cannot be restored; capture again with cmd /c \"COMMAND > FILE\", or with \
-                 tcpdump -w FILE and then kubectl cp or scp"
+                "a capture that was re-encoded as text, as PowerShell does with 2>&1, *> and \
+                 Out-File (before 7.4 with any > or |), and cannot be restored; capture again with \
+                 cmd /c \"COMMAND > FILE\", or with tcpdump -w FILE and then kubectl cp or \
+                 scp"
             }
             _ => return None,
         })

@@ -26,6 +26,15 @@ pub(crate) fn record_header(layout: PcapLayout, bytes: &[u8]) -> Option<RecordHe
     })))
 }
 
+/// Whether `bytes` start with a pcap record header like those that capture tools write.
+pub(crate) fn starts_trusted_header(
+    layout: PcapLayout,
+    bytes: &[u8],
+    last_time: i64,
+) -> Option<bool> {
+    Some(layout.is_trusted(&record_header(layout, bytes)?, last_time))
+}
+
 /// Whether the bytes after the record at the start of `bytes` could be another record.
 pub(crate) fn is_followed_by_record(
     layout: PcapLayout,

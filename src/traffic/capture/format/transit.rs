@@ -3,7 +3,7 @@
 //! `complete` says that the input has ended. Until then, a function that takes it returns `None`
 //! if it needs more bytes, so its answer does not depend on how the bytes arrive.
 
-use memchr::{memchr, memchr_iter, memmem};
+use memchr::{memchr, memchr_iter, memchr2, memmem};
 
 use super::pcap::{self, FILE_HEADER_LEN, PcapLayout};
 use super::{pcapng, recovery};
@@ -14,8 +14,8 @@ const MAX_TEXT_LEN: usize = 16 << 10;
 /// Enough bytes to detect either format, even with added carriage returns.
 const MAGIC_LEN: usize = 20;
 
-/// A shorter line of text could be the first bytes of a record header.
-const MIN_LINE_LEN: usize = 12;
+/// The most bytes at the start of a record or block that can look like text.
+const MAX_TEXTUAL_HEADER_LEN: usize = 8;
 
 /// Each terminal adds a CR before every LF. `ssh -t host kubectl exec -t` can involve two.
 const MAX_TERMINALS: usize = 2;
@@ -25,17 +25,6 @@ const MAX_PROBE_LEN: usize = 4 << 20;
 
 /// A part of the summary that tcpdump prints when it exits.
 pub(crate) const SUMMARY: &str = " received by filter";
-
-/// Phrases that tcpdump, dumpcap, ssh and kubectl write to standard error.
-const STATUS_PHRASES: [&str; 7] = [
-    SUMMARY,
-    "tcpdump: ",
-    "ackets captured",
-    "packet captured",
-    "onnection to ",
-    "command terminated with exit code",
-    "listening on ",
-];
 
 /// What follows any lines of text at the start of an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,7 +107,7 @@ pub(crate) fn added_returns(bytes: &[u8], complete: bool) -> Option<usize> {
     }
     for n in 0..=n_returns {
         let settled = if complete { bytes } else { trim_returns(bytes, n) };
-        match lengths_hold(&remove_returns(settled, n), complete) {
+        match lengths_hold(&remove_returns(settled, n), complete, n < n_returns) {
             Some(true) => return Some(n),
             None if !complete => return None,
             _ => {}
@@ -128,15 +117,16 @@ pub(crate) fn added_returns(bytes: &[u8], complete: bool) -> Option<usize> {
 }
 
 /// Whether pcap records follow each other up to the one after the first LF, or to the end. `None`
-/// if the bytes end inside a record.
-fn lengths_hold(bytes: &[u8], complete: bool) -> Option<bool> {
+/// if the bytes end inside a record. `may_be_lengthened` says that CRs remain before that LF.
+fn lengths_hold(bytes: &[u8], complete: bool, may_be_lengthened: bool) -> Option<bool> {
     let layout = PcapLayout::parse(bytes)?;
     let (mut previous, mut rest) = bytes.split_at_checked(FILE_HEADER_LEN)?;
     let mut last_time = 0;
     loop {
         // Bytes that are left over from a lengthened record must not pass for a line of text.
-        if rest.first().is_none_or(|&byte| byte.is_ascii_graphic() || !previous.ends_with(b"\r")) {
-            rest = rest.get(status_text_len(rest, complete)?..)?;
+        if !(may_be_lengthened && previous.contains(&b'\n')) {
+            let is_start = |bytes: &[u8]| recovery::starts_trusted_header(layout, bytes, last_time);
+            rest = rest.get(status_text_len(rest, complete, is_start)?..)?;
         }
         if rest.is_empty() {
             return complete.then_some(true);
@@ -152,18 +142,43 @@ fn lengths_hold(bytes: &[u8], complete: bool) -> Option<bool> {
 }
 
 /// The length of the status messages at the start of `bytes`, or 0 if there are none.
-pub(crate) fn status_text_len(bytes: &[u8], complete: bool) -> Option<usize> {
-    let mut text = leading_text(bytes);
-    if text.len() < bytes.len() {
-        let lines = text.split_inclusive(|&byte| byte == b'\n').rev();
-        let binary = lines.take_while(|line| line.len() < MIN_LINE_LEN || !line.ends_with(b"\n"));
-        text = text.get(..text.len() - binary.map(<[u8]>::len).sum::<usize>())?;
-    } else if !complete {
+///
+/// They are ASCII text with a line ending or CR, up to the end of the input or to a record, which
+/// `is_start` recognises. Their wording does not matter.
+pub(crate) fn status_text_len(
+    bytes: &[u8],
+    complete: bool,
+    is_start: impl Fn(&[u8]) -> Option<bool>,
+) -> Option<usize> {
+    let n_ascii = leading_text(bytes).iter().take_while(|byte| byte.is_ascii()).count();
+    if n_ascii == MAX_TEXT_LEN {
+        // A counter on an idle link writes any amount of text, which is skipped in parts.
+        let part = bytes.get(..MAX_TEXT_LEN / 2)?;
+        return Some(if is_message(part) { part.len() } else { 0 });
+    }
+    if n_ascii == bytes.len() && !complete {
         return None;
     }
-    let has = |phrase: &&str| memmem::find(text, phrase.as_bytes()).is_some();
-    let is_status = !text.is_empty() && text.is_ascii() && STATUS_PHRASES.iter().any(has);
-    Some(if is_status { text.len() } else { 0 })
+    let mut found = 0;
+    for len in (n_ascii.saturating_sub(MAX_TEXTUAL_HEADER_LEN)..=n_ascii).rev() {
+        let (text, rest) = bytes.split_at_checked(len)?;
+        if !is_message(text) {
+            break;
+        }
+        // A timestamp can begin with printable bytes, so the end of a word is the likelier boundary.
+        let ends_word = text.last().is_some_and(u8::is_ascii_whitespace);
+        match is_start(rest) {
+            None if !complete => return None,
+            None | Some(true) if ends_word => return Some(len),
+            Some(true) => found = len,
+            _ => {}
+        }
+    }
+    Some(found)
+}
+
+fn is_message(text: &[u8]) -> bool {
+    memchr2(b'\r', b'\n', text).is_some() && text.iter().any(u8::is_ascii_alphanumeric)
 }
 
 /// Whether `prefix` starts a little-endian capture that was decoded as text and written as UTF-16,

@@ -290,14 +290,18 @@ impl FileReader {
         rest: &'a [u8],
         complete: bool,
     ) -> Item<'a> {
-        if let Some(item) = self.skip_text(rest, complete) {
+        let last_time = self.last_time;
+        let is_header = |bytes: &[u8]| recovery::starts_trusted_header(layout, bytes, last_time);
+        if is_header(rest) != Some(true)
+            && let Some(item) = self.skip_text(rest, complete, is_header)
+        {
             return item;
         }
         let needs_header = Item::Needs(layout.header_len() as u64);
         let Some(header) = recovery::record_header(layout, rest) else {
             return needs_header;
         };
-        let (record_len, last_time) = (layout.record_len(&header), self.last_time);
+        let record_len = layout.record_len(&header);
         if !layout.is_trusted(&header, last_time) {
             let is_oversized = header.captured_len > MAX_PACKET_LEN;
             // Real files contain implausible records, so one is garbage only if no record follows.
@@ -336,8 +340,13 @@ impl FileReader {
     }
 
     /// Skips status messages that stand in place of a record or block; `None` if there are none.
-    fn skip_text(&mut self, rest: &[u8], complete: bool) -> Option<Item<'static>> {
-        let Some(len) = transit::status_text_len(rest, complete) else {
+    fn skip_text(
+        &mut self,
+        rest: &[u8],
+        complete: bool,
+        is_start: impl Fn(&[u8]) -> Option<bool>,
+    ) -> Option<Item<'static>> {
+        let Some(len) = transit::status_text_len(rest, complete, is_start) else {
             return Some(Item::Needs(rest.len() as u64 + 1));
         };
         self.text_len += len;

@@ -178,7 +178,7 @@ fn resumes_after_garbage() {
     for garbage in [
         vec![0; 1000],
         vec![0xff; 33],
-        b"GET / HTTP/1.1\r\n".to_vec(),
+        b"no line ends it.".to_vec(),
         // Blocks whose length is too large and too small.
         words(&[6, 0x1000, 0, 0], false),
         words(&[6, 12, 13, 0], false),

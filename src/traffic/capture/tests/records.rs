@@ -94,7 +94,7 @@ fn resumes_after_garbage() {
         vec![0; 4096],
         vec![0xff; 77],
         (0..=255).collect(),
-        b"text that another tool wrote into the file\n".to_vec(),
+        b"text without a line ending, as from a payload".to_vec(),
         // The tail of a packet whose start is lost.
         long(3)[100..].to_vec(),
     ] {

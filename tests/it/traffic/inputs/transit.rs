@@ -100,6 +100,31 @@ fn files_and_pipes_list_the_same_exchanges_with_a_note() {
 }
 
 #[test]
+fn progress_text_between_records_is_skipped_whatever_it_says() {
+    let (pcap, pcapng) = (topics(), pcapng());
+    let block_len = |at: usize| u32::from_le_bytes(pcapng[at + 4..at + 8].try_into().unwrap());
+    let next_block =
+        |&at: &usize| Some(at + block_len(at) as usize).filter(|&at| at < pcapng.len());
+    let blocks = std::iter::successors(Some(0), next_block).skip(1).collect();
+    let long = "Got 7\r".repeat(5_000);
+    let texts = [long.as_str(), "Got 0\r", "\rPackets: 45 ", "\r1 ", "\r123 ", "3 paquets\n"];
+    for (file, starts) in [(&pcap, records(&pcap)), (&pcapng, blocks)] {
+        let starts = Vec::from_iter(starts.into_iter().take(18).chain([file.len()]));
+        let mut mixed = file[..starts[0]].to_vec();
+        for (nth, span) in starts.windows(2).enumerate() {
+            mixed.extend(texts[if nth == 2 { 0 } else { 1 + nth % 5 }].as_bytes());
+            mixed.extend(&file[span[0]..span[1]]);
+        }
+        mixed.extend(b"\r99 ");
+        let [(expected, _), _] = list(file);
+        for (stdout, stderr) in list(&mixed).into_iter().chain(list(&through_terminal(&mixed))) {
+            assert_eq!(stdout.lines().count(), expected.lines().count(), "{stderr}");
+            assert!(stderr.contains("bytes of text") && !stderr.contains("at offset"), "{stderr}");
+        }
+    }
+}
+
+#[test]
 fn lost_bytes_are_explained() {
     let file = topics();
     let (before, after) = file.split_at(records(&file)[20] + 30);

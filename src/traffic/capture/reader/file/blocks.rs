@@ -43,13 +43,20 @@ impl FileReader {
         let Some(section) = new_section.as_ref().or(section) else {
             return Item::Needs(MIN_SECTION_HEADER_LEN);
         };
+        let is_header = |bytes: &[u8]| {
+            section.header(bytes).map(|_| recovery::starts_block_header(section, bytes))
+        };
+        if is_header(rest) != Some(true)
+            && let Some(item) = self.skip_text(rest, complete, is_header)
+        {
+            return item;
+        }
         let Some(header) = section.header(rest) else {
             return Item::Needs(MIN_BLOCK_LEN.into());
         };
         if let Some(warning) = length_warning(header) {
             return self
-                .skip_text(rest, complete)
-                .or_else(|| self.skip_to_block(section, source, rest, complete))
+                .skip_to_block(section, source, rest, complete)
                 .unwrap_or(Item::Stop(warning));
         }
         let Some(block) = rest.get(..header.len as usize) else {
