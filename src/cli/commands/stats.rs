@@ -126,9 +126,7 @@ fn run_on_capture(
         note_no_match(filter.as_ref(), &index, output);
         return Ok(Outcome::Failure);
     }
-    if let Some(note) = session.relays(&index).note(&index, &keep) {
-        output.note(&note);
-    }
+    capture_notes::print_relays(&session, &index, &keep, output);
     if (args.groups || args.transactions)
         && let Some(caveat) = timeline_caveat(&index, &keep)
     {

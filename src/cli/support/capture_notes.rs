@@ -3,6 +3,7 @@
 use std::{collections::HashMap, mem};
 
 use super::output::Output;
+use crate::analysis::history::ExchangeFilter;
 use crate::source::session::{Index, Note, Session, unresolved_note};
 
 /// Maximum number of notes printed; the rest are only counted.
@@ -42,6 +43,18 @@ pub(in crate::cli) fn print_skipped(session: &Session, output: &mut Output) {
     if skipped.len() > MAX_PRINTED {
         let n_more = skipped.len() - MAX_PRINTED;
         output.note(&format!("{n_more} more inputs were skipped"));
+    }
+}
+
+/// Says if `keep` selects both legs of a relay, and gives the filter for one.
+pub(in crate::cli) fn print_relays(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    output: &mut Output,
+) {
+    if let Some(note) = session.relays(index).note(index, keep) {
+        output.note(&note);
     }
 }
 

@@ -22,7 +22,7 @@ use crate::protocol::event::{Node, Scope, Value};
 use crate::protocol::records::{ControlType, Overview};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::log_segment::Batch;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Exchange, Index, MAX_RELAY_DELAY, Session};
 
 /// The batches remembered for each producer and partition. An idempotent producer has at most five
 /// in flight.
@@ -57,6 +57,8 @@ pub(crate) struct History {
     readers: HashMap<(PartitionKey, Option<u32>), Reader>,
     /// When the response of the exchange being added arrived.
     response_time: Option<i64>,
+    /// That of the exchange being added.
+    correlation_id: i32,
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
@@ -72,7 +74,9 @@ struct Attempt {
     overview: Overview,
     crc: u32,
     connection: Option<u32>,
+    correlation_id: i32,
     outcome: Option<Outcome>,
+    time: Option<i64>,
     response_time: Option<i64>,
 }
 
@@ -145,6 +149,7 @@ impl History {
             Some(_) if exchange.is_complete() && exchange.records == 0 => {}
             _ => {
                 self.response_time = exchange.response.map(|response| response.time);
+                self.correlation_id = exchange.correlation_id;
                 let _ = UNMARKED.exchange(session, index, exchange, self);
                 for overlap in mem::take(&mut self.overlaps) {
                     if overlap.is_retry(session, index, exchange.n) {
@@ -230,6 +235,10 @@ impl History {
             self.recent.entry((PartitionKey::new(self.cluster, provenance), sender)).or_default();
         let n = provenance.exchange.unwrap_or_default();
         let overlapping = || recent.iter().filter(|attempt| attempt.overlaps(start));
+        let (id, answered) = (self.correlation_id, self.response_time);
+        if recent.iter().any(|attempt| attempt.is_relayed_as(start, id, answered)) {
+            return;
+        }
         if recent.iter().find_map(|attempt| attempt.is_repeated_by(start)) == Some(true) {
             self.retries.insert((n, start.at));
         } else if let Some(latest) = overlapping().next() {
@@ -246,7 +255,9 @@ impl History {
             overview,
             crc: start.crc,
             connection: provenance.connection,
+            correlation_id: self.correlation_id,
             outcome: start.outcome,
+            time: provenance.time,
             response_time: self.response_time,
         });
         if let Some((batch, offset)) = producer.zip(start.base_offset)
@@ -317,6 +328,21 @@ impl History {
 }
 
 impl Attempt {
+    /// Whether `later` is this request on a relay's own connection: it has the same correlation id,
+    /// and was `answered` first or sent too soon to be a retry.
+    fn is_relayed_as(&self, later: &BatchStart<'_>, id: i32, answered: Option<i64>) -> bool {
+        let delay =
+            self.time.zip(later.provenance.time).map(|(sent, now)| now.saturating_sub(sent));
+        let is_enclosed = match (self.response_time, answered) {
+            (Some(outer), Some(inner)) => inner <= outer,
+            (Some(outer), None) => later.provenance.time < Some(outer),
+            (None, _) => delay.is_some_and(|delay| delay < MAX_RELAY_DELAY),
+        };
+        is_enclosed
+            && (self.correlation_id, self.crc) == (id, later.crc)
+            && self.connection != later.provenance.connection
+    }
+
     /// Whether `later`, from the same sender to the same partition, sends these records again;
     /// `None` if it has other records.
     fn is_repeated_by(&self, later: &BatchStart<'_>) -> Option<bool> {

@@ -49,7 +49,7 @@ pub(crate) use position::Position;
 #[cfg(feature = "fuzzing")]
 pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
-pub(crate) use relays::Relays;
+pub(crate) use relays::{MAX_RELAY_DELAY, Relays};
 pub(crate) use retrieve::{
     ClientClusters, Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
     TopicInstance, TopicInstances,

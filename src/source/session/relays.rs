@@ -7,10 +7,15 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::{Direction, Exchange, Index, NameId, Session};
-use crate::protocol::event::counted;
+use crate::protocol::event::{MILLISECOND, counted};
+use crate::traffic::net::Ends;
+
+/// How long a relay takes at most to pass on a request or a new connection. A client waits longer
+/// before it retries.
+pub(crate) const MAX_RELAY_DELAY: i64 = 40 * MILLISECOND;
 
 /// How many answered exchanges are compared from the start of each connection.
 const MAX_SAMPLES: usize = 16;
@@ -38,6 +43,11 @@ impl Session {
         cache.take_if(|(revision, _)| *revision != index.revision());
         let find = || (index.revision(), Arc::new(Relays::find(self, index)));
         Arc::clone(&cache.get_or_insert_with(find).1)
+    }
+
+    /// The client and server of each connection that ends at a sidecar instead of that server.
+    pub(crate) fn redirected(&self) -> HashSet<Ends> {
+        self.nat_aliases.redirected()
     }
 }
 
@@ -83,6 +93,19 @@ impl Relays {
         both.map(|(&upstream, _)| upstream).collect()
     }
 
+    /// The number of each upstream exchange, by that of the downstream exchange that it copies.
+    pub(crate) fn copy_numbers(&self, index: &Index) -> HashMap<u32, u32> {
+        let (mut sent, mut copies) = (HashMap::default(), HashMap::default());
+        for exchange in index.exchanges_by_time().take_while(|_| !self.is_empty()) {
+            let id = exchange.correlation_id;
+            match self.downstream(exchange.connection) {
+                Some(leg) => copies.extend(sent.remove(&(leg, id)).map(|n| (n, exchange.n))),
+                None => sent.extend([((exchange.connection, id), exchange.n)]),
+            }
+        }
+        copies
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.downstream.is_empty()
     }
@@ -102,7 +125,7 @@ impl Relays {
     }
 
     /// A filter that rejects the upstream legs: by address if the relay has its own.
-    fn filter(&self, index: &Index) -> String {
+    pub(crate) fn filter(&self, index: &Index) -> String {
         let (mut relay_hosts, mut other_hosts) = (BTreeSet::new(), BTreeSet::new());
         for (connection, n) in index.numbered_connections().filter(|(it, _)| it.n_exchanges > 0) {
             let hosts = if self.is_upstream(n) { &mut relay_hosts } else { &mut other_hosts };

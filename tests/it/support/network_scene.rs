@@ -18,6 +18,8 @@ pub(crate) const METADATA: (&str, i16) = ("Metadata", 9);
 /// A capture of one client host and brokers at 10.0.1.N, with control over every packet.
 pub(crate) struct Network {
     pub(crate) file: Vec<u8>,
+    /// Each byte of the source MAC address, which tells capture points apart.
+    pub(crate) mac: u8,
     micros: u64,
     n_sockets: u16,
     correlation_id: i32,
@@ -35,6 +37,7 @@ impl Network {
         let head = [0xa1b2_c3d4_u32, 0x0004_0002, 0, 0, 0x0004_0000, 1];
         Network {
             file: head.iter().flat_map(|word| word.to_le_bytes()).collect(),
+            mac: 2,
             micros: 1_793_016_000_000_000,
             n_sockets: 0,
             correlation_id: 0,
@@ -48,7 +51,7 @@ impl Network {
     /// Sends a segment with flags in tcpdump's notation.
     pub(crate) fn packet(&mut self, socket: &mut Socket, from: usize, flags: &str, payload: &[u8]) {
         let (source, destination) = (socket.ends[from], socket.ends[1 - from]);
-        let mut tcp = PacketBuilder::ethernet2([2; 6], [4; 6])
+        let mut tcp = PacketBuilder::ethernet2([self.mac; 6], [4; 6])
             .ipv4(source.0, destination.0, 64)
             .tcp(source.1, destination.1, socket.next[from], socket.window);
         for flag in flags.chars() {

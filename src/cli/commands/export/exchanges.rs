@@ -1,6 +1,8 @@
 //! Exports the exchanges of a capture as a document, JSON lines or a table.
 
-use std::{io::Write, ops::RangeInclusive, path::PathBuf, slice};
+use std::{
+    cell::LazyCell, collections::BTreeSet, io::Write, ops::RangeInclusive, path::PathBuf, slice,
+};
 
 use anyhow::Context;
 
@@ -20,6 +22,7 @@ use crate::cli::{
     Outcome,
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
     support::{
+        capture_notes,
         filter::{note_no_match, resolve_word, selection, warn_undecided, warn_unresolved},
         indexing,
         output::{self, Output},
@@ -120,6 +123,13 @@ pub(super) fn run(
         }
         return write_empty(output);
     }
+    let selected = LazyCell::new(|| BTreeSet::from_iter(numbers.iter().copied()));
+    capture_notes::print_relays(
+        &session,
+        &session.index(),
+        &|it| selected.contains(&(it.n as usize)),
+        output,
+    );
     // Redact only now, so that the filter sees the original data but no output does.
     let (mut report, mut redacted_findings) = (None, None);
     if args.redact && format != ExportFormat::Pcap {

@@ -3,11 +3,11 @@
 mod live;
 mod rows;
 
-use std::time::Duration;
+use std::{cell::LazyCell, time::Duration};
 
 use super::{index_file, segment};
 use crate::analysis::history::infer_topic_names;
-use crate::analysis::query::{Column, Filter, columns};
+use crate::analysis::query::{Column, Filter, Matches, columns};
 use crate::cli::{
     Outcome,
     args::ListArgs,
@@ -93,5 +93,7 @@ fn list(
         note_no_match(selection.filter.as_ref(), &index, output);
         return Ok(Outcome::Failure);
     }
+    let matches = LazyCell::new(|| Matches::new(selection.filter.as_ref(), &session, &index));
+    capture_notes::print_relays(&session, &index, &|it| matches.contains(it), output);
     Ok(Outcome::Success)
 }

@@ -5,7 +5,7 @@ mod select;
 mod source;
 mod writer;
 
-use std::{path::Path, time::Duration};
+use std::{cell::LazyCell, path::Path, time::Duration};
 
 use anyhow::{Context, anyhow};
 
@@ -230,10 +230,19 @@ fn write_capture(
             writer.write_all(&source, selection, output)?
         }
     };
+    print_relays(args, &session, output);
     let n_exchanges = session.index().len();
     let why_empty = match n_exchanges {
         0 => session.explain_no_exchanges(),
         n => format!("no exchange has records ({n} total)"),
     };
     Ok((totals, why_empty))
+}
+
+/// A filter of records selects no exchanges, so only the suggested one is known to omit a leg.
+fn print_relays(args: &RecordsArgs, session: &Session, output: &mut Output) {
+    let index = session.index();
+    let one_leg = LazyCell::new(|| session.relays(&index).filter(&index));
+    let omits_leg = || args.filter.iter().any(|text| text.contains(one_leg.as_str()));
+    capture_notes::print_relays(session, &index, &|_| !omits_leg(), output);
 }
