@@ -8,7 +8,7 @@ use super::{
 };
 use crate::analysis::history::fields::{Fields, fields};
 use crate::protocol::schema::{Direction, error_codes::MEMBER_ID_REQUIRED};
-use crate::source::session::Exchange;
+use crate::source::session::{Exchange, Status};
 
 /// The FindCoordinator `KeyType` for a group coordinator.
 const GROUP_COORDINATOR: i64 = 0;
@@ -76,7 +76,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         .rows("Members")
         .filter_map(|row| builder.member(group, row.text("MemberId")?, message.time))
         .collect();
-    let requested_at = exchange.request.map(|request| request.time);
+    let requested_at = first_request(builder, group, member, exchange, number);
     let is_complete = !listed.is_empty() && message.is_fully_captured();
     if let Some(epoch) = builder.epoch(group, number, moment, listed.into_iter().chain(member)) {
         epoch.leader = leader.or(epoch.leader);
@@ -92,6 +92,32 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         assignment: None,
     };
     builder.event(group, moment, member, what);
+}
+
+/// When a member first asked to join generation `number`. If its connection was cut while it waited,
+/// that is earlier than the request that was answered.
+fn first_request(
+    builder: &mut GroupsBuilder<'_>,
+    group: usize,
+    member: Option<usize>,
+    answered: &Exchange,
+    number: i64,
+) -> Option<i64> {
+    let index = builder.index;
+    let mut cut_request = || {
+        let group = builder.group_mut(group)?;
+        let previous = group.epochs.iter().rfind(|epoch| epoch.number == number - 1)?;
+        let earlier = group.members.get(member?)?.joins.iter().rev().skip(1);
+        let cut = earlier.take_while(|join| {
+            let request = index.exchange(join.n as usize);
+            join.time > previous.start
+                && request.is_some_and(|request| {
+                    request.status == Status::Unanswered && request.server() == answered.server()
+                })
+        });
+        cut.last().map(|join| join.time)
+    };
+    cut_request().or(answered.request.map(|request| request.time))
 }
 
 /// Updates a member from its JoinGroup request.
