@@ -65,7 +65,10 @@ impl Summary {
         let mut facts = errors(activity, length);
         // A client that cannot connect also gets errors, which matter less.
         let worst = facts.iter().map(|&(rank, _)| rank).max().unwrap_or(Rank::Common);
-        facts.splice(..0, failed_attempts(activity).map(|(rank, text)| (rank.max(worst), text)));
+        // If it has written or read, the attempts may be another program's, so its setbacks lead.
+        let has_worked = activity.produced.is_some() || activity.fetched.is_some();
+        let ranked = |rank: Rank| if has_worked { Rank::Unusual } else { rank.max(worst) };
+        facts.splice(..0, failed_attempts(activity).map(|(rank, text)| (ranked(rank), text)));
         facts.extend(backward_moves(activity, length));
         facts.extend(repeats(activity, length));
         facts.extend(pauses(activity));
