@@ -8,7 +8,7 @@ use super::{
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
-use crate::source::session::{Endpoint, Index, Note, Protocol, Subject};
+use crate::source::session::{Connection, Endpoint, Index, Note, Protocol, Subject};
 
 pub(super) fn check(index: &Index, findings: &mut Findings) {
     // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
@@ -19,6 +19,11 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         .filter(|connection| connection.protocol.is_none() && connection.n_exchanges > 0)
         .map(|connection| (connection.server, connection.tls.is_some()))
         .collect();
+    // A plaintext broker never answers TLS. If something does, it is a sidecar at that address.
+    let has_tls_reply =
+        |it: &&Connection| it.protocol == Some(Protocol::Tls) && it.counts.b.bytes > 0;
+    let tls_servers: HashSet<Endpoint> =
+        index.connections().iter().filter(has_tls_reply).map(|it| it.server).collect();
     let mut by_subject: HashMap<String, usize> = HashMap::new();
     let mut groups: Vec<ConnectionGroup> = Vec::new();
     for (connection, n) in index.numbered_connections() {
@@ -28,8 +33,9 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         // For a non-Kafka protocol, either endpoint may be the server.
         let ends = [(connection.server, connection.client), (connection.client, connection.server)];
         let is_tls = protocol == Protocol::Tls;
-        let is_broker = |end: Endpoint| {
-            servers.contains(&(end, false)) || !is_tls && servers.contains(&(end, true))
+        let is_broker = |end: Endpoint| match is_tls {
+            true => servers.contains(&(end, false)) && !tls_servers.contains(&end),
+            false => servers.contains(&(end, false)) || servers.contains(&(end, true)),
         };
         let Some((server, client)) = ends.into_iter().find(|(end, _)| is_broker(*end)) else {
             continue;

@@ -1,7 +1,10 @@
 //! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
 //! or version.
 
-use std::collections::HashMap;
+use std::{
+    collections::{HashMap, HashSet},
+    net::IpAddr,
+};
 
 use super::{
     Severity,
@@ -18,7 +21,9 @@ use crate::analysis::history::{
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Close, Exchange, Index, Kind as ExchangeKind, Status};
+use crate::source::session::{
+    Close, Connection, Endpoint, Exchange, Index, Kind as ExchangeKind, Status,
+};
 
 /// Nanoseconds allowed for processing and transit after a response is due.
 const GRACE_NANOS: i64 = 1_000_000_000;
@@ -107,8 +112,14 @@ pub(super) fn check(
     }
 }
 
+fn path(connection: &Connection) -> (IpAddr, Endpoint) {
+    (connection.client.addr, connection.server)
+}
+
 /// When messages were seen, per connection and for the whole capture.
 struct Activity {
+    /// The client hosts and servers of the connections that were captured in both directions.
+    two_way: HashSet<(IpAddr, Endpoint)>,
     by_connection: HashMap<u32, ConnectionActivity>,
     /// Time of the last TCP segment in the capture.
     end: i64,
@@ -129,7 +140,13 @@ struct ConnectionActivity {
 
 impl Activity {
     fn of(history: &History<'_>) -> Activity {
+        let two_way = history
+            .index
+            .connections()
+            .iter()
+            .filter(|it| it.counts.a.packets > 0 && it.counts.b.packets > 0);
         let mut activity = Activity {
+            two_way: two_way.map(path).collect(),
             by_connection: HashMap::new(),
             end: examined_period(history).map_or(i64::MIN, |period| period.end),
             has_responses: false,
@@ -310,7 +327,13 @@ fn report_orphan_response(
     let is_from_start = connection.is_some_and(|connection| connection.from_start);
     let is_one_sided = connection.is_some_and(|connection| connection.counts.a.packets == 0);
     let (severity, detail) = if is_one_sided {
-        let detail = "only the broker's side of the connection was captured";
+        let detail = match connection.is_some_and(|it| activity.two_way.contains(&path(it))) {
+            true => {
+                "only the broker's side of the connection was captured, unlike others of this \
+                 host; if a sidecar redirects the requests, capture its port too, such as 15001"
+            }
+            false => "only the broker's side of the connection was captured",
+        };
         (Severity::Note, detail)
     } else if has_gaps {
         let detail = "the request may be in bytes from this client that were not captured";

@@ -7,6 +7,7 @@ use super::{
     collector::{About, Cause, by_impact},
     evidence::{Evidence, Renumbering},
     findings::{Cited, Extent, Kind},
+    incidents::IncidentKind,
     incidents::{Circumstance, Incident, Warning, nearby_errors},
     routine::Routine,
 };
@@ -49,6 +50,11 @@ impl From<Cited> for Entry {
 }
 
 impl Entry {
+    /// Whether it reports a client that got nothing done, which explains a lack of exchanges.
+    pub(crate) fn is_no_progress(&self) -> bool {
+        matches!(&self.root, Root::Incident(it) if it.kind == IncidentKind::NoProgress)
+    }
+
     fn new(root: Root) -> Entry {
         Entry {
             root,

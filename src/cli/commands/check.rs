@@ -109,7 +109,9 @@ fn run_on_capture(
         output.json(&coverage_json(&Coverage::of(&history)))?;
     }
     if index.is_empty() {
-        output.note(&session.explain_no_exchanges());
+        if !entries.iter().any(Entry::is_no_progress) {
+            output.note(&session.explain_no_exchanges());
+        }
         return Ok(Outcome::Failure);
     }
     let worst = entries.iter().map(Entry::severity).max();

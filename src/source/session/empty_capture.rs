@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Mutex};
 
 use super::{
-    Connection, Index, NoSummary, Options, Protocol, Session,
+    Connection, Handshake, Index, NoSummary, Options, Protocol, Session,
     indexer::Indexer,
     pipeline::{MorePackets, OrderedPackets, ReadAhead, Scheduler, SegmentReader, SummaryQueue},
     summary::SummaryWorker,
@@ -33,6 +33,15 @@ impl Session {
             );
         }
         let connections = index.connections().len();
+        let is_failed = |n| {
+            let handshake = index.timeline(n).map(|timeline| timeline.handshake);
+            matches!(handshake, Some(Handshake::Refused | Handshake::TimedOut))
+        };
+        let n_failed = index.numbered_connections().filter(|&(_, n)| is_failed(n)).count();
+        if 2 * n_failed > connections {
+            let failed = counted(n_failed, "connection attempt");
+            return format!("no Kafka messages: {failed} failed; check has the details");
+        }
         let mut protocols: Vec<String> = index
             .connections()
             .iter()

@@ -7,6 +7,7 @@ mod incidents_network;
 mod incidents_partitions;
 mod incidents_requests;
 mod members;
+mod no_progress;
 mod partial;
 mod reach;
 mod reads;

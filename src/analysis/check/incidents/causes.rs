@@ -83,6 +83,11 @@ impl Incident {
             self.explained_exchanges.extend(failed);
             return None;
         }
+        // The cause already says that the client got nothing done.
+        if effect.kind == IncidentKind::NoProgress {
+            self.explained_connections.extend(effect.explained_connections);
+            return None;
+        }
         // Lost or duplicated records matter more than the network stall that caused them.
         if self.kind == IncidentKind::NetworkStall && effect.records > RecordHarm::Intact {
             effect.summary += &format!(". The cause was a network stall ({})", self.subject);

@@ -1,5 +1,5 @@
 //! Adds context to incidents: the preceding change in the cluster or group, the clusters that they
-//! concern, and which topic names are inferred.
+//! concern, a relay's copies, and which topic names are inferred.
 
 use foldhash::HashMap;
 
@@ -28,6 +28,15 @@ impl Incident {
             Circumstance { text, n: Some(change.n) }
         });
         self
+    }
+}
+
+/// Lets each incident also explain a relay's copies of its exchanges.
+pub(super) fn explain_copies(incidents: &mut [Incident], traffic: &Traffic<'_>) {
+    let numbers = traffic.session.relays(traffic.index).copy_numbers(traffic.index);
+    for incident in incidents.iter_mut().filter(|_| !numbers.is_empty()) {
+        let copies = Vec::from_iter(incident.exchanges().filter_map(|n| numbers.get(&n)));
+        incident.explained_exchanges.extend(copies);
     }
 }
 

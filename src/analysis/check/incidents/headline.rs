@@ -77,6 +77,10 @@ fn client_harm(incident: &Incident) -> Option<String> {
             [only] => format!("requests of client {only} failed"),
             several => format!("requests of {} clients failed", several.len()),
         },
+        NoProgress if incident.impact == Impact::Waste => {
+            format!("{subject} may have got nothing done")
+        }
+        NoProgress => format!("{subject} got nothing done"),
         UnreadRecords => format!("{subject} left records waiting"),
         HotPartition => format!("a consumer of {subject} fell behind"),
         ConsumerLag => format!("{subject} fell behind"),

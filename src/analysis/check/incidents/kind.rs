@@ -136,6 +136,9 @@ incident_kinds! {
     PersistentError => row("persistent-error", Failure)
         .with(&[Unspecific])
         .shares(BLOCKED_CLIENT_EFFECTS),
+    NoProgress => row("no-progress", Failure)
+        .with(&[Unspecific, Lasting])
+        .shares(BLOCKED_CLIENT_EFFECTS),
     UnreadRecords => row("unread-records", Standstill)
         .with(&[Lasting])
         .causes(&[HotPartition, ConsumerLag, IdleConsumers]),

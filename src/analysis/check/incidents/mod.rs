@@ -73,6 +73,7 @@ pub(super) fn detect<'a>(
             .collect()
     });
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
+    context::explain_copies(&mut incidents, &traffic);
     context::assign_clusters(&mut incidents, &traffic);
     context::mark_inferred_names(&mut incidents, &traffic);
     (incidents, traffic.history)

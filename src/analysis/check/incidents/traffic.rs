@@ -28,7 +28,7 @@ pub(super) struct Traffic<'a> {
     pub(super) index: &'a Index,
     pub(super) endings: &'a Endings<'a>,
     pub(super) history: History<'a>,
-    /// Exchange numbers in time order, by API key.
+    /// Exchange numbers in time order, by API key. A relay's copies are left out.
     by_api: HashMap<i16, Vec<u32>>,
     libraries: OnceLock<foldhash::HashMap<u32, Library>>,
     /// The numbers of the exchanges with errors, in ascending order, by connection.
@@ -42,7 +42,8 @@ impl<'a> Traffic<'a> {
         endings: &'a Endings<'a>,
     ) -> Traffic<'a> {
         let mut by_api: HashMap<i16, Vec<u32>> = HashMap::new();
-        for exchange in index.exchanges_by_time() {
+        let relays = session.relays(index);
+        for exchange in index.exchanges_by_time().filter(|it| !relays.is_upstream(it.connection)) {
             if let Some((key, _)) = exchange.api {
                 by_api.entry(key).or_default().push(exchange.n);
             }

@@ -2,7 +2,7 @@
 
 use std::{net::IpAddr, sync::LazyLock};
 
-use super::{Ending, MAX_REACTION, Outcome};
+use super::{Ending, MAX_REACTION, Outcome, Reason};
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
@@ -28,12 +28,15 @@ pub(crate) struct TcpConnection<'a> {
     /// Whether the connection has Kafka exchanges, or is TLS to a port or host name typical of
     /// Kafka.
     pub(crate) is_kafka: bool,
+    /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
+    pub(crate) is_redirected: bool,
     pub(crate) ending: Ending,
 }
 
 impl<'a> TcpConnection<'a> {
     /// All connections, without the reasons for their endings.
     pub(super) fn all(session: &Session, index: &'a Index) -> Vec<TcpConnection<'a>> {
+        let redirected = session.redirected();
         let connection = |(info, n): (&'a Connection, u32)| TcpConnection {
             n,
             info,
@@ -44,6 +47,7 @@ impl<'a> TcpConnection<'a> {
                 || info.protocol == Some(Protocol::Tls)
                     && (session.ports().contains(&info.server.port)
                         || is_kafka_address(index.server_name(n), info.server.port)),
+            is_redirected: redirected.contains(&(info.client, info.server)),
             ending: Ending::default(),
         };
         let mut connections: Vec<_> = index.numbered_connections().map(connection).collect();
@@ -171,6 +175,10 @@ impl<'a> TcpConnection<'a> {
         matches!(self.tcp.handshake, Handshake::Refused | Handshake::TimedOut)
     }
 
+    pub(crate) fn has_failed_tls(&self) -> bool {
+        matches!(self.ending.reason, Some(Reason::Tls(_)))
+    }
+
     /// When the client began to connect. The proxy records a failed attempt only at its end.
     pub(crate) fn attempt_start(&self) -> i64 {
         let cause = self.tcp.reset_cause.as_ref();
@@ -221,7 +229,7 @@ impl<'a> TcpConnection<'a> {
 }
 
 /// Whether TLS to this server name and port is Kafka by convention.
-fn is_kafka_address(name: Option<&str>, port: u16) -> bool {
+pub(crate) fn is_kafka_address(name: Option<&str>, port: u16) -> bool {
     // Aiven assigns a port to each project, so only the host name identifies Kafka. On port 443, a
     // host name with "kafka" may belong to a web console.
     let is_kafka = |name: &str| name.contains("kafka") || name.ends_with(".aivencloud.com");

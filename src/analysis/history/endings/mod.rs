@@ -14,7 +14,7 @@ use std::cell::OnceCell;
 
 use foldhash::HashSet;
 
-pub(crate) use connection::TcpConnection;
+pub(crate) use connection::{TcpConnection, is_kafka_address};
 pub(crate) use mismatch::Mismatch;
 pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
@@ -76,8 +76,9 @@ impl<'a> Endings<'a> {
         let mut restarts: Vec<Period> = Vec::new();
         let topology = OnceCell::new();
         let brokers = || topology.get_or_init(|| Topology::of_brokers(session, index));
-        connections.sort_by_key(|connection| (connection.info.server, connection.tcp.start));
-        for connections in connections.chunk_by_mut(|a, b| a.info.server == b.info.server) {
+        let peer = |it: &TcpConnection<'_>| (it.info.server, it.is_redirected);
+        connections.sort_by_key(|connection| (peer(connection), connection.tcp.start));
+        for connections in connections.chunk_by_mut(|a, b| peer(a) == peer(b)) {
             restarts.extend(restarts::explain(connections, brokers));
             declared::explain(session, connections);
             mismatch::explain(session, connections);
@@ -97,9 +98,24 @@ impl<'a> Endings<'a> {
         self.restarts.contains(time)
     }
 
-    /// The connections that show whether a client can reach a server, in the order in which they
-    /// were opened. This leaves out the failures that only kafscope's proxy had.
+    /// The [`Endings::attempts`] that show whether a server can be reached. A sidecar accepts every
+    /// connection, so those that it never served are left out if its own are captured.
     pub(crate) fn direct_connections(&self) -> Vec<&TcpConnection<'a>> {
+        let mut connections = self.attempts();
+        if connections.iter().any(|connection| connection.is_redirected) {
+            let path = |connection: &TcpConnection<'_>| (connection.host(), connection.server());
+            let own = connections.iter().filter(|connection| !connection.is_redirected);
+            let own: HashSet<_> = own.map(|connection| path(connection)).collect();
+            connections.retain(|it| {
+                !it.is_redirected || it.last_heard().is_some() || !own.contains(&path(it))
+            });
+        }
+        connections
+    }
+
+    /// The connections of clients, in the order in which they were opened. This leaves out the
+    /// failures that only kafscope's proxy had.
+    pub(crate) fn attempts(&self) -> Vec<&TcpConnection<'a>> {
         let mut connections: Vec<_> = self.connections.iter().collect();
         connections
             .retain(|connection| connection.is_like_direct() || connection.last_heard().is_some());

@@ -12,6 +12,7 @@ use super::{Clients, Miss, MissKind, Served};
 use crate::analysis::history::{
     History,
     endings::TcpConnection,
+    offsets::ClientKey,
     retries::{Resolution, outlasts_retries},
     topology::{Listener, MetadataSnapshot},
 };
@@ -22,6 +23,7 @@ use crate::source::session::{Endpoint, Handshake};
 const MIN_REFUSALS: usize = 2;
 
 /// The failed attempts of one host to reach one address, since it last connected there.
+#[derive(Clone)]
 struct Attempts<'h, 'a> {
     history: &'h History<'a>,
     served: &'h Served<'a>,
@@ -55,11 +57,23 @@ pub(super) fn find<'a>(
             attempts.was_reached = true;
         }
     }
-    let misses = by_path.into_values().filter_map(|attempts| {
-        let snapshots = clients.snapshots.get(&attempts.host)?;
-        attempts.into_miss(snapshots)
-    });
-    misses.collect()
+    let mut misses = Vec::new();
+    for attempts in by_path.into_values().filter(|attempts| !attempts.failed.is_empty()) {
+        let host = history.topology.dialling_host(attempts.host, attempts.server);
+        let Some(snapshots) = clients.snapshots.get(&host) else { continue };
+        if host == attempts.host {
+            misses.extend(attempts.into_miss(snapshots));
+            continue;
+        }
+        // Every client on that host that was given the name is affected.
+        let mut by_client: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for &snapshot in snapshots {
+            let client = ClientKey::of(history.index, &snapshot.exchange);
+            by_client.entry(client).or_default().push(snapshot);
+        }
+        misses.extend(by_client.values().filter_map(|own| attempts.clone().into_miss(own)));
+    }
+    misses
 }
 
 impl<'a> Attempts<'_, 'a> {

@@ -131,7 +131,7 @@ impl<'h, 'a> Clients<'h, 'a> {
 }
 
 /// Whether every broker answers this API alike, so that a bootstrap address can serve it.
-fn is_for_any_broker(api: ApiKey) -> bool {
+pub(crate) fn is_for_any_broker(api: ApiKey) -> bool {
     matches!(
         api,
         ApiKey::API_VERSIONS

@@ -97,7 +97,7 @@ impl<'a> Served<'a> {
     }
 
     /// Whether the capture shows traffic to a broker.
-    pub(super) fn is_captured(&self, node: Node) -> bool {
+    pub(crate) fn is_captured(&self, node: Node) -> bool {
         self.by_broker.contains_key(&node) || self.n_seen == self.n_listed
     }
 

@@ -40,7 +40,8 @@ pub(super) fn find<'a>(
     let mut anonymous: HashMap<_, Vec<_>> = HashMap::default();
     for connection in &history.endings.connections {
         if connection.exchanges().all(|exchange| exchange.request.is_none()) {
-            anonymous.entry(connection.host()).or_default().push(connection);
+            let host = history.topology.dialling_host(connection.host(), connection.server());
+            anonymous.entry(host).or_default().push(connection);
         }
     }
     let misses = clients.connections.values().filter_map(|connections| {

@@ -11,7 +11,7 @@ mod node_ids;
 mod served_partitions;
 mod topics;
 
-use std::sync::Arc;
+use std::{net::IpAddr, sync::Arc};
 
 use foldhash::HashMap;
 
@@ -121,6 +121,16 @@ impl Topology {
     /// The first Metadata response that lists a broker that may be at `server`.
     pub(crate) fn first_listing(&self, server: Endpoint) -> Option<&MetadataSnapshot> {
         self.snapshots.get(self.brokers.first_listing(server)?)
+    }
+
+    /// The address under which a host that connects from `source` to `server` asks for Metadata. They
+    /// differ if it was told `localhost` by a remote broker, and so connects from 127.0.0.1.
+    pub(crate) fn dialling_host(&self, source: IpAddr, server: Endpoint) -> IpAddr {
+        let is_local = source.is_loopback() && server.addr.is_loopback();
+        let listing = self.first_listing(server).filter(|snapshot| {
+            is_local && snapshot.listeners_at(server).iter().any(|it| it.address.is_some())
+        });
+        listing.map_or(source, |snapshot| snapshot.client)
     }
 
     /// If several brokers advertise the address of `server`, returns their listeners and the

@@ -142,7 +142,10 @@ impl<'a> Builder<'_, 'a> {
             } else if let Some(end) = connections::end_without_requests(connection)
                 && (brokers.contains(&server) || history.topology.first_listing(server).is_some())
             {
-                let address = Some(host(connection));
+                let dialling =
+                    history.topology.dialling_host(connection.host(), connection.server());
+                let address =
+                    Some(if dialling == connection.host() { host(connection) } else { dialling });
                 let sole = sole_clients.get(&address).copied().flatten();
                 let idx = sole.unwrap_or_else(|| self.position(ClientKey { id: "", address }));
                 if let Some(draft) = self.drafts.get_mut(idx) {

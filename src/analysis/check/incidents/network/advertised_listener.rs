@@ -73,6 +73,7 @@ fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
     let mut all_attempts: Vec<&TcpConnection<'_>> = Vec::new();
     let mut other_addresses: BTreeSet<Endpoint> = BTreeSet::new();
     let mut listings = BTreeMap::new();
+    let mut is_own_host = false;
     for miss in misses {
         let MissKind::Failed { attempts, elsewhere } = &miss.kind else { continue };
         all_attempts.extend(attempts);
@@ -80,10 +81,14 @@ fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
         // If the attempts went to the very host that sent the Metadata, only the port can be wrong.
         let host = canonical(miss.listing.server().addr);
         let is_host_reached = attempts.iter().any(|attempt| attempt.server().addr == host);
+        is_own_host |=
+            !host.is_loopback() && attempts.iter().all(|it| it.server().addr.is_loopback());
         let field: &[&str] = if is_host_reached { &["Port"] } else { &["Host"] };
         listings.entry(miss.listing.n).or_insert_with(|| cite_listing(traffic, miss, field));
     }
-    let attempts = all_attempts;
+    // The clients of one host share their attempts.
+    let mut seen = BTreeSet::new();
+    let attempts = Vec::from_iter(all_attempts.into_iter().filter(|it| seen.insert(it.n)));
     let listeners = || misses.iter().flat_map(|miss| &miss.listeners);
     let advertised: BTreeSet<_> = listeners().map(ToString::to_string).collect();
     let servers: BTreeSet<_> = attempts.iter().map(|attempt| attempt.server()).collect();
@@ -110,7 +115,12 @@ fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
     let mut advice = "set advertised.listeners on the brokers to addresses that the client can \
                       reach, or open those ports to it"
         .to_owned();
-    if !other_addresses.is_empty() {
+    if is_own_host {
+        summary += "; that address points at the client's own host, not at the broker's";
+        advice = "set advertised.listeners on the brokers to a name or address that leads to \
+                  them from the client's host, or forward that port there"
+            .to_owned();
+    } else if !other_addresses.is_empty() {
         summary += &format!("; other clients use a different address, {}", list(other_addresses));
         advice = "check how the client's host resolves that name: look for an old entry in its \
                   hosts file or DNS cache, including the cache of the client's own process"

@@ -9,6 +9,7 @@ mod connections;
 mod delay_causes;
 mod delays;
 mod network_stall;
+mod no_progress;
 mod not_forwarded;
 mod offline_partition;
 mod other_hosts;
@@ -33,6 +34,7 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     slow_brokers::detect(traffic, &connections, &mut incidents);
     network_stall::detect(traffic, &connections, &mut incidents);
     incidents.extend(connection_churn::detect(traffic, &connections));
+    incidents.extend(no_progress::detect(traffic));
     incidents.extend(not_forwarded::detect(traffic, &incidents));
     incidents
 }

@@ -1,0 +1,93 @@
+//! `no-progress`: a client got nothing done. It states the outcome and needs no cause; an incident
+//! that names one absorbs it.
+
+mod failed_connections;
+mod lookups;
+
+use foldhash::HashMap;
+
+use super::connections::{TcpConnection, canonical};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    traffic::{ClientKey, Traffic},
+};
+use crate::analysis::history::reach::is_for_any_broker;
+use crate::protocol::event::SECOND;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Exchange;
+
+/// How long a client must get nothing done. That is several retries at the longest default backoff
+/// of Java's clients, and more than any client needs to start.
+const MIN_DURATION: i64 = 5 * SECOND;
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let connections = traffic.endings.attempts();
+    let progress = Progress::of(traffic, &connections);
+    let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    incidents.extend(lookups::detect(traffic, &progress));
+    incidents
+}
+
+/// How far a connection or a client got.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    #[default]
+    Unanswered,
+    /// Only start-up requests, such as Metadata, were answered.
+    Starting,
+    /// It did work, or may have done so in bytes that cannot be read.
+    Working,
+}
+
+/// The furthest stage of each client, and of each host under an empty client id.
+struct Progress<'a>(HashMap<ClientKey<'a>, Stage>);
+
+impl<'a> Progress<'a> {
+    fn of(traffic: &Traffic<'a>, connections: &[&TcpConnection<'_>]) -> Progress<'a> {
+        let mut stages = HashMap::default();
+        for connection in connections {
+            let stage = stage_of(connection);
+            // Other traffic, such as the ssh session of the capture, says nothing about Kafka.
+            if stage == Stage::Unanswered || !connection.is_kafka {
+                continue;
+            }
+            let host = ClientKey { id: "", address: Some(connection.host()) };
+            for key in [client_of(traffic, connection), host] {
+                let furthest = stages.entry(key).or_default();
+                *furthest = stage.max(*furthest);
+            }
+        }
+        Progress(stages)
+    }
+
+    /// A client that is told `localhost` continues from 127.0.0.1, if a port is forwarded there.
+    fn stage(&self, client: ClientKey<'a>) -> Stage {
+        let local = ClientKey { address: Some([127, 0, 0, 1].into()), ..client };
+        let keys = [Some(client), Some(local).filter(|_| !client.id.is_empty())];
+        keys.iter().flatten().filter_map(|key| self.0.get(key)).copied().max().unwrap_or_default()
+    }
+}
+
+/// The client of a connection, with its [`canonical`] address.
+fn client_of<'a>(traffic: &Traffic<'a>, connection: &TcpConnection<'_>) -> ClientKey<'a> {
+    let client = connection.client(traffic);
+    ClientKey { address: client.address.map(canonical), ..client }
+}
+
+fn stage_of(connection: &TcpConnection<'_>) -> Stage {
+    // A write with `acks=0` gets no response.
+    let has_written = || connection.exchanges().any(|it| it.api.is_some() && !it.answered);
+    if connection.has_failed_tls() || connection.last_heard().is_none() && !has_written() {
+        let is_unseen = connection.tcp.is_one_sided || connection.info.counts.b.lost > 0;
+        if is_unseen { Stage::Working } else { Stage::Unanswered }
+    } else if connection.info.n_exchanges > 0 && connection.exchanges().all(|it| is_start_up(&it)) {
+        Stage::Starting
+    } else {
+        Stage::Working
+    }
+}
+
+fn is_start_up(exchange: &Exchange) -> bool {
+    let api = exchange.api_key();
+    exchange.api.is_some() && (is_for_any_broker(api) || api == ApiKey::INIT_PRODUCER_ID)
+}
