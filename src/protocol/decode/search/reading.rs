@@ -91,6 +91,13 @@ impl<'a> Reading<'a> {
         self.repeats.len() == 1
     }
 
+    /// Whether it reads an integer with another width, or a UUID as text.
+    pub(in crate::protocol::decode) fn has_other_width(&self) -> bool {
+        self.moves.iter().any(|made| {
+            matches!((made.deviation, made.family), (Some(Deviation::Encoded(_)), Family::Alike))
+        })
+    }
+
     /// The number of mistakes that would cause its deviations.
     pub(in crate::protocol::decode) fn n_mistakes(&self) -> usize {
         let habits = self.moves.iter().filter(|made| made.is_new);
@@ -172,9 +179,13 @@ impl<'a> Reading<'a> {
             }
             deviation => deviation == Some(Deviation::Nul { has_length: false }),
         };
-        // A deviation with a reduced price repeats an earlier cause, so it is not counted.
+        // A deviation with a reduced price repeats an earlier cause, so it is not counted. But if
+        // neighbouring fields are missing, nothing shows which of them was sent.
         let is_cause = |made: &Move| {
             made.price >= costs::MIN_CAUSE
+                || made.deviation == Some(Deviation::Missing)
+                    && made.price >= costs::NEXT_MISSING
+                    && made.start < self.end()
                 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
                 || is_unconfirmed(made)
                     && made.family != Family::LittleEndian
