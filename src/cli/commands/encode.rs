@@ -17,7 +17,7 @@ use crate::cli::{
     support::{input, output::Output},
 };
 use crate::files::decode_text;
-use crate::protocol::encode::{body, records, request_frame, response_frame};
+use crate::protocol::encode::{body, records, request_frame, response_frame, whole_number};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Rename};
 use crate::text::paste::structure_spec;
 
@@ -104,24 +104,36 @@ struct DecodedJson<'a> {
 }
 
 impl<'a> DecodedJson<'a> {
-    /// Returns `None` for a plain body. Kafka's field names are capitalised, so none is called
-    /// `type` or `value`.
-    fn from_json(json: &'a Json) -> Option<DecodedJson<'a>> {
+    /// Returns `None` for a plain body, which has no member `type`, `api` or `api_key`. The
+    /// `requested` direction stands in for a missing `kind`.
+    fn from_json(
+        json: &'a Json,
+        requested: Option<Direction>,
+    ) -> anyhow::Result<Option<DecodedJson<'a>>> {
         let text = |name| json.get(name).and_then(Json::as_str);
-        let number = |name| json.get(name).and_then(Json::as_i64);
-        if text("type") != Some("message") {
-            return None;
+        let has_api = json.get("api").or(json.get("api_key")).is_some();
+        match text("type") {
+            Some("message") => {}
+            _ if !has_api => return Ok(None),
+            Some(other) => return Err(anyhow!("type is \"{other}\", expected \"message\"")),
+            None => {}
         }
-        Some(DecodedJson {
-            kind: text("kind")?,
+        let api = match number(json, "api_key")? {
+            Some(key) => Some(ApiKey(key)),
+            None => text("api").map(api).transpose()?,
+        };
+        let kind = text("kind").or(requested.map(Direction::name));
+        Ok(Some(DecodedJson {
+            kind: kind
+                .context("the member kind is missing; expected \"request\" or \"response\"")?,
             name: text("name"),
-            api: number("api_key").and_then(|key| i16::try_from(key).ok()).map(ApiKey),
-            version: number("version").and_then(|version| version.try_into().ok()),
-            lead: number("lead").and_then(|lead| lead.try_into().ok()),
-            correlation_id: number("correlation_id").and_then(|id| id.try_into().ok()),
+            api,
+            version: number(json, "version")?,
+            lead: number(json, "lead")?,
+            correlation_id: number(json, "correlation_id")?,
             client_id: text("client_id"),
-            value: json.get("value")?,
-        })
+            value: json.get("value").context("the member value is missing; it holds the fields")?,
+        }))
     }
 
     fn direction(&self) -> Option<Direction> {
@@ -131,6 +143,15 @@ impl<'a> DecodedJson<'a> {
     }
 }
 
+/// The integer member `name`; `None` if it is missing or null.
+fn number<T: TryFrom<i64>>(json: &Json, name: &str) -> anyhow::Result<Option<T>> {
+    let read = |value: &Json| {
+        let number = whole_number(value).and_then(|number| number.try_into().ok());
+        number.with_context(|| format!("{name} is {value}, expected an int{}", 8 * size_of::<T>()))
+    };
+    json.get(name).filter(|value| !value.is_null()).map(read).transpose()
+}
+
 fn encode_value(
     args: &EncodeArgs,
     named_api: Option<ApiKey>,
@@ -138,20 +159,20 @@ fn encode_value(
     note: NotePrinter<'_>,
 ) -> anyhow::Result<Vec<u8>> {
     let catalogue = Catalogue::current();
-    let message = DecodedJson::from_json(json);
     if json.get("secrets_hidden") == Some(&Json::Bool(true)) {
         return Err(anyhow!(
             "the message's secrets are masked; decode it again with --show-secrets"
         ));
-    }
-    if let Some(spec) = &args.structure {
-        return encode_structure(spec, message.as_ref(), json, note);
     }
     let requested = match (args.request, args.response) {
         (true, _) => Some(Direction::Request),
         (_, true) => Some(Direction::Response),
         _ => None,
     };
+    let message = DecodedJson::from_json(json, requested)?;
+    if let Some(spec) = &args.structure {
+        return encode_structure(spec, message.as_ref(), json, note);
+    }
     if let Some(message) = &message
         && message.direction().is_none()
     {
@@ -180,7 +201,7 @@ fn encode_message(
 ) -> anyhow::Result<Vec<u8>> {
     let catalogue = Catalogue::current();
     let api = reconcile(named_api, decoded.and_then(|message| message.api))?
-        .ok_or_else(|| anyhow!("no API given; name one, or pass the output of decode --json"))?;
+        .ok_or_else(|| anyhow!("no API given; name one as an argument, or in the member api"))?;
     let decoded_direction = decoded.and_then(DecodedJson::direction);
     reconcile(requested.map(Direction::name), decoded_direction.map(Direction::name))?;
     let direction = requested.or(decoded_direction).unwrap_or(Direction::Request);

@@ -87,7 +87,7 @@ impl JsonPath {
     }
 
     pub(super) fn integer(&self, json: &Json, min: i64, max: i64) -> Result<i64, EncodeError> {
-        json.as_i64()
+        whole_number(json)
             .filter(|value| (min..=max).contains(value))
             .ok_or_else(|| self.wrong(&format!("an integer from {min} to {max}"), json))
     }
@@ -157,4 +157,13 @@ impl JsonPath {
 
 fn digit(digit: u8) -> Option<u8> {
     char::from(digit).to_digit(16).map(|value| value as u8)
+}
+
+/// The integer that `json` denotes exactly, also as `"4"` or `4.0`.
+pub(crate) fn whole_number(json: &Json) -> Option<i64> {
+    /// From here on, a double may be a rounded neighbour of what was written.
+    const INEXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
+
+    let float = || json.as_f64().filter(|it| it.fract() == 0.0 && it.abs() < INEXACT);
+    json.as_i64().or_else(|| json.as_str()?.parse().ok()).or_else(|| float().map(|it| it as i64))
 }

@@ -15,6 +15,7 @@ mod writer;
 pub use error::EncodeError;
 pub use example::{example, example_frame};
 pub use frame::{request_frame, response_frame};
+pub(crate) use json_path::whole_number;
 use record_set::batches;
 pub use record_set::records;
 pub use smallest::smallest;

@@ -30,7 +30,7 @@ pub(super) fn batches(path: &mut JsonPath, items: &[Json]) -> Result<Vec<u8>, En
             Json::Object(object) => object.get("magic"),
             _ => None,
         };
-        match magic.map_or(Some(2), Json::as_i64) {
+        match magic.map_or(Some(2), super::whole_number) {
             Some(0) => message::entry(path, item, 0, &mut writer)?,
             Some(1) => message::entry(path, item, 1, &mut writer)?,
             Some(2) => batch::batch(path, item, &mut writer)?,
