@@ -44,7 +44,11 @@ impl RowFault {
     }
 
     pub(super) fn unexpected(edit: &Edit) -> RowFault {
-        RowFault::new(edit, "", "these bytes belong to no field")
+        let remark = match edit.effect {
+            EditEffect::RemovesTagCount => "a tagged-fields count, which this version lacks",
+            _ => "these bytes belong to no field",
+        };
+        RowFault::new(edit, "", remark)
     }
 
     /// For a field at `span` that belongs at the offset of `edit`.

@@ -46,6 +46,8 @@ pub(crate) enum EditEffect {
     Placeholder,
     /// It removes a field that the version lacks. The text gives its name and value.
     RemovesField(&'static OtherField, String),
+    /// It removes a tagged-field count that the version lacks.
+    RemovesTagCount,
     /// It removes the rest of a message, which no reading explains.
     Unread,
 }

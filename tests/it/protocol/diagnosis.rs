@@ -154,7 +154,7 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
     // More elements than there are bytes, in Metadata 1 with topics "a" and "b".
     assert_eq!(
         diagnose_request("00000016 0003 0001 00000007 0002 6d65 00000102 0001 61 0001 62"),
-        "0x0010+4 the count of Topics is 258 elements, expected 2 elements"
+        "0x0010+4 the count of Topics declares 258 elements, but 2 follow"
     );
 }
 

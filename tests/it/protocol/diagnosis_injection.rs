@@ -156,7 +156,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 }
                 push(
                     "count one more",
-                    ", expected|n+1",
+                    ", expected|follow|n+1",
                     at,
                     splice(frame, at, 1, &[length as u8 + 2]),
                 );
@@ -173,7 +173,12 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 push("plus one", "one too high|, expected", at, splice(frame, at, fixed, &more));
                 if length > 0 {
                     more[fixed - 1] = length as u8 - 1;
-                    push("count one less", ", expected", at, splice(frame, at, fixed, &more));
+                    push(
+                        "count one less",
+                        ", expected|follow",
+                        at,
+                        splice(frame, at, fixed, &more),
+                    );
                 }
             }
             LeafKind::Int if at >= 12 => {

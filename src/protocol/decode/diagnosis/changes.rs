@@ -190,9 +190,13 @@ impl Editor<'_> {
         self.changes.push(second);
     }
 
-    fn push(&mut self, made: Move, edit: Edit, number: i64) {
+    fn push(&mut self, made: Move, mut edit: Edit, number: i64) {
         let layout = self.reading.layout;
         let mut slot = layout.slot(made.slot);
+        let is_present = made.deviation == Some(Deviation::Present);
+        if is_present && matches!(slot.kind, SlotKind::Tags) && edit.range.len() == 1 {
+            edit.effect = EditEffect::RemovesTagCount;
+        }
         while slot.other.is_some() {
             slot = layout.slot(slot.next);
         }

@@ -33,6 +33,8 @@ pub(crate) enum Doubt {
     Implausible,
     /// The API and version of the message are not known.
     GuessedType,
+    /// The bytes are valid for another API, but may as well be a wrong body.
+    OtherApi,
     /// It removes or overwrites bytes that may be a value.
     RemovesData,
     /// It would have to make up a name, an array, a partition or an offset.
@@ -87,6 +89,7 @@ impl fmt::Display for Doubt {
             Doubt::Ambiguous => "another reading is about as likely",
             Doubt::Implausible => "a repair would only be a guess",
             Doubt::GuessedType => "a repair needs the request, or the API and version",
+            Doubt::OtherApi => "a repair would turn it into a message of another API",
             Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
             Doubt::InventsValue => "a repair would have to make up the missing value",
             Doubt::LostBytes => "a repair would hide that data may have been lost",

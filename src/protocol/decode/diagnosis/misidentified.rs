@@ -50,10 +50,10 @@ impl Case<'_> {
         {
             return repairs;
         }
-        let others =
-            self.other_apis().into_iter().chain(self.is_response().filter(|_| !is_confident));
+        let response = self.is_response().filter(|_| !is_confident);
+        let others = self.other_apis().into_iter().map(|other| other.doubted(Doubt::OtherApi));
         let at = if is_simple { repairs.len() } else { 0 };
-        repairs.splice(at..at, others.map(|other| other.doubted(Doubt::Ambiguous)));
+        repairs.splice(at..at, others.chain(response.map(|it| it.doubted(Doubt::Ambiguous))));
         repairs.iter_mut().skip(1).for_each(|other| other.confidence = Confidence::Low);
         repairs
     }

@@ -288,6 +288,10 @@ fn miscount(plan: &FieldPlan, stored: i64, correct: i64, content: &[u8]) -> Stri
         None if !plan.compact && stored == correct + 1 => {
             format!("{of} is {stored}, one too high: only compact lengths are n+1")
         }
+        None if matches!(plan.ty, TypePlan::Array(_)) && declared >= 0 && correct >= 0 => {
+            let verb = if correct == 1 { "follows" } else { "follow" };
+            format!("{of} declares {found}, but {correct} {verb}")
+        }
         None => format!("{of} is {found}, expected {expected}"),
     }
 }
