@@ -400,3 +400,13 @@ fn evidence_links_to_its_field_or_names_its_packet() {
     let mut texts = all.iter().map(|it| &it.text);
     assert!(texts.any(|text| text.starts_with("connection ") && text.contains(", packet ")));
 }
+
+#[test]
+fn grids_mark_missing_bytes_with_a_caret() {
+    for format in ["html", "svg"] {
+        let carets = |sample| {
+            kafscope(&["export", sample, "--format", format], "").stdout.matches(">^<").count()
+        };
+        assert_eq!([carets("samples/two-faults.txt"), carets(EXCHANGE)], [1, 0], "{format}");
+    }
+}

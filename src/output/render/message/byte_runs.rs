@@ -3,16 +3,22 @@
 //!
 //! Invariant: the runs and gaps cover the displayed bytes exactly once.
 
+use std::collections::BTreeSet;
+
 use super::grid::{BYTES_PER_ROW, MIN_COLLAPSED_GAP, UNCAPTURED_BYTE, ascii};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Section, Severity};
 use crate::protocol::wire::BufferId;
 
+/// Stands between two bytes, like a proofreader's caret.
+const MISSING_BYTES: char = '^';
+
 /// A row of a grid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::output::render) enum GridRow {
     /// Up to sixteen bytes starting at `at`.
-    Bytes { at: usize, runs: Vec<ByteRun> },
+    /// `after` is a caret if bytes are missing at the end of the buffer, and else a space.
+    Bytes { at: usize, runs: Vec<ByteRun>, after: char },
     /// `len` bytes that were not captured.
     Gap { at: usize, len: usize },
 }
@@ -30,6 +36,8 @@ pub(in crate::output::render) struct ByteRun {
     /// The bytes as ASCII.
     pub(in crate::output::render) text: String,
     pub(in crate::output::render) len: usize,
+    /// What precedes the run in the hex column: a space, or a caret where bytes are missing.
+    pub(in crate::output::render) before: char,
 }
 
 /// The attributes that all bytes of a run share.
@@ -49,6 +57,11 @@ pub(in crate::output::render) fn grid_rows(
     let Some(bytes) = tree.buffers().get(usize::from(buffer.0)) else {
         return Vec::new();
     };
+    let len = bytes.bytes.len();
+    let spans = tree.faults().iter().map(|(_, fault)| fault.span);
+    let missing = spans.filter(|span| span.buffer == buffer && span.len == 0);
+    let missing = BTreeSet::from_iter(missing.map(|span| span.at));
+    let separator = |at: usize| if missing.contains(&at) { MISSING_BYTES } else { ' ' };
     let bytes = bytes.bytes.get(..max_bytes).unwrap_or(&bytes.bytes);
     let styles = styles(tree, buffer, bytes.len());
     let mut rows = Vec::new();
@@ -72,7 +85,7 @@ pub(in crate::output::render) fn grid_rows(
         for (byte_at, (byte, style)) in (at..).zip(chunk.iter().zip(styles.iter().skip(at))) {
             let (hex, text) = display_byte(tree, buffer, byte_at, *byte);
             match runs.last_mut() {
-                Some(run) if last == Some(style) => {
+                Some(run) if last == Some(style) && !missing.contains(&byte_at) => {
                     run.hex.push(' ');
                     run.hex.push_str(&hex);
                     run.text.push(text);
@@ -85,11 +98,13 @@ pub(in crate::output::render) fn grid_rows(
                     hex,
                     text: text.into(),
                     len: 1,
+                    before: separator(byte_at),
                 }),
             }
             last = Some(style);
         }
-        rows.push(GridRow::Bytes { at, runs });
+        let after = if at + chunk.len() == len { separator(len) } else { ' ' };
+        rows.push(GridRow::Bytes { at, runs, after });
     }
     rows
 }

@@ -40,15 +40,16 @@ pub(super) fn grid(
                 "<span class=\"at\">{at:0width$x}</span>  <span class=\"lost\">{len} bytes were \
                  not captured</span>"
             )?,
-            GridRow::Bytes { at, runs } => {
+            GridRow::Bytes { at, runs, after } => {
                 write!(out, "<span class=\"at\">{at:0width$x}</span> ")?;
                 for run in &runs {
                     let is_first = seen.insert(run.node);
-                    write!(out, " ")?;
+                    separator(out, run.before)?;
                     hex(out, run, is_first, n_rows, ids)?;
                 }
                 let n_bytes: usize = runs.iter().map(|run| run.len).sum();
-                write!(out, "{:1$}  ", "", 3 * BYTES_PER_ROW.saturating_sub(n_bytes))?;
+                separator(out, after)?;
+                write!(out, "{:1$} ", "", 3 * BYTES_PER_ROW.saturating_sub(n_bytes))?;
                 for run in &runs {
                     write!(
                         out,
@@ -63,6 +64,13 @@ pub(super) fn grid(
         }
     }
     writeln!(out, "</pre>")
+}
+
+fn separator(out: &mut dyn fmt::Write, character: char) -> fmt::Result {
+    match character {
+        ' ' => out.write_char(' '),
+        caret => write!(out, "<span class=\"caret\" title=\"Bytes are missing\">{caret}</span>"),
+    }
 }
 
 fn hex(

@@ -103,13 +103,18 @@ fn grid_row(row: &GridRow, width: usize) -> Vec<TextSpan> {
             let text = format!("{at:0width$x}  {len} bytes were not captured");
             vec![TextSpan::new("soft", text)]
         }
-        GridRow::Bytes { at, runs } => {
+        GridRow::Bytes { at, runs, after } => {
             let mut line = vec![TextSpan::new("soft", format!("{at:0width$x} "))];
             for run in runs {
-                line.push(TextSpan::new("soft", " "));
+                let class = if run.before == ' ' { "soft" } else { "error" };
+                line.push(TextSpan::new(class, run.before.to_string()));
                 line.push(TextSpan::new(run_class(run), run.hex.as_str()));
             }
-            let gap = 3 * BYTES_PER_ROW.saturating_sub(row_len(row)) + 2;
+            let mut gap = 3 * BYTES_PER_ROW.saturating_sub(row_len(row)) + 2;
+            if *after != ' ' {
+                line.push(TextSpan::new("error", after.to_string()));
+                gap -= 1;
+            }
             line.push(TextSpan::new("soft", " ".repeat(gap)));
             line.extend(runs.iter().map(|run| TextSpan::new(run_class(run), run.text.as_str())));
             line
