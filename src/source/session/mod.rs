@@ -187,7 +187,8 @@ impl Session {
         &self.options.ports
     }
 
-    /// Starts with names from outside the capture; index with [`Session::summariser`] to list them.
+    /// Adds topic names from outside the capture, as given by `--topic-ids`. They reach the index
+    /// only if it is built with [`Session::summariser`].
     pub(crate) fn with_cluster(mut self, cluster: Cluster) -> Session {
         self.cluster = Mutex::new(Arc::new(cluster));
         self

@@ -4,6 +4,7 @@ mod background;
 mod bookmark_store;
 mod event_loop;
 mod input;
+mod job;
 mod opening;
 mod terminal;
 mod typed_paths;
@@ -11,4 +12,4 @@ mod worker;
 
 pub(crate) use event_loop::run_with;
 pub use event_loop::{Colours, Ended, Setup, run};
-pub use worker::perform;
+pub use job::perform;

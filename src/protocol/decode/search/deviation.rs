@@ -1,4 +1,8 @@
-//! The ways in which bytes can deviate from a slot, and which of them each slot is offered.
+//! The ways in which bytes can deviate from a slot, and which of them the search tries at each.
+//!
+//! Each slot has a list of *offers*: a deviation with its price. An int32 is offered "written as an
+//! int16" and "little-endian"; a string "without its length" and "null". Repeating a deviation, or
+//! another of its [`Family`], costs less than the first.
 
 use super::layout::{Layout, Part, Slot, SlotId, SlotKind};
 use crate::protocol::decode::{
@@ -7,8 +11,10 @@ use crate::protocol::decode::{
 };
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
+/// One way in which the bytes differ from the definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(in crate::protocol::decode) enum Deviation {
+    /// An expected slot was not sent.
     Missing,
     /// A slot that is not expected was sent.
     Present,
@@ -53,6 +59,7 @@ pub(in crate::protocol::decode) enum Family {
     Alike,
     /// Lengths or tagged-field counts, with the same deviation.
     Prefixes,
+    /// It makes no other deviation cheaper.
     Alone,
 }
 
@@ -87,6 +94,7 @@ impl Deviation {
     }
 }
 
+/// The deviations that the search tries at `slot`, apart from [`reorderings`].
 pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     use {Deviation::*, Family::*};
     let versioned =
@@ -137,6 +145,7 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
     offers
 }
 
+/// The offer after the last field: trailing bytes, whose move sets the price.
 pub(super) fn at_end() -> Vec<Offer> {
     vec![Deviation::Unexpected(0).at(0.0, Family::Alone)]
 }

@@ -1,4 +1,9 @@
-//! Reads one slot at one offset, as the definition says or with a deviation.
+//! Finds the *moves* of the search: the ways to read one slot at one offset.
+//!
+//! A slot is a field, a count or another step of a message's layout. A move reads it as the
+//! definition says or with one deviation, and has a cost in bits. For an int32 at `00 05 00 02`, the
+//! plain move reads 327,682; the move for "written as an int16" reads 5, and pays that deviation's
+//! price.
 
 mod lengths;
 
@@ -23,11 +28,12 @@ use crate::protocol::wire::{BufferId, Cursor};
 /// The longest run of unexpected bytes that is not text.
 const MAX_UNEXPECTED_BYTES: usize = 32;
 
-/// Finds the moves with one deviation, or with none.
+/// Tries the deviation of `base`, if any, on one slot. Each method handles one kind of slot.
 pub(super) struct Reader<'a> {
     pub input: &'a Input<'a>,
     pub layout: &'a Layout,
     pub start: &'a Start,
+    /// The innermost open array or list of tagged fields.
     pub level: Level,
     /// The slot that the value belongs to.
     pub slot: &'a Slot,
@@ -76,6 +82,8 @@ impl Reader<'_> {
         }
     }
 
+    /// The end of the message, with or without trailing bytes. Those after the end that the size
+    /// prefix gives are cheap, because the reading has already paid for a wrong size.
     fn end(&mut self) -> Option<()> {
         let (at, end) = (self.base.start, self.input.bytes.len());
         if self.base.deviation.is_none() {
@@ -89,6 +97,7 @@ impl Reader<'_> {
         )
     }
 
+    /// Skips a field, which gets its default value or the correlation id of the request.
     fn missing(&mut self) -> Option<()> {
         let (plan, anchors) = (self.slot.plan()?, self.input.anchors);
         let is_needed = is_identity(plan.node.role) || self.slot.quantity == Quantity::BrokerId;
@@ -105,6 +114,7 @@ impl Reader<'_> {
         self.add(Move { datum: Some(datum), bits, ..self.base })
     }
 
+    /// Skips `len` bytes before the slot, or with 0 each plausible number of bytes.
     fn unexpected(&mut self, len: usize) -> Option<()> {
         let (input, base, at) = (self.input, self.base, self.base.start);
         if len > 0 {
@@ -199,6 +209,7 @@ impl Reader<'_> {
         self.content(plan, self.base, at, at + usize::from(plan.width()))
     }
 
+    /// Enters a struct, after its presence byte if it is nullable.
     fn structure(&mut self, plan: &FieldPlan) -> Option<()> {
         let next = self.slot.inner;
         let present =
@@ -282,6 +293,7 @@ impl Reader<'_> {
         }
     }
 
+    /// The next tag of a tagged field, or the end of their list.
     fn tag(&mut self) -> Option<()> {
         let (level, is_plain) = (self.level, self.base.deviation.is_none());
         if level.declared == Some(level.n_items) {
