@@ -105,9 +105,6 @@ fn current_hints(app: &App) -> Vec<Hint> {
         Some(Key::Char(c)) => app.overlay.is_none() && app.types_in_field(c),
         _ => false,
     };
-    if let Some((keys, _)) = hints.last_mut().filter(|_| is_text(&Action::Quit)) {
-        *keys = if app.has_content_under_table() { &[Action::Back] } else { &[Action::Exit] };
-    }
     hints.retain(|(actions, _)| !actions.iter().any(is_text));
     if app.is_searching() && app.overlay.is_none() && !app.panes.is_editing() {
         hints.retain(|(actions, _)| {

@@ -233,6 +233,15 @@ impl App {
 
     pub(super) fn prompt_for_paste(&mut self, typed: &str) {
         self.open_prompt(PromptKind::Start, typed);
+        self.narrow_to_typed(typed);
+    }
+
+    /// Narrows the start screen's list to the name that `typed` starts with, if it can be one.
+    pub(super) fn narrow_to_typed(&mut self, typed: &str) {
+        let word = typed.split([' ', ':']).next().unwrap_or_default();
+        if self.is_on_start_screen() {
+            self.narrow_table(if is_word(word) { word } else { "" });
+        }
     }
 
     /// Whether there is nothing but the field and the lists of the reference.
@@ -242,13 +251,8 @@ impl App {
 
     /// The command for text typed in the field. A part of a name narrows the table instead.
     pub(super) fn submit_start_field(&mut self, text: String) -> Result<Option<Command>, String> {
-        if text == "q" || text == "quit" {
-            return Ok(Some(Command::Quit));
-        }
-        let is_name = |word: &str| {
-            word.chars().all(|c| c.is_ascii_alphabetic() || c == '_')
-                && !word.chars().all(|c| c.is_ascii_hexdigit())
-        };
+        self.narrow_to_typed("");
+        let is_name = |word: &str| is_word(word) && !word.chars().all(|c| c.is_ascii_hexdigit());
         if let Some((name, version)) = text.split_once([' ', ':'])
             && is_name(name)
             && version.trim_start_matches([' ', 'v', 'V']).parse::<u8>().is_ok()
@@ -276,7 +280,8 @@ impl App {
             return c == '0' || c.is_ascii_alphanumeric() && self.is_on_start_screen();
         };
         let is_kept = match row.binding.action {
-            Action::Tab(Tab::Reference) => true,
+            // No API or error starts with `q`.
+            Action::Quit | Action::Tab(Tab::Reference) => true,
             Action::Pasted if self.pastes.has_messages() || self.stack.has_conversation => true,
             action if self.is_displaced(action) => true,
             action => !bindings().any(|it| it.action == action && it.keys.contains(&Key::Char(c))),
@@ -322,4 +327,8 @@ impl App {
         let style = self.theme.key().add_modifier(Modifier::UNDERLINED);
         text_at(buffer, area, x, 0, &format!("{field:width$}"), style);
     }
+}
+
+fn is_word(text: &str) -> bool {
+    text.chars().all(|c| c.is_ascii_alphabetic() || c == '_')
 }

@@ -68,12 +68,27 @@ impl App {
             self.open_save_menu();
             return Effect::None;
         }
+        let action = self.keymap.action(None, event, self.layout.focus);
+        let is_start = prompt.kind == PromptKind::Start;
+        match action {
+            Some(Action::Exit) if prompt.kind == PromptKind::ConfirmQuit => return Effect::Quit,
+            Some(Action::Quit) if is_start && prompt.text().is_empty() => {
+                return self.perform(Action::Quit);
+            }
+            _ => {}
+        }
         let tree = self.panes.message().map(|message| message.tree.as_ref());
         let complete = |kind, before: &str| self.completer.complete(kind, before, tree);
         match prompt.key(event, &complete) {
+            PromptEvent::Edited if is_start => self.narrow_to_typed(&prompt.text()),
             PromptEvent::Edited => {}
             PromptEvent::NoCompletion => self.notify("no completions"),
-            PromptEvent::Cancelled => return Effect::None,
+            PromptEvent::Cancelled => {
+                if is_start {
+                    self.narrow_to_typed("");
+                }
+                return Effect::None;
+            }
             PromptEvent::Entered(line) => match self.submit(prompt.kind, &line) {
                 Ok(effect) => {
                     // Plain text that narrows a table is not a filter expression, so it stays out

@@ -316,7 +316,7 @@ impl App {
     }
 
     /// Whether going back from the top table would leave something on the screen.
-    pub(super) fn has_content_under_table(&self) -> bool {
+    fn has_content_under_table(&self) -> bool {
         self.has_capture()
             || self.pastes.is_shown()
             || self.tables.depth() > 1

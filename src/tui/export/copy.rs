@@ -76,7 +76,10 @@ fn label(message: &OpenMessage, format: CopyFormat) -> String {
 /// # Errors
 /// The selection cannot be copied in that format, or is too large.
 pub(crate) fn copy(message: &OpenMessage, format: CopyFormat) -> Result<(String, String), String> {
-    confirmed(text(message, format)?, &label(message, format))
+    let (text, notice) = confirmed(text(message, format)?, &label(message, format))?;
+    let is_malformed =
+        matches!(format, CopyFormat::Message(_)) && message.tree.confidence().is_some();
+    Ok((text, if is_malformed { format!("not repaired; {notice}") } else { notice }))
 }
 
 /// Returns `text`, which `label` describes, and a confirmation that it was copied.

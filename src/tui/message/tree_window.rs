@@ -115,12 +115,15 @@ impl<'m> TreeWindow<'m> {
         1 + usize::from(self.is_described_below(id))
     }
 
-    /// Whether node `id` has a second line. The remark on a fault gets one rather than being cut.
+    /// Whether node `id` has a second line. The remark on a fault gets one rather than being cut,
+    /// unless the note beside the value says it already.
     pub(super) fn is_described_below(self, id: NodeId) -> bool {
         let tree = &self.message.tree;
         let room = match tree.fault(id) {
             _ if self.describes_below => 0,
-            Some(_) if self.area.height >= MIN_REMARK_HEIGHT => self.meaning_width,
+            Some(fault) if fault.note.is_empty() && self.area.height >= MIN_REMARK_HEIGHT => {
+                self.meaning_width
+            }
             _ => return false,
         };
         full_meaning(tree, id, self.message.wording()).is_some_and(|text| text.width() > room)

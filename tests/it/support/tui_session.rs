@@ -299,6 +299,7 @@ impl<E: Exchanges> Session<E> {
                 "<backspace>" => (KeyCode::Backspace, KeyModifiers::NONE),
                 "<delete>" => (KeyCode::Delete, KeyModifiers::NONE),
                 "<ctrl-b>" => (KeyCode::Char('b'), KeyModifiers::CONTROL),
+                "<ctrl-c>" => (KeyCode::Char('c'), KeyModifiers::CONTROL),
                 "<ctrl-f>" => (KeyCode::Char('f'), KeyModifiers::CONTROL),
                 "<up>" => (KeyCode::Up, KeyModifiers::NONE),
                 "<space>" => (KeyCode::Char(' '), KeyModifiers::NONE),
@@ -309,7 +310,6 @@ impl<E: Exchanges> Session<E> {
                 "<ctrl-z>" => (KeyCode::Char('z'), KeyModifiers::CONTROL),
                 "<shift-right>" => (KeyCode::Right, KeyModifiers::SHIFT),
                 "<shift-left>" => (KeyCode::Left, KeyModifiers::SHIFT),
-                "<ctrl-c>" => (KeyCode::Char('c'), KeyModifiers::CONTROL),
                 key => (KeyCode::Char(key.chars().next().unwrap()), KeyModifiers::NONE),
             };
             last = self.send(Msg::Key(KeyEvent::new(code, modifiers)));

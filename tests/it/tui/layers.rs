@@ -150,7 +150,7 @@ fn a_repeated_paste_is_listed_once() {
 #[test]
 fn the_start_prompt_takes_letters_wherever_it_shows() {
     let mut session = start_screen();
-    for letter in ('a'..='z').chain('A'..='Z') {
+    for letter in ('a'..='z').chain('A'..='Z').filter(|&letter| letter != 'q') {
         session.press(&format!("{letter} q"));
         assert_shows(&session, &format!("> {letter}q"));
         assert!(!session.screen(120, 40).contains("type a name"));
@@ -163,13 +163,29 @@ fn the_start_prompt_takes_letters_wherever_it_shows() {
 }
 
 #[test]
-fn q_starts_a_name_and_quits_only_when_entered_alone() {
+fn the_start_list_narrows_while_typing_and_q_alone_quits() {
     let mut session = start_screen();
-    assert_shows(&session, "Ctrl-c quit");
-    session.press("q u o r u m <enter>");
+    assert_shows(&session, "q quit");
+    session.press("e q u o");
     assert_shows(&session, "DescribeQuorum");
-    assert_eq!(session.press("q"), Effect::None);
-    assert_eq!(session.press("<enter>"), Effect::Quit);
+    assert!(!session.screen(120, 40).contains("Produce"));
+    session.press("<esc>");
+    assert_shows(&session, "95 APIs");
+    session.press("j <backspace>");
+    assert_eq!(session.press("q"), Effect::Quit);
+    assert_eq!(start_screen().press("q"), Effect::Quit);
+}
+
+#[test]
+fn a_malformed_copy_says_so_and_a_second_ctrl_c_quits() {
+    let mut session = start_screen();
+    type_line(&mut session, "0000000b0012000000000007ffff");
+    session.press("y <enter>");
+    assert_shows(&session, "not repaired; sent");
+    session.press("! y <enter>");
+    assert!(!session.screen(120, 40).contains("not repaired"));
+    assert_eq!(session.press("<ctrl-c>"), Effect::None);
+    assert_eq!(session.press("<ctrl-c>"), Effect::Quit);
 }
 
 #[test]

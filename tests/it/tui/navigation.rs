@@ -339,7 +339,7 @@ fn layouts_can_be_browsed_without_a_capture() {
     tui.enter(":", "error 36");
     assert!(tui.screen(100, 30).contains("TOPIC_ALREADY_EXISTS"));
     tui.press("<esc> <esc> <esc> <esc>");
-    assert_eq!(tui.press("q <enter>"), Effect::Quit);
+    assert_eq!(tui.press("q"), Effect::Quit);
 }
 
 #[test]

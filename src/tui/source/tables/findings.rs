@@ -74,10 +74,11 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
 pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
     let notable = entries.iter().filter(|entry| !entry.is_routine());
     let rows = notable.map(|entry| row(entry, index));
+    let clients = if index.is_some() { "; tab 4 has the clients" } else { "" };
     TableData {
         title: match entries.is_empty() {
-            true => "findings".to_owned(),
-            false => format!("findings: {}", entries_summary(entries)),
+            true => format!("findings{clients}"),
+            false => format!("findings: {}{clients}", entries_summary(entries)),
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
