@@ -18,6 +18,7 @@ const MAX_REQUEST_BYTES: usize = 4096;
 pub(crate) struct EarlierRequest {
     /// Its first bytes, without a size prefix.
     pub(super) content: Vec<u8>,
+    pub(super) has_size: bool,
     pub(super) is_answered: bool,
 }
 
@@ -46,6 +47,7 @@ impl EarlierRequest {
             let content = [frame.get(4..)?, frame].into_iter().find(|it| it.starts_with(&start))?;
             Some(EarlierRequest {
                 content: content.get(..MAX_REQUEST_BYTES).unwrap_or(content).to_vec(),
+                has_size: content.len() < frame.len(),
                 is_answered: answered.contains(&id),
             })
         });

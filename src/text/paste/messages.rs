@@ -84,9 +84,14 @@ impl MessageDecoder<'_> {
     /// Matches later responses with `request`, as if it had just been decoded.
     pub(super) fn recall(&mut self, request: &EarlierRequest) {
         let source = SourceMap::new(Vec::new());
-        let mut item = self.frames.item(Reading::Request(Framing::Bare), &request.content, &source);
+        // A response lacks its size only if the request had one.
+        let size = (request.content.len() as u32).to_be_bytes();
+        let (framing, size) =
+            if request.has_size { (Framing::Sized, &size[..]) } else { (Framing::Bare, &[][..]) };
+        let frame = [size, &request.content].concat();
+        let mut item = self.frames.item(Reading::Request(framing), &frame, &source);
         self.correlator.expect_response(&request.content);
-        self.requests.add(&mut item, Framing::Bare, None, None);
+        self.requests.add(&mut item, framing, None, None);
         let Some(header) = item.header() else {
             return;
         };
@@ -181,7 +186,9 @@ impl MessageDecoder<'_> {
                     self.frames.unrecognised(label, &ranking, bytes, source)
                 }
             };
-            if reading.is_none_or(|reading| may_be_unmatched_response(reading, &item)) {
+            if reading.is_none_or(|reading| may_be_unmatched_response(reading, &item))
+                || self.requests.may_have_secret_as_client_id(&item, chunk.way)
+            {
                 item.tree.mask_as_guess(self.requests.awaited(chunk.way));
             }
             // Scoring skips the content of records, so only the tree has every error.

@@ -23,6 +23,7 @@ pub(super) struct Requests(Vec<Request>);
 pub(super) struct Request {
     correlation_id: i32,
     api: ApiKey,
+    client_id: Option<String>,
     endpoints: Endpoints,
     /// What the request says about the content of its response.
     pub context: Context,
@@ -60,6 +61,19 @@ impl Requests {
         }
     }
 
+    /// Whether `item` is a malformed request of a new client while a secret is awaited. A response
+    /// with a wrong header can read like that, with its token as the client id.
+    pub(super) fn may_have_secret_as_client_id(
+        &self,
+        item: &PasteItem,
+        endpoints: Endpoints,
+    ) -> bool {
+        let request = item.header().filter(|header| header.direction == Direction::Request);
+        item.tree.has_errors()
+            && self.awaited(endpoints) == Awaited::Secret
+            && request.is_some_and(|new| self.0.iter().all(|seen| seen.client_id != new.client_id))
+    }
+
     /// Records a response of `api` with this id. Returns whether a request awaited it.
     pub(super) fn answer(&mut self, id: i32, api: ApiKey, endpoints: Endpoints) -> bool {
         let request = self.position(id, api, endpoints).and_then(|idx| self.0.get_mut(idx));
@@ -77,6 +91,7 @@ impl Requests {
         let Some(&Decoded { direction, api, correlation_id: Some(id), .. }) = item.header() else {
             return;
         };
+        let client_id = item.header().and_then(|header| header.client_id.clone());
         let tree = &mut item.tree;
         if direction == Direction::Request {
             if api.name().is_some() && expects_response(api, tree) {
@@ -88,6 +103,7 @@ impl Requests {
                 self.0.push(Request {
                     correlation_id: id,
                     api,
+                    client_id,
                     endpoints,
                     context,
                     is_answered: false,
