@@ -279,7 +279,7 @@ fn detectable_mutants(
 
 #[test]
 fn every_known_mistake_is_diagnosed_at_its_offset() {
-    let sample_len = sweep::size(20, 110);
+    let (sample_len, mut failures) = (sweep::size(20, 110), Vec::new());
     let examples = all_api_plans().into_iter().step_by(2).map(|plan| (plan, example_body(plan)));
     for (mistake, mutants) in detectable_mutants(examples) {
         assert!(mutants.len() >= sample_len, "{mistake}: {} injected", mutants.len());
@@ -293,7 +293,7 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             if repairs.first().is_some_and(identifies) {
                 n_first += 1;
             } else {
-                let found = repairs.first().map(|repair| (repair.span.at, &repair.message));
+                let found = Vec::from_iter(repairs.iter().map(|it| (it.span.at, &it.message)));
                 misses.push(format!("{} {} at {}: {found:?}", plan.name, plan.version, mutant.at));
             }
         }
@@ -302,18 +302,18 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             "field missing" => (0.35, 0.6),
             "int64 as int32" | "int32 as int64" => (0.4, 0.6),
             // Beside a null string, an extra zero gives the same bytes as an int16 length of 0.
-            "tags extra" => (0.85, 0.97),
+            // Of readings with the same values only one is listed, which may have another name.
+            "tags extra" => (0.85, 0.95),
             _ => (0.9, 0.97),
         };
         // A small sample may have one more miss by chance.
         let share = |count: usize| (count + sweep::size(1, 0)) as f64 / sample_len as f64;
         println!("{mistake}: {n_first} first, {n_diagnosed} diagnosed");
-        assert!(
-            share(n_first) > first && share(n_diagnosed) > diagnosed,
-            "{mistake}: {n_first} diagnosed first, {n_diagnosed} diagnosed\n{}",
-            misses.join("\n")
-        );
+        if share(n_first) <= first || share(n_diagnosed) <= diagnosed {
+            failures.push(format!("{mistake}:\n{}", misses.join("\n")));
+        }
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// The values of the vectors are random, so they tell a right reading from a wrong one far less well.

@@ -130,8 +130,9 @@ fn rank(found: &mut Vec<Found<'_>>, known: Option<usize>) -> Option<usize> {
 
 /// Whether the beam search could add nothing to the exact readings, of which this is the best.
 fn is_conclusive((best, opening): &Found<'_>, has_version_mistake: bool) -> bool {
-    // Another width fits wherever there are zeros, so it may hide a missing and a surplus field.
-    let is_simple =
-        best.has_one_deviation() && best.fault_bits() <= costs::UNUSUAL && !best.has_other_width();
+    // Another form fits wherever there are zeros, so it may hide a surplus or a missing field.
+    let is_simple = best.has_one_deviation()
+        && best.fault_bits() <= costs::UNUSUAL
+        && !best.has_unconfirmed_form();
     opening.start.cost == 0.0 && (has_version_mistake || is_simple) && best.is_plausible()
 }

@@ -91,11 +91,12 @@ impl<'a> Reading<'a> {
         self.repeats.len() == 1
     }
 
-    /// Whether it reads an integer with another width, or a UUID as text.
-    pub(in crate::protocol::decode) fn has_other_width(&self) -> bool {
-        self.moves.iter().any(|made| {
-            matches!((made.deviation, made.family), (Some(Deviation::Encoded(_)), Family::Alike))
-        })
+    /// Whether it gives an integer or an empty value another form, which no content confirms.
+    pub(in crate::protocol::decode) fn has_unconfirmed_form(&self) -> bool {
+        let mut recoded =
+            self.moves.iter().filter(|made| matches!(made.deviation, Some(Deviation::Encoded(_))));
+        recoded.clone().any(|made| made.family == Family::Alike)
+            || recoded.next().is_some_and(Move::is_void) && recoded.all(Move::is_void)
     }
 
     /// The number of mistakes that would cause its deviations.
