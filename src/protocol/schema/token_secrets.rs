@@ -1,7 +1,7 @@
 //! Finds the secrets of SASL and delegation tokens by their form, in bytes that were read as
 //! something else. Each form is narrow enough that Kafka's own strings and numbers do not have it.
 
-use std::{borrow::Cow, ops::Range};
+use std::{borrow::Cow, iter, ops::Range};
 
 use super::secrets::HIDDEN;
 
@@ -18,7 +18,9 @@ const HMAC_LEN: usize = 64;
 
 /// The secrets in `bytes`. They may overlap.
 pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    (0..bytes.len()).filter_map(|at| {
+    // No form has a zero as its second byte, and a snap length can leave megabytes of zeros.
+    let next_start = |at: usize| Some(at + bytes.get(at + 1..)?.iter().position(|&it| it != 0)?);
+    iter::successors(next_start(0), move |at| next_start(at + 1)).filter_map(|at| {
         let (before, rest) = bytes.split_at_checked(at)?;
         let found = match rest {
             [0, ..] => plain_password(before, rest).or_else(|| hmac(rest)),
