@@ -7,7 +7,7 @@ use serde_json::Value;
 /// JSON members that hold prose, which may be reworded.
 const PROSE: &[&str] = &[
     "about", "advice", "detail", "evidence", "facts", "guess", "meaning", "message", "reason",
-    "text",
+    "summary", "text",
 ];
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
@@ -33,7 +33,8 @@ fn released_commands_and_flags_are_accepted() {
         include_str!("fixtures/cb30822/flags.txt"),
         include_str!("fixtures/fd521c98/flags.txt"),
         include_str!("fixtures/d0e166e7/flags.txt"),
-        include_str!("fixtures/ed731b91/flags.txt")
+        include_str!("fixtures/ed731b91/flags.txt"),
+        include_str!("fixtures/d92e9c1a/flags.txt")
     );
     for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
@@ -83,7 +84,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/d0e166e7/output.txt"),
         include_str!("fixtures/c4412642/output.txt"),
         include_str!("fixtures/0dcb9ccc/output.txt"),
-        include_str!("fixtures/ed731b91/output.txt")
+        include_str!("fixtures/ed731b91/output.txt"),
+        include_str!("fixtures/d92e9c1a/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {

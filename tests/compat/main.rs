@@ -7,6 +7,7 @@ mod api;
 mod api_0dcb9ccc;
 #[rustfmt::skip]
 mod api_cb30822;
+mod api_d92e9c1a;
 mod api_ed731b91;
 #[rustfmt::skip]
 mod api_fd521c98;
