@@ -12,7 +12,9 @@ pub(crate) fn names(names: Names) -> &'static [(i64, &'static str)] {
     match names {
         Names::Nothing => &[],
 
-        Names::AclOperation | Names::AclOperations => &[
+        // Only a set of operations can be "not requested".
+        Names::AclOperation => self::names(Names::AclOperations).get(1..).unwrap_or_default(),
+        Names::AclOperations => &[
             (-2147483648, "not requested"),
             (0, "unknown"),
             (1, "any"),

@@ -195,11 +195,24 @@ fn a_value_outside_an_enumeration_and_a_required_zero_id_are_warnings() {
         let partition = json!({ "AcknowledgementBatches": [{ "AcknowledgeTypes": [1, ty] }] });
         json!({ "Topics": [{ "TopicId": format!("{:032x}", 9), "Partitions": [partition] }] })
     };
+    let acl = |field: &str, value: i8| {
+        let mut acl = json!({"ResourceType": 2, "ResourcePatternType": 3, "Operation": 3, "PermissionType": 3});
+        acl[field] = value.into();
+        json!({ "Creations": [acl] })
+    };
+    let any = json!({"ResourceTypeFilter": 1, "PatternTypeFilter": 2, "Operation": 1, "PermissionType": 1});
     let element = "Topics[0].Partitions[0].AcknowledgementBatches[0].AcknowledgeTypes[1]";
     for (name, version, request, path) in [
         ("DescribeConfigs", 1, resource(4), None),
         ("DescribeConfigs", 1, resource(5), Some("Resources[0].ResourceType")),
         ("DescribeConfigs", 4, resource(0), Some("Resources[0].ResourceType")),
+        ("CreateAcls", 1, acl("ResourcePatternType", 4), None),
+        ("CreateAcls", 1, acl("ResourcePatternType", 1), Some("Creations[0].ResourcePatternType")),
+        ("CreateAcls", 3, acl("ResourcePatternType", 2), Some("Creations[0].ResourcePatternType")),
+        ("CreateAcls", 1, acl("ResourceType", 1), Some("Creations[0].ResourceType")),
+        ("CreateAcls", 1, acl("Operation", 1), Some("Creations[0].Operation")),
+        ("CreateAcls", 1, acl("PermissionType", 1), Some("Creations[0].PermissionType")),
+        ("DeleteAcls", 1, json!({ "Filters": [any] }), None),
         ("ListOffsets", 5, json!({ "IsolationLevel": 0 }), None),
         ("ListOffsets", 5, json!({ "IsolationLevel": 2 }), Some("IsolationLevel")),
         ("FindCoordinator", 3, json!({ "KeyType": -1 }), Some("KeyType")),

@@ -7,13 +7,13 @@ use crate::protocol::wire::Span;
 /// An enumeration of which brokers accept only the named values.
 struct Enumeration {
     list: Names,
-    /// A value that has a name but is rejected too, such as `UNKNOWN`.
-    reserved: Option<i64>,
+    /// The values that have a name but are rejected too, such as `UNKNOWN`.
+    reserved: &'static [i64],
     severity: Severity,
 }
 
 /// It is only a warning, because a later release may define the value.
-const fn checked(list: Names, reserved: Option<i64>) -> Enumeration {
+const fn checked(list: Names, reserved: &'static [i64]) -> Enumeration {
     Enumeration { list, reserved, severity: Severity::Warning }
 }
 
@@ -21,25 +21,33 @@ const fn checked(list: Names, reserved: Option<i64>) -> Enumeration {
 #[rustfmt::skip]
 const ENUMERATIONS: &[Enumeration] = &[
     // ReplicaManager.isValidRequiredAcks
-    Enumeration { list: Names::Acks, reserved: None, severity: Severity::Error },
-    checked(Names::IsolationLevel, None),     // IsolationLevel.forId
-    checked(Names::ShareAcknowledge, None),   // KafkaApis.validateAcknowledgementBatches
-    checked(Names::AcquireMode, None),        // ShareAcquireMode.forId
-    checked(Names::AclOperation, Some(0)),    // AclControlManager
-    checked(Names::AclPermission, Some(0)),   // AclControlManager
-    checked(Names::AclResource, Some(0)),     // AclControlManager
-    checked(Names::PatternType, Some(0)),     // AclControlManager
-    checked(Names::Codec, None),              // ClientMetricsManager
-    checked(Names::ConfigOperation, None),    // ConfigAdminManager
-    checked(Names::ConfigResource, Some(0)),  // ConfigAdminManager, ConfigHelper
-    checked(Names::CoordinatorType, None),    // CoordinatorType.forId
-    checked(Names::Election, None),           // ElectionType.valueOf
-    checked(Names::Endpoint, Some(0)),        // AuthHelper
-    checked(Names::LeaderRecovery, Some(-1)), // LeaderRecoveryState.of
-    checked(Names::QuotaMatch, None),         // ClientQuotasImage
-    checked(Names::ScramMechanism, Some(0)),  // ScramControlManager
-    checked(Names::SecurityProtocol, None),   // ListenerInfo
-    checked(Names::Upgrade, Some(0)),         // FeatureControlManager
+    Enumeration { list: Names::Acks, reserved: &[], severity: Severity::Error },
+    checked(Names::IsolationLevel, &[]),    // IsolationLevel.forId
+    checked(Names::ShareAcknowledge, &[]),  // KafkaApis.validateAcknowledgementBatches
+    checked(Names::AcquireMode, &[]),       // ShareAcquireMode.forId
+    checked(Names::AclOperation, &[0]),     // AclControlManager
+    checked(Names::AclPermission, &[0]),    // AclControlManager
+    checked(Names::AclResource, &[0]),      // AclControlManager
+    checked(Names::PatternType, &[0]),      // AclControlManager
+    checked(Names::Codec, &[]),             // ClientMetricsManager
+    checked(Names::ConfigOperation, &[]),   // ConfigAdminManager
+    checked(Names::ConfigResource, &[0]),   // ConfigAdminManager, ConfigHelper
+    checked(Names::CoordinatorType, &[]),   // CoordinatorType.forId
+    checked(Names::Election, &[]),          // ElectionType.valueOf
+    checked(Names::Endpoint, &[0]),         // AuthHelper
+    checked(Names::LeaderRecovery, &[-1]),  // LeaderRecoveryState.of
+    checked(Names::QuotaMatch, &[]),        // ClientQuotasImage
+    checked(Names::ScramMechanism, &[0]),   // ScramControlManager
+    checked(Names::SecurityProtocol, &[]),  // ListenerInfo
+    checked(Names::Upgrade, &[0]),          // FeatureControlManager
+];
+
+/// A new ACL cannot have `ANY` or `MATCH`, which are for filters (`AclControlManager.validateNewAcl`).
+const NEW_ACL_ENUMERATIONS: &[Enumeration] = &[
+    checked(Names::AclOperation, &[0, 1]),
+    checked(Names::AclPermission, &[0, 1]),
+    checked(Names::AclResource, &[0, 1]),
+    checked(Names::PatternType, &[0, 1, 2]),
 ];
 
 /// The requests that have no topic name beside a topic id, and for which `KafkaApis` or
@@ -61,7 +69,7 @@ impl<S: Sink> Walker<'_, S> {
     #[inline]
     pub(super) fn check_enumeration(&mut self, node: &Node, value: i64, span: Span) {
         if let (Meaning::Choice(list), Section::Request) = (node.meaning, node.section)
-            && let Some((severity, accepted)) = violation(list, value)
+            && let Some((severity, accepted)) = violation(*self.message_mut(), list, value)
         {
             // The element of an array is named after its type.
             let name = node.index.map_or(node.name, |_| "the element");
@@ -84,10 +92,14 @@ impl<S: Sink> Walker<'_, S> {
     }
 }
 
-/// The severity and the accepted values, if brokers reject `value`.
-fn violation(list: Names, value: i64) -> Option<(Severity, String)> {
-    let rule = ENUMERATIONS.iter().find(|rule| rule.list == list)?;
-    let accepted = names(list).iter().filter(|&&(named, _)| Some(named) != rule.reserved);
+/// The severity and the accepted values, if brokers reject `value` in this message.
+fn violation(message: Option<(&str, i16)>, list: Names, value: i64) -> Option<(Severity, String)> {
+    let rules = match message {
+        Some(("CreateAclsRequest", _)) => NEW_ACL_ENUMERATIONS,
+        _ => ENUMERATIONS,
+    };
+    let rule = rules.iter().find(|rule| rule.list == list)?;
+    let accepted = names(list).iter().filter(|(named, _)| !rule.reserved.contains(named));
     if accepted.clone().any(|&(named, _)| named == value) {
         return None;
     }
