@@ -88,8 +88,13 @@ impl<'a> Run<'a> {
             matches!(self.bytes.get(run.range.end..), Some([0 | 1, ..b' ' | 0xff, 1, ..]))
         };
         let may_include_value = self.is_dotted() || self.range.len() >= MIN_JOINED_LEN;
-        let is_stray_byte = self.range.len() == 1;
+        // Two topics have more between them than a length: an error code, a message and a count.
+        let is_value = |next: &Run<'_>| {
+            let between = self.bytes.get(self.range.end..next.range.start).unwrap_or_default();
+            let n_numbers = between.split(|&byte| byte == 0).filter(|it| !it.is_empty()).count();
+            self.is_dotted() || self.range.len() > 1 && n_numbers <= 1
+        };
         may_include_value && !self.is_public() && precedes_flags(self)
-            || !is_stray_byte && self.value().as_ref().is_some_and(precedes_flags)
+            || self.value().is_some_and(|next| is_value(&next) && precedes_flags(&next))
     }
 }

@@ -3,10 +3,15 @@
 
 use std::{borrow::Cow, iter, ops::Range};
 
+use memchr::memmem;
+
 use super::secrets::HIDDEN;
 
-/// The shortest SCRAM proof or signature in base64, without its padding: that of SHA-1.
-const MIN_DIGEST_LEN: usize = 27;
+/// A SCRAM proof or signature in base64: the output of SHA-1, SHA-256 or SHA-512.
+const DIGEST_LENS: [usize; 3] = [28, 44, 88];
+
+/// How far before a SCRAM proof its nonce is looked for. Kafka's nonces have about 50 bytes.
+const MAX_NONCE_DISTANCE: usize = 1024;
 
 /// A shorter PLAIN password, or user name without further evidence, could be part of a number.
 const MIN_PASSWORD_LEN: usize = 4;
@@ -25,7 +30,8 @@ pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> 
         let found = match rest {
             [0, ..] => plain_password(before, rest).or_else(|| hmac(rest)),
             [0x16 | 0x17, ..] => token_id_and_hmac(rest),
-            [b',', b'p', b'=', ..] | [b'v', b'=', ..] => scram_digest(rest),
+            [b',', b'p', b'=', ..] => scram_proof(before, rest),
+            [b'v', b'=', ..] => scram_signature(before, rest),
             [b'n', b',', b',', b'n', b'=', ..] => scram_token_id(rest),
             [b'a', b'u', b't', b'h', b'=', ..] => bearer_token(rest),
             [b'.', b'e', b'y', b'J', ..] => return json_web_token(before, rest),
@@ -44,24 +50,61 @@ pub(crate) fn masked_text(bytes: &[u8]) -> Cow<'_, str> {
     if has_secret(bytes) { HIDDEN.into() } else { String::from_utf8_lossy(bytes) }
 }
 
-/// `NUL authcid NUL passwd` (RFC 4616). Two Kafka strings of 32 bytes or more look the same, so it
-/// must follow its own length, or end the message without a length before either part.
+/// `[authzid] NUL authcid NUL passwd` (RFC 4616), split before the first NUL. Two Kafka strings of
+/// 32 bytes or more look the same, so something must show where the token starts or ends.
 fn plain_password(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
     let user = leading_text(rest.get(1..)?);
-    let tail = rest.get(1 + user.len()..)?.strip_prefix(&[0])?;
-    let password = leading_text(tail);
+    let password = leading_text(rest.get(1 + user.len()..)?.strip_prefix(&[0])?);
     if user.is_empty() || password.len() < MIN_PASSWORD_LEN {
         return None;
     }
-    let end = 2 + user.len() + password.len();
-    // The last byte of an int16 or int32, or a compact length.
-    let is_length = |byte: &u8, len: usize| (len..=len + 1).contains(&usize::from(*byte));
-    let is_string = |text: &[u8]| text.first().is_some_and(|byte| is_length(byte, text.len() - 1));
-    let has_length = before.last().is_some_and(|byte| is_length(byte, end));
-    let is_last = matches!(rest.get(end..), Some([] | [0]));
-    (has_length
-        || is_last && user.len() >= MIN_USER_LEN && !is_string(user) && !is_string(password))
-    .then_some(end - password.len()..end)
+    // A shorter one may be the low byte of an error code or a count.
+    let is_name = user.len() >= MIN_USER_LEN;
+    if starts_with_string(password) && (starts_with_string(user) || !is_name) {
+        return None;
+    }
+    let (start, end) = (2 + user.len(), 2 + user.len() + password.len());
+    let n_text = trailing_text(before).len();
+    // The text before the token may start with its length, if that byte is printable.
+    let has_length = [0, n_text.saturating_sub(1), n_text].into_iter().any(|authzid_len| {
+        let prefix = before.get(..before.len() - authzid_len).unwrap_or_default();
+        ends_with_length(prefix, authzid_len + start + MIN_PASSWORD_LEN..authzid_len + end)
+    });
+    // Kafka accepts no other authorization id than the user name.
+    let repeats_user = before.ends_with(user);
+    let is_first = n_text == before.len();
+    let is_last = rest.get(end..).is_some_and(|after| matches!(after.trim_ascii_end(), [] | [0]));
+    let is_delimited = (is_first || is_last) && !is_string(user) && !is_string(password);
+    (has_length || is_name && (repeats_user || is_delimited)).then_some(start..end)
+}
+
+/// Whether `bytes` end with a length of `lens.end`, in any of Kafka's forms. An int32 is evidence
+/// enough for any of `lens`, as when text follows a token.
+fn ends_with_length(bytes: &[u8], lens: Range<usize>) -> bool {
+    let is_longest = |number: usize| (lens.end..=lens.end + 1).contains(&number);
+    let number = |high: u8, low: u8| usize::from(u16::from_be_bytes([high, low]));
+    match *bytes {
+        [.., 0, 0, high, low] if lens.contains(&number(high, low)) => true,
+        [.., high, low] if is_longest(number(high, low)) => true,
+        // A varint of two bytes.
+        [.., low @ 0x80..=0xff, high]
+            if is_longest(usize::from(high) << 7 | usize::from(low & 0x7f)) =>
+        {
+            true
+        }
+        [.., low] => is_longest(low.into()),
+        [] => false,
+    }
+}
+
+/// Whether the first byte is the length of the others, as an int16's last byte or in compact form.
+fn is_string(text: &[u8]) -> bool {
+    text.first().is_some_and(|&len| (text.len() - 1..=text.len()).contains(&len.into()))
+}
+
+/// Like [`is_string`], but the next field may be text too.
+fn starts_with_string(text: &[u8]) -> bool {
+    text.first().is_some_and(|&len| usize::from(len) <= text.len())
 }
 
 /// An HMAC between its length and the high bytes of the period or count that follows it.
@@ -85,21 +128,47 @@ fn token_id_and_hmac(rest: &[u8]) -> Option<Range<usize>> {
         .then_some(1..1 + TOKEN_ID_LEN + hmac_at + HMAC_LEN)
 }
 
-/// Random bytes have 57 distinct values on average, and half of them are not ASCII.
+/// Random bytes have 57 distinct values on average, half of them are not ASCII, and hardly any is
+/// zero. Topic ids with partitions between them differ only in the last respect.
 fn is_random(bytes: &[u8; HMAC_LEN]) -> bool {
     let mut sorted = *bytes;
     sorted.sort_unstable();
     sorted.chunk_by(|a, b| a == b).count() >= 42
         && bytes.iter().filter(|byte| !byte.is_ascii()).count() >= 12
+        && bytes.iter().filter(|&&byte| byte == 0).count() < 5
+        && memmem::find(bytes, &[0; 3]).is_none()
 }
 
-/// The proof `,p=` or the signature `v=` (RFC 5802). Other names end in `v`, so it needs padding.
-fn scram_digest(rest: &[u8]) -> Option<Range<usize>> {
-    let is_proof = rest.starts_with(b",");
-    let start = if is_proof { ",p=".len() } else { "v=".len() };
-    let len = rest.iter().skip(start).take_while(|byte| is_base64(byte)).count();
-    let n_padding = rest.iter().skip(start + len).take_while(|&&byte| byte == b'=').count();
-    (len >= MIN_DIGEST_LEN && (is_proof || n_padding > 0)).then_some(start..start + len + n_padding)
+/// The proof `,p=`, which follows the nonce `,r=` (RFC 5802). A whole digest needs no nonce.
+fn scram_proof(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
+    let proof = base64_at(rest, ",p=".len());
+    if proof.len() + 1 < DIGEST_LENS[0] {
+        return None;
+    }
+    let near = before.get(before.len().saturating_sub(MAX_NONCE_DISTANCE)..)?;
+    let follows_nonce = memmem::find(trailing_text(near), b",r=").is_some();
+    (follows_nonce || is_digest(rest.get(proof.clone())?)).then_some(proof)
+}
+
+/// The signature `v=`, which starts its message (RFC 5802). Only a length or a space may precede it.
+fn scram_signature(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
+    let signature = base64_at(rest, "v=".len());
+    let is_first = match before {
+        [] | [.., ..=b' ' | b'"' | b'\'' | 0x7f..] | [.., ..b' ', _] => true,
+        [.., len] => (signature.end..=signature.end + 1).contains(&usize::from(*len)),
+    };
+    (is_first && is_digest(rest.get(signature.clone())?)).then_some(signature)
+}
+
+fn is_digest(base64: &[u8]) -> bool {
+    DIGEST_LENS.contains(&base64.len()) && base64.ends_with(b"=")
+}
+
+/// The base64 text that starts at `start`, with its padding.
+fn base64_at(bytes: &[u8], start: usize) -> Range<usize> {
+    let len = bytes.iter().skip(start).take_while(|byte| is_base64(byte)).count();
+    let n_padding = bytes.iter().skip(start + len).take_while(|&&byte| byte == b'=').count();
+    start..start + len + n_padding
 }
 
 /// The user name of a first SCRAM message, if an extension makes it a token id (KIP-48).
@@ -122,7 +191,7 @@ fn bearer_token(rest: &[u8]) -> Option<Range<usize>> {
 /// The range counts from the start of `before`.
 fn json_web_token(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
     let run_at = before.iter().rposition(|byte| !is_base64(byte)).map_or(0, |at| at + 1);
-    let start = run_at + memchr::memmem::find(before.get(run_at..)?, b"eyJ")?;
+    let start = run_at + memmem::find(before.get(run_at..)?, b"eyJ")?;
     let part_end = |dot: usize| match rest.get(dot..) {
         Some([b'.', part @ ..]) => dot + 1 + part.iter().take_while(|byte| is_base64(byte)).count(),
         _ => dot,
@@ -134,6 +203,11 @@ fn json_web_token(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
 fn leading_text(bytes: &[u8]) -> &[u8] {
     let run = bytes.split(u8::is_ascii_control).next().unwrap_or_default();
     run.utf8_chunks().next().map_or(&[], |chunk| chunk.valid().as_bytes())
+}
+
+/// The bytes after the last control character.
+fn trailing_text(bytes: &[u8]) -> &[u8] {
+    bytes.rsplit(u8::is_ascii_control).next().unwrap_or_default()
 }
 
 /// Whether `byte` is in either alphabet of RFC 4648.

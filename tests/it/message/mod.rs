@@ -1,6 +1,7 @@
 //! Recovered trees, comparison, redaction and the masking of secrets.
 
 mod comparison;
+mod innocent_masks;
 mod malformed_secrets;
 mod readings;
 mod recovered;

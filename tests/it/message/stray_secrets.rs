@@ -63,6 +63,7 @@ fn messages() -> Vec<(&'static str, Json)> {
     let request = "SaslAuthenticateRequest";
     vec![
         (request, sasl(format!("\0alice\0{MARKER}"))),
+        (request, sasl(format!("alice\0alice\0{MARKER}"))),
         (request, sasl(format!("n,,n={MARKER},r=abcdefgh,tokenauth=true"))),
         (request, sasl(format!("c=biws,r=abcdefgh,p={digest}"))),
         (request, sasl(format!("n,,\x01auth=Bearer {MARKER}\x01\x01"))),
@@ -150,6 +151,30 @@ fn tokens_are_masked_in_pastes_without_their_request() {
     for case in sweep::sample(cases(messages()), 16, &mut Random(3)) {
         assert_masked_in_paste(&hex(&case.frame));
     }
+}
+
+#[test]
+fn a_plain_token_is_masked_whatever_follows_it() {
+    let mut frames = Vec::new();
+    for authzid in ["", "alice", "admin"] {
+        for password in [MARKER.to_owned(), MARKER.repeat(9), MARKER.repeat(20)] {
+            let token = format!("{authzid}\0alice\0{password}");
+            let values = json!({"AuthBytes": hex(token.as_bytes())});
+            for after in [&b"\n"[..], b"\r\n", b"\0\x07\xff", b"rest"] {
+                for version in [1, 2] {
+                    // The API key is an int32, or that of Heartbeat.
+                    let header = [0, version, 0, 0, 0, 77, 0xff, 0xff, 0];
+                    let header = &header[..7 + usize::from(version)];
+                    let body = encoded("SaslAuthenticateRequest", version.into(), &values);
+                    let keys = [&[0, 0, 0, 36][..], &[0, 12]];
+                    frames.extend(keys.map(|key| framed(&[key, header, &body, after])));
+                }
+            }
+            assert_masked_in_paste(&hex(format!("{token}\n").as_bytes()));
+        }
+    }
+    let cases = Vec::from_iter(frames.into_iter().map(|frame| Case { request: None, frame }));
+    assert_masked_in_capture(&sweep::sample(cases, 30, &mut Random(5)));
 }
 
 #[test]

@@ -1,0 +1,153 @@
+//! Messages without a secret get no mask, however much their names and ids resemble a token.
+
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use kafscope::{
+    encode::{body, request_frame, response_frame},
+    schema::{ApiKey, Catalogue, Direction, Plan, StructPlan, TypePlan},
+};
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::Traffic,
+    payload::{encoded, hex, plan},
+    planted_secrets::{connected, framed},
+    program::kafscope,
+    random::{Random, api_plans},
+    sweep,
+};
+
+/// Parts of the names of the APIs that carry secrets.
+const WITH_SECRETS: [&str; 5] = ["Sasl", "Token", "Configs", "Scram", "Envelope"];
+
+/// A member id of KIP-848, or a name whose length is a printable byte.
+fn name(random: &mut Random) -> String {
+    if random.below(3) == 0 {
+        return URL_SAFE_NO_PAD.encode(random.bytes(16));
+    }
+    let (len, mut name) = (32 + random.below(90), String::new());
+    while name.len() < len {
+        name += &format!("{}-", random.word());
+    }
+    name
+}
+
+fn values(structure: &StructPlan, random: &mut Random) -> Json {
+    let fields = structure.fields.iter().filter(|field| field.field.name != "Configs");
+    fields.filter_map(|field| Some((field.field.name.clone(), value(&field.ty, random)?))).collect()
+}
+
+fn value(ty: &TypePlan, random: &mut Random) -> Option<Json> {
+    Some(match ty {
+        TypePlan::String => name(random).into(),
+        TypePlan::Uuid => hex(&random.bytes(16)).into(),
+        TypePlan::Int16 => [0, random.below(120)][random.below(2)].into(),
+        TypePlan::Int32 | TypePlan::Int64 => [3, 64, random.below(6000)][random.below(3)].into(),
+        TypePlan::Struct(structure) => values(structure, random),
+        TypePlan::Array(element) => {
+            let is_list_of_ids = matches!(element.ty, TypePlan::Int32);
+            let len = 1 + random.below(if is_list_of_ids { 2 } else { 5 });
+            (0..len).map(|_| value(&element.ty, random)).collect::<Option<_>>()?
+        }
+        _ => return None,
+    })
+}
+
+/// A request and its response in the version of `request`.
+fn exchange(request: &'static Plan, random: &mut Random) -> [Vec<u8>; 2] {
+    let (catalogue, api, version) = (Catalogue::current(), request.api().unwrap(), request.version);
+    let response = catalogue.api_plan(api, Direction::Response, version).unwrap();
+    let [request, response] =
+        [request, response].map(|plan| body(plan, &values(&plan.body, random)).unwrap());
+    let (id, client_id) = (random.below(256) as i32, name(random));
+    [
+        request_frame(catalogue, api, version, id, Some(&client_id), &request),
+        response_frame(catalogue, api, version, id, &response),
+    ]
+}
+
+fn innocent_plans() -> impl Iterator<Item = &'static Plan> {
+    let has_secrets = |plan: &Plan| WITH_SECRETS.iter().any(|part| plan.name.contains(part));
+    api_plans(Direction::Request).filter(move |plan| !has_secrets(plan))
+}
+
+#[track_caller]
+fn assert_unmasked(output: &str) {
+    assert!(!output.is_empty());
+    // A few numbers without their request can also be a valid SaslAuthenticate response.
+    let mut lines = output.lines().filter(|line| !line.contains(r#""api":"SaslAuthenticate""#));
+    assert_eq!(lines.find(|line| line.contains("secrets_hidden")), None);
+}
+
+fn decoded(frames: &[&[u8]]) -> String {
+    let text = Vec::from_iter(frames.iter().map(|frame| hex(frame))).join("\n");
+    kafscope(&["decode", "--json"], text).stdout
+}
+
+#[test]
+fn valid_messages_of_every_api_are_not_masked_in_captures() {
+    let mut random = Random(84);
+    for _ in 0..sweep::size(1, 8) {
+        let (mut matched, mut unmatched) = (Traffic::new(), connected());
+        for plan in innocent_plans() {
+            let [request, response] = exchange(plan, &mut random);
+            matched.send(1, Direction::Request, &request);
+            matched.send(1, Direction::Response, &response);
+            unmatched.send(1, Direction::Response, &response);
+        }
+        for traffic in [matched, unmatched] {
+            let shown = traffic.run(&["show", "--filter", "true", "--json"]).stdout;
+            assert!(shown.lines().count() >= innocent_plans().count());
+            assert_unmasked(&shown);
+        }
+    }
+}
+
+#[test]
+fn valid_responses_are_not_masked_in_pastes_without_their_request() {
+    let mut random = Random(85);
+    let mut plans = sweep::sample(innocent_plans().collect(), 8, &mut random);
+    plans.extend([plan("ConsumerGroupHeartbeatRequest", 1), plan("ShareGroupHeartbeatRequest", 1)]);
+    for plan in plans {
+        assert_unmasked(&decoded(&[&exchange(plan, &mut random)[1]]));
+    }
+}
+
+#[test]
+fn no_correlation_id_turns_long_names_into_a_plain_token() {
+    let values = json!({"GroupId": "payments-settlement-ledger-eu-west-1", "MemberId": "m"});
+    let body = [encoded("LeaveGroupRequest", 1, &values), vec![0]].concat();
+    let (api, client_id) = (ApiKey::parse("LeaveGroup").unwrap(), "consumer-".repeat(5));
+    let mut traffic = connected();
+    for id in 80..90 {
+        let frame = request_frame(Catalogue::current(), api, 1, id, Some(&client_id), &body);
+        traffic.send(1, Direction::Request, &frame);
+    }
+    assert_unmasked(&traffic.run(&["show", "--filter", "true", "--json"]).stdout);
+}
+
+#[test]
+fn text_with_the_attribute_names_of_scram_is_not_masked() {
+    let digest = format!("{}=", "dGhp".repeat(11).split_at(43).0);
+    for text in [
+        format!("rev={digest}"),
+        format!("page=2&v={digest}"),
+        "v=dGhpcyBpcyBhIGN1cnNvciBmb3IgYSBwYWdlLg==".to_owned(),
+        "c=prod,p=payments-settlement-service".to_owned(),
+    ] {
+        let partition = json!({"CommittedMetadata": text});
+        let values = json!({"GroupId": "g", "Topics": [{"Name": "t", "Partitions": [partition]}]});
+        let (api, body) =
+            (ApiKey::parse("OffsetCommit").unwrap(), encoded("OffsetCommitRequest", 8, &values));
+        let frame = request_frame(Catalogue::current(), api, 8, 1, Some(&text), &body);
+        assert_unmasked(&decoded(&[&frame]));
+    }
+}
+
+#[test]
+fn two_topics_of_a_malformed_create_topics_response_are_not_a_sensitive_config() {
+    let topic = |name: &str| [&[name.len() as u8 + 1], name.as_bytes(), &[0, 0, 1, 1, 0]].concat();
+    let response =
+        framed(&[&[0, 0, 0, 7, 0, 0, 0, 0, 0, 3], &topic("stamps"), &topic("letters"), &[0]]);
+    let args = ["decode", "--json", "--response", "--api", "CreateTopics", "--version", "5"];
+    assert_unmasked(&kafscope(&args, hex(&response)).stdout);
+}
