@@ -4,7 +4,7 @@
 //! truncated where the dump omits bytes. Whatever has to be made up is reported in a note.
 
 use std::collections::{HashMap, HashSet};
-use std::io;
+use std::{hash::Hash, io};
 
 use super::packets::{is_other_traffic, link_layer};
 use crate::message::tree::Tree;
@@ -14,7 +14,7 @@ use crate::protocol::schema::Direction;
 use crate::protocol::wire::BufferId;
 use crate::text::hextext::{self, Chunk, Clock, Connection, Conversation, Part, Side, Traffic};
 use crate::traffic::capture::{
-    CaptureWriter, LinkType, MadeUpSegment, Packet, SegmentKind, WriterProfile,
+    CaptureWriter, InitialSeqs, LinkType, MadeUpSegment, Packet, SegmentKind, WriterProfile,
 };
 
 const MAX_PAYLOAD: usize = MadeUpSegment::MAX_PAYLOAD;
@@ -65,9 +65,11 @@ impl DumpCapture {
     pub(super) fn of_messages<'a>(
         messages: impl Iterator<Item = (&'a Tree, &'a Decoded)>,
     ) -> io::Result<DumpCapture> {
-        let (mut builder, connection) = (SegmentBuilder::default(), Connection::default());
+        let (frames, headers): (Vec<_>, Vec<_>) =
+            messages.map(|(tree, header)| (sized_frame(tree), header)).unzip();
+        let (mut builder, connection) = (SegmentBuilder::new(&frames), Connection::default());
         let mut requests = HashMap::new();
-        for (nth, (tree, header)) in messages.enumerate() {
+        for (nth, ((frame, n_missing), header)) in frames.into_iter().zip(headers).enumerate() {
             let exchange = (header.api, header.correlation_id);
             let key = match header.direction {
                 Direction::Request => {
@@ -81,7 +83,6 @@ impl DumpCapture {
             };
             // A response without its request is only expected in the middle of a connection.
             builder.open(&connection, key.0, 0, key.1 == connection.client());
-            let (frame, n_missing) = sized_frame(tree);
             builder.send_bytes(&connection, key, 0, &frame, n_missing);
         }
         let note = "the messages have no times or addresses; those shown are placeholders";
@@ -143,7 +144,8 @@ fn from_conversation(
     let is_kept = |connection: &Connection| connection.is_kafka || connection.is_tls;
     let stamps: Vec<_> = conversation.chunks.iter().map(|chunk| chunk.time).collect();
     let (clock, times) = Clock::resolve(&stamps);
-    let mut builder = SegmentBuilder::default();
+    let payloads = Vec::from_iter(conversation.chunks.iter().map(|chunk| &chunk.data.bytes));
+    let mut builder = SegmentBuilder::new((&times, payloads));
     let mut has_placeholders = false;
     for (chunk, time) in conversation.chunks.iter().zip(times) {
         let connection = conversation.connections.get(chunk.connection);
@@ -173,12 +175,18 @@ enum Segment<'a> {
 /// Wraps chunks in TCP segments.
 #[derive(Default)]
 struct SegmentBuilder {
+    seqs: InitialSeqs,
     packets: Vec<DumpedPacket>,
     next_seq: HashMap<(usize, Side), u32>,
     closed: HashSet<(usize, Side)>,
 }
 
 impl SegmentBuilder {
+    /// The same `content` always gives the same sequence numbers.
+    fn new(content: impl Hash) -> SegmentBuilder {
+        SegmentBuilder { seqs: InitialSeqs::new(content), ..SegmentBuilder::default() }
+    }
+
     fn add(&mut self, connection: &Connection, chunk: &Chunk, time: i64) {
         let key = (chunk.connection, chunk.sender);
         self.open(connection, key.0, time, connection.is_from_start);
@@ -198,7 +206,7 @@ impl SegmentBuilder {
         if self.next_seq.contains_key(&(idx, client)) {
             return;
         }
-        let (client_seq, server_seq) = MadeUpSegment::initial_seqs(idx);
+        let (client_seq, server_seq) = self.seqs.of(idx);
         self.next_seq.insert((idx, client), client_seq);
         self.next_seq.insert((idx, client.peer()), server_seq);
         if has_handshake {

@@ -8,8 +8,8 @@ use std::{net::IpAddr, sync::Arc, time::Duration};
 
 use super::input::{Source, SpoolScheduler};
 use super::{
-    Capture, CaptureWarning, CaptureWriter, Error, Format, LinkType, MadeUpSegment, Packet,
-    PacketReader, SegmentKind, Step, WriterProfile,
+    Capture, CaptureWarning, CaptureWriter, Error, Format, InitialSeqs, LinkType, MadeUpSegment,
+    Packet, PacketReader, SegmentKind, Step, WriterProfile,
 };
 
 const UPPER_PDU: LinkType = LinkType(252);
@@ -157,7 +157,7 @@ impl<'a> Pdu<'a> {
             writer.any_packet(&Packet::made_up(packet.time, MadeUpSegment::LINK, &bytes))
         };
         if !streams.contains_key(&(from, to)) {
-            let (initial, reply) = MadeUpSegment::initial_seqs(streams.len());
+            let (initial, reply) = InitialSeqs::new((packet.time, from, to)).of(0);
             // A first PDU from the lower port is probably a response, in mid-connection.
             let n_syn = u32::from(from.1 > to.1);
             if n_syn > 0 {

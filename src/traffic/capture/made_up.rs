@@ -3,9 +3,11 @@
 //! Send the SYN and SYN-ACK at the same time, and a bare ACK only for a receiver that does not read.
 //! A round trip is then never measured, and nothing is concluded about the network.
 
+use std::hash::{BuildHasher, Hash};
 use std::net::{IpAddr, SocketAddr};
 
 use etherparse::PacketBuilder;
+use foldhash::quality::FixedState;
 
 use super::LinkType;
 
@@ -16,8 +18,29 @@ const SEQ_STEP: u32 = 0x9e37_79b9;
 /// The multiplicative inverse of `SEQ_STEP` modulo 2^32.
 const SEQ_STEP_INVERSE: u32 = 0x144c_bc89;
 
-/// The connections of one run that are recognised: a week of 100 a second.
-const MAX_RECOGNISED: u32 = 1 << 26;
+/// The number of different initial sequence numbers: a week of 100 connections a second.
+const N_INITIAL_SEQS: u32 = 1 << 26;
+
+/// Numbers the connections of one recording. Each recording starts at another number, because
+/// connections with equal sequence numbers look like copies of each other.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct InitialSeqs {
+    first: u32,
+}
+
+impl InitialSeqs {
+    /// `seed` is whatever tells this recording from others.
+    pub(crate) fn new(seed: impl Hash) -> InitialSeqs {
+        InitialSeqs { first: FixedState::default().hash_one(seed) as u32 }
+    }
+
+    /// The initial sequence numbers of the client and the server of connection `idx`.
+    pub(crate) fn of(self, idx: usize) -> (u32, u32) {
+        let nth = self.first.wrapping_add(idx as u32) % N_INITIAL_SEQS + 1;
+        let client = nth.wrapping_mul(SEQ_STEP);
+        (client, !client)
+    }
+}
 
 /// A segment between two endpoints.
 #[derive(Clone, Copy, Debug)]
@@ -55,16 +78,15 @@ impl MadeUpSegment {
     /// The most payload in one segment, within the 16-bit length of an IP packet.
     pub(crate) const MAX_PAYLOAD: usize = 65_000;
 
-    /// The initial sequence numbers of the client and the server of connection `idx`. Connections
-    /// with equal ones would be taken for copies of each other.
-    pub(crate) fn initial_seqs(idx: usize) -> (u32, u32) {
-        let client = (idx as u32).wrapping_add(1).wrapping_mul(SEQ_STEP);
-        (client, !client)
+    /// Whether [`InitialSeqs`] gives `seq` to a client.
+    pub(crate) fn is_initial_seq(seq: u32) -> bool {
+        (1..=N_INITIAL_SEQS).contains(&seq.wrapping_mul(SEQ_STEP_INVERSE))
     }
 
-    /// Whether [`Self::initial_seqs`] gives `seq` to a client.
-    pub(crate) fn is_initial_seq(seq: u32) -> bool {
-        (1..=MAX_RECOGNISED).contains(&seq.wrapping_mul(SEQ_STEP_INVERSE))
+    /// Whether the numbers of a connection's two ends are at most a segment each beyond a pair of
+    /// [`InitialSeqs`], whose sum is -1.
+    pub(crate) fn follow_initial_seqs(client: u32, server: u32) -> bool {
+        client.wrapping_add(server).wrapping_add(1) as usize <= 2 * Self::MAX_PAYLOAD
     }
 
     /// The IP packet; `None` if the payload is too long.

@@ -39,7 +39,7 @@ pub(crate) use input::{InputFiles, Peeked, StandardInput, WindowSize};
 pub(crate) use live::{
     CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, PacketFeed,
 };
-pub(crate) use made_up::{MadeUpSegment, SegmentKind};
+pub(crate) use made_up::{InitialSeqs, MadeUpSegment, SegmentKind};
 pub use note::{CaptureWarning, Note};
 pub use reader::PacketReader;
 pub(crate) use reset_cause::{Failure, FailureKind, ResetCause};

@@ -3,7 +3,9 @@
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
-use etherparse::{Ipv4Header, Ipv4HeaderSlice, Ipv6Header, Ipv6HeaderSlice, TcpHeaderSlice};
+use etherparse::{
+    EtherType, Ipv4Header, Ipv4HeaderSlice, Ipv6Header, Ipv6HeaderSlice, TcpHeaderSlice,
+};
 
 use super::{FileOffset, Piece};
 use crate::traffic::capture::Capture;
@@ -11,9 +13,15 @@ use crate::traffic::capture::Capture;
 /// Offset of the flag byte in a TCP header.
 const FLAGS_AT: usize = 13;
 
+/// The length of a Linux cooked header of version 2, which starts with the EtherType.
+const SLL2_LEN: usize = 20;
+
 /// The bytes before the IP header that hold Ethernet's addresses, or the packet type and interface
 /// of a Linux cooked header.
 const LINK_TAIL_LEN: usize = 16;
+
+/// The most routers between two capture points. The initial TTLs of systems differ by more.
+const MAX_HOPS: u8 = 31;
 
 /// A source and a destination endpoint.
 pub type Ends = (Endpoint, Endpoint);
@@ -93,16 +101,16 @@ pub struct Segment {
 /// How a packet got from one capture point to the next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Passage {
-    /// Its TTL is lower.
+    /// Its TTL differs by a few hops.
     Routed,
-    /// Only its link-layer header has changed.
+    /// Only its link-layer header shows a passage.
     Bridged,
 }
 
 /// The fields below TCP that show a packet's way.
 struct LowerLayers<'c> {
-    /// The end of the link-layer header.
-    link: &'c [u8],
+    /// The end of the link-layer header, if that tells capture points apart.
+    link: Option<&'c [u8]>,
     /// The IPv4 identification, or the IPv6 flow label.
     id: u32,
     ttl: u8,
@@ -140,21 +148,34 @@ impl Segment {
         let (before, now) = (earlier.lower_layers(capture)?, self.lower_layers(capture)?);
         if before.id != now.id {
             None
-        } else if now.ttl < before.ttl {
+        } else if (1..=MAX_HOPS).contains(&now.ttl.abs_diff(before.ttl)) {
             Some(Passage::Routed)
         } else {
             (now.link != before.link).then_some(Passage::Bridged)
         }
     }
 
+    /// Whether it has TCP options or an IP identification. Generated packets mostly have neither:
+    /// their identification is 0, or Scapy's 1.
+    pub(crate) fn has_marks_of_real_host(&self, capture: &Capture) -> bool {
+        self.header(capture).is_some_and(|header| !header.options().is_empty())
+            || self.lower_layers(capture).is_some_and(|layers| layers.id > 1)
+    }
+
     /// `None` if there are IP options or extension headers.
     fn lower_layers<'c>(&self, capture: &'c Capture) -> Option<LowerLayers<'c>> {
         let is_v4 = self.source.addr.is_ipv4();
-        let ip_len = if is_v4 { Ipv4Header::MIN_LEN } else { Ipv6Header::LEN };
-        let len = LINK_TAIL_LEN + ip_len;
+        let (ip_len, ether_type) = match is_v4 {
+            true => (Ipv4Header::MIN_LEN, EtherType::IPV4.0.to_be_bytes()),
+            false => (Ipv6Header::LEN, EtherType::IPV6.0.to_be_bytes()),
+        };
+        let len = SLL2_LEN + ip_len;
         let tcp_len = 4 * usize::from(self.header(capture)?.data_offset());
         let bytes = capture.bytes(self.payload.place.minus((tcp_len + len) as u64), len);
-        let (link, ip) = bytes.split_at_checked(LINK_TAIL_LEN)?;
+        let (before, ip) = bytes.split_at_checked(SLL2_LEN)?;
+        // In raw IP and BSD loopback captures, these bytes are the packet's timestamp instead.
+        let has_link = before.ends_with(&ether_type) || before.starts_with(&ether_type);
+        let link = before.get(SLL2_LEN - LINK_TAIL_LEN..).filter(|_| has_link);
         Some(if is_v4 {
             let header = Ipv4HeaderSlice::from_slice(ip).ok()?;
             LowerLayers { link, id: header.identification().into(), ttl: header.ttl() }

@@ -5,12 +5,12 @@ use std::collections::{HashMap, HashSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
+use std::{process, thread};
 
 use super::BrokerAddress;
 use super::failure::{Failure, FailureKind, has_left};
-use crate::traffic::capture::{MadeUpSegment, PacketFeed, ResetCause, SegmentKind};
+use crate::traffic::capture::{InitialSeqs, MadeUpSegment, PacketFeed, ResetCause, SegmentKind};
 
 /// A write to the client that takes this long is blocked. Writes are looked at as often.
 const MIN_BLOCKED: Duration = Duration::from_millis(50);
@@ -22,6 +22,7 @@ const UNKNOWN_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECI
 
 pub(super) struct Recorder {
     feed: Arc<PacketFeed>,
+    seqs: InitialSeqs,
     n_connections: AtomicUsize,
     /// The addresses whose names have been recorded.
     named: Mutex<HashSet<IpAddr>>,
@@ -83,6 +84,7 @@ impl Recorder {
         });
         Recorder {
             feed: Arc::new(feed),
+            seqs: InitialSeqs::new((SystemTime::now(), process::id())),
             n_connections: AtomicUsize::new(0),
             named: Mutex::default(),
             open,
@@ -191,7 +193,7 @@ impl Recorder {
             _ => {}
         }
         let idx = self.n_connections.fetch_add(1, Ordering::Relaxed);
-        let (client_seq, broker_seq) = MadeUpSegment::initial_seqs(idx);
+        let (client_seq, broker_seq) = self.seqs.of(idx);
         State {
             ends: [(client, client_seq), (broker, broker_seq)],
             zero_window_due: None,

@@ -20,6 +20,7 @@ pub(crate) struct Network {
     pub(crate) file: Vec<u8>,
     /// Each byte of the source MAC address, which tells capture points apart.
     pub(crate) mac: u8,
+    pub(crate) ttl: u8,
     micros: u64,
     n_sockets: u16,
     correlation_id: i32,
@@ -38,6 +39,7 @@ impl Network {
         Network {
             file: head.iter().flat_map(|word| word.to_le_bytes()).collect(),
             mac: 2,
+            ttl: 64,
             micros: 1_793_016_000_000_000,
             n_sockets: 0,
             correlation_id: 0,
@@ -52,7 +54,7 @@ impl Network {
     pub(crate) fn packet(&mut self, socket: &mut Socket, from: usize, flags: &str, payload: &[u8]) {
         let (source, destination) = (socket.ends[from], socket.ends[1 - from]);
         let mut tcp = PacketBuilder::ethernet2([self.mac; 6], [4; 6])
-            .ipv4(source.0, destination.0, 64)
+            .ipv4(source.0, destination.0, self.ttl)
             .tcp(source.1, destination.1, socket.next[from], socket.window);
         for flag in flags.chars() {
             tcp = match flag {
@@ -115,7 +117,7 @@ impl Network {
         self.encode(api, &json!({}), response)
     }
 
-    fn encode(
+    pub(crate) fn encode(
         &mut self,
         (api, version): (&str, i16),
         request: &Json,

@@ -14,3 +14,4 @@ mod live_capture;
 mod proxy;
 mod recovery;
 mod sidecars;
+mod unrelated_connections;

@@ -175,6 +175,27 @@ fn a_connection_is_listed_once_whatever_is_translated_and_captured() {
 }
 
 #[test]
+fn a_burst_of_connections_behind_nat_is_listed_once() {
+    let (mut net, mut random) = (Network::new(), Random(84));
+    let mut chains =
+        Vec::from_iter((0..500).map(|_| Chain::new(&mut net, &mut random, &[1], [3, 3])));
+    let [request, response] = net.frames(METADATA, &metadata(&[1], 1));
+    for (from, flags, payload) in [
+        (CLIENT, "S", &[][..]),
+        (SERVER, "S.", &[]),
+        (CLIENT, ".", &request),
+        (SERVER, ".", &response),
+    ] {
+        // All packets pass one point before any reaches the other.
+        for (at, ttl) in [(from, 64), (1 - from, 63)] {
+            net.ttl = ttl;
+            chains.iter_mut().for_each(|it| net.packet(&mut it.points[at], from, flags, payload));
+        }
+    }
+    assert_eq!(list(net.file).len(), chains.len());
+}
+
+#[test]
 fn a_copy_that_is_answered_differently_is_another_connection() {
     for answers in [&[0, 1][..], &[1, 0], &[]] {
         let mut net = Network::new();

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 use serde_json::json;
 
 use super::harness::{Broker, Proxy, connect, pass, request, response};
+use crate::support::program::kafscope;
 
 /// Passes `n_exchanges` exchanges of about 10 kB each.
 fn exchange(client: &mut TcpStream, server: &mut TcpStream, n_exchanges: i32) {
@@ -17,6 +18,19 @@ fn exchange(client: &mut TcpStream, server: &mut TcpStream, n_exchanges: i32) {
         pass(client, server, &request(API, id, &values));
         pass(server, client, &response(API, id, &json!({})));
     }
+}
+
+#[test]
+fn two_runs_at_the_same_time_keep_their_exchanges_when_opened_together() {
+    let broker = Broker::new();
+    let mut runs = [(); 2].map(|()| Proxy::connected("list -w k.pcap", &broker));
+    for (proxy, client, server) in &mut runs {
+        exchange(client, server, 3);
+        assert_eq!(proxy.stop().status, 0);
+    }
+    let [one, other] = runs.each_ref().map(|(proxy, ..)| proxy.path("k.pcap"));
+    let listed = kafscope(&["list", one.to_str().unwrap(), other.to_str().unwrap()], "");
+    assert_eq!(listed.stdout.matches("ApiVersions").count(), 6, "{}", listed.stdout);
 }
 
 #[test]
