@@ -190,7 +190,10 @@ impl<'s> Diagnoser<'s> {
         direction: Direction,
     ) -> String {
         if self.n_left == 0 {
-            return detail;
+            let code = Code::Bound;
+            return format!(
+                "{detail}; [{code}] only {MAX_DIAGNOSES} findings are diagnosed; use `show`"
+            );
         }
         self.n_left -= 1;
         let opened = self.session.open_message(Catalogue::current(), exchange, direction);

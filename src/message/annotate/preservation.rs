@@ -9,6 +9,9 @@ use crate::protocol::wire::BufferId;
 /// itself and a header.
 const MAX_EXCESS: i64 = 12;
 
+/// How far a length is from the right one if it adds or omits the 1 of the compact form, even twice.
+const MAX_SLIP: u64 = 2;
+
 /// Whether `edits` of the `sent` bytes, which give the message `result`, remove or overwrite only
 /// what is no value, is reported, or reappears.
 pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
@@ -17,18 +20,19 @@ pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
     EditMap::new(edits).placed().iter().all(|placed| {
         let edit = placed.edit;
         let (old, new) = (sent.get(edit.range.clone()).unwrap_or_default(), &*edit.replacement);
-        let leaf =
-            leaves.get(leaves.partition_point(|&id| result.span(id).end() <= placed.range.start));
+        let (earlier, later) = leaves
+            .split_at(leaves.partition_point(|&id| result.span(id).end() <= placed.range.start));
+        let previous = earlier.last().and_then(|&id| result.value(id));
         match edit.effect {
             EditEffect::Consequence | EditEffect::RemovesField(..) => true,
             _ if old == new || old.is_empty() || is_text_conversion(old, new) => true,
             _ if new.is_empty() => is_padding(old, sent.get(edit.range.end..).unwrap_or_default()),
-            _ => leaf.is_some_and(|&id| may_overwrite(old, new, result, id)),
+            _ => later.first().is_some_and(|&id| may_overwrite(old, new, result, id, previous)),
         }
     })
 }
 
-/// Whether `old` is what writing `new` as text gives, or the newline that `echo` adds.
+/// Whether `old` is what writing `new` as text gives: CRLF, UTF-8 or a UUID with dashes.
 fn is_text_conversion(old: &[u8], new: &[u8]) -> bool {
     match (old, new) {
         (b"\r\n", b"\n") => true,
@@ -53,8 +57,15 @@ fn is_padding(bytes: &[u8], following: &[u8]) -> bool {
     }
 }
 
-/// Whether `new`, which starts the leaf `id` of `result`, may replace `old`.
-fn may_overwrite(old: &[u8], new: &[u8], result: &Tree, id: NodeId) -> bool {
+/// Whether `new`, which starts the leaf `id` of `result`, may replace `old`. `previous` is the value
+/// before that leaf.
+fn may_overwrite(
+    old: &[u8],
+    new: &[u8],
+    result: &Tree,
+    id: NodeId,
+    previous: Option<Value<'_>>,
+) -> bool {
     let Some((node, value)) = result.node(id).zip(result.value(id)) else {
         return false;
     };
@@ -71,9 +82,24 @@ fn may_overwrite(old: &[u8], new: &[u8], result: &Tree, id: NodeId) -> bool {
         (Role::Encoding, ..) => 1,
         _ => return numbers_in(old).any(|number| numbers_in(new).next() == Some(number)),
     };
-    // Nothing confirms that a field is empty, so its length may be the end of a value.
+    // Text beside text is no length, unless it is nearly the right one: 49 is also the digit 1.
+    let is_near = |number: i64| number.abs_diff(length as i64) <= MAX_SLIP;
+    let is_text = |value| {
+        matches!(value, Some(Value::String([_, ..], _) | Value::Bytes([b'!'..=b'~', ..], _)))
+    };
+    let adjoins_text =
+        is_text(Some(value)) || is_text(previous) || matches!(node.role, Role::Size { .. });
+    if adjoins_text
+        && old.iter().all(u8::is_ascii_graphic)
+        && !numbers_in(old).next().is_some_and(is_near)
+    {
+        return false;
+    }
+    // Nothing confirms that a field is empty, so its length may be the end of the number before it.
+    let follows_number = matches!(previous, Some(Value::Int32(_) | Value::Int64(_)));
     let highest = match length {
-        0 => 2,
+        0 if follows_number && old.len() == new.len() => 0,
+        0 => MAX_SLIP as i64,
         _ => result.span(NodeId::ROOT).len as i64 + MAX_EXCESS,
     };
     let n_changed = old.iter().zip(new).filter(|(old, new)| old != new).count();

@@ -18,6 +18,7 @@ fn frame(text: &str) -> Vec<u8> {
 fn repaired(frames: &[Vec<u8>]) -> Option<Vec<u8>> {
     let text = Vec::from_iter(frames.iter().map(|frame| hex(frame))).join("\n");
     let run = kafscope(&["decode", "--repair"], text);
+    assert!(run.status == 0 || run.stderr.contains("is not printed: "), "{}", run.stderr);
     (run.status == 0).then(|| unhex(run.stdout.lines().last().unwrap()))
 }
 
@@ -37,7 +38,7 @@ fn an_offset_after_its_metadata_is_not_overwritten_as_a_length() {
         let head = "0008 0002 0000004d ffff 0001 67 00000007 0001 6d ffffffffffffffff";
         frame(&format!("{head} {ORDERS} 00000001 00000000 {partition}"))
     };
-    for offset in [3_u64, 200, 4200, 65_540, 1_234_567, 5_000_000_003] {
+    for offset in [3_u64, 200, 4200, 65_540, 1_234_567, 1_245_185, 1_245_186, 5_000_000_003] {
         let result = repaired(&[commit(format!("0000 {offset:016x}"))]);
         assert!(result.is_none_or(|it| it == commit(format!("{offset:016x} 0000"))), "{offset}");
     }
@@ -68,6 +69,55 @@ fn the_error_of_one_partition_does_not_become_its_epoch() {
     }
 }
 
+/// An OffsetCommit 8 of these partitions, of which `untagged` lacks its count of tagged fields.
+fn flexible_commit(partitions: &[usize], untagged: Option<usize>) -> Vec<u8> {
+    let element = |&partition: &usize| {
+        let tags = if Some(partition) == untagged { "" } else { "00" };
+        format!("{partition:08x} {:016x} 00000004 01 {tags}", 1_234_567 + 1009 * partition)
+    };
+    let head = "0008 0008 0000004d ffff 00 0267 00000007 026d 00 02 076f7264657273";
+    let (count, elements) =
+        (partitions.len() + 1, String::from_iter(partitions.iter().map(element)));
+    frame(&format!("{head} {count:02x} {elements} 00 00"))
+}
+
+#[test]
+fn a_byte_that_one_partition_lacks_is_inserted_there() {
+    for (n_partitions, untagged) in [(6, 3), (12, 3), (12, 10), (100, 0), (100, 50), (100, 98)] {
+        let partitions = Vec::from_iter(0..n_partitions);
+        let result = repaired(&[flexible_commit(&partitions, Some(untagged))]);
+        let correct = flexible_commit(&partitions, None);
+        assert!(result == Some(correct), "{untagged} of {n_partitions}");
+    }
+}
+
+/// If all were multiples of 256, a shifted reading would be a true rival.
+#[test]
+fn sparse_partitions_are_not_taken_for_shifted_ones() {
+    for partitions in [&[0, 256, 300][..], &[1, 257], &[3, 1024, 1101], &[255, 256], &[9, 2, 511]] {
+        let correct = flexible_commit(partitions, None);
+        let classic_group_id = hex(&correct[4..]).replacen("0267", "000167", 1);
+        assert!(repaired(&[frame(&classic_group_id)]) == Some(correct), "{partitions:?}");
+    }
+}
+
+#[test]
+fn epochs_do_not_become_repeated_partitions() {
+    let elements = (0..24).map(|idx| format!("{:08x} ffffffffffffffff", 417 + idx % 3));
+    let head = format!("0002 0004 0000004d ffff ffffffff 00 {ORDERS} 00000018");
+    assert_eq!(repaired(&[frame(&format!("{head} {}", String::from_iter(elements)))]), None);
+}
+
+/// Later versions have an id instead, so the name is a versioned field.
+#[test]
+fn a_missing_topic_name_is_not_made_up() {
+    let topic = partitions(16, |idx| format!("{:016x} 0000", 2_544_169_062 + 977 * idx));
+    assert_eq!(
+        repaired(&[frame(&format!("0008 0000 0000004d ffff 0001 67 00000001 {topic}"))]),
+        None
+    );
+}
+
 /// Partition 63 is `?` in ASCII.
 #[test]
 fn a_partition_is_not_taken_for_a_text_conversion() {
@@ -92,7 +142,7 @@ fn list_stops_searching_after_many_messages_and_show_does_not() {
     let listed = traffic.json(&["list"]);
     let last_code =
         |idx: usize| listed[idx]["problems"].as_array().unwrap().last().unwrap()["code"].clone();
-    assert_eq!([0, 1000, 1001].map(last_code), ["diagnosis", "diagnosis", "bound"]);
+    assert_eq!([999, 1000, 1001].map(last_code), ["diagnosis", "bound", "bound"]);
     assert_eq!(listed[1001]["problems"][0]["severity"], "error");
     let shown = traffic.run(&["show", "--filter", "n == 1002"]).stdout;
     assert!(shown.contains("is missing ThrottleTimeMs"), "{shown}");

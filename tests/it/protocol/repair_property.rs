@@ -113,6 +113,28 @@ fn a_repair_of_one_to_six_faults_keeps_the_values() {
     assert!(n_repaired * 10 >= several.len() * n_planted, "too few repairs of several faults");
 }
 
+/// The elements after it are shifted, and their zeros may still decode.
+#[test]
+fn a_repair_of_a_mistake_in_one_element_keeps_the_values() {
+    let (mut messages, mut random) = (real_messages(), Random(84));
+    messages.retain(|message| message.frame.len() < 400 && message.with_partitions(8).is_some());
+    let (n_planted, mut score) = (sweep::size(3, 40) * MISTAKES.len(), Score::default());
+    for (mistake, rewrite, _) in MISTAKES.into_iter().cycle().take(n_planted) {
+        let planted = (0..1000).find_map(|_| {
+            let n_partitions = [6, 12, 60][random.below(3)];
+            let message = messages[random.below(messages.len())].with_partitions(n_partitions)?;
+            let message = if random.below(2) == 0 { message } else { message.in_production() };
+            let (leaves, nth) = (message.leaves().found, 1 + random.below(n_partitions - 1));
+            // In a list of numbers, one more cannot be told from a count that is too low.
+            let leaf = Some(&leaves[random.below(leaves.len())]).filter(|leaf| !leaf.is_element)?;
+            message.with_mistake(&leaf.path, nth..=nth, rewrite)
+        });
+        let Planted { broken, sent, .. } = planted.unwrap();
+        score.add_repair(&broken, &sent, mistake);
+    }
+    assert!(score.n_harmful == 0 && score.n_repaired * 3 >= n_planted, "{score:?}");
+}
+
 /// More elements confirm a reading, and do not elect one.
 #[test]
 fn a_mistake_has_the_same_diagnosis_with_any_number_of_partitions() {
@@ -133,7 +155,7 @@ fn a_mistake_has_the_same_diagnosis_with_any_number_of_partitions() {
         }
         let planted = [2, 8, 32, 128].into_iter().map(|n_partitions| {
             let grown = message.with_partitions(n_partitions).unwrap_or_else(|| message.clone());
-            if nth % 2 == 0 { grown } else { grown.in_production() }.with_mistake(path, rewrite)
+            if nth % 2 == 0 { grown } else { grown.in_production() }.with_mistake(path, .., rewrite)
         });
         let Some(planted) = planted.collect::<Option<Vec<_>>>() else {
             continue;

@@ -1,9 +1,9 @@
-//! Plants the mistakes of encoders in real messages, in every element as an encoder would.
+//! Plants the mistakes of encoders in real messages, in every element or in one.
 //!
 //! `tests/data/real-exchanges.jsonl.zst` has exchanges of real clients and Apache Kafka, without
 //! their size prefixes.
 
-use std::fs::File;
+use std::{fs::File, ops::RangeBounds};
 
 use kafscope::{
     DecodeOptions,
@@ -39,7 +39,7 @@ pub(crate) struct Leaf {
     span: Span,
     pub(crate) kind: Kind,
     pub(crate) value: String,
-    is_element: bool,
+    pub(crate) is_element: bool,
     role: Role,
     integer: Option<i64>,
 }
@@ -208,12 +208,18 @@ impl Message {
         (value != json["value"]).then_some(Message { claim: self.claim, frame, request })
     }
 
-    /// The message with `rewrite` made at `path` in every element, if that breaks it.
-    pub(crate) fn with_mistake(&self, path: &[&str], rewrite: Rewrite) -> Option<Planted> {
+    /// The message with `rewrite` made at `path` in the chosen `elements`, if that breaks it.
+    pub(crate) fn with_mistake(
+        &self,
+        path: &[&str],
+        elements: impl RangeBounds<usize>,
+        rewrite: Rewrite,
+    ) -> Option<Planted> {
         let mut sent = self.leaves().found;
-        let site = sent.iter().filter(|leaf| leaf.path == path);
-        let edits = site.map(|leaf| self.edit(leaf, rewrite)).collect::<Option<Vec<_>>>()?;
-        let leaf = sent.iter().find(|leaf| leaf.path == path)?.clone();
+        let all = sent.iter().filter(|leaf| leaf.path == path).enumerate();
+        let site = Vec::from_iter(all.filter(|(idx, _)| elements.contains(idx)).map(|it| it.1));
+        let edits = site.iter().map(|leaf| self.edit(leaf, rewrite)).collect::<Option<Vec<_>>>()?;
+        let leaf = (*site.first()?).clone();
         if is_integer(&leaf) && edits[0].1.is_empty() {
             sent.retain(|leaf| leaf.path != path);
         }

@@ -31,6 +31,12 @@ pub(crate) enum Doubt {
     Ambiguous,
     /// It needs very many deviations, or leaves values that real messages do not have.
     Implausible,
+    /// It leaves one list with a partition twice.
+    RepeatsPartition,
+    /// It leaves an element whose numbers look as if they were read one byte late.
+    ShiftsElements,
+    /// The search reached its limit before it had tried the other readings.
+    Unfinished,
     /// The API and version of the message are not known.
     GuessedType,
     /// The bytes are valid for another API, but may as well be a wrong body.
@@ -88,6 +94,9 @@ impl fmt::Display for Doubt {
         f.write_str(match self {
             Doubt::Ambiguous => "another reading is about as likely",
             Doubt::Implausible => "a repair would only be a guess",
+            Doubt::RepeatsPartition => "a repair would name a partition twice",
+            Doubt::ShiftsElements => "a repair would leave numbers that look shifted by a byte",
+            Doubt::Unfinished => "the search reached its limit, so other readings may fit too",
             Doubt::GuessedType => "a repair needs the request, or the API and version",
             Doubt::OtherApi => "a repair would turn it into a message of another API",
             Doubt::RemovesData => "a repair would remove or overwrite what may be a value",

@@ -76,8 +76,6 @@ pub(crate) struct Premises<'a> {
     pub is_direction_known: bool,
     /// For a response, the values of its request.
     pub request: Option<&'a Anchors>,
-    /// Whether only a diagnosis that needs no beam search is wanted.
-    pub is_exact_only: bool,
 }
 
 impl Premises<'_> {
@@ -202,9 +200,6 @@ impl<'a> Case<'a> {
             return vec![repair];
         }
         let repairs = self.recall_or(|| self.search(budget));
-        if repairs.is_empty() && self.premises.is_exact_only {
-            return repairs;
-        }
         match self.with_other_types(repairs) {
             repairs if repairs.is_empty() => self.embedded_repairs(budget),
             repairs => repairs,

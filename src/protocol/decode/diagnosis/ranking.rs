@@ -1,11 +1,11 @@
 //! Searches from every opening, and puts the readings in order.
 //!
-//! Exact readings are found first. If one is plausible, a reading with more mistakes never precedes it,
-//! so the beam search is needed only without one.
+//! Exact readings are found first, so that the beam cannot lose them. The beam search always follows,
+//! because only it finds their rivals.
 
 use super::{Case, openings::Opening};
 use crate::protocol::decode::{
-    costs, limits,
+    limits,
     search::{Anchors, Budget, Effort, Input, Layout, Reading, Start, exact_readings, search},
     trial::Outcome,
 };
@@ -38,12 +38,6 @@ impl Case<'_> {
             });
         }
         let exact = rank(&mut found, None);
-        if found.first().is_some_and(|best| is_conclusive(best, exact.is_some())) {
-            return then(found, false);
-        }
-        if self.premises.is_exact_only && effort.may_deviate {
-            return then(Vec::new(), false);
-        }
         let mut more =
             space.readings(|input, layout, starts| search(input, layout, starts, effort, budget));
         more.retain(|(new, _)| !found.iter().any(|(known, _)| known.is_same_as(new)));
@@ -126,13 +120,4 @@ fn rank(found: &mut Vec<Found<'_>>, known: Option<usize>) -> Option<usize> {
     ranked.sort_by(|(one, _), (other, _)| one.total_cmp(other));
     found.extend(ranked.into_iter().map(|(_, found)| found));
     fewest
-}
-
-/// Whether the beam search could add nothing to the exact readings, of which this is the best.
-fn is_conclusive((best, opening): &Found<'_>, has_version_mistake: bool) -> bool {
-    // Another form fits wherever there are zeros, so it may hide a surplus or a missing field.
-    let is_simple = best.has_one_deviation()
-        && best.fault_bits() <= costs::UNUSUAL
-        && !best.has_unconfirmed_form();
-    opening.start.cost == 0.0 && (has_version_mistake || is_simple) && best.is_plausible()
 }

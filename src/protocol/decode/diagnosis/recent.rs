@@ -18,7 +18,6 @@ const MAX_BYTES: usize = 64 << 10;
 struct Key {
     claim: DecodeAs,
     request: Anchors,
-    is_exact_only: bool,
     /// The bytes after the correlation id.
     content: Vec<u8>,
 }
@@ -52,11 +51,6 @@ impl Case<'_> {
         };
         let content =
             self.bytes.get(start.at..).filter(|it| start.follows_id && it.len() <= MAX_BYTES)?;
-        Some(Key {
-            claim,
-            request: self.premises.request?.without_id(),
-            is_exact_only: self.premises.is_exact_only,
-            content: content.to_vec(),
-        })
+        Some(Key { claim, request: self.premises.request?.without_id(), content: content.to_vec() })
     }
 }

@@ -1,7 +1,7 @@
 //! Turns the best readings into repairs, and decides how far the first can be trusted.
 //!
-//! Confidence is high if that reading is clearly cheaper than every reading with other values, and
-//! has few deviations and absurd values.
+//! Confidence is high if that reading is clearly cheaper than every reading with other values, has
+//! few deviations and absurd values, and shows no sign of misalignment.
 
 use super::{
     Case, Confidence, Doubt, Fault, Fix, Repair,
@@ -18,7 +18,7 @@ use crate::protocol::decode::{
     edit::{Edit, EditEffect},
     form::Form,
     limits,
-    search::{Budget, Deviation, Family, Reading},
+    search::{Budget, Deviation, Family, MisalignmentKind, Reading},
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
@@ -43,34 +43,37 @@ impl Case<'_> {
             return Vec::from_iter(self.partial_repair(best, opening, is_budget_spent));
         }
         let margin = margin(best);
-        // Beside a plausible mistake of versions, a reading with more mistakes must be the cheaper one.
+        // If one plausible mistake of versions explains the bytes, two mistakes rival it only if they
+        // are cheaper. More can be cheaper merely by reading opaque bytes as fields.
         let is_exact = best.is_version_mistake() && best.is_plausible();
-        let close = others.iter().filter(|(other, _)| {
-            best.lead_over(other) < if is_exact && other.n_mistakes() > 1 { 0.0 } else { margin }
+        let close = others.iter().filter(|(other, _)| match other.n_mistakes() {
+            2 if is_exact => best.lead_over(other) < 0.0,
+            3.. if is_exact => false,
+            _ => best.lead_over(other) < margin,
         });
         let (mut equivalents, rivals): (Vec<_>, Vec<_>) =
             close.partition(|(other, _)| best.agrees_with(other));
         equivalents.retain(|(other, _)| best.lead_over(other) <= EQUIVALENCE_MARGIN);
-        equivalents.truncate(if is_under(CEILING) && !best.is_loose() {
-            MAX_EQUIVALENTS
-        } else {
-            0
-        });
+        let is_firm = is_under(CEILING) && !best.is_loose() && !best.may_split_number();
+        equivalents.truncate(if is_firm { MAX_EQUIVALENTS } else { 0 });
         let Some(mut repair) = self.repair(best, opening, &equivalents) else {
             return Vec::new();
         };
         // A wrong size is a fact if the fields end with the bytes.
-        let is_plausible = is_under(CEILING) && !best.is_loose() || fault_bits == 0.0;
-        if is_plausible && rivals.is_empty() {
-            return vec![repair];
-        }
-        let divergence = rivals.iter().map(|(rival, _)| best.divergence(rival)).min();
+        let is_plausible = is_firm || fault_bits == 0.0;
+        let misalignment = best.misalignment.filter(|_| fault_bits > 0.0);
+        let doubt = match misalignment.map(|it| it.kind) {
+            Some(MisalignmentKind::RepeatedPartition) => Doubt::RepeatsPartition,
+            Some(MisalignmentKind::Jump) => Doubt::ShiftsElements,
+            None if !rivals.is_empty() => Doubt::Ambiguous,
+            None if !is_plausible => Doubt::Implausible,
+            None if is_budget_spent && fault_bits > 0.0 => Doubt::Unfinished,
+            None => return vec![repair],
+        };
+        let divergences = rivals.iter().map(|(rival, _)| best.divergence(rival));
+        let divergence = divergences.chain(misalignment.map(|it| it.at)).min();
         repair.doubt_at = divergence.filter(|_| is_plausible).unwrap_or(repair.span.at);
-        let mut repairs = vec![repair.doubted(if rivals.is_empty() {
-            Doubt::Implausible
-        } else {
-            Doubt::Ambiguous
-        })];
+        let mut repairs = vec![repair.doubted(doubt)];
         // The user may recognise a reading that the costs do not favour.
         let mut listed = vec![&*best];
         for (other, opening) in others.iter().filter(|(it, _)| best.lead_over(it) < LISTING_MARGIN)

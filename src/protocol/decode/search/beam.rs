@@ -2,7 +2,8 @@
 //!
 //! Once the best reading has gone on for long without a new deviation, the search is *settled*: it
 //! tries only the deviations that a reading has had already. If no reading survives that, it returns
-//! to a checkpoint before the failure and tries all deviations again.
+//! to a checkpoint before the failure and tries all deviations again. It also returns if the best
+//! reading meets a partition that looks shifted.
 
 use super::{
     Budget, Effort, Start,
@@ -22,7 +23,7 @@ use crate::protocol::decode::costs::{self, COMMON, SPREAD, WINDOW};
 const MAX_PER_PLACE: usize = 7;
 const MAX_EQUIVALENT: usize = 3;
 
-/// The steps without a new deviation or an absurd value after which the search is settled. It is
+/// The steps without a new deviation or a surprising value after which the search is settled. It is
 /// also the number of offsets between checkpoints.
 const SETTLING_STEPS: usize = 96;
 
@@ -136,7 +137,9 @@ impl<'a> Beam<'a> {
             );
             self.furthest = self.furthest.max(at);
             let lag = if is_at_end { 0.0 } else { cost - lowest };
-            self.expand(id, &step, lag);
+            if self.expand(id, &step, lag) && lag <= 0.0 && self.rewind() {
+                return;
+            }
         }
         self.frontier.advance();
     }
@@ -161,15 +164,16 @@ impl<'a> Beam<'a> {
         is_admitted
     }
 
-    /// Queues the moves after `step`, which lags behind the best reading by `lag` bits.
-    fn expand(&mut self, id: StepId, step: &Step, lag: f64) {
+    /// Queues the moves after `step`, which lags behind the best reading by `lag` bits. Returns
+    /// whether the slot, read as defined, looks shifted.
+    fn expand(&mut self, id: StepId, step: &Step, lag: f64) -> bool {
         let is_settled = self.checkpoints.is_some();
         let policy = Prospects { lag, is_settled, may_deviate: self.effort.may_deviate };
-        for made in self.successors.after(&self.steps, step, &policy) {
-            if !(is_settled && made.is_absurd) {
-                self.frontier.push(id, step.cost, made);
-            }
+        let moves = self.successors.after(&self.steps, step, &policy);
+        for made in moves.iter().filter(|made| !(is_settled && made.is_surprising())) {
+            self.frontier.push(id, step.cost, made);
         }
+        moves.iter().any(|made| made.is_shifted && made.deviation.is_none())
     }
 
     /// Settles the search if the best reading is regular, or takes the next checkpoint.
@@ -182,7 +186,7 @@ impl<'a> Beam<'a> {
             return;
         }
         let n_regular = |next: &Candidate| match self.steps.get(next.parent) {
-            Some(parent) if !next.made.is_new && !next.made.is_absurd => parent.n_regular,
+            Some(parent) if !next.made.is_new && !next.made.is_surprising() => parent.n_regular,
             _ => 0,
         };
         let is_regular =

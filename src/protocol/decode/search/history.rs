@@ -4,6 +4,7 @@
 use super::{
     anchors::is_identity,
     deviation::{Deviation, Family, Offer},
+    elements::is_shifted,
     layout::{DONE, Layout, Part, Slot, SlotKind},
     step::{Datum, Displacement, Move, Nesting, Step, broker_bit, versions_with},
     values::Input,
@@ -271,7 +272,12 @@ impl<'a> History<'a> {
             };
         }
         if self.repeats_string(made) {
-            return made.bits.min(costs::SAME_LARGE_NUMBER);
+            // Repeated empty strings cost as much as nulls, or a long array would elect the nulls.
+            return made.bits.min(if made.is_void() {
+                costs::CHOICE
+            } else {
+                costs::SAME_LARGE_NUMBER
+            });
         }
         let is_integer =
             self.slot.is_leaf() && self.slot.plan().is_some_and(|plan| !plan.has_length());
@@ -323,19 +329,31 @@ impl<'a> History<'a> {
         }
     }
 
+    /// Whether `made` reads a partition that looks like the next one, read one byte late.
+    pub(super) fn is_shifted_partition(&self, made: &Move) -> bool {
+        let before = self.previous.filter(|_| self.slot.quantity == Quantity::Partition);
+        match (before.and_then(|previous| previous.made.datum), made.datum) {
+            (Some(Datum::Number(before)), Some(Datum::Number(now))) => is_shifted(before, now),
+            _ => false,
+        }
+    }
+
     /// Whether `made` reads the string of the previous element, in a field that is not its key.
     fn repeats_string(&self, made: &Move) -> bool {
         let previous = self.previous.and_then(|previous| previous.made.datum);
-        let (Some(Datum::Bytes(start, end)), Some(Datum::Bytes(from, to))) = (made.datum, previous)
-        else {
-            return false;
+        let is_same = match made.datum.zip(previous) {
+            Some((Datum::Bytes(start, end), Datum::Bytes(from, to))) => {
+                self.input.slice(start, end) == self.input.slice(from, to)
+            }
+            Some((Datum::Number(0), Datum::Number(0))) => made.bits <= costs::SIMPLE_VALUE,
+            _ => false,
         };
         let is_attribute =
             |plan: &FieldPlan| matches!(plan.ty, TypePlan::String) && !is_identity(plan.node.role);
-        self.slot.is_member()
+        is_same
+            && self.slot.is_member()
             && self.slot.plan().is_some_and(is_attribute)
             && !made.is_absurd
-            && self.input.slice(start, end) == self.input.slice(from, to)
     }
 
     /// Whether the slot refers to a broker, and the message has listed brokers without this `id`.

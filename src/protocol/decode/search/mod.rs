@@ -7,6 +7,7 @@
 mod anchors;
 mod beam;
 mod deviation;
+mod elements;
 mod exact;
 mod frontier;
 mod history;
@@ -20,6 +21,7 @@ mod values;
 pub(crate) use anchors::Anchors;
 pub(super) use beam::search;
 pub(super) use deviation::{Deviation, Family};
+pub(super) use elements::MisalignmentKind;
 pub(super) use exact::exact_readings;
 pub(super) use layout::{Layout, Part, Slot, SlotId, SlotKind};
 pub(crate) use moves::uuid_as_text;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::{
     anchors::is_identity,
     deviation::{Deviation, Family},
+    elements::{Misalignment, misalignment},
     layout::{DONE, Layout, SlotId},
     step::{Datum, Move, Step, StepId},
     values::Input,
@@ -29,6 +30,7 @@ pub(in crate::protocol::decode) struct Reading<'a> {
     repeats: BTreeMap<(SlotId, Deviation), usize>,
     /// Whether its only deviations are those with which another version differs.
     pub is_other_version: bool,
+    pub misalignment: Option<Misalignment>,
 }
 
 impl<'a> Reading<'a> {
@@ -51,12 +53,22 @@ impl<'a> Reading<'a> {
         let is_other_version = steps.get(last).is_some_and(|step| step.versions != 0)
             && moves.iter().all(Move::is_of_a_version);
         let fixed_cost = steps.get(origin).map_or(0.0, |first| first.cost);
-        let mut reading =
-            Reading { input, layout, origin, moves, cost, fixed_cost, repeats, is_other_version };
+        let misalignment = misalignment(layout, &moves);
+        let mut reading = Reading {
+            input,
+            layout,
+            origin,
+            moves,
+            cost,
+            fixed_cost,
+            repeats,
+            is_other_version,
+            misalignment,
+        };
         reading.fixed_cost += reading.fault_bits() + costs::ABSURD * reading.n_absurd() as f64;
         if !reading.is_whole() {
             reading.cost += input.absurd(reading.end(), input.bytes.len()) + costs::UNREAD_REST;
-        } else if reading.miscounts_partitions() {
+        } else if reading.miscounts_partitions() || misalignment.is_some() {
             reading.cost += COMMON;
             reading.fixed_cost += COMMON;
         }
@@ -86,19 +98,6 @@ impl<'a> Reading<'a> {
         self.moves.iter().any(|made| made.is_new)
     }
 
-    /// Whether all its deviations are the same one at the same slot.
-    pub(in crate::protocol::decode) fn has_one_deviation(&self) -> bool {
-        self.repeats.len() == 1
-    }
-
-    /// Whether it gives an integer or an empty value another form, which no content confirms.
-    pub(in crate::protocol::decode) fn has_unconfirmed_form(&self) -> bool {
-        let mut recoded =
-            self.moves.iter().filter(|made| matches!(made.deviation, Some(Deviation::Encoded(_))));
-        recoded.clone().any(|made| made.family == Family::Alike)
-            || recoded.next().is_some_and(Move::is_void) && recoded.all(Move::is_void)
-    }
-
     /// The number of mistakes that would cause its deviations.
     pub(in crate::protocol::decode) fn n_mistakes(&self) -> usize {
         let habits = self.moves.iter().filter(|made| made.is_new);
@@ -114,7 +113,7 @@ impl<'a> Reading<'a> {
     /// less in every element.
     pub(in crate::protocol::decode) fn is_version_mistake(&self) -> bool {
         self.is_other_version && self.has_deviations()
-            || self.has_one_deviation() && self.moves.iter().all(Move::is_of_a_version)
+            || self.repeats.len() == 1 && self.moves.iter().all(Move::is_of_a_version)
     }
 
     /// Whether it reads every byte as a value or a correct length, and the values look real. Each field
@@ -132,6 +131,7 @@ impl<'a> Reading<'a> {
         self.is_whole()
             && means.sum::<f64>() <= costs::MAX_ODDNESS
             && !self.moves.iter().any(is_doubtful)
+            && self.misalignment.is_none()
             && !self.contradicts_request()
     }
 
@@ -311,16 +311,34 @@ impl<'a> Reading<'a> {
         self.identities().filter(is_unknown).map(|(_, made)| made)
     }
 
-    /// Whether a default would have to stand in for a value that says which data is meant: a
-    /// partition, or a name, an array or an offset that every version has.
+    /// Whether a default would have to stand in for a value that says which data is meant: the only
+    /// name or id of something, a partition, or a name, an array or an offset that every version has.
     pub(in crate::protocol::decode) fn lacks_identity(&self) -> bool {
+        let is_topic = |plan: &FieldPlan| matches!(plan.node.role, Role::TopicName | Role::TopicId);
         let missing = self.moves.iter().filter(|made| made.deviation == Some(Deviation::Missing));
         missing.map(|made| self.layout.slot(made.slot)).any(|slot| {
-            let is_content = slot.plan().is_some_and(|plan| {
-                is_identity(plan.node.role) || matches!(plan.ty, TypePlan::Array(_))
-            });
+            let Some(plan) = slot.plan() else {
+                return false;
+            };
+            let has_name_and_id = slot.owner.fields.iter().filter(|it| is_topic(it)).count() > 1;
+            let is_content = is_identity(plan.node.role)
+                || matches!(plan.ty, TypePlan::Array(_))
+                || slot.quantity == Quantity::Offset;
             slot.quantity == Quantity::Partition
-                || !slot.is_versioned && (is_content || slot.quantity == Quantity::Offset)
+                || is_identity(plan.node.role) && !has_name_and_id
+                || is_content && !slot.is_versioned
+        })
+    }
+
+    /// Whether it takes a length for wrong that no content confirms, and that may as well be the end
+    /// of the number before it: `00 00 00 13 00 01` can be 19 and a length, or `00 00` and 1,245,185.
+    pub(in crate::protocol::decode) fn may_split_number(&self) -> bool {
+        let ty = |made: &Move| self.layout.slot(made.slot).plan().map(|plan| &plan.ty);
+        let mut read = self.moves.iter().filter(|made| made.end > made.start).peekable();
+        std::iter::from_fn(|| Some((read.next()?, *read.peek()?))).any(|(number, length)| {
+            matches!(ty(number), Some(TypePlan::Int32 | TypePlan::Int64))
+                && matches!(length.deviation, Some(Deviation::WrongPrefix(_)))
+                && length.is_void()
         })
     }
 

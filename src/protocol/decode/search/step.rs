@@ -48,6 +48,8 @@ pub(in crate::protocol::decode) struct Move {
     pub is_new: bool,
     /// Whether the value is one that real messages do not have.
     pub is_absurd: bool,
+    /// Whether the value looks like that of the previous element, read one byte late.
+    pub is_shifted: bool,
 }
 
 /// What a move does to the innermost array, list of tagged fields or tagged field.
@@ -95,7 +97,7 @@ pub(super) struct Step {
     pub brokers: u64,
     /// Whether the last expected slot was missing.
     pub follows_missing: bool,
-    /// Steps since the last new deviation or absurd value.
+    /// Steps since the last new deviation or surprising value.
     pub n_regular: usize,
     /// The moves that have repeated an earlier deviation.
     pub n_repeats: usize,
@@ -129,7 +131,13 @@ impl Move {
             rebate: 0.0,
             is_new: false,
             is_absurd: false,
+            is_shifted: false,
         }
+    }
+
+    /// Whether the value suggests a mistake shortly before it.
+    pub(super) fn is_surprising(&self) -> bool {
+        self.is_absurd || self.is_shifted
     }
 
     /// Whether a correct encoder of some version may write this.
@@ -246,7 +254,7 @@ impl Step {
         step.follows_missing = made.start == made.end
             && (before.follows_missing
                 || made.deviation == Some(Deviation::Missing) && made.datum.is_some());
-        step.n_regular = if made.is_new || made.is_absurd { 0 } else { before.n_regular + 1 };
+        step.n_regular = if made.is_new || made.is_surprising() { 0 } else { before.n_regular + 1 };
         step.n_repeats += usize::from(made.deviation.is_some() && !made.is_new);
         step.is_of_versions &= made.is_of_a_version();
         if let Some(value) = made.kept_value(layout) {

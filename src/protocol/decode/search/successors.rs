@@ -83,6 +83,7 @@ impl<'a> Successors<'a> {
         }
         for made in &mut self.moves {
             made.bits = history.bits(made);
+            made.is_shifted = history.is_shifted_partition(made);
         }
         &self.moves
     }

@@ -13,7 +13,7 @@ use crate::source::session::{Exchange, Session, index::MAX_SEARCHED};
 impl Session {
     /// A tree with the problems that [`Session::open_message`] finds, or `None` if there are none.
     /// Read only its problems: it may lack the repair, and the secrets that the repair reveals.
-    /// Beyond the search budget, a diagnosis that needs the beam search gives way to a note.
+    /// Beyond the search budget, a note takes the place of the diagnosis.
     pub(crate) fn problem_tree(&self, exchange: &Exchange, direction: Direction) -> Option<Tree> {
         if !self.is_redacting && self.is_flawless(exchange, direction) {
             return None;
@@ -21,15 +21,14 @@ impl Session {
         let catalogue = Catalogue::current();
         let mut message = self.decode_message(catalogue, exchange, direction)?;
         if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
-            let is_exact_only = !self.search_budget.covers(exchange.message(direction)?);
-            self.with_premises(catalogue, exchange, direction, |subject, premises| {
-                let (bytes, tree) = (&message.gathered.bytes, &mut message.tree);
-                let premises = Premises { is_exact_only, ..premises };
-                add_diagnosis_problems(catalogue, subject, premises, bytes, tree);
-                if is_exact_only && tree.has_errors() && tree.confidence().is_none() {
-                    tree.add_problem(budget_problem());
-                }
-            });
+            let (bytes, tree) = (&message.gathered.bytes, &mut message.tree);
+            if self.search_budget.covers(exchange.message(direction)?) {
+                self.with_premises(catalogue, exchange, direction, |subject, premises| {
+                    add_diagnosis_problems(catalogue, subject, premises, bytes, tree);
+                });
+            } else if tree.has_errors() {
+                tree.add_problem(budget_problem());
+            }
         }
         Some(message.tree).filter(|tree| !tree.problems().is_empty())
     }
