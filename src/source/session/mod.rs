@@ -70,8 +70,8 @@ pub(crate) use crate::traffic::flow::{
 };
 pub use crate::traffic::flow::{Endpoint, GapCause, StreamStats};
 pub use crate::traffic::kafka::{Protocol, RequestHeader, Side};
-pub(crate) use crate::traffic::tls::Peer;
 pub use crate::traffic::tls::{Alert, DecryptionFailure, Suite, Version};
+pub(crate) use crate::traffic::tls::{Outline, Peer};
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};

@@ -22,6 +22,8 @@ pub(super) struct Connection {
     /// Both directions were [steady](Half::is_steady) after the last segment.
     is_steady: bool,
     is_reset: bool,
+    /// The end that sent a SYN without ACK.
+    initiator: Option<End>,
     /// See [`Reassembler::as_of_first_release`](super::Reassembler::as_of_first_release).
     pub(super) ignores_reset_after_fin: bool,
     /// The last segment whose sequence numbers do not fit this connection.
@@ -182,6 +184,15 @@ impl Connection {
                 peer.begin_from_syn_ack(ack, segment);
             }
         }
+        if self.is_syn_ack_rejected_by(segment, from) {
+            // The SYN will be sent again, and the server may answer it with another number.
+            let server = self.halves.of_mut(from.other());
+            let (seen, counts) = (server.seen, server.counts);
+            *server = HalfStream::default();
+            (server.seen, server.counts) = (seen, counts);
+            self.halves.of_mut(from).counts.packets += 1;
+            return 0;
+        }
         let before = self.n_pending();
         let ready = self.halves.of(from.other()).has_delivered(ack);
         let half = self.halves.of_mut(from);
@@ -191,6 +202,7 @@ impl Connection {
         half.seen = true;
         half.counts.packets += 1;
         if segment.flags.has(Flags::SYN) {
+            self.initiator = self.initiator.or(ack.is_none().then_some(from));
             half.syn.get_or_insert(Syn::new(seq, segment)).seq = seq;
             seq = seq.wrapping_add(1);
             half.begin(seq);
@@ -235,6 +247,15 @@ impl Connection {
         }
         self.pump(segment.payload.time, to);
         self.n_pending() as isize - before as isize
+    }
+
+    /// Whether a client answers a SYN-ACK with a bare RST, because it has no such connection. That
+    /// happens if the SYN-ACK comes from another address than it dialled (RFC 9293 section 3.10.7.1).
+    fn is_syn_ack_rejected_by(&self, segment: &Segment, from: End) -> bool {
+        segment.flags == Flags::RST
+            && self.initiator == Some(from)
+            && self.halves.of(from.other()).syn.is_some()
+            && self.recorder.is_in_handshake()
     }
 
     /// Whether it is too late for the missing bytes to arrive.
@@ -358,13 +379,18 @@ impl Connection {
             half.hole_end().map(|until| (!half.has_acked_hole(), until - half.next, end, until))
         };
         let holes = [hole(End::A), hole(End::B)];
-        if let Some((_, _, end, until)) =
+        if let Some((is_open, _, end, until)) =
             holes.into_iter().flatten().min_by_key(|&(open, len, ..)| (open, len))
         {
             let half = self.halves.of_mut(end);
             let len = until - half.next;
             to.receiver.skipped(to.flow, end, half.seq(half.next), len);
-            half.gap(end, len, GapCause::Segment, to);
+            if is_open && self.recorder.is_hole_awaited(end) {
+                half.skip(end, len, to);
+                to.receiver.undelivered(to.flow, end, len);
+            } else {
+                half.gap(end, len, GapCause::Segment, to);
+            }
             return true;
         }
         // Without a hole, a pending run must acknowledge bytes that were never sent.

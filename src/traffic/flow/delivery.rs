@@ -41,6 +41,12 @@ impl HalfStream {
         lost: GapCause,
         to: &mut Outlet<'_, impl Receiver>,
     ) {
+        self.skip(from, len, to);
+        to.receiver.gap(to.flow, from, len, lost);
+    }
+
+    /// Moves past bytes that the capture does not have.
+    pub(super) fn skip(&mut self, from: End, len: u64, to: &mut Outlet<'_, impl Receiver>) {
         if !self.started {
             self.started = true;
             to.receiver.started(to.flow, from, self.is_at_stream_start());
@@ -48,7 +54,6 @@ impl HalfStream {
         self.next += len;
         self.counts.lost += len;
         self.counts.gaps += 1;
-        to.receiver.gap(to.flow, from, len, lost);
     }
 
     fn is_at_stream_start(&self) -> bool {

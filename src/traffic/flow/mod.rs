@@ -159,6 +159,10 @@ pub trait Receiver {
     fn assigned(&mut self, _flow: FlowId, _from: End, _segment: &Segment, _is_duplicate: bool) {}
     /// Precedes a gap of [`GapCause::Segment`], with its first sequence number.
     fn skipped(&mut self, _flow: FlowId, _from: End, _seq: u32, _len: u64) {}
+    /// A gap whose bytes never reached their receiver either, so that the capture is not at fault.
+    fn undelivered(&mut self, flow: FlowId, from: End, len: u64) {
+        self.gap(flow, from, len, GapCause::Segment);
+    }
     /// A hint that `piece` will probably be delivered soon, so that it can be prefetched.
     fn expect_data(&self, _piece: &Piece) {}
     /// A hint that `flow` will probably receive data soon, so that its state can be prefetched.

@@ -21,6 +21,9 @@ const MIN_RTO: i64 = 200_000_000;
 /// Just below the initial retransmission timeout of one second (RFC 6298 section 2.1).
 const MIN_SYN_TIMEOUT: i64 = 900_000_000;
 
+/// A pause that ends a turn of request and response.
+const MIN_SILENCE: i64 = 1_000_000_000;
+
 /// One Ethernet segment. The congestion window never holds back a sender with less in flight.
 const MAX_SMALL_FLIGHT: u32 = 1460;
 
@@ -45,6 +48,10 @@ pub(crate) struct Timeline {
     pub(crate) lacks_syn: bool,
     /// The first FIN or RST.
     pub(crate) close: Option<(i64, End, Close)>,
+    /// The end that closed first had acknowledged no data by then.
+    pub(crate) is_closed_unread: bool,
+    /// The end whose data followed the last second of silence.
+    pub(crate) resumed_by: Option<End>,
     /// Why the proxy ended the connection.
     pub(crate) reset_cause: Option<Box<ResetCause>>,
     /// When each end last sent new data.
@@ -72,7 +79,7 @@ pub(crate) enum Handshake {
     NotCaptured,
     /// A SYN, with nothing to show what became of it.
     Sent,
-    /// The SYN was retransmitted and nothing followed.
+    /// The SYN or SYN-ACK was retransmitted, and no other segment but a RST followed.
     TimedOut,
     /// A RST answered the SYN.
     Refused,
@@ -115,10 +122,14 @@ pub(super) struct TimelineRecorder {
     timeline: Timeline,
     senders: Both<SenderState>,
     origin: Origin,
+    /// From the first SYN-ACK to the last SYN or SYN-ACK.
+    answered_syns: Option<RangeInclusive<i64>>,
 }
 
 #[derive(Clone, Debug, Default)]
 struct SenderState {
+    /// The sequence number after its SYN.
+    first: Option<u32>,
     /// The sequence number after the highest one sent.
     next: Option<u32>,
     /// The sequence number up to which the peer has acknowledged.
@@ -145,6 +156,10 @@ impl TimelineRecorder {
         for end in [End::A, End::B] {
             self.finish_hole(end);
         }
+        let is_repeated = |syns: &RangeInclusive<i64>| syns.end() - syns.start() >= MIN_SYN_TIMEOUT;
+        if self.is_in_handshake() && self.answered_syns.as_ref().is_some_and(is_repeated) {
+            self.timeline.handshake = Handshake::TimedOut;
+        }
         if counts.a.gaps + counts.b.gaps == 0 {
             self.timeline.jumps = Vec::new();
         }
@@ -154,12 +169,26 @@ impl TimelineRecorder {
         std::mem::take(&mut self.timeline)
     }
 
-    /// Data that is lost before the capture point is never seen, but the receiver keeps asking for it.
+    /// Whether every segment so far had SYN or RST.
+    pub(super) fn is_in_handshake(&self) -> bool {
+        [End::A, End::B].into_iter().all(|end| {
+            self.senders.of(end).bare_ack.is_none() && self.timeline.last_data.of(end).is_none()
+        })
+    }
+
+    /// Whether the receiver of `sender` is still waiting for data that later segments skipped. The path
+    /// has then dropped that data before the capture point.
+    pub(super) fn is_hole_awaited(&self, sender: End) -> bool {
+        let acks = self.senders.of(sender).hole.zip(self.senders.of(sender.other()).bare_ack);
+        acks.is_some_and(|((since, start, _), (time, ack, _))| {
+            ack == start && time.saturating_sub(since) >= MIN_RTO
+        })
+    }
+
     fn finish_hole(&mut self, sender: End) {
-        if let Some((since, start, end)) = self.senders.of(sender).hole
-            && let Some((time, ack, _)) = self.senders.of(sender.other()).bare_ack
-            && ack == start
-            && time.saturating_sub(since) >= MIN_RTO
+        if self.is_hole_awaited(sender)
+            && let Some((since, start, end)) = self.senders.of(sender).hole
+            && let Some((time, ..)) = self.senders.of(sender.other()).bare_ack
         {
             let len = end.wrapping_sub(start).min(FULL_SEGMENT);
             self.timeline.sizes.of_mut(sender).timed_out(len, end);
@@ -200,8 +229,8 @@ impl TimelineRecorder {
             if is_opening && !self.senders.of(from).is_at_start {
                 timeline.handshake = Handshake::Refused;
             }
-            timeline.close.get_or_insert((time, from, Close::Reset));
             let has_peer_data = timeline.last_data.of(from.other()).is_some();
+            self.record_close(segment, from, Close::Reset);
             if segment.payload.len > 0 && self.origin.is_made_up(segment, has_peer_data) {
                 self.record_reset_cause(capture.bytes(segment.payload.place, segment.payload.len));
             }
@@ -212,14 +241,23 @@ impl TimelineRecorder {
                 timeline.handshake = Handshake::Completed;
             }
             if flags.has(Flags::FIN) {
-                timeline.close.get_or_insert((time, from, Close::Fin));
+                self.record_close(segment, from, Close::Fin);
             }
             if flags.has(Flags::ACK) {
                 let acked = self.senders.of(from.other()).acked;
-                timeline.is_one_sided |=
+                self.timeline.is_one_sided |=
                     acked.is_some_and(|acked| seq_precedes(acked, segment.ack));
                 self.record_established(segment, from, capture);
             }
+        }
+    }
+
+    fn record_close(&mut self, segment: &Segment, from: End, how: Close) {
+        if self.timeline.close.is_none() {
+            let peer = self.senders.of(from.other());
+            let acked = if segment.flags.has(Flags::ACK) { Some(segment.ack) } else { peer.acked };
+            self.timeline.is_closed_unread = peer.first.is_some() && acked == peer.first;
+            self.timeline.close = Some((segment.payload.time, from, how));
         }
     }
 
@@ -228,6 +266,12 @@ impl TimelineRecorder {
         let Some(cause) = ResetCause::parse(payload) else {
             return;
         };
+        // Up to 0.7.0, the proxy also recorded the TLS errors that followed a client's FIN.
+        if cause.failure.kind == FailureKind::Tls
+            && matches!(self.timeline.close, Some((.., Close::Fin)))
+        {
+            return;
+        }
         if cause.failure.kind == FailureKind::TimedOut && self.timeline.handshake == Handshake::Sent
         {
             self.timeline.handshake = Handshake::TimedOut;
@@ -238,9 +282,19 @@ impl TimelineRecorder {
     fn record_syn(&mut self, segment: &Segment, from: End) {
         self.origin.record_syn(segment);
         let (time, start) = (segment.payload.time, self.timeline.start);
+        let answered = self.answered_syns.as_ref().map(|syns| *syns.start());
+        let answered = answered.or(segment.flags.has(Flags::ACK).then_some(time));
+        self.answered_syns = answered.map(|answered| answered..=time);
+        // The attempt goes on after a RST that rejects only a SYN-ACK.
+        if self.is_in_handshake()
+            && self.timeline.close.take_if(|&mut (_, closer, _)| closer == from).is_some()
+        {
+            *self.senders.of_mut(from.other()) = SenderState::default();
+        }
         let sender = self.senders.of_mut(from);
         if sender.next.is_none() {
-            sender.next = Some(segment.seq.wrapping_add(1));
+            sender.first = Some(segment.seq.wrapping_add(1));
+            sender.next = sender.first;
             sender.is_at_start = true;
         }
         let before = self.timeline.handshake;
@@ -339,6 +393,10 @@ impl TimelineRecorder {
             sender.hole = open.or(Some((time, next, segment.seq)));
         }
         self.timeline.sizes.of_mut(from).sent(len, end);
+        let latest = last_data.max(*self.timeline.last_data.of(from.other()));
+        if latest.is_some_and(|latest| time.saturating_sub(latest) >= MIN_SILENCE) {
+            self.timeline.resumed_by = Some(from);
+        }
         *self.timeline.last_data.of_mut(from) = Some(time);
         self.timeline.acks.of_mut(from).sent(end, time);
         if std::mem::take(&mut sender.is_at_start) && is_in_order {

@@ -33,7 +33,7 @@ pub(super) struct Relay<'p> {
     is_aborted: AtomicBool,
     has_client_sent: AtomicBool,
     has_broker_sent: AtomicBool,
-    /// Whether the client has closed its connection without sending.
+    /// Whether the client has closed its connection.
     has_client_left: AtomicBool,
 }
 
@@ -96,12 +96,11 @@ impl<'p> Relay<'p> {
                 return self.is_reset(Sender::Broker).store(true, Ordering::Relaxed);
             }
         };
-        match self.has_client_sent.load(Ordering::Relaxed) {
-            false => self.has_client_left.store(true, Ordering::Relaxed),
-            true if !self.has_broker_sent.load(Ordering::Relaxed) => {
-                self.recorder.distrust(self.broker);
-            }
-            true => {}
+        self.has_client_left.store(true, Ordering::Relaxed);
+        if self.has_client_sent.load(Ordering::Relaxed)
+            && !self.has_broker_sent.load(Ordering::Relaxed)
+        {
+            self.recorder.distrust(self.broker);
         }
         if self.end(Sender::Client, &end) {
             self.upstream.close();
@@ -146,7 +145,8 @@ impl<'p> Relay<'p> {
     }
 
     /// Reports why the broker ended a connection before any data, if it is known. In TLS 1.3, a
-    /// broker rejects the client's certificate after the handshake.
+    /// broker rejects the client's certificate after the handshake. An error after the client has
+    /// left is no failure to forward.
     fn explain_silence(&self, error: Option<&io::Error>) {
         if self.has_client_left.load(Ordering::Relaxed) {
             return;

@@ -3,8 +3,12 @@
 use super::record::{ContentType, RecordHeader};
 use super::{Alert, Peer};
 
-/// More records than a full handshake with client authentication has.
-const MAX_RECORDS: usize = 24;
+/// More records than a full handshake with client authentication and a SASL login have.
+const MAX_RECORDS: usize = 32;
+
+/// The sizes of an encrypted TLS 1.3 alert: 2 bytes, the content type and the tag, and the same
+/// with Java's 16 bytes of padding. Every handshake message and Kafka request is longer.
+const ALERT_LENS: [u16; 2] = [19, 35];
 
 /// How far a connection got, and the alert that ended it.
 #[derive(Clone, Debug, Default)]
@@ -47,6 +51,26 @@ impl Outline {
     /// alerts and all of the handshake after the hellos.
     pub(crate) fn encrypted(&self) -> impl Iterator<Item = (Peer, u16)> {
         self.of_type(ContentType::APPLICATION_DATA)
+    }
+
+    /// Whether an encrypted TLS 1.3 record of this length can only be an alert.
+    pub(crate) fn is_alert_len(len: u16) -> bool {
+        ALERT_LENS.contains(&len)
+    }
+
+    /// The sender of each encrypted record before the first alert, such as a `close_notify`, and the
+    /// sender of that alert.
+    pub(crate) fn until_alert(&self, is_tls13: bool) -> (Vec<Peer>, Option<Peer>) {
+        let mut senders = Vec::new();
+        for &(from, kind, len) in &self.records {
+            let is_encrypted = kind == ContentType::APPLICATION_DATA;
+            if kind == ContentType::ALERT || is_encrypted && is_tls13 && Outline::is_alert_len(len)
+            {
+                return (senders, Some(from));
+            }
+            senders.extend(is_encrypted.then_some(from));
+        }
+        (senders, None)
     }
 
     /// The sender and length of each record of type `handshake`.

@@ -91,7 +91,8 @@ impl App {
         let has_caught_up = !status.is_sized || status.progress >= CAUGHT_UP;
         let is_settled = !is_growing || (self.live.is_live && has_caught_up);
         let input = InputVersion { revision: status.revision, is_growing };
-        let has_input = status.len > 0 || status.absence.is_some();
+        // Connections that all fail give a warning, but no exchange.
+        let has_input = status.len > 0 || status.absence.is_some() || self.live.is_live;
         self.tables.next_task(input, is_settled && has_input)
     }
 

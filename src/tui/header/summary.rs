@@ -232,6 +232,8 @@ impl Summary<'_> {
         let Some(&(worst, _)) = counts.peek() else {
             let item = match findings.worst {
                 Some(_) => Item::text("findings".to_owned(), Style::new()),
+                // Without an exchange, there is nothing to call healthy.
+                None if self.traffic.is_some_and(|it| it.duration().is_none()) => return None,
                 None => Item::text(QUIET.to_owned(), ui.theme.ansi(Color::Green)),
             };
             return Some(item.with_key(ui, action));

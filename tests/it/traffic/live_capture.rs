@@ -11,7 +11,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::support::{program::Run, pty::Terminal};
+use crate::support::{network_scene::Network, program::Run, pty::Terminal};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
@@ -332,6 +332,17 @@ fn the_tui_follows_shows_drops_and_offers_to_save() {
     let saved = programs.run("list kafka.pcap").stdout;
     assert_eq!(saved, programs.run(&format!("list {TOPICS}")).stdout);
     programs.assert_ends("tcpdump");
+}
+
+#[test]
+fn the_tui_warns_of_failed_connections_without_any_exchange() {
+    let mut net = Network::new();
+    net.refuse(1, 9092, 20);
+    let programs = Programs::new(&[("tcpdump", &format!("cat refused.pcap; {IDLE}"))]);
+    fs::write(programs.path("refused.pcap"), &net.file).unwrap();
+    let terminal = programs.terminal("-i lo");
+    terminal.wait_for("1 warning");
+    terminal.wait_for("waiting for Kafka messages");
 }
 
 #[test]

@@ -83,8 +83,11 @@ impl Incident {
             self.explained_exchanges.extend(failed);
             return None;
         }
-        // The cause already says that the client got nothing done.
-        if effect.kind == IncidentKind::NoProgress {
+        if effect.figure("allowed_ms").is_some() {
+            // A timeout that is shorter than the request allows is wrong whatever delays the response.
+            self.advice += &format!("; also {}", effect.advice);
+        } else if effect.kind == IncidentKind::NoProgress {
+            // The cause already says that the client got nothing done.
             self.explained_connections.extend(effect.explained_connections);
             return None;
         }

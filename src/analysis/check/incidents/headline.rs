@@ -80,6 +80,9 @@ fn client_harm(incident: &Incident) -> Option<String> {
         NoProgress if incident.impact == Impact::Waste => {
             format!("{subject} may have got nothing done")
         }
+        NoProgress if incident.figure("timeout_ms").is_some() => {
+            format!("requests of {subject} kept timing out")
+        }
         NoProgress => format!("{subject} got nothing done"),
         UnreadRecords => format!("{subject} left records waiting"),
         HotPartition => format!("a consumer of {subject} fell behind"),

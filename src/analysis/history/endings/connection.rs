@@ -2,17 +2,21 @@
 
 use std::{net::IpAddr, sync::LazyLock};
 
-use super::{Ending, MAX_REACTION, Outcome, Reason};
+use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
+use crate::analysis::history::periods::Period;
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
-    Close, Connection, Endpoint, Exchange, Handshake, Index, Protocol, Session, StallCause,
+    Close, Connection, Endpoint, Exchange, Handshake, Index, Protocol, Session, StallCause, Status,
     Timeline, canonical, canonical_server,
 };
 
 /// How long data must stay unacknowledged for a connection to count as abandoned: two
 /// retransmissions at Linux's minimum timeout, after 200 ms and another 400 ms.
 const MIN_ABANDONED: i64 = 600 * MILLISECOND;
+
+/// The content type of a TLS handshake record, which precedes the major version 3 (RFC 8446 section 5.1).
+const TLS_HANDSHAKE: u8 = 22;
 
 /// The timeline of a connection that is still being indexed.
 static UNFINISHED: LazyLock<Timeline> = LazyLock::new(Timeline::default);
@@ -61,6 +65,7 @@ impl<'a> TcpConnection<'a> {
         let capture_start = finished.map(|connection| connection.tcp.start).min().unwrap_or(0);
         for connection in &mut connections {
             connection.ending = connection.find_ending(capture_start);
+            connection.ending.failure = ConnectionFailure::of(connection);
         }
         connections
     }
@@ -68,7 +73,7 @@ impl<'a> TcpConnection<'a> {
     fn find_ending(&self, capture_start: i64) -> Ending {
         let open = || self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
         let pending = open().filter(|exchange| exchange.answered).last();
-        let last_sent = *self.tcp.last_data.of(self.info.client_end());
+        let last_sent = self.last_sent();
         let heard = self.last_heard();
         // Requests with `acks=0` and encrypted ones are not known to await a response.
         let cause = pending.or_else(|| open().next());
@@ -102,6 +107,7 @@ impl<'a> TcpConnection<'a> {
                 .filter(|_| self.is_finished() && (closed.is_some() || is_abandoned))
                 .map(|end| end.saturating_sub(active.unwrap_or(capture_start)).max(0)),
             is_idle_partial: active.is_none(),
+            failure: None,
             reason: None,
         }
     }
@@ -147,6 +153,23 @@ impl<'a> TcpConnection<'a> {
         })
     }
 
+    /// The oldest request that certainly had no response at `time`. A broker may still respond after
+    /// the client has closed the connection.
+    pub(crate) fn pending_at(&self, time: i64) -> Option<Exchange> {
+        let oldest = self
+            .exchanges()
+            .rev()
+            .take_while(|exchange| exchange.response.is_none_or(|response| response.time > time))
+            .filter(|exchange| {
+                exchange.answered && exchange.api.is_some() && exchange.time() <= time
+            })
+            .last()?;
+        let is_certain = matches!(oldest.status, Status::Answered | Status::Unanswered)
+            && !self.tcp.is_one_sided
+            && !self.has_dropped(Period::new(oldest.time(), time));
+        is_certain.then_some(oldest)
+    }
+
     /// Whether neither this request nor any later request on the connection was answered.
     pub(crate) fn is_pending(&self, exchange: &Exchange) -> bool {
         self.ending.pending.is_some_and(|n| n <= exchange.n)
@@ -172,7 +195,28 @@ impl<'a> TcpConnection<'a> {
 
     /// Whether the attempt was refused or timed out.
     pub(crate) fn has_failed(&self) -> bool {
-        matches!(self.tcp.handshake, Handshake::Refused | Handshake::TimedOut)
+        matches!(
+            self.ending.failure,
+            Some(ConnectionFailure::Refused | ConnectionFailure::TimedOut)
+        )
+    }
+
+    /// Whether the attempt timed out although the server answered its SYN.
+    pub(crate) fn is_half_open(&self) -> bool {
+        self.ending.failure == Some(ConnectionFailure::TimedOut) && self.info.counts.b.packets > 0
+    }
+
+    /// Whether the capture has the server's packets from its SYN-ACK on, and none of the client's.
+    pub(super) fn has_only_server_side(&self) -> bool {
+        self.tcp.lacks_syn && self.info.counts.a.packets == 0
+    }
+
+    pub(crate) fn starts_with_tls(&self) -> bool {
+        matches!(self.tcp.head.of(self.info.client_end()), Some([TLS_HANDSHAKE, 3, _]))
+    }
+
+    pub(crate) fn has_proxy_header(&self) -> bool {
+        self.index.proxy_header(self.n).is_some()
     }
 
     pub(crate) fn has_failed_tls(&self) -> bool {
@@ -210,6 +254,11 @@ impl<'a> TcpConnection<'a> {
         self.is_fully_captured() && self.info.counts.b.bytes == 0
     }
 
+    /// When the client last sent data.
+    pub(crate) fn last_sent(&self) -> Option<i64> {
+        *self.tcp.last_data.of(self.info.client_end())
+    }
+
     /// When the server last sent data.
     pub(crate) fn last_heard(&self) -> Option<i64> {
         *self.tcp.last_data.of(self.info.client_end().other())
@@ -230,13 +279,16 @@ impl<'a> TcpConnection<'a> {
 
 /// Whether TLS to this server name and port is Kafka by convention.
 pub(crate) fn is_kafka_address(name: Option<&str>, port: u16) -> bool {
-    // Aiven assigns a port to each project, so only the host name identifies Kafka. On port 443, a
-    // host name with "kafka" may belong to a web console.
-    let is_kafka = |name: &str| name.contains("kafka") || name.ends_with(".aivencloud.com");
     // Ports 9092 to 9098 are used by Kafka, Confluent Cloud, Event Hubs and MSK, and by local
     // clusters with a leading digit, as in 19092. 9192 is Google's mTLS port; 9194 to 9198 and
     // 14001 to 14100 are MSK's public and multi-VPC ports; 25073 is DigitalOcean's.
     matches!(port % 10_000, 9092..=9098)
         || matches!(port, 9192 | 9194..=9198 | 14_001..=14_100 | 25_073)
-        || port != 443 && name.is_some_and(is_kafka)
+        // On port 443, a host name with "kafka" may belong to a web console.
+        || port != 443 && name.is_some_and(is_kafka_name)
+}
+
+/// Aiven assigns a port to each project, so only its host names identify Kafka.
+pub(crate) fn is_kafka_name(name: &str) -> bool {
+    name.contains("kafka") || name.ends_with(".aivencloud.com")
 }

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use super::{Reason, TcpConnection, declared::offers};
+use super::{ConnectionFailure, Reason, TcpConnection, declared::offers};
 use crate::analysis::history::{fields::fields, usable::usable_exchange};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
 use crate::source::session::{Exchange, Protocol, Session};
@@ -14,9 +14,8 @@ use crate::source::session::{Exchange, Protocol, Session};
 /// nothing about Kafka.
 const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
-/// The content types of TLS records, which precede the major version 3 (RFC 8446 section 5.1).
+/// The content type of a TLS alert, which precedes the major version 3 (RFC 8446 section 5.1).
 const TLS_ALERT: u8 = 21;
-const TLS_HANDSHAKE: u8 = 22;
 
 /// How the protocols of client and listener differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,6 +33,8 @@ struct Listener {
     serves_plaintext: bool,
     serves_sasl: bool,
     serves_without_sasl: bool,
+    /// It closes connections before it has received a byte, as a balancer without a broker does.
+    closes_unread: bool,
 }
 
 /// Marks the connections to one server that failed on a mismatch of security protocols.
@@ -73,6 +74,8 @@ impl Listener {
     fn of(connections: &[TcpConnection<'_>]) -> Listener {
         let mut listener = Listener::default();
         for connection in connections {
+            listener.closes_unread |= connection.ending.failure == Some(ConnectionFailure::Dropped)
+                && connection.tcp.is_closed_unread;
             listener.serves_tls |= connection.has_tls_session();
             listener.serves_plaintext |= connection.info.tls.is_none()
                 && connection.exchanges().any(|exchange| exchange.response.is_some());
@@ -108,11 +111,15 @@ fn tls_rejection(connection: &TcpConnection<'_>, listener: &Listener) -> Option<
     let client = connection.info.client_end();
     let sent = *connection.tcp.head.of(client);
     let received = *connection.tcp.head.of(client.other());
-    let is_dropped = connection.is_server_silent() && connection.server_close().is_some();
-    Some(if matches!(sent?, [TLS_HANDSHAKE, 3, _]) {
+    // A server that has received nothing has not judged the protocol.
+    let is_dropped = connection.is_server_silent()
+        && connection.server_close().is_some()
+        && !connection.tcp.is_closed_unread;
+    Some(if connection.starts_with_tls() {
         // A plaintext broker reads a TLS record header as a request size above
         // `socket.request.max.bytes`, and closes the connection.
-        let may_be_broker = listener.serves_plaintext || info.server.port > MAX_WELL_KNOWN_PORT;
+        let may_be_broker = listener.serves_plaintext
+            || info.server.port > MAX_WELL_KNOWN_PORT && !listener.closes_unread;
         if !is_dropped || !may_be_broker || listener.serves_tls {
             return None;
         }
@@ -151,6 +158,7 @@ fn sasl_rejection(
         // other connections show that the port uses SASL.
         let is_dropped = connection.is_fully_captured()
             && connection.server_close().is_some()
+            && !connection.tcp.is_closed_unread
             && connection
                 .exchanges()
                 .all(|exchange| exchange.n < first.n || exchange.response.is_none())

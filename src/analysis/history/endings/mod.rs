@@ -5,6 +5,7 @@
 
 mod connection;
 mod declared;
+mod failure;
 mod mismatch;
 mod reasons;
 mod restarts;
@@ -14,7 +15,8 @@ use std::cell::OnceCell;
 
 use foldhash::HashSet;
 
-pub(crate) use connection::{TcpConnection, is_kafka_address};
+pub(crate) use connection::{TcpConnection, is_kafka_address, is_kafka_name};
+pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::Mismatch;
 pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
@@ -52,6 +54,7 @@ pub(crate) struct Ending {
     pub(crate) idle: Option<i64>,
     /// The connection was already idle when the capture began, so `idle` is a lower bound.
     pub(crate) is_idle_partial: bool,
+    pub(crate) failure: Option<ConnectionFailure>,
     pub(crate) reason: Option<Reason>,
 }
 
@@ -62,7 +65,7 @@ pub(crate) enum Outcome {
     Open,
     Connecting,
     Refused,
-    /// The SYN was never answered.
+    /// The handshake never completed.
     TimedOut,
     /// The client's last data was retransmitted and never acknowledged.
     Abandoned,
@@ -102,12 +105,14 @@ impl<'a> Endings<'a> {
     /// connection, so those that it never served are left out if its own are captured.
     pub(crate) fn direct_connections(&self) -> Vec<&TcpConnection<'a>> {
         let mut connections = self.attempts();
-        if connections.iter().any(|connection| connection.is_redirected) {
+        // A capture filter may hide the sidecar's port, to which the client's packets go.
+        let is_at_sidecar = |it: &TcpConnection<'_>| it.is_redirected || it.has_only_server_side();
+        if connections.iter().any(|connection| is_at_sidecar(connection)) {
             let path = |connection: &TcpConnection<'_>| (connection.host(), connection.server());
-            let own = connections.iter().filter(|connection| !connection.is_redirected);
+            let own = connections.iter().filter(|connection| !is_at_sidecar(connection));
             let own: HashSet<_> = own.map(|connection| path(connection)).collect();
             connections.retain(|it| {
-                !it.is_redirected || it.last_heard().is_some() || !own.contains(&path(it))
+                !is_at_sidecar(it) || it.last_heard().is_some() || !own.contains(&path(it))
             });
         }
         connections

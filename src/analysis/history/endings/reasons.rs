@@ -2,7 +2,7 @@
 
 use std::{cell::OnceCell, collections::HashMap, fmt, net::IpAddr};
 
-use super::{MAX_REACTION, Mismatch, Outcome, TcpConnection, TlsFailure};
+use super::{ConnectionFailure, MAX_REACTION, Mismatch, Outcome, TcpConnection, TlsFailure};
 use crate::analysis::history::defaults::{BATCH_SIZE, CLASSIC_HEARTBEAT_INTERVAL};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Close, FailureKind, Message, NameId};
@@ -48,6 +48,8 @@ pub(crate) enum Reason {
     Stale,
     /// The connection was closed while idle, so no request was lost.
     Idle,
+    /// It was accepted, and failed for no known reason before the server had served it.
+    Unserved(ConnectionFailure),
 }
 
 /// Explains the remaining endings among the connections to one server, which are in time order.
@@ -55,7 +57,13 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) {
     let server = Server::of(connections);
     let reasons: Vec<_> = connections
         .iter()
-        .map(|connection| evident_reason(connection).or_else(|| server.infer_reason(connection)))
+        .map(|connection| {
+            let reason = evident_reason(connection).or_else(|| server.infer_reason(connection));
+            // The outcome of a failed attempt says it all.
+            let failure = connection.ending.failure.filter(|_| connection.is_established());
+            let is_unexplained = matches!(reason, None | Some(Reason::Idle));
+            failure.filter(|_| is_unexplained).map(Reason::Unserved).or(reason)
+        })
         .collect();
     for (connection, reason) in connections.iter_mut().zip(reasons) {
         connection.ending.reason = reason;
@@ -266,6 +274,7 @@ impl Reason {
             Reason::IdleTimeout(_) => "idle-timeout",
             Reason::Stale => "stale",
             Reason::Idle => "idle",
+            Reason::Unserved(_) => "unserved",
         }
     }
 }
@@ -286,6 +295,10 @@ impl fmt::Display for Reason {
             Reason::IdleTimeout(_) => "idle timeout",
             Reason::Stale => "reset at first use",
             Reason::Idle => "closed while idle",
+            Reason::Unserved(ConnectionFailure::ClosedAfterTls) => {
+                "closed soon after the TLS handshake"
+            }
+            Reason::Unserved(_) => "never served",
         })
     }
 }

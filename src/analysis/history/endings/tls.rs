@@ -3,11 +3,7 @@
 use std::fmt;
 
 use super::{MAX_REACTION, TcpConnection};
-use crate::source::session::{Alert, Peer, Version};
-
-/// The sizes of an encrypted TLS 1.3 alert: 2 bytes, the content type and the tag, and the same
-/// with Java's 16 bytes of padding. Every handshake message and Kafka request is longer.
-const ALERT_LENS: [u16; 2] = [19, 35];
+use crate::source::session::{Alert, Outline, Peer, Version};
 
 /// A TLS record with a certificate has more than this many bytes; a key exchange or a first Kafka
 /// request has fewer.
@@ -83,7 +79,7 @@ impl TlsFailure {
         if !is_whole || !connection.is_kafka || connection.info.n_exchanges > 0 {
             return None;
         }
-        let is_alert = |len: &u16| is_tls13 && !facts.is_decrypted && ALERT_LENS.contains(len);
+        let is_alert = |len: &u16| is_tls13 && !facts.is_decrypted && Outline::is_alert_len(*len);
         let is_only_alert = |lens: &[u16]| matches!(lens, [len] if is_alert(len));
         let replies: Vec<_> = outline
             .encrypted()
@@ -95,7 +91,10 @@ impl TlsFailure {
             return Some(failure(true, true, TlsCause::BrokerCertificate));
         }
         // A broker that accepts the handshake sends a session ticket or a response.
-        if is_only_alert(&replies) && !sent.get(1).is_some_and(is_alert) {
+        // Its alert may also answer the `close_notify` of a client that did not wait for those.
+        let has_client_left = sent.get(1).is_some_and(is_alert)
+            || outline.until_alert(is_tls13).1 == Some(Peer::Client);
+        if is_only_alert(&replies) && !has_client_left {
             return Some(failure(false, true, client_certificate));
         }
         // Node.js verifies the certificate after the handshake, and closes without an alert.

@@ -2,16 +2,23 @@
 //! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
 
 use super::{
-    Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, Workload,
+    Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, Workload,
     assignment::{connect_follow_up, consumer_protocol},
     builder::GroupsBuilder,
 };
-use crate::analysis::history::fields::{Fields, fields};
+use crate::analysis::history::{
+    fields::{Fields, fields},
+    offsets::ClientKey,
+};
+use crate::protocol::event::SECOND;
 use crate::protocol::schema::{Direction, error_codes::MEMBER_ID_REQUIRED};
-use crate::source::session::{Exchange, Status};
+use crate::source::session::{Exchange, Index, Status};
 
 /// The FindCoordinator `KeyType` for a group coordinator.
 const GROUP_COORDINATOR: i64 = 0;
+
+/// How long a client takes to ask again after it has lost a JoinGroup, with its backoff.
+const MAX_REJOIN_PAUSE: i64 = 5 * SECOND;
 
 /// Decodes the request and, if it was captured, the response.
 fn decode_exchange(
@@ -76,7 +83,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         .rows("Members")
         .filter_map(|row| builder.member(group, row.text("MemberId")?, message.time))
         .collect();
-    let requested_at = first_request(builder, group, member, exchange, number);
+    let requested_at = first_request(builder, group, exchange, number);
     let is_complete = !listed.is_empty() && message.is_fully_captured();
     if let Some(epoch) = builder.epoch(group, number, moment, listed.into_iter().chain(member)) {
         epoch.leader = leader.or(epoch.leader);
@@ -94,30 +101,46 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     builder.event(group, moment, member, what);
 }
 
-/// When a member first asked to join generation `number`. If its connection was cut while it waited,
-/// that is earlier than the request that was answered.
+/// When the sender of `answered` first asked to join generation `number`.
 fn first_request(
     builder: &mut GroupsBuilder<'_>,
     group: usize,
-    member: Option<usize>,
     answered: &Exchange,
     number: i64,
 ) -> Option<i64> {
     let index = builder.index;
-    let mut cut_request = || {
-        let group = builder.group_mut(group)?;
-        let previous = group.epochs.iter().rfind(|epoch| epoch.number == number - 1)?;
-        let earlier = group.members.get(member?)?.joins.iter().rev().skip(1);
-        let cut = earlier.take_while(|join| {
-            let request = index.exchange(join.n as usize);
-            join.time > previous.start
-                && request.is_some_and(|request| {
-                    request.status == Status::Unanswered && request.server() == answered.server()
-                })
-        });
-        cut.last().map(|join| join.time)
-    };
-    cut_request().or(answered.request.map(|request| request.time))
+    let group = builder.group_mut(group).filter(|_| answered.request.is_some())?;
+    let previous = group.epochs.iter().rfind(|epoch| epoch.number == number - 1);
+    Some(first_join(index, &group.events, answered, previous.map(|epoch| epoch.start)))
+}
+
+/// When the sender of `join` began to wait for the same rebalance, which followed a generation that
+/// started at `since`. Its earlier connections may have been cut, and it may have a new member id.
+pub(super) fn first_join(
+    index: &Index,
+    events: &[Event],
+    join: &Exchange,
+    since: Option<i64>,
+) -> i64 {
+    let (client, mut first) = (ClientKey::of(index, join), join.time());
+    let recent = events.iter().rev().take_while(|event| Some(event.time) > since);
+    let asked = recent.filter(|event| matches!(event.what, GroupEventKind::Asked { .. }));
+    for earlier in asked.filter_map(|event| index.exchange(event.n as usize)) {
+        let is_cut = earlier.status == Status::Unanswered
+            && earlier.time() < first
+            && earlier.server() == join.server()
+            && ClientKey::of(index, &earlier) == client;
+        let Some(timeline) = index.timeline(earlier.connection).filter(|_| is_cut) else {
+            continue;
+        };
+        let closed = timeline.close.map_or(timeline.end, |(time, ..)| time);
+        // Without the previous generation, a rebalance may have ended unseen during a long pause.
+        if since.is_none() && first - closed > MAX_REJOIN_PAUSE {
+            break;
+        }
+        first = earlier.time();
+    }
+    first
 }
 
 /// Updates a member from its JoinGroup request.

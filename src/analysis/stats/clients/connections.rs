@@ -11,7 +11,7 @@ use crate::analysis::history::{
     waits::allowed_wait,
 };
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, Exchange, Protocol, Status};
+use crate::source::session::{Endpoint, Exchange, Protocol};
 
 /// How long a response on an open connection must be overdue to count as missing: the shortest
 /// timeout of a request. Every capture ends with some requests under way.
@@ -69,7 +69,7 @@ pub(super) fn add_end(
 ) {
     let until = history.capture_gaps().waited_until(connection);
     let is_open = connection.tcp.close.is_none();
-    let Some(pending) = pending_at(connection, until) else {
+    let Some(pending) = connection.pending_at(until) else {
         if !is_open {
             let end = end_at(connection, Stage::After(last.api_key()));
             activity.ends.entry(end).or_default().add(connection);
@@ -88,21 +88,6 @@ pub(super) fn add_end(
     if matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) && allowed > 0 {
         ends.allowed_waits.insert(allowed);
     }
-}
-
-/// The oldest request that certainly had no response at `time`. A broker may still respond after
-/// the client has closed the connection.
-fn pending_at(connection: &TcpConnection<'_>, time: i64) -> Option<Exchange> {
-    let oldest = connection
-        .exchanges()
-        .rev()
-        .take_while(|exchange| exchange.response.is_none_or(|response| response.time > time))
-        .filter(|exchange| exchange.answered && exchange.api.is_some() && exchange.time() <= time)
-        .last()?;
-    let is_certain = matches!(oldest.status, Status::Answered | Status::Unanswered)
-        && !connection.tcp.is_one_sided
-        && !connection.has_dropped(Period::new(oldest.time(), time));
-    is_certain.then_some(oldest)
 }
 
 /// The end of a failed attempt, or of a connection that carried another protocol.

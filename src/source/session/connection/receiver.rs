@@ -246,6 +246,10 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         }
     }
 
+    fn undelivered(&mut self, flow: FlowId, from: End, len: u64) {
+        self.dispatch(flow, StreamEvent::Gap { from, len });
+    }
+
     fn conflict(&mut self, flow: FlowId, from: End, piece: Piece) {
         if let Some(idx) = self.connections.connection_idx(flow) {
             let packet = piece.packet;

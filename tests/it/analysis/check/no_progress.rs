@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use crate::support::{
+    capture_builder::lines,
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
@@ -101,18 +102,106 @@ fn port_probes_other_services_and_one_direction_stay_quiet() {
     net.assert_healthy();
 }
 
+/// The messages of the `no-progress` findings of a capture that has no warning.
+#[track_caller]
+fn notes(net: &Network) -> Vec<String> {
+    let mut findings = lines(&kafscope(&["check", "--json", "-"], &net.file));
+    assert!(findings.iter().all(|finding| finding["severity"] == "note"), "{findings:?}");
+    findings.retain(|finding| finding["kind"] == "no-progress");
+    findings.iter().map(|finding| finding["message"].as_str().unwrap().to_owned()).collect()
+}
+
 #[test]
-fn lookups_with_a_backoff_are_reported_and_a_monitor_is_not() {
-    for (n_lookups, backs_off) in [(10, true), (9, true), (30, false)] {
+fn answered_lookups_are_a_note_at_any_pace() {
+    let mut random = Random(85);
+    for _ in 0..12 {
+        let (n_lookups, reconnects) = ([2, 4, 9, 10, 30][random.below(5)], random.below(2) == 0);
         let mut net = Network::new();
         let mut socket = net.connect(1, 9092);
-        for nth in 0..n_lookups {
+        for _ in 0..n_lookups {
             look_up(&mut net, &mut socket, "kafka");
-            net.wait(if backs_off { 200 << (nth % 5) } else { 1_000 });
+            net.wait(2_000 + random.below(4_000) as u64);
+            if reconnects {
+                net.close(&mut socket, CLIENT);
+                socket = net.connect(1, 9092);
+            }
         }
-        match n_lookups {
-            10 => assert_eq!(net.only("no-progress")["figures"]["lookups"], 10),
-            _ => net.assert_healthy(),
+        let notes = notes(&net);
+        assert_eq!(notes.len(), usize::from(n_lookups >= if reconnects { 3 } else { 10 }));
+        assert!(notes.iter().all(|note| note.contains("An idle client")), "{notes:?}");
+    }
+}
+
+#[test]
+fn a_port_number_alone_is_a_note_if_the_brokers_are_elsewhere() {
+    for (host, is_warning) in [(1, false), (7, true)] {
+        let mut net = Network::new();
+        bystander(&mut net);
+        for _ in 0..7 {
+            net.refuse(host, 9093, 1);
+            net.wait(1_000);
+        }
+        match is_warning {
+            true => assert_eq!(net.only("no-progress")["figures"]["connections"], 7),
+            false => assert!(notes(&net)[0].contains("Only its port")),
+        }
+    }
+}
+
+#[test]
+fn a_handshake_that_never_completes_is_one_failed_connection_from_either_side() {
+    // What the capture has of each attempt.
+    let views: [&[(usize, &str)]; 4] = [
+        &[(CLIENT, "S")],
+        &[(SERVER, "S.")],
+        &[(CLIENT, "S"), (SERVER, "S.")],
+        &[(CLIENT, "S"), (SERVER, "S."), (CLIENT, "R")],
+    ];
+    for (packets, completes) in views.into_iter().flat_map(|it| [(it, false), (it, true)]) {
+        let mut net = Network::new();
+        let mut first = net.socket(1, 9092);
+        let mut socket = first;
+        for pause in [1_000, 2_000, 4_000, 0] {
+            first.next[SERVER] += if packets.len() == 3 { 70_000_000 } else { 0 };
+            socket = first;
+            socket.next[CLIENT] += u32::from(packets[0].0 == SERVER);
+            let n_sent = if completes && pause == 0 { 2 } else { 3 };
+            for &(from, flags) in packets.iter().take(n_sent) {
+                net.packet(&mut socket, from, flags, &[]);
+            }
+            net.wait(pause);
+        }
+        if completes {
+            net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+        }
+        let endings = lines(&kafscope(&["stats", "--by", "endings", "--json", "-"], &net.file));
+        let ended = Vec::from_iter(endings.iter().map(|it| it["ended"].as_str().unwrap()));
+        assert_eq!(ended, [if completes { "open" } else { "timed-out" }], "{packets:?}");
+        assert_eq!(net.findings().iter().any(|it| it["kind"] == "no-progress"), !completes);
+    }
+}
+
+#[test]
+fn a_client_that_keeps_giving_up_gets_both_figures_but_one_that_stops_or_restarts_does_not() {
+    for (n_fetches, restarts) in [(1, false), (2, false), (5, true), (3, false), (8, false)] {
+        let mut net = Network::new();
+        for _ in 0..n_fetches {
+            let mut socket = net.bootstrap(1, 9092);
+            if restarts {
+                net.exchange(&mut socket, ("ListOffsets", 7), &json!({}));
+            }
+            let [fetch, _] = net.encode(("Fetch", 12), &json!({"MaxWaitMs": 10_000}), &json!({}));
+            net.packet(&mut socket, CLIENT, ".", &fetch);
+            net.packet(&mut socket, SERVER, ".", &[]);
+            net.wait(3_000);
+            net.close(&mut socket, CLIENT);
+            net.wait(100);
+        }
+        if n_fetches < 3 || restarts {
+            assert!(notes(&net).is_empty());
+        } else {
+            let figures = &net.only("no-progress")["figures"];
+            assert_eq!([&figures["timeout_ms"], &figures["allowed_ms"]], [3_000, 10_000]);
         }
     }
 }
@@ -134,7 +223,15 @@ fn localhost_is_healthy_if_the_port_is_forwarded() {
 fn recordings_lead_with_their_cause_or_else_the_outcome() {
     for (name, kind, fact) in [
         ("bootstrap-dropped", "no-progress", "2 timed out"),
-        ("unresolvable-kafkajs", "no-progress", "25 times"),
+        ("hairpin-librdkafka", "no-progress", "1 timed out. The server answered the SYN"),
+        ("listener-full-librdkafka", "no-progress", "max.connections"),
+        ("empty-balancer-tls", "no-progress", "closed by the server"),
+        ("tls-without-sasl", "no-progress", "requires SASL"),
+        ("tls-wrong-password", "no-progress", "soon after the TLS handshake"),
+        ("tls-black-hole-librdkafka", "network-stall", "MTU"),
+        ("fetch-timeout-sarama", "no-progress", "3 s after each request, although MaxWaitMs"),
+        ("join-timeout-sarama", "rebalance-wait", "waited 36 s"),
+        ("sidecar-unreachable-port", "advertised-listener", "17 connection attempts"),
         ("localhost-kafkajs", "advertised-listener", "the client's own host"),
         ("sidecar-unreachable", "advertised-listener", "17 connection attempts"),
         ("mesh-broken", "tls", "internal_error"),
@@ -146,6 +243,30 @@ fn recordings_lead_with_their_cause_or_else_the_outcome() {
         assert_eq!((status, report.matches("warning [").count()), (1, 1), "{name}: {report}");
         assert!(report.contains(fact) && !report.contains("no Kafka"), "{name}: {report}");
     }
+}
+
+#[test]
+fn recordings_without_a_failed_packet_have_no_warning() {
+    for (name, note) in [
+        ("unresolvable-kafkajs", Some("25 times")),
+        ("two-probes-kafkajs", Some("An idle client")),
+        ("short-tls-clients", None),
+        ("short-sasl-clients", None),
+        ("impatient-tls-clients", None),
+        ("idle-tls-closed", None),
+        ("consumer-jobs", None),
+    ] {
+        let (_, report) = check(name);
+        assert!(!report.contains("warning"), "{name}: {report}");
+        assert_eq!(report.contains("[no-progress]"), note.is_some(), "{name}: {report}");
+        assert!(note.is_none_or(|note| report.contains(note)), "{name}: {report}");
+    }
+}
+
+#[test]
+fn a_tls_error_after_the_client_has_left_the_proxy_is_no_failure() {
+    let run = kafscope(&["check", "tests/data/network/proxy-short-clients.pcapng.zst"], "");
+    assert_eq!(run.status, 0, "{}", run.stdout);
 }
 
 #[test]

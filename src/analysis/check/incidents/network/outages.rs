@@ -56,7 +56,9 @@ pub(super) fn find<'c>(
         let is_broker = is_broker(connections);
         let mut attempts = Vec::new();
         for connection in connections.iter().filter(|connection| !ignored.contains(&connection.n)) {
-            if connection.has_failed() || is_broker && is_unserved(connection) {
+            // A broker that answers a SYN is running.
+            let is_unreached = connection.has_failed() && !connection.is_half_open();
+            if is_unreached || is_broker && is_unserved(connection) {
                 attempts.push(connection);
             } else if connection.last_heard().is_some() {
                 if !attempts.is_empty() {

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use super::{Holdup, MIN_WAIT, MemberWait};
 use crate::analysis::history::{
     defaults::CONSUMER_HEARTBEAT_INTERVAL,
-    groups::{Epoch, Event, Group, GroupEventKind, Member},
+    groups::{Epoch, Event, Group, GroupEventKind, Member, classic::first_join},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -133,9 +133,12 @@ impl<'g> WaitSearch<'g> {
         };
         let open: Vec<_> = later.iter().filter(is_open).collect();
         let (first, (_, end)) = open.first().zip(self.index.times())?;
+        let previous = (since > i64::MIN).then_some(since);
+        let start =
+            first_join(self.index, later, &self.index.exchange(first.n as usize)?, previous);
         let phase = JoinPhase {
             since,
-            period: Period::new(first.time, end),
+            period: Period::new(start, end),
             joined: open.iter().filter_map(|event| event.member).collect(),
         };
         if phase.period.length() < MIN_WAIT {

@@ -1,27 +1,34 @@
 //! Clients whose connections to a server keep failing, with nothing ever answered.
 //!
 //! A client that another server answers has only skipped a dead bootstrap address. A port probe
-//! connects and closes by itself, which is no failure.
+//! connects and closes by itself, which is no failure. A port number alone makes a server a broker
+//! only if the capture has no other.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use super::{MIN_DURATION, Progress, Stage, client_of, stage_of};
 use crate::analysis::check::{
     evidence::Evidence,
     incidents::{
         incident::Incident,
-        kind::IncidentKind,
+        kind::{Impact, IncidentKind},
         network::connections::{TcpConnection, outcome, scope_of},
         phrases::list,
-        traffic::Traffic,
+        traffic::{ClientKey, Traffic},
     },
 };
 use crate::analysis::history::{
-    endings::{Outcome, Reason, is_kafka_address},
+    endings::{ConnectionFailure, Outcome, Reason, is_kafka_address, is_kafka_name},
     periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
-use crate::source::session::{Endpoint, Handshake, MAX_RELAY_DELAY};
+use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::source::session::{Endpoint, MAX_RELAY_DELAY};
+
+/// How often a server must close a TLS connection early. It may do so once because it stops.
+const MIN_EARLY_CLOSES: usize = 3;
 
 type Failed<'c> = Vec<&'c TcpConnection<'c>>;
 
@@ -35,17 +42,84 @@ pub(super) fn detect<'a>(
         return Vec::new();
     }
     let mut by_servers: BTreeMap<_, Failed<'_>> = BTreeMap::new();
-    for failed in by_host(traffic, connections, progress) {
-        by_servers.entry(servers(&failed)).or_default().extend(failed);
+    for (standing, failed) in by_host(traffic, connections, progress) {
+        by_servers.entry((standing, servers(&failed))).or_default().extend(failed);
     }
     let mut attempts = connections.to_vec();
     attempts.retain(|it| it.has_failed() || it.has_failed_tls());
-    let groups = Vec::from_iter(by_servers.values().map(|it| (it, relay_attempts(it, &attempts))));
-    let of_relays: BTreeSet<_> = groups.iter().flat_map(|(_, own)| own).map(|it| it.n).collect();
-    let reported = groups.iter().filter(|(failed, relayed)| {
-        !relayed.is_empty() || 2 * count(failed, |it| of_relays.contains(&it.n)) <= failed.len()
-    });
-    reported.filter_map(|(failed, relayed)| incident(traffic, failed, relayed)).collect()
+    let groups =
+        by_servers.iter().map(|((standing, _), it)| (*standing, it, relay_attempts(it, &attempts)));
+    let groups = Vec::from_iter(groups);
+    let of_relays: BTreeSet<_> = groups.iter().flat_map(|(.., own)| own).map(|it| it.n).collect();
+    // A relay's own attempts are reported with the clients that it could not serve.
+    let is_of_relay =
+        |failed: &Failed<'_>| 2 * count(failed, |it| of_relays.contains(&it.n)) > failed.len();
+    let reported =
+        groups.iter().filter(|(_, failed, relayed)| !relayed.is_empty() || !is_of_relay(failed));
+    reported
+        .filter_map(|(standing, failed, relayed)| {
+            let mut incident = incident(traffic, failed, relayed, progress)?;
+            if *standing == Standing::PortOnly {
+                incident.impact = Impact::Waste;
+                incident.summary += ". Only its port suggests that this server is a broker";
+            }
+            Some(incident)
+        })
+        .collect()
+}
+
+/// What shows that the client took a server for a broker.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Standing {
+    Broker,
+    /// It has a typical port, but the capture's brokers are on other hosts.
+    PortOnly,
+}
+
+/// The servers of a capture that are known to be brokers.
+struct Brokers<'t, 'a> {
+    traffic: &'t Traffic<'a>,
+    hosts: BTreeSet<IpAddr>,
+    servers: BTreeSet<Endpoint>,
+    /// If no connection was ever established, the attempts are all that the capture is about.
+    has_only_attempts: bool,
+}
+
+impl<'t, 'a> Brokers<'t, 'a> {
+    fn of(traffic: &'t Traffic<'a>, connections: &[&TcpConnection<'_>]) -> Self {
+        let is_broker = |it: &&&TcpConnection<'_>| {
+            let name = it.index.server_name(it.n);
+            it.info.n_exchanges > 0
+                || it.is_kafka && (it.ending.failure.is_none() || name.is_some_and(is_kafka_name))
+        };
+        let servers =
+            BTreeSet::from_iter(connections.iter().filter(is_broker).map(|it| it.server()));
+        Brokers {
+            traffic,
+            hosts: servers.iter().map(|server| server.addr).collect(),
+            servers,
+            has_only_attempts: connections.iter().all(|connection| !connection.is_established()),
+        }
+    }
+
+    fn is_advertised(&self, server: Endpoint) -> bool {
+        self.traffic.history.topology.first_listing(server).is_some()
+    }
+
+    /// `None` for a server of another kind.
+    fn standing(&self, server: Endpoint) -> Option<Standing> {
+        let is_known = self.has_only_attempts
+            || self.is_advertised(server)
+            || self.servers.contains(&server)
+            || self.traffic.session.ports().contains(&server.port);
+        let is_elsewhere = !self.hosts.is_empty() && !self.hosts.contains(&server.addr);
+        match is_kafka_address(None, server.port) {
+            _ if is_known => Some(Standing::Broker),
+            true if is_elsewhere => Some(Standing::PortOnly),
+            true => Some(Standing::Broker),
+            false => None,
+        }
+    }
 }
 
 /// The failed connections of the unserved clients on each host, if they last.
@@ -53,52 +127,49 @@ fn by_host<'a, 'c>(
     traffic: &Traffic<'a>,
     connections: &[&'c TcpConnection<'c>],
     progress: &Progress<'a>,
-) -> impl Iterator<Item = Failed<'c>> {
-    // If no connection was ever established, the attempts are all that the capture is about.
-    let is_all = connections.iter().all(|connection| !connection.is_established());
-    let kafka = connections.iter().filter(|connection| connection.is_kafka);
-    let brokers: BTreeSet<_> = kafka.map(|connection| connection.server()).collect();
+) -> impl Iterator<Item = (Standing, Failed<'c>)> {
+    let brokers = Brokers::of(traffic, connections);
     let mut by_path: BTreeMap<_, Failed<'c>> = BTreeMap::new();
     for &connection in connections {
         let path = (client_of(traffic, connection), connection.server());
         by_path.entry(path).or_default().push(connection);
     }
     let mut by_host: BTreeMap<_, Failed<'c>> = BTreeMap::new();
-    for ((client, server), own) in by_path {
-        let is_advertised = traffic.history.topology.first_listing(server).is_some();
-        let is_broker = is_advertised
-            || brokers.contains(&server)
-            || is_kafka_address(None, server.port)
-            || traffic.session.ports().contains(&server.port);
+    for ((client, server), mut own) in by_path {
         // Attempts without a client id may come from any program on the host.
-        let is_needed = is_advertised && !client.id.is_empty();
+        let is_needed = brokers.is_advertised(server) && !client.id.is_empty();
         let needed = if is_needed { Stage::Working } else { Stage::Starting };
         let is_unserved = progress.stage(client) < needed
             && own.iter().all(|it| stage_of(it) == Stage::Unanswered && !is_probe(it));
-        if is_unserved && (is_broker || is_all) {
-            for connection in own.into_iter().filter(|connection| is_failure(connection)) {
-                by_host.entry(connection.host()).or_default().push(connection);
-            }
+        // A server that keeps rejecting logins does so whatever else the host gets done.
+        own.retain(|it| is_failure(it) && (is_unserved || is_closed_after_tls(it)));
+        if let Some((standing, first)) = brokers.standing(server).zip(own.first()) {
+            by_host.entry((standing, first.host())).or_default().extend(own);
         }
     }
-    by_host.into_values().filter(move |failed| {
-        let has_timeout = failed.iter().any(|it| it.tcp.handshake == Handshake::TimedOut);
-        let is_lasting = span(failed).is_some_and(|span| span.length() >= MIN_DURATION);
-        is_all || is_lasting && (failed.len() > 1 || has_timeout)
-    })
+    let has_only_attempts = brokers.has_only_attempts;
+    let lasting =
+        by_host.into_iter().filter(move |(_, failed)| has_only_attempts || is_lasting(failed));
+    lasting.map(|((standing, _), failed)| (standing, failed))
 }
 
-/// Whether a connection was refused, timed out, or ended without the response that was due.
+/// A timeout includes a retransmission, so it needs no second attempt.
+fn is_lasting(failed: &Failed<'_>) -> bool {
+    let are_early_closes = failed.iter().all(|it| is_closed_after_tls(it));
+    let min_failures = if are_early_closes { MIN_EARLY_CLOSES } else { 2 };
+    failed.iter().any(|it| it.ending.failure == Some(ConnectionFailure::TimedOut))
+        || failed.len() >= min_failures
+            && span(failed).is_some_and(|span| span.length() >= MIN_DURATION)
+}
+
+/// Whether a connection failed, and neither a controlled shutdown nor a TLS alert explains that.
 fn is_failure(connection: &TcpConnection<'_>) -> bool {
-    let is_dropped = || match connection.server_close() {
-        Some((closed, _)) if connection.info.n_exchanges == 0 => {
-            let is_unused = connection.info.counts.a.bytes == 0;
-            (is_unused || has_proxy_header(connection)) && closed - connection.tcp.start < SECOND
-        }
-        _ => connection.ending.pending.is_some() && connection.tcp.close.is_some(),
-    };
-    connection.ending.reason != Some(Reason::Shutdown)
-        && (connection.has_failed() || connection.is_server_silent() && is_dropped())
+    connection.ending.failure.is_some()
+        && !matches!(connection.ending.reason, Some(Reason::Shutdown | Reason::Tls(_)))
+}
+
+fn is_closed_after_tls(connection: &TcpConnection<'_>) -> bool {
+    connection.ending.failure == Some(ConnectionFailure::ClosedAfterTls)
 }
 
 /// Whether the client only wanted to see that the port is open.
@@ -106,10 +177,6 @@ fn is_probe(connection: &TcpConnection<'_>) -> bool {
     connection.is_established()
         && connection.info.counts.a.bytes == 0
         && connection.client_close().is_some()
-}
-
-fn has_proxy_header(connection: &TcpConnection<'_>) -> bool {
-    connection.index.proxy_header(connection.n).is_some()
 }
 
 /// The failed attempts of a relay on behalf of `failed`: one that starts right after most of the
@@ -130,20 +197,39 @@ fn relay_attempts<'c>(failed: &Failed<'c>, attempts: &Failed<'c>) -> Failed<'c> 
     found.into_values().filter(|_| is_pattern).collect()
 }
 
-fn incident(traffic: &Traffic<'_>, failed: &Failed<'_>, relayed: &Failed<'_>) -> Option<Incident> {
+fn incident<'a>(
+    traffic: &Traffic<'a>,
+    failed: &Failed<'_>,
+    relayed: &Failed<'_>,
+    progress: &Progress<'a>,
+) -> Option<Incident> {
     let period = span(failed)?;
     let mut clients: BTreeSet<_> = failed.iter().map(|it| client_of(traffic, it)).collect();
     if clients.iter().any(|client| !client.id.is_empty()) {
         clients.retain(|client| !client.id.is_empty());
     }
+    let name = |&client: &ClientKey<'a>| match client.address {
+        Some(host) if client.id.is_empty() && progress.stage(client) > Stage::Unanswered => {
+            format!("one of the clients at {host}")
+        }
+        _ => client.to_string(),
+    };
+    let are_most =
+        |is_counted: fn(&TcpConnection<'_>) -> bool| 2 * count(failed, is_counted) > failed.len();
     let mut summary = format!(
-        "{} to {} in {} got no response: {}",
+        "{} to {} in {} {}: {}",
         counted(failed.len(), "connection"),
         list(servers(failed)),
         duration(period.length()),
+        if are_most(|it| is_closed_after_tls(it) || it.is_half_open()) {
+            "failed"
+        } else {
+            "got no response"
+        },
         endings(failed),
     );
-    let n_rejected = count(failed, |it| has_proxy_header(it) && it.server_close().is_some());
+    let is_proxy_header_rejected =
+        |it: &TcpConnection<'_>| it.has_proxy_header() && it.server_close().is_some();
     let advice = if !relayed.is_empty() {
         let hosts = BTreeSet::from_iter(relayed.iter().map(|attempt| attempt.host()));
         summary += &format!(
@@ -156,10 +242,26 @@ fn incident(traffic: &Traffic<'_>, failed: &Failed<'_>, relayed: &Failed<'_>) ->
         );
         "check that a broker listens on the address that the relay connects to, and not only on \
          its own 127.0.0.1, and that the relay can reach it"
-    } else if 2 * n_rejected > failed.len() {
+    } else if are_most(is_proxy_header_rejected) {
+        let n_rejected = count(failed, is_proxy_header_rejected);
         summary += &format!(". The server closed {n_rejected} after a PROXY protocol header");
         "make the balancer stop sending the PROXY header to this port; a broker reads it as a \
          request size"
+    } else if are_most(is_closed_after_tls) {
+        summary += ". That usually means that the listener requires SASL, or rejects the client's \
+                    mechanism, password or request";
+        "compare the client's security.protocol, SASL mechanism and credentials with the listener's; \
+         the broker's log says why it closed a connection, and --keylog shows the requests"
+    } else if are_most(|it| it.is_half_open()) {
+        summary += ". The server answered the SYN, but the client never completed the handshake";
+        "check that the server's replies reach the client from the address that it dialled: a \
+         firewall may drop them, or they may bypass NAT"
+    } else if are_most(|it| it.ending.failure == Some(ConnectionFailure::Unanswered)) {
+        let waits = failed.iter().filter_map(|it| Some(it.client_close()? - it.last_sent()?));
+        let longest = duration(waits.max().unwrap_or(0).max(0));
+        summary += &format!(". The server accepted them, and the client waited up to {longest}");
+        "check that this is a broker's port, and that the broker is neither frozen nor at \
+         max.connections; a proxy on the path may also accept connections that it cannot forward"
     } else {
         "check the address and port, that a broker listens there, and any firewall or proxy on \
          the path; the broker's log says why it closed a connection"
@@ -179,7 +281,11 @@ fn incident(traffic: &Traffic<'_>, failed: &Failed<'_>, relayed: &Failed<'_>) ->
         ],
         periods: vec![period],
         explained_connections: failed.iter().chain(relayed).map(|it| it.n).collect(),
-        ..Incident::new(IncidentKind::NoProgress, list(clients), evidence.collect())
+        ..Incident::new(
+            IncidentKind::NoProgress,
+            list(clients.iter().map(name)),
+            evidence.collect(),
+        )
     })
 }
 
@@ -188,6 +294,9 @@ fn endings(failed: &Failed<'_>) -> String {
     let mut counts: BTreeMap<_, usize> = BTreeMap::new();
     for connection in failed {
         let ending = match connection.ending.outcome {
+            _ if is_closed_after_tls(connection) => {
+                "closed by the server soon after the TLS handshake"
+            }
             Outcome::Server(_) if connection.is_redirected => "closed by the sidecar",
             Outcome::Server(_) => "closed by the server",
             Outcome::Client(_) => "closed by the client",

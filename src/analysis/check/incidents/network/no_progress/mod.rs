@@ -1,8 +1,11 @@
-//! `no-progress`: a client got nothing done. It states the outcome and needs no cause; an incident
-//! that names one absorbs it.
+//! `no-progress`: a client got nothing done, or keeps giving up. It states the outcome and needs no
+//! cause; an incident that names one absorbs it.
+//!
+//! Invariant: it is a warning only if the packets show a failure.
 
 mod failed_connections;
 mod lookups;
+mod timeouts;
 
 use foldhash::HashMap;
 
@@ -24,6 +27,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = traffic.endings.attempts();
     let progress = Progress::of(traffic, &connections);
     let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
     incidents
 }
@@ -77,7 +81,9 @@ fn client_of<'a>(traffic: &Traffic<'a>, connection: &TcpConnection<'_>) -> Clien
 fn stage_of(connection: &TcpConnection<'_>) -> Stage {
     // A write with `acks=0` gets no response.
     let has_written = || connection.exchanges().any(|it| it.api.is_some() && !it.answered);
-    if connection.has_failed_tls() || connection.last_heard().is_none() && !has_written() {
+    if connection.ending.failure.is_some() {
+        Stage::Unanswered
+    } else if connection.has_failed_tls() || connection.last_heard().is_none() && !has_written() {
         let is_unseen = connection.tcp.is_one_sided || connection.info.counts.b.lost > 0;
         if is_unseen { Stage::Working } else { Stage::Unanswered }
     } else if connection.info.n_exchanges > 0 && connection.exchanges().all(|it| is_start_up(&it)) {
