@@ -98,20 +98,6 @@ impl Cluster {
         }
     }
 
-    /// The message of each `advertised-listener` note. Without a failed packet, there is no warning.
-    #[track_caller]
-    fn notes(&self) -> Vec<String> {
-        self.net.assert_healthy();
-        let notes =
-            self.json(&["check"]).into_iter().filter(|it| it["kind"] == "advertised-listener");
-        notes.map(|note| note["message"].as_str().unwrap().to_owned()).collect()
-    }
-
-    #[track_caller]
-    fn never_connected(&self, to: &str) -> bool {
-        self.notes().iter().any(|note| note.contains(&format!("never connected to {to}")))
-    }
-
     fn json(&self, command: &[&str]) -> Vec<Json> {
         lines(&kafscope(&[command, &["--json", "-"]].concat(), &self.net.file))
     }
@@ -129,8 +115,11 @@ fn a_library_that_keeps_bootstrapping_never_tried_but_a_tool_needs_no_broker() {
     for (delay_ms, is_library) in [(1_000, true), (5, false)] {
         let mut cluster = Cluster::new(3, &[1, 2, 3]);
         cluster.bootstrap_repeatedly(BALANCER, delay_ms);
-        let brokers = "kafka-1:9092, kafka-2:9092 and kafka-3:9092";
-        assert_eq!(cluster.never_connected(brokers), is_library);
+        if is_library {
+            cluster.assert_says("never connected to kafka-1:9092, kafka-2:9092 and kafka-3:9092");
+        } else {
+            cluster.net.assert_healthy();
+        }
     }
 }
 
@@ -145,7 +134,7 @@ fn only_java_shows_its_need_by_staying_on_the_bootstrap_connection() {
             cluster.metadata(&mut socket);
             cluster.run(1);
         }
-        assert_eq!(cluster.never_connected("kafka-"), software != "sarama", "{software}");
+        assert_eq!(cluster.net.findings().len(), usize::from(software != "sarama"), "{software}");
     }
 }
 
@@ -158,10 +147,14 @@ fn never_tried_needs_a_capture_that_shows_the_broker() {
             consumer.find_coordinator(&mut socket, 2);
             consumer.run(1);
         }
-        assert_eq!(consumer.never_connected("kafka-2:9092,"), captured.contains(&2));
+        if captured.contains(&2) {
+            consumer.assert_says("never connected to kafka-2:9092,");
+        } else {
+            consumer.net.assert_healthy();
+        }
         let mut producer = Cluster::new(3, captured);
         producer.bootstrap_repeatedly(1, 1_000);
-        assert_eq!(producer.never_connected("kafka-"), captured.len() == 3);
+        assert_eq!(producer.net.findings().len(), usize::from(captured.len() == 3));
     }
 }
 
@@ -315,7 +308,7 @@ fn a_lost_lookup_does_not_hide_that_a_client_never_tried() {
     cluster.net.file.truncate(len);
     cluster.net.packet(&mut socket, SERVER, ".", &response);
     cluster.net.close(&mut socket, CLIENT);
-    let findings = cluster.json(&["check"]);
+    let findings = cluster.net.findings();
     assert!(findings.iter().any(|found| found["kind"] == "advertised-listener"), "{findings:#?}");
 }
 

@@ -200,9 +200,7 @@ fn never_tried(
              capture's filter or location hides that traffic"
         )
     } else {
-        format!(
-            "never connected to {brokers}, and neither wrote nor read anything. An idle client looks the same"
-        )
+        format!("never connected to {brokers}, and neither wrote nor read anything")
     };
     incident.summary = format!(
         "looked up its brokers {} in {}, but {outcome}",
@@ -213,9 +211,8 @@ fn never_tried(
         "check that the client's host can {check}; if it cannot, set advertised.listeners on the \
          brokers to addresses that it can use"
     );
-    // No packet shows a failure.
-    incident.impact = Impact::Waste;
     if may_be_filtered {
+        incident.impact = Impact::Waste;
         incident.advice += "; to rule out the capture, take it on that host with no address filter";
     }
     incident.figures = figures(miss.listeners.len(), 0, span(lookups));
