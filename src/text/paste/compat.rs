@@ -1,6 +1,6 @@
 //! Names from release 0.1.0 that have since been moved or renamed.
 
-use super::{PasteError, prepare::capture_format, raw_evidence::is_size_prefixed};
+use super::{PasteError, identify::raw_evidence::is_size_prefixed, prepare::capture_format};
 use crate::message::annotate::decode_message;
 use crate::message::tree::Builder;
 use crate::protocol::decode::{DecodeAs, log, split_messages};

@@ -1,14 +1,16 @@
 //! Decodes one frame as a given reading.
 
 use super::{
-    confidence::rivals,
-    evidence::POSSIBLE,
+    identify::{
+        confidence::rivals,
+        evidence::POSSIBLE,
+        frame_type::{FrameType, Scored},
+        raw_evidence::first_credential,
+        verdict::describe,
+    },
     item::{ItemKind, PasteItem, SourceMap},
-    raw_evidence::first_credential,
-    reading::{Reading, Scored},
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
-    verdict::describe,
 };
 use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
@@ -34,28 +36,28 @@ pub(super) struct FrameDecoder {
 
 impl FrameDecoder {
     /// Decodes `bytes` as `reading`, without diagnosing them.
-    pub(super) fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
+    pub(super) fn item(&self, reading: FrameType, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let content = |name| decode_content(name, bytes.to_vec(), source.clone());
         let message = |message| self.message(message, Context::default(), bytes, source);
         let mut item = match reading {
-            Reading::Request(framing) => message((DecodeAs::Requests, framing)),
-            Reading::Response { api, version, framing, .. } => {
+            FrameType::Request(framing) => message((DecodeAs::Requests, framing)),
+            FrameType::Response { api, version, framing, .. } => {
                 message((DecodeAs::Responses { api, version }, framing))
             }
-            Reading::Structure(plan, lead) => {
+            FrameType::Structure(plan, lead) => {
                 let tree = decode_plan(plan, lead, bytes);
                 PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
             }
-            Reading::Content(name) => content(name),
-            Reading::Records => decode_records(bytes.to_vec(), source.clone()),
-            Reading::SaslToken(Framing::Bare) => content("SaslToken"),
-            Reading::SaslToken(framing) => {
+            FrameType::Content(name) => content(name),
+            FrameType::Records => decode_records(bytes.to_vec(), source.clone()),
+            FrameType::SaslToken(Framing::Bare) => content("SaslToken"),
+            FrameType::SaslToken(framing) => {
                 let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
                     sasl_token(framing, bytes, sink);
                 });
                 PasteItem::new(tree, ItemKind::SaslToken, source.clone())
             }
-            Reading::Compressed(_) => {
+            FrameType::Compressed(_) => {
                 // Any file can be compressed; only records make the block Kafka's.
                 let mut item = content(COMPRESSED_BLOCK);
                 let tree = &item.tree;
@@ -63,13 +65,15 @@ impl FrameDecoder {
                 item.is_decoded = tree.nodes().any(is_records);
                 item
             }
-            Reading::RegistryValue { .. } => content(REGISTRY_VALUE),
-            Reading::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
-            Reading::Foreign(name) => undecoded(name, bytes, None, source),
+            FrameType::RegistryValue { .. } => content(REGISTRY_VALUE),
+            FrameType::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
+            FrameType::Foreign(name) => undecoded(name, bytes, None, source),
         };
         item.is_guess = match reading {
-            Reading::Response { is_paired, .. } => !is_paired,
-            Reading::Structure(..) | Reading::Content(_) | Reading::RegistryValue { .. } => true,
+            FrameType::Response { is_paired, .. } => !is_paired,
+            FrameType::Structure(..) | FrameType::Content(_) | FrameType::RegistryValue { .. } => {
+                true
+            }
             _ => false,
         };
         item
@@ -107,7 +111,7 @@ impl FrameDecoder {
     ) -> Option<usize> {
         let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
         let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
-        let requests = [Framing::Sized, Framing::Bare].map(Reading::Request);
+        let requests = [Framing::Sized, Framing::Bare].map(FrameType::Request);
         let offsets = closest.chain(requests).filter_map(|reading| {
             let item = self.item(reading, bytes, source);
             let first = item.tree.hidden().first().copied();

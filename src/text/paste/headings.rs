@@ -7,9 +7,11 @@ use std::ops::Range;
 
 use super::{
     gaps::slice,
-    label::named_direction,
+    identify::{
+        label::named_direction,
+        raw_evidence::{int32, is_size_prefixed},
+    },
     options::{DecodeMode, PasteOptions},
-    raw_evidence::{int32, is_size_prefixed},
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::{Catalogue, Direction};

@@ -3,12 +3,12 @@
 use super::{
     error::PasteError,
     headings::split_at_headings,
+    identify::self_evident::MAX_PROBE_BYTES,
     join::join_pieces,
     log_numbers,
     options::PasteOptions,
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
-    self_evident::MAX_PROBE_BYTES,
     signatures,
 };
 use crate::protocol::payload::Token;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{error::PasteError, verdict::Verdict};
+use super::{error::PasteError, identify::verdict::Verdict};
 use crate::message::annotate::records_tree;
 use crate::message::tree::{Builder, ReadingType, Tree};
 use crate::protocol::decode::{Confidence, Decoded, undecoded};

@@ -2,12 +2,10 @@
 //! iolist or the rows of a table. A part that matches its size prefix is never extended.
 
 use super::{
-    evidence::CONVINCING,
     headings::MIN_MESSAGE_BYTES,
-    label::named_direction,
+    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_size_prefixed},
     options::PasteOptions,
     rank::ParsedBytes,
-    raw_evidence::is_size_prefixed,
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;

@@ -10,11 +10,11 @@ use memchr::memmem;
 
 use super::{
     error::PasteError,
+    identify::raw_evidence::is_size_prefixed,
     interpret::{Interpretations, interpret, parse_outcome},
     join::join_pieces,
     options::PasteOptions,
     rank::ParsedBytes,
-    raw_evidence::is_size_prefixed,
     trial::{Fit, try_parts},
 };
 use crate::protocol::schema::Catalogue;

@@ -2,22 +2,24 @@
 //! as its best reading.
 
 use super::{
-    confidence::{is_guess, is_unsupported_produce, rests_on_guess},
     earlier::EarlierRequest,
-    evidence::KNOWN_MISTAKE,
     frame::{FrameDecoder, Message, undecoded},
-    identify::rank_readings,
+    identify::{
+        confidence::{is_guess, is_unsupported_produce, rests_on_guess},
+        evidence::KNOWN_MISTAKE,
+        frame_type::{FrameType, Scored},
+        label::{LABEL, noted_response},
+        lone_response::{guess_api, guess_version, resembles_response},
+        raw_evidence::{SIGNATURE, is_size_prefixed},
+        scoring::rank_readings,
+        settle::Surroundings,
+        verdict::{Verdict, is_suggested, paired_response, winner},
+    },
     item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
-    label::{LABEL, noted_response},
-    lone_response::{guess_api, guess_version, resembles_response},
     options::DecodeMode,
     pairing::{LookAhead, Request, Requests, may_be_unmatched_response, response_ids},
-    raw_evidence::{SIGNATURE, is_size_prefixed},
-    reading::{Reading, Scored},
     salvage::salvage_batches,
-    settle::Surroundings,
     signatures::Printable,
-    verdict::{Verdict, is_suggested, paired_response, winner},
 };
 use crate::protocol::decode::{
     Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
@@ -89,7 +91,7 @@ impl MessageDecoder<'_> {
         let (framing, size) =
             if request.has_size { (Framing::Sized, &size[..]) } else { (Framing::Bare, &[][..]) };
         let frame = [size, &request.content].concat();
-        let mut item = self.frames.item(Reading::Request(framing), &frame, &source);
+        let mut item = self.frames.item(FrameType::Request(framing), &frame, &source);
         self.correlator.expect_response(&request.content);
         self.requests.add(&mut item, framing, None, None);
         let Some(header) = item.header() else {
@@ -145,7 +147,7 @@ impl MessageDecoder<'_> {
         let mut ranking = Vec::new();
         let is_trial = visitor.purpose() == Purpose::Trial;
         if frame.known == Identification::EmptyToken {
-            item = self.frames.item(Reading::SaslToken(Framing::Sized), bytes, source);
+            item = self.frames.item(FrameType::SaslToken(Framing::Sized), bytes, source);
         } else if self.claim.is_some() {
             // SASL tokens are sent where a request is expected, and must be masked.
             let ranking = item.tree.has_errors().then(|| {
@@ -153,7 +155,7 @@ impl MessageDecoder<'_> {
                 rank_readings(self.catalogue, bytes, surroundings)
             });
             if let Some(best) = ranking.as_deref().and_then(winner)
-                && matches!(best.reading, Reading::SaslToken(_))
+                && matches!(best.reading, FrameType::SaslToken(_))
             {
                 item = self.frames.item(best.reading, bytes, source);
             }
@@ -173,10 +175,10 @@ impl MessageDecoder<'_> {
             let is_searched = ranking.first().is_some_and(is_suggested);
             let reading = winner(&ranking).map(|best| best.reading);
             item = match reading {
-                Some(Reading::Foreign(name)) => {
+                Some(FrameType::Foreign(name)) => {
                     self.frames.unrecognised(name, &ranking, bytes, source)
                 }
-                Some(Reading::Response { is_paired: true, .. }) => item,
+                Some(FrameType::Response { is_paired: true, .. }) => item,
                 Some(reading) => self.frames.item(reading, bytes, source),
                 None if is_searched => {
                     self.frames.unrecognised(POSSIBLE_RESPONSE, &ranking, bytes, source)
@@ -211,8 +213,8 @@ impl MessageDecoder<'_> {
                     return Ok(());
                 }
             }
-            message = reading.and_then(Reading::message).unwrap_or(message);
-            if matches!(reading, Some(Reading::Compressed(_))) {
+            message = reading.and_then(FrameType::message).unwrap_or(message);
+            if matches!(reading, Some(FrameType::Compressed(_))) {
                 verdict.recognised = item.is_decoded;
             } else if !verdict.recognised && visitor.wants_strings() {
                 verdict.add_strings(&item.tree);
@@ -359,21 +361,21 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
     let is_weak = match best.reading {
         _ if best.score.is_settled => false,
         // Records are expected after this header, and a diagnosis says more about them.
-        Reading::Request(framing) if is_produce && framing != Framing::Bare => false,
-        Reading::Request(_) | Reading::Response { is_paired: true, .. } => {
+        FrameType::Request(framing) if is_produce && framing != Framing::Bare => false,
+        FrameType::Request(_) | FrameType::Response { is_paired: true, .. } => {
             best.score.bits < SIGNATURE
         }
-        Reading::Response { .. }
+        FrameType::Response { .. }
             if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
         {
             false
         }
-        Reading::Records | Reading::Response { api: ApiKey::FETCH, .. }
+        FrameType::Records | FrameType::Response { api: ApiKey::FETCH, .. }
             if best.score.reasons.contains(&KNOWN_MISTAKE) =>
         {
             false
         }
-        Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
+        FrameType::Response { .. } | FrameType::Structure(..) | FrameType::Records => {
             // A partial or malformed batch fits any bytes.
             let is_doubtful = |problem: &Problem| {
                 problem.code == Code::PartialBatch || problem.severity == Severity::Error
@@ -381,7 +383,7 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> b
             best.score.coverage != Coverage::Exact
                 || tree.problems().iter().any(|found| is_doubtful(&found.problem))
         }
-        Reading::RegistryValue { .. } => true,
+        FrameType::RegistryValue { .. } => true,
         _ => false,
     };
     is_weak && !tree.nodes().any(is_verified)

@@ -8,11 +8,9 @@
 //! may quote the input, so escape it before display.
 
 mod compat;
-mod confidence;
 mod dump_capture;
 mod earlier;
 mod error;
-mod evidence;
 pub(crate) mod flags;
 mod frame;
 mod gaps;
@@ -21,10 +19,8 @@ mod identify;
 mod interpret;
 mod item;
 mod join;
-mod label;
 mod leftovers;
 mod log_numbers;
-mod lone_response;
 mod messages;
 mod options;
 mod packets;
@@ -33,13 +29,8 @@ mod parse;
 mod parts;
 mod prepare;
 mod rank;
-mod raw_evidence;
-mod reading;
-mod record_evidence;
 mod records;
 mod salvage;
-mod self_evident;
-mod settle;
 mod signatures;
 mod standalone;
 mod stated_request;
@@ -49,12 +40,12 @@ mod surroundings;
 #[cfg(test)]
 mod tests;
 mod trial;
-mod verdict;
 
 pub use compat::*;
 pub(crate) use dump_capture::DumpCapture;
 pub(crate) use earlier::EarlierRequest;
 pub(crate) use error::PasteError;
+pub(crate) use identify::verdict::Verdict;
 pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;
 pub(crate) use options::{DecodeMode, PasteOptions};
@@ -63,7 +54,6 @@ pub(crate) use parse::Paste;
 pub(crate) use rank::RankedInterpretation;
 pub(crate) use records::{DecodedItem, PastedRecords, has_records, is_batches};
 pub use trial::Fit;
-pub(crate) use verdict::Verdict;
 
 /// Maximum number of notes that [`DecodedPaste`] collects. A 1 MB paste can produce 100,000.
 const MAX_COLLECTED_NOTES: usize = 1000;

@@ -3,9 +3,11 @@
 use std::{net::SocketAddr, sync::Arc};
 
 use super::{
+    identify::{
+        frame_type::FrameType,
+        raw_evidence::{header_offset, int32, is_size_prefixed},
+    },
     item::PasteItem,
-    raw_evidence::{header_offset, int32, is_size_prefixed},
-    reading::Reading,
 };
 use crate::message::tree::{Awaited, NodeId, Tree};
 use crate::protocol::decode::{Anchors, Decoded, Framing, has_response_context, response_context};
@@ -168,14 +170,14 @@ impl Request {
 }
 
 /// Whether `item`, which is decoded as `reading`, could as well be a response with a wrong header.
-pub(super) fn may_be_unmatched_response(reading: Reading, item: &PasteItem) -> bool {
+pub(super) fn may_be_unmatched_response(reading: FrameType, item: &PasteItem) -> bool {
     match reading {
         // A correlation id can read as a known API and version, but a client id confirms them.
-        Reading::Request(_) => item.header().is_none_or(|header| {
+        FrameType::Request(_) => item.header().is_none_or(|header| {
             header.plan.is_none() || header.client_id.as_ref().is_none_or(String::is_empty)
         }),
-        Reading::Response { is_paired, .. } => !is_paired,
-        Reading::SaslToken(_) | Reading::Compressed(_) => false,
+        FrameType::Response { is_paired, .. } => !is_paired,
+        FrameType::SaslToken(_) | FrameType::Compressed(_) => false,
         _ => true,
     }
 }

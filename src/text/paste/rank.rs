@@ -5,10 +5,10 @@ use std::cmp::Reverse;
 
 use super::{
     error::PasteError,
+    identify::raw_evidence::is_size_prefixed,
     item::{NoteKind, PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
     options::{DecodeMode, PasteOptions},
     parts::PartDecoder,
-    raw_evidence::is_size_prefixed,
     stated_request::decode_stated_requests,
     trial::{Fit, item_fit},
 };

@@ -2,12 +2,14 @@
 //! as a paste that starts in the middle of a message.
 
 use super::{
-    evidence::Score,
+    identify::{
+        evidence::Score,
+        frame_type::{FrameType, Scored},
+        raw_evidence::SIGNATURE,
+        verdict::Verdict,
+    },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
-    raw_evidence::SIGNATURE,
-    reading::{Reading, Scored},
     structure::decode_records,
-    verdict::Verdict,
 };
 use crate::source::log_segment::find_batches;
 
@@ -28,7 +30,7 @@ pub(super) fn salvage_batches<V: PasteVisitor>(
         let batches = bytes.get(run.clone()).unwrap_or_default();
         let mut item = decode_records(batches.to_vec(), source.clone());
         item.verdict = Some(Verdict::new(&[Scored {
-            reading: Reading::Records,
+            reading: FrameType::Records,
             score: Score::of(SIGNATURE, "a valid checksum"),
         }]));
         visitor.item(item)?;

@@ -1,7 +1,7 @@
 //! Builds the trees of data that has no Kafka schema: compressed blocks, keys and values, and
 //! unrecognised bytes.
 
-use super::{
+use super::identify::{
     evidence::{CONVINCING, POSSIBLE, Score},
     raw_evidence::{SIGNATURE, avro_string_bits, token_score},
 };

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use super::{
     earlier::EarlierRequest,
     error::PasteError,
-    evidence::CONVINCING,
+    identify::evidence::CONVINCING,
     item::{PasteItem, PasteNote, PasteVisitor, Purpose},
     options::PasteOptions,
     pairing::Requests,

@@ -4,7 +4,7 @@ use super::wording;
 use crate::protocol::decode::{
     edit::{Edit, EditEffect, EditSite},
     form::Form,
-    search::{Datum, Deviation, Move, Nesting, Part, Reading, Slot, SlotKind, uuid_as_text},
+    search::{Datum, Deviation, Move, Nesting, Parse, Part, Slot, SlotKind, uuid_as_text},
 };
 use crate::protocol::schema::{FieldPlan, OtherField, TypePlan};
 
@@ -18,7 +18,7 @@ pub(super) struct Change {
 }
 
 /// The changes of `reading`, in order.
-pub(super) fn changes(reading: &Reading<'_>) -> Vec<Change> {
+pub(super) fn changes(reading: &Parse<'_>) -> Vec<Change> {
     let mut editor = Editor { reading, changes: Vec::new(), open: Vec::new(), displaced: None };
     let mut rest = reading.moves.as_slice();
     while let Some((&made, later)) = rest.split_first() {
@@ -38,7 +38,7 @@ pub(super) fn changes(reading: &Reading<'_>) -> Vec<Change> {
 }
 
 struct Editor<'a> {
-    reading: &'a Reading<'a>,
+    reading: &'a Parse<'a>,
     changes: Vec<Change>,
     open: Vec<Container>,
     /// The index of the first of the two changes that move a field.

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::{changes::Change, wording};
 use crate::protocol::decode::{
     edit::EditEffect,
-    search::{Deviation, Family, Move, Part, Reading, SlotId, SlotKind},
+    search::{Deviation, Family, Move, Parse, Part, SlotId, SlotKind},
 };
 use crate::protocol::event::{counted, listed};
 use crate::protocol::schema::{Kind, OtherFieldKind, Plan, Versions};
@@ -54,7 +54,7 @@ impl Fault {
 }
 
 /// The faults that call for `changes`, in order.
-pub(super) fn faults(reading: &Reading<'_>, changes: &[Change]) -> Vec<Fault> {
+pub(super) fn faults(reading: &Parse<'_>, changes: &[Change]) -> Vec<Fault> {
     let slot = |change: &Change| reading.layout.slot(change.made.slot);
     let is_missing = |change: &Change| change.made.deviation == Some(Deviation::Missing);
     let is_run = |one: &Change, next: &Change| {
@@ -88,7 +88,7 @@ pub(super) fn faults(reading: &Reading<'_>, changes: &[Change]) -> Vec<Fault> {
     groups.iter().filter_map(|(cause, run, n_more)| fault(reading, cause, run, *n_more)).collect()
 }
 
-fn cause(reading: &Reading<'_>, made: &Move, usage: &Flexibility) -> Cause {
+fn cause(reading: &Parse<'_>, made: &Move, usage: &Flexibility) -> Cause {
     let slot = reading.layout.slot(made.slot);
     let is_tags = matches!(slot.kind, SlotKind::Tags);
     let here = Cause::At(made.slot, made.deviation);
@@ -106,7 +106,7 @@ fn cause(reading: &Reading<'_>, made: &Move, usage: &Flexibility) -> Cause {
     }
 }
 
-fn fault(reading: &Reading<'_>, cause: &Cause, run: &[Change], n_more: usize) -> Option<Fault> {
+fn fault(reading: &Parse<'_>, cause: &Cause, run: &[Change], n_more: usize) -> Option<Fault> {
     let first = run.first()?;
     let field = version_field(reading, first).filter(|_| run.len() == 1);
     let brief = match (cause, &field) {
@@ -124,7 +124,7 @@ fn fault(reading: &Reading<'_>, cause: &Cause, run: &[Change], n_more: usize) ->
     Some(Fault { field, message, ..Fault::new(first.edit.range.clone(), brief) })
 }
 
-fn version_field(reading: &Reading<'_>, change: &Change) -> Option<VersionField> {
+fn version_field(reading: &Parse<'_>, change: &Change) -> Option<VersionField> {
     let slot = reading.layout.slot(change.made.slot);
     let (plan, kind) = match change.edit.effect {
         _ if change.made.family != Family::Version => return None,
@@ -150,7 +150,7 @@ struct Flexibility {
 }
 
 impl Flexibility {
-    fn of(reading: &Reading<'_>) -> Flexibility {
+    fn of(reading: &Parse<'_>) -> Flexibility {
         let mut usage = Flexibility {
             has_no_correct_lengths: true,
             has_no_correct_tags: true,

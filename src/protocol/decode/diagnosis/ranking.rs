@@ -6,12 +6,12 @@
 use super::{Case, openings::Opening};
 use crate::protocol::decode::{
     limits,
-    search::{Anchors, Budget, Effort, Input, Layout, Reading, Start, exact_readings, search},
+    search::{Anchors, Budget, Effort, Input, Layout, Parse, Start, exact_readings, search},
     trial::Outcome,
 };
 
 /// A reading and the opening that it follows.
-pub(super) type Found<'a> = (Reading<'a>, &'a Opening);
+pub(super) type Found<'a> = (Parse<'a>, &'a Opening);
 
 /// The bytes, and each layout that they may have with its openings.
 struct Space<'a> {
@@ -84,7 +84,7 @@ impl<'a> Space<'a> {
     /// The readings that `find` gives for each layout.
     fn readings(
         &'a self,
-        mut find: impl FnMut(&'a Input<'a>, &'a Layout, &[Start]) -> Vec<Reading<'a>>,
+        mut find: impl FnMut(&'a Input<'a>, &'a Layout, &[Start]) -> Vec<Parse<'a>>,
     ) -> Vec<Found<'a>> {
         let mut found = Vec::new();
         for (layout, openings) in &self.layouts {

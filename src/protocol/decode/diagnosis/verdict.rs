@@ -18,7 +18,7 @@ use crate::protocol::decode::{
     edit::{Edit, EditEffect},
     form::Form,
     limits,
-    search::{Budget, Deviation, Family, MisalignmentKind, Reading},
+    search::{Budget, Deviation, Family, MisalignmentKind, Parse},
 };
 use crate::protocol::schema::{OtherFieldKind, TypePlan};
 
@@ -93,7 +93,7 @@ impl Case<'_> {
     /// Reports the faults of a reading that stops early, or else that the budget is spent.
     fn partial_repair(
         &self,
-        reading: &Reading<'_>,
+        reading: &Parse<'_>,
         opening: &Opening,
         is_budget_spent: bool,
     ) -> Option<Repair> {
@@ -118,7 +118,7 @@ impl Case<'_> {
     /// The repair by `reading`; `None` if it has no fault.
     pub(super) fn repair(
         &self,
-        reading: &Reading<'_>,
+        reading: &Parse<'_>,
         opening: &Opening,
         equivalents: &[&Found<'_>],
     ) -> Option<Repair> {
@@ -154,7 +154,7 @@ impl Case<'_> {
         Some(conclusion.iter().fold(repair, |repair, conclusion| repair.concluding(conclusion)))
     }
 
-    fn faults(&self, reading: &Reading<'_>, opening: &Opening, changes: &[Change]) -> Vec<Fault> {
+    fn faults(&self, reading: &Parse<'_>, opening: &Opening, changes: &[Change]) -> Vec<Fault> {
         let size = self.size_prefix(reading, opening, changes).fault(self.bytes.len());
         let key = opening.key_fault.iter().map(|(fault, _)| fault.clone());
         // The fault of a little-endian API key covers the other integers.
@@ -170,7 +170,7 @@ impl Case<'_> {
     /// has that size once its `changes` restore missing bytes.
     fn size_prefix(
         &self,
-        reading: &Reading<'_>,
+        reading: &Parse<'_>,
         opening: &Opening,
         changes: &[Change],
     ) -> SizePrefix {
@@ -193,7 +193,7 @@ impl Case<'_> {
         }
     }
 
-    fn fix_of(&self, reading: &Reading<'_>, opening: &Opening, changes: Vec<Change>) -> Fix {
+    fn fix_of(&self, reading: &Parse<'_>, opening: &Opening, changes: Vec<Change>) -> Fix {
         let (len, size) = (self.bytes.len(), self.size_prefix(reading, opening, &changes));
         let loss = self.loss(reading, size, &changes);
         let doubt = match reading.lacks_identity() {
@@ -218,7 +218,7 @@ impl Case<'_> {
     }
 
     /// What the repair by `reading` would lose, even if the reading is right.
-    fn loss(&self, reading: &Reading<'_>, size: SizePrefix, changes: &[Change]) -> Option<Doubt> {
+    fn loss(&self, reading: &Parse<'_>, size: SizePrefix, changes: &[Change]) -> Option<Doubt> {
         let slot = |change: &Change| reading.layout.slot(change.made.slot);
         let lacks_content = changes.iter().any(|change| {
             let is_content =
@@ -256,7 +256,7 @@ impl Case<'_> {
 }
 
 /// The lead over readings with other values that `reading` needs for high confidence.
-fn margin(reading: &Reading<'_>) -> f64 {
+fn margin(reading: &Parse<'_>) -> f64 {
     MARGIN * (1 + reading.n_absurd()) as f64
         + (MARGIN_PER_BIT * (reading.fault_bits() - RARE)).clamp(0.0, MARGIN)
 }

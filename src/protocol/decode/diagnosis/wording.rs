@@ -5,13 +5,13 @@ use uuid::Uuid;
 use super::changes::Change;
 use crate::protocol::decode::{
     form::{Encoding, Form},
-    search::{Deviation, Nesting, Part, Reading, Slot, SlotId, SlotKind},
+    search::{Deviation, Nesting, Parse, Part, Slot, SlotId, SlotKind},
 };
 use crate::protocol::event::{Section, counted, listed, n_bytes};
 use crate::protocol::schema::{FieldPlan, Kind, OtherField, OtherFieldKind, Plan, TypePlan};
 use crate::protocol::wire::{BufferId, Cursor};
 
-pub(super) fn describe(reading: &Reading<'_>, change: &Change) -> String {
+pub(super) fn describe(reading: &Parse<'_>, change: &Change) -> String {
     let (made, slot) = (&change.made, reading.layout.slot(change.made.slot));
     let written = reading.input.slice(made.start, made.end);
     match (made.deviation, slot.kind) {
@@ -38,7 +38,7 @@ pub(super) fn describe(reading: &Reading<'_>, change: &Change) -> String {
 }
 
 /// Describes consecutive missing fields.
-pub(super) fn missing_run(reading: &Reading<'_>, run: &[Change]) -> String {
+pub(super) fn missing_run(reading: &Parse<'_>, run: &[Change]) -> String {
     let slots = || run.iter().map(|change| reading.layout.slot(change.made.slot));
     let mut names = Vec::from_iter(slots().map(|slot| slot.plan().map_or("tagged_fields", name)));
     names.dedup();
@@ -71,7 +71,7 @@ fn unexpected(slot: &Slot, bytes: &[u8]) -> String {
 }
 
 /// Describes the field `moved`, which was sent before slot `before`.
-fn out_of_order(reading: &Reading<'_>, moved: SlotId, before: SlotId) -> String {
+fn out_of_order(reading: &Parse<'_>, moved: SlotId, before: SlotId) -> String {
     let layout = reading.layout;
     let fields = &layout.slot(moved).owner.fields;
     let position = |id| {
@@ -100,7 +100,7 @@ fn out_of_order(reading: &Reading<'_>, moved: SlotId, before: SlotId) -> String 
     }
 }
 
-fn tagged_fields(reading: &Reading<'_>, change: &Change, written: &[u8]) -> String {
+fn tagged_fields(reading: &Parse<'_>, change: &Change, written: &[u8]) -> String {
     let slot = reading.layout.slot(change.made.slot);
     let owner = slot.owner.name;
     let header = Some(reading.layout.body.kind).filter(|_| slot.part == Part::Header);

@@ -11,7 +11,7 @@ use super::{
     frontier::{Candidate, Frontier},
     history::History,
     layout::{DONE, Layout, SlotKind},
-    reading::Reading,
+    parse::Parse,
     step::{Step, StepId},
     successors::{Policy, Successors},
     values::Input,
@@ -41,7 +41,7 @@ pub(in crate::protocol::decode) fn search<'a>(
     starts: &[Start],
     effort: Effort,
     budget: &mut Budget,
-) -> Vec<Reading<'a>> {
+) -> Vec<Parse<'a>> {
     let mut beam = Beam::new(Successors::new(input, layout, starts), effort);
     while !budget.is_spent() {
         match beam.frontier.offset() {
@@ -53,7 +53,7 @@ pub(in crate::protocol::decode) fn search<'a>(
     if beam.finished.is_empty() {
         beam.finished.push(beam.best_prefix.0);
     }
-    beam.finished.iter().map(|&last| Reading::new(input, layout, &beam.steps, last)).collect()
+    beam.finished.iter().map(|&last| Parse::new(input, layout, &beam.steps, last)).collect()
 }
 
 struct Beam<'a> {

@@ -10,7 +10,7 @@ use super::{
     deviation::{Deviation, Family, Offer},
     history::History,
     layout::{DONE, Layout},
-    reading::{Reading, dilution},
+    parse::{Parse, dilution},
     step::Step,
     successors::{Policy, Successors},
     values::Input,
@@ -24,7 +24,7 @@ pub(in crate::protocol::decode) fn exact_readings<'a>(
     starts: &[Start],
     valid_end: usize,
     budget: &mut Budget,
-) -> Vec<Reading<'a>> {
+) -> Vec<Parse<'a>> {
     let mut successors = Successors::new(input, layout, starts);
     let mut steps = successors.first_steps();
     // By offset, and then by cost in thousandths of a bit.
@@ -62,7 +62,7 @@ pub(in crate::protocol::decode) fn exact_readings<'a>(
             }
         }
     }
-    finished.into_iter().map(|last| Reading::new(input, layout, &steps, last)).collect()
+    finished.into_iter().map(|last| Parse::new(input, layout, &steps, last)).collect()
 }
 
 /// The bits by which `step` is worse than `best` at the same offset, which may still have to deviate.

@@ -13,7 +13,7 @@ mod frontier;
 mod history;
 mod layout;
 mod moves;
-mod reading;
+mod parse;
 mod step;
 mod successors;
 mod values;
@@ -25,7 +25,7 @@ pub(super) use elements::MisalignmentKind;
 pub(super) use exact::exact_readings;
 pub(super) use layout::{Layout, Part, Slot, SlotId, SlotKind};
 pub(crate) use moves::uuid_as_text;
-pub(super) use reading::Reading;
+pub(super) use parse::Parse;
 pub(super) use step::{Datum, Move, Nesting};
 pub(super) use values::Input;
 

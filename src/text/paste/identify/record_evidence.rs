@@ -2,17 +2,17 @@
 
 use super::{
     evidence::{Evidence, KNOWN_MISTAKE, Score},
+    frame_type::FrameType,
     raw_evidence::{SIGNATURE, avro_string_bits, int32},
-    reading::Reading,
-    standalone::{RECORD_VALUE, value_reading},
 };
 use crate::protocol::decode::{Coverage, diagnose_records, log};
 use crate::protocol::event::DynSink;
 use crate::protocol::records::{MAGIC_AT, looks_like_records};
 use crate::protocol::value_format::{self, SchemaId};
+use crate::text::paste::standalone::{RECORD_VALUE, value_reading};
 
 /// Scores `bytes` as record batches or a message set, if they resemble any.
-pub(super) fn records_score(bytes: &[u8]) -> Option<Score> {
+pub(crate) fn records_score(bytes: &[u8]) -> Option<Score> {
     // A mistake can shift the header beyond recognition.
     let is_diagnosed = diagnose_records(bytes).is_some_and(|repair| repair.is_confident());
     if !is_diagnosed && !looks_like_records(bytes) {
@@ -46,10 +46,10 @@ pub(super) fn records_score(bytes: &[u8]) -> Option<Score> {
 }
 
 /// Scores `bytes` as the key or value of a record, if they have a framing or match a schema.
-pub(super) fn value_score(bytes: &[u8]) -> Option<(Reading, Score)> {
+pub(crate) fn value_score(bytes: &[u8]) -> Option<(FrameType, Score)> {
     if let Some((id, score)) = value_reading(bytes) {
-        let registry = id.map(|schema_id| Reading::RegistryValue { schema_id });
-        return Some((registry.unwrap_or(Reading::Content(RECORD_VALUE)), score));
+        let registry = id.map(|schema_id| FrameType::RegistryValue { schema_id });
+        return Some((registry.unwrap_or(FrameType::Content(RECORD_VALUE)), score));
     }
     let framing = value_format::Framing::parse(bytes)?;
     // Any bytes can be a GUID, so that framing needs `--as`.
@@ -71,5 +71,5 @@ pub(super) fn value_score(bytes: &[u8]) -> Option<(Reading, Score)> {
     } else {
         score.add(avro_string_bits(data), "Avro strings");
     }
-    Some((Reading::RegistryValue { schema_id }, score))
+    Some((FrameType::RegistryValue { schema_id }, score))
 }

@@ -2,39 +2,39 @@
 
 use super::{
     evidence::{CONVINCING, Score, VALID_CHECKSUM},
+    frame_type::{FrameType, Scored},
     raw_evidence::{SIGNATURE, token_score},
-    reading::{Reading, Scored},
-    signatures,
 };
 use crate::protocol::decode::Framing;
 use crate::protocol::records::{Codec, decompressed};
 use crate::source::log_segment::Segment;
+use crate::text::paste::signatures;
 use crate::traffic::capture::Format;
 
 /// Bytes that are decompressed to see what a block contains.
-pub(super) const MAX_PROBE_BYTES: usize = 1 << 20;
+pub(crate) const MAX_PROBE_BYTES: usize = 1 << 20;
 
 /// The readings that the first bytes announce, such as a compressed block or another protocol.
-pub(super) fn by_signature(bytes: &[u8]) -> Vec<Scored> {
+pub(crate) fn by_signature(bytes: &[u8]) -> Vec<Scored> {
     let mut found = Vec::new();
     let mut push = |reading, score| found.push(Scored { reading, score });
     let signature = || Score::of(SIGNATURE, "its signature");
     if bytes == [0; 4] {
-        push(Reading::EmptyFrame, Score::of(CONVINCING, "a size of 0"));
+        push(FrameType::EmptyFrame, Score::of(CONVINCING, "a size of 0"));
     }
     if let Some(name) = signatures::foreign(bytes) {
-        push(Reading::Foreign(name), signature());
+        push(FrameType::Foreign(name), signature());
     }
     let codec = signatures::codec(bytes);
     let content = decompressed(codec.unwrap_or(Codec::Snappy), bytes, MAX_PROBE_BYTES);
     match codec {
         Some(_) if Format::detect(&content).is_some() => {
-            push(Reading::Foreign("compressed packet capture"), signature());
+            push(FrameType::Foreign("compressed packet capture"), signature());
         }
-        Some(codec) => push(Reading::Compressed(codec), signature()),
+        Some(codec) => push(FrameType::Compressed(codec), signature()),
         None if Segment::starts_with_valid_batch(&content) => {
             let score = Score::of(SIGNATURE, VALID_CHECKSUM);
-            push(Reading::Compressed(Codec::Snappy), score);
+            push(FrameType::Compressed(Codec::Snappy), score);
         }
         None => {}
     }
@@ -42,10 +42,10 @@ pub(super) fn by_signature(bytes: &[u8]) -> Vec<Scored> {
 }
 
 /// The readings as a SASL token. `is_expected` says whether one with a size prefix is due.
-pub(super) fn as_token(bytes: &[u8], is_expected: bool) -> Vec<Scored> {
+pub(crate) fn as_token(bytes: &[u8], is_expected: bool) -> Vec<Scored> {
     let mut found = Vec::new();
     if let Some(score) = token_score(bytes) {
-        found.push(Scored { reading: Reading::SaslToken(Framing::Bare), score });
+        found.push(Scored { reading: FrameType::SaslToken(Framing::Bare), score });
     }
     let Some(([0, 0, _, _], token)) = bytes.split_first_chunk() else {
         return found;
@@ -55,7 +55,7 @@ pub(super) fn as_token(bytes: &[u8], is_expected: bool) -> Vec<Scored> {
         score.add_size_prefix(bytes, false);
         // A token with a wrong size must still be masked.
         score.bits = score.bits.max(CONVINCING + 1.0);
-        found.push(Scored { reading: Reading::SaslToken(Framing::Sized), score });
+        found.push(Scored { reading: FrameType::SaslToken(Framing::Sized), score });
     }
     found
 }

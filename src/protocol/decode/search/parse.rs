@@ -14,9 +14,9 @@ use crate::protocol::decode::costs::{self, COMMON, UNUSUAL};
 use crate::protocol::event::Role;
 use crate::protocol::schema::{FieldPlan, Quantity, TypePlan};
 
-/// One way to read the bytes, or their start.
+/// One way to read the bytes, or their start. The best become the readings of a message.
 #[derive(Clone)]
-pub(in crate::protocol::decode) struct Reading<'a> {
+pub(in crate::protocol::decode) struct Parse<'a> {
     pub input: &'a Input<'a>,
     pub layout: &'a Layout,
     /// The index of its start.
@@ -33,13 +33,13 @@ pub(in crate::protocol::decode) struct Reading<'a> {
     pub misalignment: Option<Misalignment>,
 }
 
-impl<'a> Reading<'a> {
+impl<'a> Parse<'a> {
     pub(super) fn new(
         input: &'a Input<'a>,
         layout: &'a Layout,
         steps: &[Step],
         last: StepId,
-    ) -> Reading<'a> {
+    ) -> Parse<'a> {
         let path = std::iter::successors(steps.get(last), |step| steps.get(step.parent?));
         let mut moves = Vec::from_iter(path.map(|step| step.made).filter(|made| made.slot != DONE));
         moves.reverse();
@@ -54,7 +54,7 @@ impl<'a> Reading<'a> {
             && moves.iter().all(Move::is_of_a_version);
         let fixed_cost = steps.get(origin).map_or(0.0, |first| first.cost);
         let misalignment = misalignment(layout, &moves);
-        let mut reading = Reading {
+        let mut reading = Parse {
             input,
             layout,
             origin,
@@ -137,12 +137,12 @@ impl<'a> Reading<'a> {
 
     /// The bits by which it is cheaper than `other`. If the two read many elements differently, the
     /// values count as if there were only a few.
-    pub(in crate::protocol::decode) fn lead_over(&self, other: &Reading<'_>) -> f64 {
+    pub(in crate::protocol::decode) fn lead_over(&self, other: &Parse<'_>) -> f64 {
         let lead = other.cost - self.cost;
         if !(self.is_whole() && other.is_whole()) {
             return lead;
         }
-        let differing = |one: &Reading<'_>, other: &Reading<'_>| {
+        let differing = |one: &Parse<'_>, other: &Parse<'_>| {
             let own = one.repeats.iter().filter(|(habit, _)| !other.repeats.contains_key(habit));
             own.map(|(_, &n_repeats)| n_repeats).max().unwrap_or(0)
         };
@@ -152,7 +152,7 @@ impl<'a> Reading<'a> {
     }
 
     /// Whether `other` has the same moves.
-    pub(in crate::protocol::decode) fn is_same_as(&self, other: &Reading<'_>) -> bool {
+    pub(in crate::protocol::decode) fn is_same_as(&self, other: &Parse<'_>) -> bool {
         std::ptr::eq(self.layout, other.layout)
             && self.origin == other.origin
             && self.moves.iter().map(Move::key).eq(other.moves.iter().map(Move::key))
@@ -254,7 +254,7 @@ impl<'a> Reading<'a> {
 
     /// Whether a repair by this reading keeps every value that `other` finds, and adds no other
     /// values than defaults.
-    pub(in crate::protocol::decode) fn agrees_with(&self, other: &Reading<'_>) -> bool {
+    pub(in crate::protocol::decode) fn agrees_with(&self, other: &Parse<'_>) -> bool {
         let (own, others) = (self.values(), other.values());
         std::ptr::eq(self.layout, other.layout)
             && self.is_truncated() == other.is_truncated()
@@ -278,7 +278,7 @@ impl<'a> Reading<'a> {
     }
 
     /// The offset from which `other` reads the bytes otherwise.
-    pub(in crate::protocol::decode) fn divergence(&self, other: &Reading<'_>) -> usize {
+    pub(in crate::protocol::decode) fn divergence(&self, other: &Parse<'_>) -> usize {
         let mut pairs = self.moves.iter().zip(&other.moves);
         pairs
             .find(|(own, its)| own.key() != its.key())

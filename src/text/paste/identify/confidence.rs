@@ -2,9 +2,9 @@
 
 use super::{
     evidence::{CONVINCING, EXACT_MARGIN, PRECEDING_REQUEST, VALID_CHECKSUM},
+    frame_type::{FrameType, Scored},
     label::LABEL,
     raw_evidence::SIGNATURE,
-    reading::{Reading, Scored},
     verdict::{is_suggested, winner},
 };
 use crate::message::tree::Tree;
@@ -15,7 +15,7 @@ use crate::protocol::event::Role;
 const MIN_LEAD: f32 = 6.0;
 
 /// The other types that are about as likely as the winner or else closest to it, best first.
-pub(super) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
+pub(crate) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
     let is_first_of_type = |&(idx, found): &(usize, &Scored)| {
         ranking.iter().take(idx).all(|earlier| !earlier.reading.is_same_type(found.reading))
     };
@@ -26,7 +26,7 @@ pub(super) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
 }
 
 /// Whether the winner of `ranking` is a guess.
-pub(super) fn is_guess(ranking: &[Scored]) -> bool {
+pub(crate) fn is_guess(ranking: &[Scored]) -> bool {
     let Some(best @ Scored { reading, score }) = winner(ranking) else {
         return false;
     };
@@ -38,9 +38,9 @@ pub(super) fn is_guess(ranking: &[Scored]) -> bool {
     match reading {
         _ if is_suggested(best) => true,
         _ if score.is_settled || score.reasons.contains(&PRECEDING_REQUEST) => false,
-        Reading::Response { is_paired: false, .. }
-        | Reading::Structure(..)
-        | Reading::Content(_) => {
+        FrameType::Response { is_paired: false, .. }
+        | FrameType::Structure(..)
+        | FrameType::Content(_) => {
             let is_confirmed =
                 score.reasons.contains(&VALID_CHECKSUM) || score.reasons.contains(&LABEL);
             let needed = if score.has_error { SIGNATURE } else { CONVINCING + MIN_LEAD };
@@ -52,9 +52,9 @@ pub(super) fn is_guess(ranking: &[Scored]) -> bool {
 }
 
 /// Whether a request won `ranking` narrowly, and only thanks to the guess that `tree` has.
-pub(super) fn rests_on_guess(ranking: &[Scored], tree: &Tree) -> bool {
+pub(crate) fn rests_on_guess(ranking: &[Scored], tree: &Tree) -> bool {
     let is_narrow = |Scored { reading, score }: &Scored| {
-        matches!(reading, Reading::Request(_))
+        matches!(reading, FrameType::Request(_))
             && !score.is_settled
             && score.bits < CONVINCING + MIN_LEAD
     };
@@ -63,7 +63,7 @@ pub(super) fn rests_on_guess(ranking: &[Scored], tree: &Tree) -> bool {
 
 /// Whether a malformed Produce request, diagnosed as `tree`, has only a header to show for it. The
 /// zeros that name Produce also start a response with a low correlation id, and other protocols.
-pub(super) fn is_unsupported_produce(tree: &Tree) -> bool {
+pub(crate) fn is_unsupported_produce(tree: &Tree) -> bool {
     let names_data = |tree: &Tree| {
         tree.nodes().any(|id| match tree.node(id).map(|node| node.role) {
             Some(Role::TopicName) => tree.text_or_bytes(id).is_some_and(|name| !name.is_empty()),

@@ -12,25 +12,25 @@ use crate::protocol::schema::ApiKey;
 use crate::protocol::wire::{BufferId, Span};
 
 /// The score from which a reading is shown instead of "not recognised as Kafka".
-pub(super) const CONVINCING: f32 = 24.0;
+pub(crate) const CONVINCING: f32 = 24.0;
 
 /// The score from which a reading is worth naming as an alternative.
-pub(super) const POSSIBLE: f32 = 10.0;
+pub(crate) const POSSIBLE: f32 = 10.0;
 
 /// By how much a reading that is truncated or malformed must beat one that explains every byte.
-pub(super) const EXACT_MARGIN: f32 = 16.0;
+pub(crate) const EXACT_MARGIN: f32 = 16.0;
 
 /// The evidence that tells a layout from the many others that fit the same numbers.
-pub(super) const READABLE_STRINGS: &str = "readable strings";
+pub(crate) const READABLE_STRINGS: &str = "readable strings";
 
 /// The evidence that records are where the layout has them.
-pub(super) const VALID_CHECKSUM: &str = "a valid checksum";
+pub(crate) const VALID_CHECKSUM: &str = "a valid checksum";
 
 /// The evidence that a response has the type of the request before it.
-pub(super) const PRECEDING_REQUEST: &str = "the preceding request";
+pub(crate) const PRECEDING_REQUEST: &str = "the preceding request";
 
 /// The evidence that a diagnosis explains the errors of a reading.
-pub(super) const KNOWN_MISTAKE: &str = "a known encoding mistake";
+pub(crate) const KNOWN_MISTAKE: &str = "a known encoding mistake";
 
 /// Small numbers occur in all binary data. Beyond these totals they add only logarithmically.
 const MAX_NUMBER_BITS_EXACT: f32 = 40.0;
@@ -44,7 +44,7 @@ const TIMESTAMPS: std::ops::Range<i64> = 1_104_537_600_000..4_102_444_800_000;
 
 /// The evidence for one reading.
 #[derive(Clone, Debug)]
-pub(super) struct Score {
+pub(crate) struct Score {
     pub bits: f32,
     pub coverage: Coverage,
     /// Whether there is an error that the layout does not show, such as a wrong size or checksum.
@@ -57,7 +57,7 @@ pub(super) struct Score {
 
 impl Score {
     /// A score for a reading that has nothing to decode, such as a file signature.
-    pub(super) fn of(bits: f32, reason: &'static str) -> Score {
+    pub(crate) fn of(bits: f32, reason: &'static str) -> Score {
         Score {
             bits,
             coverage: Coverage::Exact,
@@ -68,7 +68,7 @@ impl Score {
     }
 
     /// How well the reading matches. It is exact only if it covers every byte without an error.
-    pub(super) fn fit(&self) -> Coverage {
+    pub(crate) fn fit(&self) -> Coverage {
         match self.coverage {
             Coverage::Exact if self.has_error => Coverage::Malformed,
             coverage => coverage,
@@ -76,7 +76,7 @@ impl Score {
     }
 
     /// Adds evidence. `reason` is recorded if the evidence is in favour.
-    pub(super) fn add(&mut self, bits: f32, reason: &'static str) {
+    pub(crate) fn add(&mut self, bits: f32, reason: &'static str) {
         self.bits += bits;
         if bits > 0.0 && !self.reasons.contains(&reason) {
             self.reasons.push(reason);
@@ -84,7 +84,7 @@ impl Score {
     }
 
     /// Adds the evidence of reading the first four of `bytes` as a size prefix.
-    pub(super) fn add_size_prefix(&mut self, bytes: &[u8], has_trailing_bytes: bool) {
+    pub(crate) fn add_size_prefix(&mut self, bytes: &[u8], has_trailing_bytes: bool) {
         let Some((size, rest)) = bytes.split_first_chunk() else {
             return;
         };
@@ -107,7 +107,7 @@ impl Score {
 }
 
 /// A sink that adds up the evidence in the values of a decode.
-pub(super) struct Evidence<'a> {
+pub(crate) struct Evidence<'a> {
     bytes: &'a [u8],
     /// Values that end after this offset are not counted.
     end: usize,
@@ -123,7 +123,7 @@ pub(super) struct Evidence<'a> {
 }
 
 impl<'a> Evidence<'a> {
-    pub(super) fn new(bytes: &'a [u8], end: usize, api: Option<ApiKey>) -> Evidence<'a> {
+    pub(crate) fn new(bytes: &'a [u8], end: usize, api: Option<ApiKey>) -> Evidence<'a> {
         Evidence {
             bytes,
             end,
@@ -143,7 +143,7 @@ impl<'a> Evidence<'a> {
     }
 
     /// The score of the values and of the share of the bytes that they cover.
-    pub(super) fn finish(mut self, coverage: Coverage) -> Score {
+    pub(crate) fn finish(mut self, coverage: Coverage) -> Score {
         let unexplained = self.bytes.len().saturating_sub(self.end);
         let (bits, max_number_bits) = match coverage {
             Coverage::Exact => (12.0, MAX_NUMBER_BITS_EXACT),
@@ -220,18 +220,18 @@ impl<'a> Evidence<'a> {
 }
 
 /// Whether `byte` can occur in text.
-pub(super) fn is_text(byte: &u8) -> bool {
+pub(crate) fn is_text(byte: &u8) -> bool {
     *byte >= b' ' || byte.is_ascii_whitespace()
 }
 
 /// The evidence in the leading zeros of a number of `len` bytes.
-pub(super) fn small_number_bits(number: i64, len: usize) -> f32 {
+pub(crate) fn small_number_bits(number: i64, len: usize) -> f32 {
     let n_significant = 8 - number.leading_zeros() as usize / 8;
     2.0 * len.saturating_sub(n_significant).min(3) as f32
 }
 
 /// The evidence in a length prefix followed by `text`.
-pub(super) fn string_bits(text: &[u8], prefix: Prefix) -> f32 {
+pub(crate) fn string_bits(text: &[u8], prefix: Prefix) -> f32 {
     let is_readable = std::str::from_utf8(text).is_ok_and(|text| !text.contains(char::is_control));
     if text.is_empty() || !is_readable {
         return 0.0;

@@ -4,14 +4,13 @@ use serde::Serialize;
 
 use super::{
     evidence::{CONVINCING, KNOWN_MISTAKE, POSSIBLE},
+    frame_type::{FrameType, Scored},
     raw_evidence::{KNOWN_VERSION, int32},
-    reading::{Reading, Scored},
-    signatures::Printable,
-    standalone::RECORD_VALUE,
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::{Confidence, Coverage};
 use crate::protocol::wire::{BufferId, Cursor};
+use crate::text::paste::{signatures::Printable, standalone::RECORD_VALUE};
 use crate::traffic::capture::with_article;
 
 /// How far below the winner an alternative may score and still be named.
@@ -59,16 +58,16 @@ pub(crate) struct Alternative {
 
 impl Verdict {
     /// Summarises `ranking`, which is sorted best first.
-    pub(super) fn new(ranking: &[Scored]) -> Verdict {
+    pub(crate) fn new(ranking: &[Scored]) -> Verdict {
         let winner = winner(ranking);
         let best = ranking.first().map_or(0.0, |best| best.score.bits);
         let floor = match winner.map(|winner| winner.reading) {
             // Four zeros are little evidence for anything.
-            Some(Reading::EmptyFrame) => POSSIBLE,
+            Some(FrameType::EmptyFrame) => POSSIBLE,
             _ => POSSIBLE.max(best - CLOSE),
         };
         let is_doubtful = winner.is_some_and(|Scored { reading, score }| {
-            matches!(reading, Reading::Request(_)) && !score.reasons.contains(&KNOWN_VERSION)
+            matches!(reading, FrameType::Request(_)) && !score.reasons.contains(&KNOWN_VERSION)
         });
         let close = ranking.iter().filter(|Scored { reading, score }| {
             let is_exact_layout = reading.version().is_some() && score.coverage == Coverage::Exact;
@@ -91,7 +90,7 @@ impl Verdict {
         let chosen = winner.and_then(|_| described.next());
         let alternatives = described.by_ref().take(MAX_ALTERNATIVES).collect();
         Verdict {
-            recognised: winner.is_some_and(|found| !matches!(found.reading, Reading::Foreign(_))),
+            recognised: winner.is_some_and(|found| !matches!(found.reading, FrameType::Foreign(_))),
             confidence: if winner.is_some() { Confidence::High } else { Confidence::Low }.name(),
             chosen,
             alternatives,
@@ -102,7 +101,7 @@ impl Verdict {
     }
 
     /// Collects the readable text of `tree`.
-    pub(super) fn add_strings(&mut self, tree: &Tree) {
+    pub(crate) fn add_strings(&mut self, tree: &Tree) {
         let bytes = public_bytes(tree);
         let runs = bytes.split(|byte| !matches!(byte, b' '..=b'~'));
         let runs = runs.map(<[u8]>::trim_ascii).filter(|run| {
@@ -117,30 +116,35 @@ impl Verdict {
     }
 
     /// The notes for the item `tree`, which was decoded as `reading`.
-    pub(super) fn hints(&self, reading: Option<Reading>, tree: &Tree, advice: &str) -> Vec<String> {
+    pub(crate) fn hints(
+        &self,
+        reading: Option<FrameType>,
+        tree: &Tree,
+        advice: &str,
+    ) -> Vec<String> {
         let Some((chosen, reading)) = self.chosen.as_ref().zip(reading) else {
             return self.unrecognised_hints(tree, advice);
         };
         let what = &chosen.what;
         let mut hint = match reading {
             // The tree already shows the header that identifies it.
-            Reading::Request(_) if self.alternatives.is_empty() => return Vec::new(),
-            Reading::Response { api, is_paired: true, .. } => paired_response(api),
+            FrameType::Request(_) if self.alternatives.is_empty() => return Vec::new(),
+            FrameType::Response { api, is_paired: true, .. } => paired_response(api),
             _ if self.is_lone_response => format!(
                 "the type is a guess: decoded as {what}{}; paste its request before it to be sure",
                 flags(chosen)
             ),
-            Reading::Foreign(_) => {
+            FrameType::Foreign(_) => {
                 format!("not recognised as Kafka: the signature is that of {}", with_article(what))
             }
-            Reading::EmptyFrame => format!("these bytes are {what}"),
-            Reading::Compressed(_) if !self.recognised => format!(
+            FrameType::EmptyFrame => format!("these bytes are {what}"),
+            FrameType::Compressed(_) if !self.recognised => format!(
                 "not recognised as Kafka: {what} whose content is not record batches or a message set"
             ),
             _ => {
                 let fit = match (reading, chosen.fit) {
-                    (Reading::Compressed(_) | Reading::RegistryValue { .. }, _)
-                    | (Reading::SaslToken(_), _) => "",
+                    (FrameType::Compressed(_) | FrameType::RegistryValue { .. }, _)
+                    | (FrameType::SaslToken(_), _) => "",
                     (_, "exact") => ", which matches exactly",
                     (_, "truncated") => ", which matches until the bytes end",
                     _ => ", which matches in part",
@@ -163,7 +167,7 @@ impl Verdict {
     }
 
     /// Names the best readings of bytes of which only a part was decoded.
-    pub(super) fn closest_hint(&self) -> Option<String> {
+    pub(crate) fn closest_hint(&self) -> Option<String> {
         let closest = match &self.chosen {
             Some(chosen) => chosen.what.clone() + &flags(chosen),
             None if self.alternatives.is_empty() => return None,
@@ -223,21 +227,21 @@ impl Verdict {
 }
 
 /// The best reading, if it is convincing.
-pub(super) fn winner(ranking: &[Scored]) -> Option<&Scored> {
+pub(crate) fn winner(ranking: &[Scored]) -> Option<&Scored> {
     ranking.first().filter(|best| best.score.bits >= CONVINCING)
 }
 
 /// Whether the search has suggested this reading.
-pub(super) fn is_suggested(found: &Scored) -> bool {
-    matches!(found.reading, Reading::Response { .. })
+pub(crate) fn is_suggested(found: &Scored) -> bool {
+    matches!(found.reading, FrameType::Response { .. })
         && found.score.reasons.contains(&KNOWN_MISTAKE)
 }
 
-pub(super) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
+pub(crate) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
     format!("decoded as the response to the earlier {api} request with the same correlation id")
 }
 
-pub(super) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
+pub(crate) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
     let Scored { reading, score } = scored;
     let ties = ranking.iter().filter(|other| {
         other.reading.is_same_type(*reading)

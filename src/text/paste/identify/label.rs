@@ -1,19 +1,19 @@
 //! What the text before pasted bytes, such as `Metadata response:`, and the notes beside them say
 //! about their type.
 
-use super::{evidence::Score, reading::Reading};
+use super::{evidence::Score, frame_type::FrameType};
 use crate::protocol::decode::Framing;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::text::hextext::Note;
 
 /// The evidence of a label that agrees with a reading.
-pub(super) const LABEL: &str = "the label";
+pub(crate) const LABEL: &str = "the label";
 
 /// A longer label is a sentence or a log line, which may mention any message.
 const MAX_TITLE_WORDS: usize = 8;
 
 /// The text before a run of bytes.
-pub(super) struct Label {
+pub(crate) struct Label {
     /// In lower case, without separators.
     text: String,
     pub direction: Option<Direction>,
@@ -25,7 +25,7 @@ pub(super) struct Label {
 }
 
 impl Label {
-    pub(super) fn new(text: &str) -> Label {
+    pub(crate) fn new(text: &str) -> Label {
         let mut text = text.to_ascii_lowercase();
         let version = named_version(&text);
         let words = text.split(|c: char| !c.is_ascii_alphanumeric());
@@ -47,8 +47,8 @@ impl Label {
     }
 
     /// Whether `reading` is a response of the labelled API, and of the labelled version if any.
-    pub(super) fn states(&self, reading: Reading) -> bool {
-        let Reading::Response { api, version, .. } = reading else {
+    pub(crate) fn states(&self, reading: FrameType) -> bool {
+        let FrameType::Response { api, version, .. } = reading else {
             return false;
         };
         self.direction != Some(Direction::Request)
@@ -57,7 +57,7 @@ impl Label {
     }
 
     /// Adds the evidence for a reading of this direction, type name and version.
-    pub(super) fn add_evidence(
+    pub(crate) fn add_evidence(
         &self,
         score: &mut Score,
         direction: Option<Direction>,
@@ -74,7 +74,7 @@ impl Label {
 }
 
 /// The direction that `text` names, unless it names both.
-pub(super) fn named_direction(text: &str) -> Option<Direction> {
+pub(crate) fn named_direction(text: &str) -> Option<Direction> {
     let text = text.to_ascii_lowercase();
     match (text.contains("request"), text.contains("response")) {
         (true, false) => Some(Direction::Request),
@@ -102,7 +102,7 @@ fn named_version(text: &str) -> Option<i16> {
 
 /// The framing of the response at offset `start`, if `notes` name its header: a correlation id that
 /// comes first, or directly after the size. A request has its API key there.
-pub(super) fn noted_response(notes: &[Note], start: usize) -> Option<Framing<'static>> {
+pub(crate) fn noted_response(notes: &[Note], start: usize) -> Option<Framing<'static>> {
     let is_named = |at: usize, names: &[&str]| {
         let first = notes.partition_point(|note| note.at < at);
         let here = notes.iter().skip(first).take_while(|note| note.at == at);

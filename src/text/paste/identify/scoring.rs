@@ -8,11 +8,11 @@ use super::{
         CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, PRECEDING_REQUEST, READABLE_STRINGS,
         Score, is_text, small_number_bits,
     },
+    frame_type::{FrameType, Scored},
     label::{LABEL, Label},
     raw_evidence::{
         KNOWN_VERSION, add_request_header, header_offset, int16, int32, is_size_prefixed,
     },
-    reading::{Reading, Scored},
     record_evidence::{records_score, value_score},
     self_evident::{as_token, by_signature},
     settle::{Facts, Surroundings, has_size},
@@ -46,7 +46,7 @@ const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
 };
 
 /// Returns the readings of `bytes`, best first. A request is always among them.
-pub(super) fn rank_readings(
+pub(crate) fn rank_readings(
     catalogue: &'static Catalogue,
     bytes: &[u8],
     surroundings: Surroundings<'_>,
@@ -62,7 +62,7 @@ pub(super) fn rank_readings(
         found: [by_signature(bytes), as_token(bytes, surroundings.has_raw_tokens)].concat(),
     };
     if let Some(score) = records_score(bytes) {
-        ranking.push(Reading::Records, score);
+        ranking.push(FrameType::Records, score);
     }
     if let Some((reading, score)) = value_score(bytes) {
         ranking.push(reading, score);
@@ -98,7 +98,7 @@ struct Ranking<'a> {
 }
 
 impl Ranking<'_> {
-    fn push(&mut self, reading: Reading, score: Score) {
+    fn push(&mut self, reading: FrameType, score: Score) {
         self.found.push(Scored { reading, score });
     }
 
@@ -127,7 +127,7 @@ impl Ranking<'_> {
         };
         // The name gives the layout and the size gives its extent, so neither is a guess.
         let is_named_frame = is_named && framing == Framing::Sized && is_size_prefixed(self.bytes);
-        let reading = Reading::Response { api, version, framing, is_paired };
+        let reading = FrameType::Response { api, version, framing, is_paired };
         let is_stated = self.label.version.is_some() && self.label.states(reading);
         let Some(matched) = matched.or(is_paired.then_some(UNKNOWN_LAYOUT)).filter(|&matched| {
             is_paired || is_named_frame || is_stated || is_worth_scoring(matched, Some(api))
@@ -182,14 +182,14 @@ impl Ranking<'_> {
 
     /// Whether the request of a response to `api` rules out the `rival` reading, however well that
     /// fits. Only where the correlation id starts is open to doubt, unless the size prefix is right.
-    fn is_overruled(&self, rival: Reading, api: ApiKey, framing: Framing<'_>) -> bool {
+    fn is_overruled(&self, rival: FrameType, api: ApiKey, framing: Framing<'_>) -> bool {
         let is_awaited = self.surroundings.is_awaited;
         match rival {
-            Reading::Response { api: other, framing: same, .. } if same == framing => {
+            FrameType::Response { api: other, framing: same, .. } if same == framing => {
                 is_awaited || other == api
             }
             // A token must stay masked.
-            Reading::SaslToken(_) => false,
+            FrameType::SaslToken(_) => false,
             _ => is_awaited && framing == Framing::Sized && is_size_prefixed(self.bytes),
         }
     }
@@ -222,7 +222,7 @@ impl Ranking<'_> {
                 }
                 let name = api.and_then(ApiKey::name).unwrap_or(name);
                 self.label.add_evidence(&mut score, direction, Some(name), plan.version);
-                self.push(Reading::Structure(plan, lead), score);
+                self.push(FrameType::Structure(plan, lead), score);
             }
         }
     }
@@ -244,7 +244,7 @@ impl Ranking<'_> {
             content(name, format, self.bytes, &mut DynSink(&mut evidence));
             let mut score = evidence.finish(Coverage::Exact);
             score.add(bits, "a known record type");
-            self.push(Reading::Content(name), score);
+            self.push(FrameType::Content(name), score);
         }
     }
 
@@ -282,7 +282,7 @@ impl Ranking<'_> {
             && response >= CONVINCING.max(score.bits - EXACT_MARGIN)
         {
             score.bits = score.bits.min(response - 1.0);
-            return self.push(Reading::Request(framing), score);
+            return self.push(FrameType::Request(framing), score);
         }
 
         // A diagnosis makes the request convincing, and more so with a known key after a size.
@@ -312,7 +312,7 @@ impl Ranking<'_> {
                 score.add(diagnosed - score.bits, KNOWN_MISTAKE);
             }
         }
-        self.push(Reading::Request(framing), score);
+        self.push(FrameType::Request(framing), score);
     }
 
     /// Ranks a convincing exact reading above the inexact ones that are not much better.
@@ -327,7 +327,7 @@ impl Ranking<'_> {
         for Scored { reading, score } in &mut self.found {
             // Any run of zeros is the header of Produce version 0, so that does not excuse an error.
             let is_unnamed =
-                matches!(reading, Reading::Request(_)) && !score.reasons.contains(&KNOWN_VERSION);
+                matches!(reading, FrameType::Request(_)) && !score.reasons.contains(&KNOWN_VERSION);
             let is_inexact = score.coverage != Coverage::Exact || is_unnamed && score.has_error;
             if is_inexact && score.bits < exact + EXACT_MARGIN {
                 score.bits = score.bits.min(exact - 1.0);
@@ -338,7 +338,7 @@ impl Ranking<'_> {
     /// Ranks a convincing layout without an error above the equally plausible ones with an error.
     fn prefer_valid(&mut self) {
         let is_layout =
-            |reading: &Reading| reading.version().is_some() || reading.message().is_some();
+            |reading: &FrameType| reading.version().is_some() || reading.message().is_some();
         let valid = self
             .best(|Scored { reading, score }| is_layout(reading) && score.fit() == Coverage::Exact);
         let Some(valid) = valid.filter(|&bits| bits >= CONVINCING) else {
@@ -356,12 +356,12 @@ impl Ranking<'_> {
     /// bytes. A SASL token is exempt, because it must stay masked.
     fn prefer_noted(&mut self) {
         let noted = self.surroundings.noted_response;
-        let is_noted = |found: &Scored| matches!(found.reading, Reading::Response { framing, .. } if Some(framing) == noted);
+        let is_noted = |found: &Scored| matches!(found.reading, FrameType::Response { framing, .. } if Some(framing) == noted);
         let exact = self.best(|found| is_noted(found) && found.score.coverage == Coverage::Exact);
         let Some(exact) = exact.filter(|&bits| self.best(is_noted) == Some(bits)) else {
             return;
         };
-        let is_token = |found: &Scored| matches!(found.reading, Reading::SaslToken(_));
+        let is_token = |found: &Scored| matches!(found.reading, FrameType::SaslToken(_));
         if self.best(is_token).is_some_and(|bits| bits > exact) {
             return;
         }

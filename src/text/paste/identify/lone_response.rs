@@ -2,8 +2,8 @@
 
 use super::{
     evidence::{CONVINCING, KNOWN_MISTAKE, POSSIBLE, Score},
+    frame_type::{FrameType, Scored},
     raw_evidence::int32,
-    reading::{Reading, Scored},
     settle::has_size,
     verdict::winner,
 };
@@ -28,7 +28,7 @@ const MIN_LEAD: f64 = 10.0;
 const TIE: f64 = 4.0;
 
 /// Whether `bytes` start like a response: with a size, a correlation id and small numbers.
-pub(super) fn resembles_response(bytes: &[u8]) -> bool {
+pub(crate) fn resembles_response(bytes: &[u8]) -> bool {
     let zeros = bytes.iter().skip(8).take(LEADING_BYTES).filter(|&&byte| byte == 0);
     bytes.len() >= MIN_BYTES
         && has_size(bytes)
@@ -38,7 +38,7 @@ pub(super) fn resembles_response(bytes: &[u8]) -> bool {
 
 /// Replaces a `ranking` that has no winner, if the search explains the bytes as a response. The new
 /// one has a winner only if one API leads clearly.
-pub(super) fn guess_api(catalogue: &'static Catalogue, bytes: &[u8], ranking: &mut Vec<Scored>) {
+pub(crate) fn guess_api(catalogue: &'static Catalogue, bytes: &[u8], ranking: &mut Vec<Scored>) {
     let guesses = guess_response(catalogue, None, Framing::Sized, bytes);
     let Some(best) = guesses.first().filter(|best| best.gain >= POSSIBLE_GAIN) else {
         return;
@@ -52,7 +52,7 @@ pub(super) fn guess_api(catalogue: &'static Catalogue, bytes: &[u8], ranking: &m
 }
 
 /// Makes a response to `api` the winner of `ranking`, unless the bytes are known to be something else.
-pub(super) fn guess_version(
+pub(crate) fn guess_version(
     catalogue: &'static Catalogue,
     api: ApiKey,
     bytes: &[u8],
@@ -61,12 +61,13 @@ pub(super) fn guess_version(
 ) {
     // A SASL token is never read as another type, which would unmask it.
     let is_known =
-        |best: &Scored| best.score.is_settled || matches!(best.reading, Reading::SaslToken(_));
+        |best: &Scored| best.score.is_settled || matches!(best.reading, FrameType::SaslToken(_));
     if winner(ranking).is_some_and(is_known) {
         return;
     }
-    ranking
-        .retain(|found| matches!(found.reading, Reading::Response { api: its, .. } if its == api));
+    ranking.retain(
+        |found| matches!(found.reading, FrameType::Response { api: its, .. } if its == api),
+    );
     let best = ranking.first().filter(|best| best.score.bits >= POSSIBLE);
     if may_search && best.is_none_or(|best| best.score.coverage != Coverage::Exact) {
         let framing = match best.and_then(|best| best.reading.message()) {
@@ -90,7 +91,7 @@ fn scored(guesses: &[ResponseGuess], framing: Framing<'static>, best_bits: f32) 
     let scored = guesses.iter().map(|&ResponseGuess { api, version, gain }| {
         let bits = best_bits - (tied - gain).max(0.0) as f32;
         Scored {
-            reading: Reading::Response { api, version, framing, is_paired: false },
+            reading: FrameType::Response { api, version, framing, is_paired: false },
             score: Score { coverage: Coverage::Malformed, ..Score::of(bits, KNOWN_MISTAKE) },
         }
     });

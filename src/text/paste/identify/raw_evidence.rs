@@ -10,14 +10,14 @@ use crate::protocol::schema::{
 };
 
 /// The score of a signature, which outweighs a chance match but not a message with readable text.
-pub(super) const SIGNATURE: f32 = 48.0;
+pub(crate) const SIGNATURE: f32 = 48.0;
 
 /// The evidence without which a request may as well be anything else that matches.
-pub(super) const KNOWN_VERSION: &str = "a known version";
+pub(crate) const KNOWN_VERSION: &str = "a known version";
 
 /// Adds the evidence in a request header, which may be truncated or malformed. Returns whether it
 /// names a layout by more than the zeros of Produce.
-pub(super) fn add_request_header(catalogue: &Catalogue, content: &[u8], score: &mut Score) -> bool {
+pub(crate) fn add_request_header(catalogue: &Catalogue, content: &[u8], score: &mut Score) -> bool {
     let (Some(key), Some(version)) = (int16(content, 0), int16(content, 2)) else {
         return false;
     };
@@ -66,7 +66,7 @@ pub(super) fn add_request_header(catalogue: &Catalogue, content: &[u8], score: &
 }
 
 /// Scores `bytes` as a SASL token. Doubtful ones are accepted, because only a token is masked.
-pub(super) fn token_score(bytes: &[u8]) -> Option<Score> {
+pub(crate) fn token_score(bytes: &[u8]) -> Option<Score> {
     let is_token = match Token::of(bytes) {
         // Any bytes with two NULs have the syntax of PLAIN.
         Some(Token::Plain) => {
@@ -90,7 +90,7 @@ pub(super) fn token_score(bytes: &[u8]) -> Option<Score> {
 
 /// The offset of the first name that announces a credential, such as `ssl.key.password` or the
 /// `Authorization` header of HTTP.
-pub(super) fn first_credential(bytes: &[u8]) -> Option<usize> {
+pub(crate) fn first_credential(bytes: &[u8]) -> Option<usize> {
     let mut at = 0;
     for name in bytes.split(|byte| !byte.is_ascii_alphanumeric() && *byte != b'.') {
         if name.eq_ignore_ascii_case(b"authorization")
@@ -104,7 +104,7 @@ pub(super) fn first_credential(bytes: &[u8]) -> Option<usize> {
 }
 
 /// The evidence of the first two runs of text that follow their own zigzag-encoded length.
-pub(super) fn avro_string_bits(data: &[u8]) -> f32 {
+pub(crate) fn avro_string_bits(data: &[u8]) -> f32 {
     // Fixed-width integers are not Avro, and the records that may follow them have such strings too.
     let mut windows = data.windows(3);
     let end = windows.position(|bytes| matches!(bytes, [0, 0, 0] | [0xff, 0xff, _]));
@@ -121,21 +121,21 @@ pub(super) fn avro_string_bits(data: &[u8]) -> f32 {
 }
 
 /// Whether the first four bytes hold the length of the rest.
-pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
+pub(crate) fn is_size_prefixed(bytes: &[u8]) -> bool {
     bytes
         .split_first_chunk()
         .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
 }
 
 /// The offset of the header.
-pub(super) fn header_offset(framing: Framing<'_>) -> usize {
+pub(crate) fn header_offset(framing: Framing<'_>) -> usize {
     if framing == Framing::Bare { 0 } else { 4 }
 }
 
-pub(super) fn int16(bytes: &[u8], at: usize) -> Option<i16> {
+pub(crate) fn int16(bytes: &[u8], at: usize) -> Option<i16> {
     Some(i16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }
 
-pub(super) fn int32(bytes: &[u8], at: usize) -> Option<i32> {
+pub(crate) fn int32(bytes: &[u8], at: usize) -> Option<i32> {
     Some(i32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }

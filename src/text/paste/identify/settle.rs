@@ -5,9 +5,9 @@
 
 use super::{
     evidence::{CONVINCING, EXACT_MARGIN},
+    frame_type::{FrameType, Scored},
     label::Label,
     raw_evidence::{header_offset, int32, is_size_prefixed},
-    reading::{Reading, Scored},
 };
 use crate::protocol::decode::{
     Coverage, Framing, Repair, RequestHeader, Subject, diagnose, is_ambiguous_id,
@@ -23,7 +23,7 @@ const MIN_FRAME_BYTES: usize = 16;
 
 /// What the rest of the paste says about the bytes.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Surroundings<'a> {
+pub(crate) struct Surroundings<'a> {
     /// The framing under which the bytes come closest to a request.
     pub request_framing: Framing<'static>,
     /// The response to an earlier request whose correlation id the bytes have.
@@ -48,7 +48,7 @@ pub(super) struct Surroundings<'a> {
 
 impl Surroundings<'_> {
     /// Whether `bytes` are a whole frame that answers a pending request or has a complete header.
-    pub(super) fn identify(&self, catalogue: &Catalogue, bytes: &[u8]) -> bool {
+    pub(crate) fn identify(&self, catalogue: &Catalogue, bytes: &[u8]) -> bool {
         let header = || RequestHeader::read(catalogue, bytes.get(4..)?);
         is_size_prefixed(bytes)
             && match self.paired {
@@ -62,7 +62,7 @@ impl Surroundings<'_> {
 }
 
 /// What is known about a run of bytes, apart from how well it decodes.
-pub(super) struct Facts<'a> {
+pub(crate) struct Facts<'a> {
     pub catalogue: &'static Catalogue,
     pub bytes: &'a [u8],
     pub label: &'a Label,
@@ -71,30 +71,32 @@ pub(super) struct Facts<'a> {
 
 impl Facts<'_> {
     /// Whether `found` takes the size prefix or the header of a message for data.
-    pub(super) fn rule_out(&self, found: &Scored) -> bool {
+    pub(crate) fn rule_out(&self, found: &Scored) -> bool {
         let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
         match found.reading {
-            Reading::Structure(plan, _) => is_frame && plan.api().is_some(),
-            Reading::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
-            Reading::Records => is_frame || self.names_version_and_client(),
+            FrameType::Structure(plan, _) => is_frame && plan.api().is_some(),
+            FrameType::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
+            FrameType::Records => is_frame || self.names_version_and_client(),
             _ => false,
         }
     }
 
     /// Ranks the readings that the facts settle, if any, above the others.
-    pub(super) fn settle(&self, found: &mut [Scored]) {
+    pub(crate) fn settle(&self, found: &mut [Scored]) {
         let Some(leader) = best(found, |_| true) else {
             return;
         };
         let is_convincing = leader.score.bits >= CONVINCING;
         // A SASL token is never read as another type, which would unmask it.
-        if is_convincing && matches!(leader.reading, Reading::SaslToken(_)) {
+        if is_convincing && matches!(leader.reading, FrameType::SaslToken(_)) {
             return;
         }
         if self.answers_request() {
-            promote(found, |reading| matches!(reading, Reading::Response { is_paired: true, .. }));
+            promote(found, |reading| {
+                matches!(reading, FrameType::Response { is_paired: true, .. })
+            });
         } else if self.is_request(leader) {
-            promote(found, |reading| matches!(reading, Reading::Request(_)));
+            promote(found, |reading| matches!(reading, FrameType::Request(_)));
         } else if self.is_labelled_response(found, leader) {
             promote(found, |reading| self.label.states(reading));
         }
@@ -120,11 +122,11 @@ impl Facts<'_> {
         let Some(header) = self.header(framing) else {
             return false;
         };
-        if matches!(leader.reading, Reading::Request(_)) && leader.score.bits >= CONVINCING {
+        if matches!(leader.reading, FrameType::Request(_)) && leader.score.bits >= CONVINCING {
             return header.is_distinctive() || self.names_version_and_client();
         }
         // Small numbers also read as the header of Produce, so it takes a valid batch to confirm one.
-        if matches!(leader.reading, Reading::Request(_))
+        if matches!(leader.reading, FrameType::Request(_))
             && self.names_version_and_client()
             && !find_batches(self.bytes).is_empty()
         {
@@ -146,7 +148,7 @@ impl Facts<'_> {
             return false;
         };
         match leader.reading {
-            Reading::Response { is_paired: true, .. } => return false,
+            FrameType::Response { is_paired: true, .. } => return false,
             reading if reading.is_same_type(stated.reading) && is_valid(leader) => return true,
             // A label above several consecutive frames does not say which one it names.
             _ if !self.label.is_response_title || self.surroundings.is_in_stream => return false,
@@ -175,7 +177,7 @@ impl Facts<'_> {
 }
 
 /// Whether the bytes start with a size prefix that is correct or nearly so.
-pub(super) fn has_size(bytes: &[u8]) -> bool {
+pub(crate) fn has_size(bytes: &[u8]) -> bool {
     bytes.split_first_chunk().is_some_and(|(size, rest)| {
         let size = u32::from_be_bytes(*size) as usize;
         size >= 4 && size.abs_diff(rest.len()) <= MAX_SIZE_ERROR
@@ -187,13 +189,13 @@ fn is_valid(found: &Scored) -> bool {
 }
 
 /// The first of the included readings that have the highest score.
-fn best(found: &[Scored], is_included: impl Fn(Reading) -> bool) -> Option<&Scored> {
+fn best(found: &[Scored], is_included: impl Fn(FrameType) -> bool) -> Option<&Scored> {
     let included = found.iter().filter(|scored| is_included(scored.reading));
     included.min_by(|a, b| b.score.bits.total_cmp(&a.score.bits))
 }
 
 /// Makes the best of the settled readings the winner, and keeps their order.
-fn promote(found: &mut [Scored], is_settled: impl Fn(Reading) -> bool) {
+fn promote(found: &mut [Scored], is_settled: impl Fn(FrameType) -> bool) {
     let Some(own) = best(found, &is_settled).map(|scored| scored.score.bits) else {
         return;
     };
