@@ -241,7 +241,9 @@ fn recordings_lead_with_their_cause_or_else_the_outcome() {
         let (status, report) = check(name);
         assert!(report.starts_with(&format!("warning [{kind}]")), "{name}: {report}");
         assert_eq!((status, report.matches("warning [").count()), (1, 1), "{name}: {report}");
-        assert!(report.contains(fact) && !report.contains("no Kafka"), "{name}: {report}");
+        assert!(report.contains(fact), "{name}: {report}");
+        // Only there may a key log still show requests.
+        assert_eq!(report.contains("no Kafka"), name.contains("black-hole"), "{name}: {report}");
     }
 }
 
