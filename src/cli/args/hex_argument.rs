@@ -1,9 +1,11 @@
-//! Recognises hex digits that are given on the command line in place of a file name.
+//! Recognises bytes that are given on the command line in place of a file name.
 
 use std::{
     ffi::{OsStr, OsString},
     path::Path,
 };
+
+use crate::text::hextext::{self, Candidate, ParseOutcome};
 
 /// Fewer digits than this are taken as a file name, unless they are written as bytes.
 const MIN_PLAIN_DIGITS: usize = 16;
@@ -11,7 +13,7 @@ const MIN_PLAIN_DIGITS: usize = 16;
 /// The length of a size prefix.
 const MIN_DIGITS: usize = 8;
 
-/// The argument as text, if it is hex and no file has that name. A short number, date or word such
+/// The argument as text, if it is bytes and no file has that name. A short number, date or word such
 /// as `20241225` or `facade` is a missing file.
 pub(in crate::cli) fn text(argument: &Path) -> Option<&str> {
     let text = argument.to_str()?;
@@ -26,7 +28,20 @@ pub(in crate::cli) fn text(argument: &Path) -> Option<&str> {
         || words.iter().all(|word| word.len() == 2);
     let is_hex = words.iter().all(|word| word.bytes().all(|byte| byte.is_ascii_hexdigit()))
         && (n_digits >= MIN_PLAIN_DIGITS || is_written_as_bytes && n_digits >= MIN_DIGITS);
-    (is_hex && argument.symlink_metadata().is_err()).then_some(text)
+    // No file name ends like a list or a string. Base64 of a size starts with `AAA`.
+    let is_notation = (text.ends_with([']', '}', ')', '>', '\'', '"', '='])
+        || text.starts_with("\\0")
+        || text.starts_with("\\x")
+        || text.starts_with("AAA")
+            && text.bytes().all(|it| it.is_ascii_alphanumeric() || b"+/".contains(&it))
+        || text.starts_with("0,"))
+        && matches!(hextext::read(text.as_bytes()), ParseOutcome::Bytes(found) if found.iter().any(has_size_prefix));
+    ((is_hex || is_notation) && argument.symlink_metadata().is_err()).then_some(text)
+}
+
+/// Whether there are bytes enough for a size prefix, unlike in `capture[1]`.
+fn has_size_prefix(candidate: &Candidate) -> bool {
+    candidate.parts.iter().any(|part| 2 * part.bytes.len() >= MIN_DIGITS)
 }
 
 /// Joins `arguments` into one if together they are hex and the first is not a file.

@@ -34,7 +34,7 @@ pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outc
     let name = input::name(&values);
     let text = decode_text(&input::read(&values)?).with_context(|| name.clone())?;
     let mut has_input = false;
-    for line in Deserializer::from_str(&text).into_iter::<Json>() {
+    for line in Deserializer::from_str(&text).into_iter::<Json>().flat_map(each_message) {
         let json = line.with_context(|| format!("{name}: invalid JSON"))?;
         let mut note = |text: &str| output.note(&format!("{name}: {text}"));
         let bytes = encode_value(args, api, &json, &mut note).with_context(|| name.clone())?;
@@ -55,6 +55,20 @@ pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outc
     match has_input {
         true => Ok(Outcome::Success),
         false => Err(anyhow!("{name} is empty; expected JSON values")),
+    }
+}
+
+/// Splits an array of messages, such as `jq -s` writes. Any other value stays whole.
+fn each_message(value: serde_json::Result<Json>) -> Vec<serde_json::Result<Json>> {
+    let is_message = |json: &Json| {
+        json.get("api").or(json.get("api_key")).is_some()
+            || json.get("type").is_some_and(|it| it == "message")
+    };
+    match value {
+        Ok(Json::Array(values)) if values.iter().any(is_message) => {
+            values.into_iter().map(Ok).collect()
+        }
+        value => vec![value],
     }
 }
 

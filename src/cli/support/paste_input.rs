@@ -29,7 +29,7 @@ const MAX_TERMINAL_LINE: usize = 4095;
 pub(in crate::cli) type ItemHandler<'a> =
     dyn FnMut(PasteItem, &mut Output) -> anyhow::Result<()> + 'a;
 
-/// The hex digits that were given in place of `path`, or else the content of that input.
+/// The bytes that were written in place of `path`, or else the content of that input.
 pub(in crate::cli) fn content(path: &Path) -> anyhow::Result<Vec<u8>> {
     if let Some(text) = hex_argument::text(path) {
         return Ok(text.as_bytes().to_vec());
