@@ -34,6 +34,13 @@ impl RawPart {
         self.gaps.push((self.bytes.len(), len, at));
     }
 
+    /// Ends the part with a gap because its closing bracket is missing, unless it is complete.
+    pub(crate) fn mark_unclosed(&mut self, offset: usize) {
+        if !self.is_frame() && self.gaps.last().is_none_or(|gap| gap.0 < self.bytes.len()) {
+            self.push_gap(None, offset.saturating_sub(1));
+        }
+    }
+
     pub(crate) fn truncate(&mut self, len: usize) {
         self.bytes.truncate(len);
         self.offsets.truncate(len);

@@ -77,6 +77,7 @@ pub(super) fn explain(
             .filter(|next| next.role == NumberRole::Limit && next.place.line == number.place.line);
         let facts = [
             value_fact(catalogue, number, last_api),
+            limit.and_then(|limit| excess_fact(number, limit.value)),
             limit.and_then(|limit| limit_fact(limit.value)),
         ];
         explained.push(ExplainedNumber {
@@ -123,6 +124,13 @@ fn unknown_version_fact(
     let is_known = i16::try_from(version).is_ok_and(|version| definition.ever.contains(version));
     let name = api.name()?;
     (!is_known).then(|| format!("{name} has versions {}", definition.ever))
+}
+
+/// Misread bytes give a size of any magnitude, so one within twice the limit is real.
+fn excess_fact(number: &LogNumber, limit: i64) -> Option<String> {
+    let excess = number.value.checked_sub(limit).filter(|excess| (1..=limit).contains(excess))?;
+    let is_size = number.role == NumberRole::Size && guess_protocol(&number.bytes).is_none();
+    is_size.then(|| format!("it is only {excess} above the limit, so it is probably a real size"))
 }
 
 fn limit_fact(limit: i64) -> Option<String> {

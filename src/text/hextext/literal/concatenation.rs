@@ -28,16 +28,36 @@ pub(super) fn chains<'a>(scan: &'a Scan<'_>) -> impl Iterator<Item = &'a [String
     scan.strings.chunk_by(|left, right| link(scan, left, right) == Link::Same)
 }
 
-/// Like [`chains`], but also joins lists of characters: `'\x00', '\x04', 't'`, `[b'\0', b'\x12']`.
+/// Like [`chains`], but also joins across variables, and lists of characters such as `'\x00', 't'`.
 pub(super) fn chains_with_characters<'a>(
     scan: &'a Scan<'_>,
 ) -> impl Iterator<Item = &'a [StringLiteral]> {
     scan.strings.chunk_by(|left, right| {
         link(scan, left, right) == Link::Same
+            || has_variable_between(scan, left, right)
             || slice(&scan.code, left.end()..right.start).trim_ascii() == b","
                 && is_character(scan, left)
                 && is_character(scan, right)
     })
+}
+
+/// Whether a variable is appended between two strings: `+ topic +`, or `req << topic; req <<`.
+pub(super) fn has_variable_between(
+    scan: &Scan,
+    left: &StringLiteral,
+    right: &StringLiteral,
+) -> bool {
+    let text = slice(&scan.code, left.end()..right.start).trim_ascii();
+    if let [b'+', operand @ .., b'+'] = text {
+        return operand.iter().any(u8::is_ascii_alphabetic)
+            && !operand.iter().any(|b| b",;=".contains(b));
+    }
+    let statements = text.split(|byte| matches!(byte, b'\n' | b';')).map(<[u8]>::trim_ascii);
+    let mut statements = statements.filter(|it| !it.is_empty()).rev();
+    let append = statements.next().filter(|it| it.ends_with(b"<<") || it.ends_with(b"+="));
+    let mut earlier = statements.peekable();
+    append
+        .is_some_and(|append| earlier.peek().is_some() && earlier.all(|it| it.starts_with(append)))
 }
 
 /// Whether a string encodes exactly one byte.

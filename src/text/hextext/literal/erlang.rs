@@ -1,8 +1,8 @@
 //! Erlang and Elixir binaries: `<<0,0,0,18>>`, `<<-1:32/signed>>`, `<<3::16, "bar"::binary>>`.
 //!
 //! Each non-empty `<<...>>` is one part. Widths are never guessed: an integer without a size has 8
-//! bits. A variable becomes a gap of its declared size, and the trailing `...` that `inspect`
-//! prints is also a gap. A `<<` that is not followed by segments (a here-document or shift) is
+//! bits. A variable or an expression becomes a gap of its declared size, and so does the trailing
+//! `...` that `inspect` prints. A `<<` that is not followed by segments (a here-document or shift) is
 //! skipped.
 
 use std::ops::Range;
@@ -144,7 +144,7 @@ impl BinaryParser<'_> {
     /// Reads up to `>>`. Returns `None` if this is not a binary.
     fn segments(&mut self) -> Option<()> {
         // Segments must be separated by commas.
-        let mut is_separated = true;
+        let (mut is_separated, mut has_comma) = (true, false);
         loop {
             self.skip_space();
             match byte(&self.scan.code, self.at) {
@@ -153,11 +153,15 @@ impl BinaryParser<'_> {
                     return Some(());
                 }
                 b',' => {
-                    is_separated = true;
+                    (is_separated, has_comma) = (true, true);
                     self.at += 1;
                 }
                 // Keep the bytes read so far if the paste ends inside the binary.
-                0 if !self.bits.part.bytes.is_empty() => return Some(()),
+                // Without a comma, `<<` is rather Ruby's operator that appends.
+                0 if !self.bits.part.bytes.is_empty() && has_comma => {
+                    self.bits.part.mark_unclosed(self.at);
+                    return Some(());
+                }
                 // An ellipsis needs no preceding comma.
                 b'.' | b'[' | b'(' => self.segment()?,
                 _ if is_separated => {
@@ -288,6 +292,16 @@ impl BinaryParser<'_> {
                 self.at = inner.at;
                 read.map(|()| SegmentValue::Nested)
             }
+            b'(' => {
+                // An expression is not evaluated.
+                let mut depth = 0;
+                let len = code.iter().skip(self.at).take(MAX_EXPRESSION_LEN).position(|&it| {
+                    depth += i32::from(it == b'(') - i32::from(it == b')');
+                    depth == 0
+                })?;
+                self.at += len + 1;
+                Some(SegmentValue::Variable)
+            }
             b'-' | b'0'..=b'9' => self.number(),
             b'_' | b'a'..=b'z' | b'A'..=b'Z' => {
                 self.at = word_end(code, self.at);
@@ -399,6 +413,8 @@ impl BinaryParser<'_> {
         value
     }
 }
+
+const MAX_EXPRESSION_LEN: usize = 80;
 
 /// Maximum segment width in bits. No Kafka integer exceeds 128, and without a limit a hostile size
 /// could produce any number of zeros.

@@ -182,6 +182,13 @@ fn read(
     for bodies in values {
         let mut part = RawPart::default();
         for body in bodies {
+            let idx = scan.strings.partition_point(|string| string.body.start < body.start);
+            if let Some([left, right]) = scan.strings.get(idx.saturating_sub(1)..=idx)
+                && !part.bytes.is_empty()
+                && concatenation::has_variable_between(scan, left, right)
+            {
+                part.push_gap(None, left.end());
+            }
             let variables = interpolation::find(scan, body);
             let mut take = |piece: Range<usize>, part: &mut RawPart| {
                 let (count, wide) = unescape::append(scan, piece, rules, part)?;

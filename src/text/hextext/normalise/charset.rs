@@ -8,6 +8,9 @@ use crate::text::hextext::outcome::NotText;
 /// Minimum number of characters for UTF-16 without a byte order mark.
 const MIN_UTF16_CHARS: usize = 8;
 
+/// The control characters that a text of any length may have.
+const MAX_STRAYS: usize = 3;
+
 /// Decodes the input as text, or returns the byte that shows it to be binary.
 pub(super) fn decode(input: &[u8]) -> Result<String, NotText> {
     if let Some(source) = utf16(input) {
@@ -54,9 +57,11 @@ fn is_control(byte: u8) -> bool {
 fn binary_marker(input: &[u8]) -> Option<NotText> {
     let at = input.iter().position(|&byte| is_control(byte))?;
     let count = input.iter().filter(|&&byte| is_control(byte)).count();
-    // Tolerate a stray control character in a long log. A NUL never occurs in text, and a message
-    // without one is too short to matter.
-    let is_stray = count * 200 < input.len() && at >= 16 && !input.contains(&0);
+    // A log may print a few. A single line with a NUL is rather a PLAIN token.
+    let is_rare = count * 200 < input.len();
+    let has_lines = input.trim_ascii().contains(&b'\n');
+    let is_stray = at >= 16
+        && if has_lines { is_rare || count <= MAX_STRAYS } else { is_rare && !input.contains(&0) };
     let byte = input.get(at).copied()?;
     (!is_stray).then_some(NotText { at, byte })
 }

@@ -33,7 +33,10 @@ pub(crate) struct Substitution {
 impl NormalisedText {
     /// Decodes and normalises the input, or reports that it is binary.
     pub(crate) fn new(input: &[u8]) -> Result<NormalisedText, NotText> {
-        charset::decode(input).map(|source| NormalisedText::cleaned(normalise_line_ends(source)))
+        charset::decode(input).map(|source| {
+            // The scanners take a NUL for the end of the text.
+            NormalisedText::cleaned(normalise_line_ends(source.replace('\0', " ")))
+        })
     }
 
     /// The normalised text.

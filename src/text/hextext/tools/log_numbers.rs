@@ -103,6 +103,11 @@ fn number(
     // Part of a date, an address, a fraction.
     let previous = if negative { before(2) } else { before(1) };
     let after = (byte(code, range.end), byte(code, range.end + 1));
+    if (before(2), before(1)) == (b'.', b'.') && before(3).is_ascii_digit() {
+        // The end of a range, as in `(0..100000000)`.
+        let limit = std::str::from_utf8(slice(code, range.clone())).ok()?.parse().ok()?;
+        return Some((limit, NumberRole::Limit, Vec::new(), range.start));
+    }
     if previous.is_ascii_alphanumeric()
         || matches!(previous, b'.' | b'-' | b'/')
         || (matches!(after.0, b'.' | b':' | b'-' | b'/') && after.1.is_ascii_digit())

@@ -43,6 +43,9 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     while parser.at < scan.code.len() {
         parser.step();
     }
+    if parser.list.open.is_some() && parser.list.elements > 1 {
+        parser.list.part.mark_unclosed(parser.element_end);
+    }
     parser.flush();
     classify::choose(scan, parser.lists, found);
 }
