@@ -75,8 +75,6 @@ pub(super) const SAME_VERSION: f64 = 1.0;
 pub(super) const SAME_FAMILY: f64 = 3.5;
 /// A missing field after a missing field. The neighbour is known, but the cause may differ.
 pub(super) const NEXT_MISSING: f64 = 4.5;
-/// A deviation with a lower price repeats an earlier cause.
-pub(super) const MIN_CAUSE: f64 = 5.0;
 /// Deducted for a further field of other versions: such an encoder ignores versions altogether.
 pub(super) const MIXED_VERSIONS: f64 = 4.0;
 /// Deducted if the whole message has another version's layout, which chance rarely gives.
@@ -136,11 +134,12 @@ pub(super) const CUT_BATCH: f64 = 6.0;
 /// The factor on the cost of unexplained bytes if a reading discards them. It is that of a number, so
 /// that discarding is never cheaper than reading.
 pub(super) const DISCARDED_SHARE: f64 = PER_BIT;
-/// The share of their opaque cost that bytes keep: as a float or as valid group metadata, as a
-/// batch with a wrong CRC or a tagged field of another version, and as the start of a batch. The
-/// more of their structure is checked, the less they cost.
+/// A float or valid group metadata costs this fraction of what the same bytes cost as opaque data.
+/// The more of their structure is checked, the less they cost.
 pub(super) const PARSED_SHARE: f64 = 0.5;
+/// The same for a batch with a wrong CRC, or a tagged field of another version.
 pub(super) const FRAMED_SHARE: f64 = 0.7;
+/// The same for the start of a batch.
 pub(super) const STARTED_SHARE: f64 = 0.9;
 
 // The cost of a value after earlier ones: the elements of an array resemble each other.

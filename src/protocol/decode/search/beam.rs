@@ -7,7 +7,7 @@
 
 use super::{
     Budget, Effort, Start,
-    deviation::{Deviation, Offer},
+    deviation::{Class, Deviation, Offer},
     frontier::{Candidate, Frontier},
     history::History,
     layout::{DONE, Layout, SlotKind},
@@ -232,7 +232,7 @@ impl Policy for Prospects {
         }
     }
 
-    fn affords(&self, offer: Option<&Offer>, price: f64) -> bool {
+    fn affords(&self, offer: Option<(&Offer, Class)>, price: f64) -> bool {
         let window = if price < COMMON / 2.0 { WINDOW } else { costs::DEVIATION_WINDOW };
         offer.is_none() || self.lag + price <= window
     }

@@ -63,6 +63,17 @@ pub(in crate::protocol::decode) enum Family {
     Alone,
 }
 
+/// How a deviation relates to the earlier ones of its reading.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::protocol::decode) enum Class {
+    /// An earlier deviation, or the size prefix, has the same cause.
+    Consequence,
+    /// A missing field after a missing field: a mistake of its own, at a place that is already known.
+    Mistake,
+    /// Nothing before it explains it.
+    Cause,
+}
+
 /// A deviation that a slot may have.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Offer {

@@ -7,7 +7,7 @@ use std::{cmp::Reverse, collections::BinaryHeap};
 
 use super::{
     Budget, Start,
-    deviation::{Deviation, Family, Offer},
+    deviation::{Class, Deviation, Family, Offer},
     history::History,
     layout::{DONE, Layout},
     parse::{Parse, dilution},
@@ -105,12 +105,12 @@ impl Policy for OneMistake<'_> {
         }
     }
 
-    fn affords(&self, offer: Option<&Offer>, price: f64) -> bool {
-        let Some(offer) = offer else {
+    fn affords(&self, offer: Option<(&Offer, Class)>, price: f64) -> bool {
+        let Some((offer, class)) = offer else {
             return price == 0.0;
         };
         !self.step.has_deviated()
-            || price < costs::MIN_CAUSE
+            || class != Class::Cause
             || offer.family == Family::Version && self.step.is_of_versions
     }
 }

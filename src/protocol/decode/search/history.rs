@@ -3,7 +3,7 @@
 
 use super::{
     anchors::is_identity,
-    deviation::{Deviation, Family, Offer},
+    deviation::{Class, Deviation, Family, Offer},
     elements::is_shifted,
     layout::{DONE, Layout, Part, Slot, SlotKind},
     step::{Datum, Displacement, Move, Nesting, Step, broker_bit, versions_with},
@@ -132,16 +132,16 @@ impl<'a> History<'a> {
         self.due().is_none().then(|| self.inconsistency(None))
     }
 
-    /// The price of `offer`; `None` if it cannot follow.
-    pub(super) fn price(&self, offer: &Offer) -> Option<f64> {
+    /// The price and class of `offer`; `None` if it cannot follow.
+    pub(super) fn price(&self, offer: &Offer) -> Option<(f64, Class)> {
         let (deviation, last) = (offer.deviation, &self.step.made);
         if let Some(due) = self.due() {
-            return (deviation == due).then_some(0.0);
+            return (deviation == due).then_some((0.0, Class::Consequence));
         }
         match (deviation, self.step.displaced) {
             (Deviation::Displaced(id), Some(Displacement { slot, is_read: false })) => {
-                return (id == slot)
-                    .then(|| if self.is_habit(deviation) { 0.0 } else { costs::OTHER_PLACE });
+                let price = if self.is_habit(deviation) { 0.0 } else { costs::OTHER_PLACE };
+                return (id == slot).then_some((price, Class::Consequence));
             }
             // Slots are numbered from the end, so this field has been read already.
             (Deviation::Displaced(id), None) if id > last.next => return None,
@@ -155,23 +155,37 @@ impl<'a> History<'a> {
         }
         if self.is_habit(deviation) {
             let is_vague = matches!(deviation, Deviation::Miscount | Deviation::Unexpected(0));
-            return Some(if self.is_other_version && offer.family == Family::Version {
+            let price = if self.is_other_version && offer.family == Family::Version {
                 0.0
             } else if is_vague {
                 costs::SAME_FAMILY
             } else {
                 costs::SAME_SLOT
-            });
+            };
+            return Some((price, Class::Consequence));
         }
-        Some(offer.price.min(self.related_price(offer)) + self.inconsistency(Some(deviation)))
+        let (related, class) = self.related_price(offer);
+        let inconsistency = self.inconsistency(Some(deviation));
+        let class = match deviation {
+            _ if self.is_of_other_version(offer) => Class::Consequence,
+            _ if inconsistency > 0.0 => Class::Cause,
+            // The move decides whether the size prefix accounts for the end of the message.
+            Deviation::Truncated => Class::Consequence,
+            _ if matches!(self.slot.kind, SlotKind::End) => Class::Consequence,
+            _ => class,
+        };
+        Some((offer.price.min(related) + inconsistency, class))
     }
 
     /// What is deducted from the `price` of `offer` while the deviations make up another version.
     pub(super) fn rebate(&self, offer: &Offer, price: f64) -> f64 {
-        let is_same_version = matches!(offer.family, Family::Version | Family::Flexibility)
+        if self.is_of_other_version(offer) { (price - costs::SAME_VERSION).max(0.0) } else { 0.0 }
+    }
+
+    fn is_of_other_version(&self, offer: &Offer) -> bool {
+        matches!(offer.family, Family::Version | Family::Flexibility)
             && self.is_other_version
-            && self.keeps_version(Some(offer.deviation));
-        if is_same_version { (price - costs::SAME_VERSION).max(0.0) } else { 0.0 }
+            && self.keeps_version(Some(offer.deviation))
     }
 
     fn keeps_version(&self, deviation: Option<Deviation>) -> bool {
@@ -189,8 +203,8 @@ impl<'a> History<'a> {
         }
     }
 
-    /// The price of `offer` as a result of the cause of an earlier deviation.
-    fn related_price(&self, offer: &Offer) -> f64 {
+    /// The price and class of `offer` as a result of the cause of an earlier deviation.
+    fn related_price(&self, offer: &Offer) -> (f64, Class) {
         let (deviation, family) = (Some(offer.deviation), offer.family);
         let is_run = offer.deviation == Deviation::Missing && self.step.follows_missing;
         let is_related = |habit: &Move| {
@@ -210,12 +224,12 @@ impl<'a> History<'a> {
             }
         };
         match family {
-            _ if is_run && self.is_at_end => costs::SAME_SLOT,
-            _ if is_run => costs::NEXT_MISSING,
-            _ if !self.habits.iter().any(is_related) => f64::INFINITY,
-            Family::Version => offer.price - costs::MIXED_VERSIONS,
-            Family::LittleEndian => costs::SAME_VERSION,
-            _ => costs::SAME_FAMILY,
+            _ if is_run && self.is_at_end => (costs::SAME_SLOT, Class::Consequence),
+            _ if is_run => (costs::NEXT_MISSING, Class::Mistake),
+            _ if !self.habits.iter().any(is_related) => (f64::INFINITY, Class::Cause),
+            Family::Version => (offer.price - costs::MIXED_VERSIONS, Class::Cause),
+            Family::LittleEndian => (costs::SAME_VERSION, Class::Consequence),
+            _ => (costs::SAME_FAMILY, Class::Consequence),
         }
     }
 
@@ -278,6 +292,9 @@ impl<'a> History<'a> {
             } else {
                 costs::SAME_LARGE_NUMBER
             });
+        }
+        if self.recalls_id(made) {
+            return made.bits.min(costs::RECENT_NUMBER);
         }
         let is_integer =
             self.slot.is_leaf() && self.slot.plan().is_some_and(|plan| !plan.has_length());
@@ -354,6 +371,17 @@ impl<'a> History<'a> {
             && self.slot.is_member()
             && self.slot.plan().is_some_and(is_attribute)
             && !made.is_absurd
+    }
+
+    /// Whether `made` reads a member id that another field has given. A leader lists its own.
+    fn recalls_id(&self, made: &Move) -> bool {
+        let text = |made: &Move| match made.datum {
+            Some(Datum::Bytes(start, end)) => Some(self.input.slice(start, end)),
+            _ => None,
+        };
+        self.slot.plan().is_some_and(|plan| plan.node.name == "MemberId")
+            && text(made).is_some()
+            && self.recent(|it| it.slot != made.slot && text(it) == text(made)).is_some()
     }
 
     /// Whether the slot refers to a broker, and the message has listed brokers without this `id`.

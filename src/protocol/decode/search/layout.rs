@@ -53,7 +53,8 @@ pub(in crate::protocol::decode) struct Slot {
     pub(super) versions: VersionSet,
     /// Whether some versions have it and others do not.
     pub is_versioned: bool,
-    /// The number of versions to the nearest one that differs in it.
+    /// How far the nearest version is that differs in having this slot: 2 in version 5 for a field
+    /// that version 4 added.
     pub(super) version_distance: u16,
     pub(super) quantity: Quantity,
     /// The encoding and the value that stand in for a missing field.

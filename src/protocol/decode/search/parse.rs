@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::{
     anchors::is_identity,
-    deviation::{Deviation, Family},
+    deviation::{Class, Deviation, Family},
     elements::{Misalignment, misalignment},
-    layout::{DONE, Layout, SlotId},
+    layout::{DONE, Layout, Part, SlotId, SlotKind},
     step::{Datum, Move, Step, StepId},
     values::Input,
 };
@@ -49,7 +49,15 @@ impl<'a> Parse<'a> {
                 *repeats.entry((made.slot, deviation)).or_default() += 1;
             }
         }
-        let (origin, cost) = steps.get(last).map_or((0, 0.0), |step| (step.origin, step.cost));
+        let (origin, mut cost) = steps.get(last).map_or((0, 0.0), |step| (step.origin, step.cost));
+        if has_other_flexibility(layout, &moves) {
+            // That is one mistake, as if the body were of another version.
+            let repeats = moves.iter_mut().filter(|made| made.class == Class::Consequence);
+            for made in repeats.filter(|made| made.family == Family::Flexibility) {
+                cost -= (made.price - costs::SAME_VERSION).max(0.0);
+                made.price = made.price.min(costs::SAME_VERSION);
+            }
+        }
         let is_other_version = steps.get(last).is_some_and(|step| step.versions != 0)
             && moves.iter().all(Move::is_of_a_version);
         let fixed_cost = steps.get(origin).map_or(0.0, |first| first.cost);
@@ -101,8 +109,7 @@ impl<'a> Parse<'a> {
     /// The number of mistakes that would cause its deviations.
     pub(in crate::protocol::decode) fn n_mistakes(&self) -> usize {
         let habits = self.moves.iter().filter(|made| made.is_new);
-        // A field that is missing after another is cheap, but a mistake of its own.
-        let is_mistake = |made: &&Move| made.price >= costs::NEXT_MISSING;
+        let is_mistake = |made: &&Move| made.class != Class::Consequence;
         match self.is_other_version {
             true => usize::from(self.has_deviations()),
             false => habits.filter(is_mistake).count(),
@@ -180,13 +187,10 @@ impl<'a> Parse<'a> {
             }
             deviation => deviation == Some(Deviation::Nul { has_length: false }),
         };
-        // A deviation with a reduced price repeats an earlier cause, so it is not counted. But if
-        // neighbouring fields are missing, nothing shows which of them was sent.
+        // If neighbouring fields are missing, nothing shows which of them was sent.
         let is_cause = |made: &Move| {
-            made.price >= costs::MIN_CAUSE
-                || made.deviation == Some(Deviation::Missing)
-                    && made.price >= costs::NEXT_MISSING
-                    && made.start < self.end()
+            made.class == Class::Cause
+                || made.class == Class::Mistake && made.start < self.end()
                 || matches!(made.deviation, Some(Deviation::WrongPrefix(_)))
                 || is_unconfirmed(made)
                     && made.family != Family::LittleEndian
@@ -366,6 +370,21 @@ impl<'a> Parse<'a> {
             is_identity(role).then_some((role, made))
         })
     }
+}
+
+/// Whether every length and struct of the body is flexible although its version is not, or the reverse.
+fn has_other_flexibility(layout: &Layout, moves: &[Move]) -> bool {
+    moves.iter().all(|made| {
+        let slot = layout.slot(made.slot);
+        let differs = match slot.kind {
+            SlotKind::Field(plan) => plan.has_length() && slot.is_expected,
+            kind => matches!(kind, SlotKind::Tags),
+        };
+        match slot.part == Part::Body && differs {
+            true => made.family == Family::Flexibility,
+            false => made.deviation.is_none() || slot.part == Part::Header,
+        }
+    })
 }
 
 /// By how much the cost of values is divided if a deviation occurs in `n_elements`.

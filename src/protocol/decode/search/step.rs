@@ -6,7 +6,7 @@ use foldhash::fast::FixedState;
 
 use super::{
     Start,
-    deviation::{Deviation, Family},
+    deviation::{Class, Deviation, Family},
     layout::{DONE, Layout, Part, SlotId, SlotKind, VersionSet},
 };
 use crate::protocol::decode::form::Form;
@@ -35,6 +35,7 @@ pub(in crate::protocol::decode) struct Move {
     pub end: usize,
     pub deviation: Option<Deviation>,
     pub family: Family,
+    pub class: Class,
     /// For the end of an array, its number of elements.
     pub datum: Option<Datum>,
     pub nesting: Nesting,
@@ -124,6 +125,7 @@ impl Move {
             end: at,
             deviation: None,
             family: Family::Alone,
+            class: Class::Consequence,
             datum: None,
             nesting: Nesting::Same,
             bits: 0.0,

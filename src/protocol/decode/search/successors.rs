@@ -2,7 +2,7 @@
 
 use super::{
     Start,
-    deviation::{Deviation, Offer},
+    deviation::{Class, Deviation, Offer},
     history::History,
     layout::Layout,
     moves::Reader,
@@ -19,7 +19,7 @@ pub(super) trait Policy {
     fn tries(&self, history: &History<'_>, offer: &Offer) -> bool;
 
     /// Whether to read the slot at this `price`, with the deviation of `offer` or else as defined.
-    fn affords(&self, offer: Option<&Offer>, price: f64) -> bool;
+    fn affords(&self, offer: Option<(&Offer, Class)>, price: f64) -> bool;
 }
 
 pub(super) struct Successors<'a> {
@@ -64,14 +64,15 @@ impl<'a> Successors<'a> {
         for offer in if policy.may_deviate(&history) { slot.offers.as_slice() } else { &[] } {
             let deviation = offer.deviation;
             if policy.tries(&history, offer)
-                && let Some(price) = history.price(offer)
+                && let Some((price, class)) = history.price(offer)
                 && let rebate = history.rebate(offer, price)
-                && policy.affords(Some(offer), price - rebate)
+                && policy.affords(Some((offer, class)), price - rebate)
             {
                 reader.base = Move {
                     next: if deviation.precedes_slot() { slot_id } else { slot.next },
                     deviation: Some(deviation),
                     family: offer.family,
+                    class,
                     price: price - rebate,
                     rebate,
                     is_new: deviation != Deviation::Truncated && !history.is_habit(deviation),

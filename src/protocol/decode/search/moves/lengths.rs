@@ -3,7 +3,7 @@
 use super::{MAX_UNEXPECTED_BYTES, Reader};
 use crate::protocol::decode::search::{
     anchors::is_identity,
-    deviation::Deviation,
+    deviation::{Class, Deviation},
     step::{Datum, Move, Nesting},
 };
 use crate::protocol::decode::{
@@ -75,10 +75,7 @@ impl Reader<'_> {
             _ => {
                 let form = self.form(own);
                 let (len, mut made) = self.number(form)?;
-                if (form, len) == (Form::COMPACT, -1)
-                    && made.price >= costs::MIN_CAUSE
-                    && form != own
-                {
+                if (form, len) == (Form::COMPACT, -1) && made.class == Class::Cause && form != own {
                     made.price += costs::ZERO_AS_NULL;
                 }
                 // Taking a legal null or empty value as off by one would turn it into the other.

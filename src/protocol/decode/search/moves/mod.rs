@@ -12,7 +12,7 @@ use uuid::Uuid;
 use super::{
     Start,
     anchors::is_identity,
-    deviation::Deviation,
+    deviation::{Class, Deviation},
     layout::{DONE, Layout, Slot, SlotKind},
     step::{Datum, Level, Move, Nesting},
     values::{Bits, Input},
@@ -90,11 +90,12 @@ impl Reader<'_> {
             return self.add_if(at == end, self.base);
         }
         let ends_with_size = self.start.declared_end == Some(at);
-        let price = if ends_with_size { costs::BEYOND_SIZE } else { costs::TRAILING_BYTES };
-        self.add_if(
-            at < end,
-            Move { next: DONE, end, price, bits: self.input.surplus(at, end), ..self.base },
-        )
+        let (price, class) = match ends_with_size {
+            true => (costs::BEYOND_SIZE, Class::Consequence),
+            false => (costs::TRAILING_BYTES, Class::Cause),
+        };
+        let bits = self.input.surplus(at, end);
+        self.add_if(at < end, Move { next: DONE, end, price, class, bits, ..self.base })
     }
 
     /// Skips a field, which gets its default value or the correlation id of the request.
@@ -121,8 +122,14 @@ impl Reader<'_> {
             // These may be an integer that the definition does not have.
             let (number, made) = self.number(Form::fixed(len as u8))?;
             let as_number = costs::LENGTH + magnitude(number);
-            let bits =
-                if number == 0 { input.surplus(at, made.end).min(as_number) } else { as_number };
+            let follows_id = self.start.follows_id && at == self.start.at && len == 4;
+            let bits = match number {
+                0 => input.surplus(at, made.end).min(as_number),
+                _ if follows_id && input.slice(at - len, at) == input.slice(at, made.end) => {
+                    costs::CHOICE
+                }
+                _ => as_number,
+            };
             return self.add(Move { datum: Some(Datum::Number(number)), bits, ..made });
         }
         for len in (3..=MAX_UNEXPECTED_BYTES).filter(|len| !matches!(len, 4 | 8)) {
@@ -337,8 +344,9 @@ impl Reader<'_> {
         // No encoder pads a varint with a zero byte.
         let is_varint = matches!(form.0, Encoding::Varint | Encoding::Zigzag);
         let is_padded = is_varint && matches!(self.input.slice(self.base.start, end), [_, .., 0]);
-        let price = self.base.price + if is_padded { RARE } else { 0.0 };
-        Some((number, Move { prefix_end: end, end, price, ..self.base }))
+        let made = Move { prefix_end: end, end, ..self.base };
+        let padded = Move { price: made.price + RARE, class: Class::Cause, ..made };
+        Some((number, if is_padded { padded } else { made }))
     }
 
     /// Adds a move with its value, unless it needs a new deviation and the value is still absurd.
