@@ -54,7 +54,7 @@ pub enum Confidence {
 pub struct Reading {
     /// How it differs from the other readings. Its wording may change between releases.
     pub summary: String,
-    /// The message with the type, the diagnosis and the displayed tree of this reading.
+    /// The message with the type, the diagnosis and the recovered fields of this reading.
     pub message: Message,
 }
 
@@ -87,10 +87,31 @@ impl Message {
     }
 
     /// All fields at every depth, in wire order. A struct or array precedes its children.
+    ///
+    /// These are the fields that a strict receiver reads, so the [readings](Message::readings) of one
+    /// type all have the same. [`Message::recovered_fields`] has those that the sender meant.
     pub fn fields(&self) -> impl Iterator<Item = Field<'_>> {
-        let tree = &self.tree;
-        let fields = tree.nodes().map(move |id| Field { tree, id });
-        fields.filter(|field| !field.path().is_empty())
+        fields_of(&self.tree)
+    }
+
+    /// The fields as the diagnosis reads them, without those that it finds missing. They are as
+    /// uncertain as the diagnosis, and each reading has its own. Without a diagnosis, they are the
+    /// [`fields`](Message::fields).
+    ///
+    /// ```
+    /// use kafscope::{DecodeOptions, Value, decode_text};
+    ///
+    /// // A Metadata request, and a response that lacks ThrottleTimeMs.
+    /// let paste = "0000000f000300030000000700016300000000
+    ///     0000002300000007000000010000000100056b61666b6100002384ffffffff0000000100000000";
+    /// let response = decode_text(paste, &DecodeOptions::new())?.messages.pop().unwrap();
+    /// let port = response.recovered_fields().find(|field| field.path() == "Brokers[0].Port");
+    /// assert_eq!(port.and_then(|field| field.value()), Some(Value::Int(9092)));
+    /// assert!(response.field("Brokers[0].Port").is_none());
+    /// # Ok::<(), kafscope::Error>(())
+    /// ```
+    pub fn recovered_fields(&self) -> impl Iterator<Item = Field<'_>> {
+        fields_of(self.tree.recovered().unwrap_or(&self.tree))
     }
 
     /// The field with this [path](Field::path).
@@ -155,6 +176,11 @@ impl Message {
             }),
         }
     }
+}
+
+fn fields_of(tree: &Tree) -> impl Iterator<Item = Field<'_>> {
+    let fields = tree.nodes().filter(|&id| !tree.is_missing(id)).map(move |id| Field { tree, id });
+    fields.filter(|field| !field.path().is_empty())
 }
 
 impl fmt::Display for Message {

@@ -3,7 +3,7 @@
 use super::repair::{self, Examine};
 use crate::message::tree::{MAX_READINGS, Reading, Tree};
 use crate::protocol::decode::{Confidence, Repair, differences, is_plausible_value};
-use crate::protocol::event::{Code, Role};
+use crate::protocol::event::{Code, Role, Severity};
 
 /// A guess with so many unrelated faults is rarely right.
 const MIN_UNLIKELY_FAULTS: usize = 3;
@@ -18,7 +18,7 @@ pub(super) fn apply<'a>(
     let is_guess = repairs.first().is_some_and(|best| !best.is_confident());
     let undiagnosed = (is_guess && repairs.len() > 1).then(|| tree.clone());
     let mut repairs = Vec::from_iter(repairs.into_iter().take(MAX_READINGS));
-    let summaries = differences(&repairs);
+    let (shared, summaries) = differences(&repairs);
     let rivals = repairs.split_off(repairs.len().min(1));
     let has_many_faults =
         repairs.iter().any(|best| best.n_unrelated_faults() >= MIN_UNLIKELY_FAULTS);
@@ -35,13 +35,16 @@ pub(super) fn apply<'a>(
     let others = Vec::from_iter(rivals.into_iter().filter_map(diagnosed));
     others.iter().for_each(|other| tree.keep_secrets_of(other));
     let trees = [tree.clone()].into_iter().chain(others).zip(summaries);
-    tree.set_readings(trees.map(|(tree, summary)| Reading::new(&summary, tree, None)).collect());
+    tree.set_readings(
+        trees.map(|(tree, summary)| Reading::new(&summary, tree, None)).collect(),
+        shared,
+    );
     if has_many_faults || is_strict_plausible {
         tree.show_strict();
     }
 }
 
-/// Whether a strict tree reaches its last byte, with values that real messages have.
+/// Whether a strict tree reaches its last byte, with values that real messages have or with nulls.
 fn is_plausible(tree: &Tree) -> bool {
     let is_stopped = |code| matches!(code, Code::Short | Code::ImpossibleCount | Code::FrameSize);
     let has_plausible_value = |id| {
@@ -49,6 +52,11 @@ fn is_plausible(tree: &Tree) -> bool {
             node.role != Role::Undecoded && is_plausible_value(node, value)
         })
     };
-    !tree.problems().iter().any(|found| is_stopped(found.problem.code))
-        && tree.nodes().all(has_plausible_value)
+    let problems = tree.problems().iter().map(|found| &found.problem);
+    let mut errors = problems.clone().filter(|it| it.severity == Severity::Error).peekable();
+    // A forbidden null leaves every byte in its place.
+    let has_only_nulls =
+        errors.peek().is_some() && errors.all(|it| it.code == Code::UnexpectedNull);
+    has_only_nulls
+        || !problems.clone().any(|it| is_stopped(it.code)) && tree.nodes().all(has_plausible_value)
 }

@@ -125,17 +125,30 @@ pub(crate) fn decode_message_given(
 /// Decodes a standalone structure. A malformed one is diagnosed only if it has a prefix, which a
 /// [`Subject`] cannot describe; for the others, call [`add_diagnosis`].
 pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
-    let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-        structure(plan, lead, bytes, sink);
-    });
+    let mut tree = strict_plan(plan, lead, bytes);
+    diagnose_prefixed(plan, lead, bytes, &mut tree);
+    tree
+}
+
+/// Decodes a standalone structure without diagnosing it.
+pub(crate) fn strict_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
+    Builder::build(bytes.to_vec(), |bytes, sink| structure(plan, lead, bytes, sink)).0
+}
+
+/// Diagnoses the `tree` of a malformed structure, if it has a prefix.
+pub(crate) fn diagnose_prefixed(
+    plan: &'static Plan,
+    lead: StructurePrefix,
+    bytes: &[u8],
+    tree: &mut Tree,
+) {
     if lead != StructurePrefix::None
         && tree.has_errors()
         && let Some(premises) = Premises::with_prefix(lead, bytes)
     {
         let subject = Subject::Structure(plan);
-        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, &mut tree);
+        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, tree);
     }
-    tree
 }
 
 /// Decodes and diagnoses standalone records, with the key and value formats of `topic`.

@@ -23,9 +23,16 @@ pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
         let (earlier, later) = leaves
             .split_at(leaves.partition_point(|&id| result.span(id).end() <= placed.range.start));
         let previous = earlier.last().and_then(|&id| result.value(id));
+        let repeats_id = || {
+            let in_header =
+                |&id: &NodeId| result.node(id).is_some_and(|it| it.section == Section::Header);
+            earlier.last().is_some_and(in_header)
+                && matches!(previous, Some(Value::Int32(id)) if id.to_be_bytes() == old)
+        };
         match edit.effect {
             EditEffect::Consequence | EditEffect::RemovesField(..) => true,
             _ if old == new || old.is_empty() || is_text_conversion(old, new) => true,
+            _ if new.is_empty() && repeats_id() => true,
             _ if new.is_empty() => is_padding(old, sent.get(edit.range.end..).unwrap_or_default()),
             _ => later.first().is_some_and(|&id| may_overwrite(old, new, result, id, previous)),
         }

@@ -36,6 +36,8 @@ pub(crate) enum ReadingType {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Choice {
     readings: Arc<[Reading]>,
+    /// The faults that all readings have.
+    shared: Arc<[String]>,
     idx: usize,
     /// Whether outputs show the strict tree in place of the recovered one.
     pub shows_strict: bool,
@@ -51,12 +53,22 @@ impl Reading {
         };
         Reading { summary, tree, ty }
     }
+
+    /// Whether it has a fault that a repair would leave, even if the user chose it.
+    pub(crate) fn lacks_repair(&self) -> bool {
+        self.tree.needs_repair() && !self.tree.has_repair()
+    }
 }
 
 impl Tree {
     /// The readings, likeliest first; none if the message is valid or its diagnosis certain.
     pub(crate) fn readings(&self) -> &[Reading] {
         &self.strict().choice.readings
+    }
+
+    /// The faults that all readings have.
+    pub(crate) fn shared_faults(&self) -> &[String] {
+        &self.strict().choice.shared
     }
 
     /// The index of the reading that outputs show; `None` if they show what a receiver sees.
@@ -88,8 +100,9 @@ impl Tree {
         self.choice.shows_strict = true;
     }
 
-    /// Gives this strict tree its `readings`, of which it is the first.
-    pub(crate) fn set_readings(&mut self, mut readings: Vec<Reading>) {
+    /// Gives this strict tree its `readings`, of which it is the first, and their `shared` faults.
+    pub(crate) fn set_readings(&mut self, mut readings: Vec<Reading>, shared: Vec<String>) {
+        self.choice.shared = shared.into();
         readings.truncate(MAX_READINGS);
         for Reading { tree, .. } in &mut readings {
             tree.choice = Choice::default();

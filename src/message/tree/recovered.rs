@@ -64,7 +64,7 @@ impl Tree {
         self.diagnosis.strict.is_some()
     }
 
-    pub(super) fn has_recovery(&self) -> bool {
+    pub(crate) fn has_recovery(&self) -> bool {
         self.diagnosis.recovery.is_some()
     }
 

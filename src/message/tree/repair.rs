@@ -55,6 +55,10 @@ impl Tree {
         }
     }
 
+    pub(crate) fn needs_repair(&self) -> bool {
+        !matches!(self.repaired_as_chosen(), Err(NoRepair::Valid))
+    }
+
     pub(crate) fn has_repair(&self) -> bool {
         self.repair.as_deref().is_some_and(Result::is_ok)
     }

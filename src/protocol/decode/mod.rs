@@ -35,10 +35,12 @@ pub(crate) use edit::{Edit, EditEffect, EditSite};
 pub(crate) use edit_map::{EditMap, PlacedEdit};
 pub(crate) use form::numbers_in;
 pub use framing::{DecodeAs, Framing};
+pub(crate) use identify::{
+    Endpoints, RequestHeader, RequestState, Requests, SeenRequest, is_ambiguous_id,
+};
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
 };
-pub(crate) use identify::{RequestHeader, is_ambiguous_id};
 pub use message::{
     Decoded, broker_rejects_records, content, count_records, count_records_in_pieces,
     envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,

@@ -36,7 +36,8 @@ impl EarlierRequest {
     pub(crate) fn among<'a>(items: impl DoubleEndedIterator<Item = DecodedItem<'a>>) -> Vec<Self> {
         let mut answered = HashSet::new();
         let requests = items.rev().filter_map(|(tree, header)| {
-            let (header, id) = (header?, header?.correlation_id?);
+            let (header, id) =
+                (header.filter(|_| !tree.is_type_guessed())?, header?.correlation_id?);
             if header.direction == Direction::Response {
                 answered.insert(id);
                 return None;

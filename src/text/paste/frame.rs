@@ -12,7 +12,9 @@ use super::{
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
 };
-use crate::message::annotate::{apply_diagnosis, decode_message_given, decode_plan};
+use crate::message::annotate::{
+    apply_diagnosis, decode_message_given, diagnose_prefixed, strict_plan,
+};
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
 use crate::protocol::decode::{
     DecodeAs, Framing, Premises, Subject, diagnose_given, of_guessed_type, sasl_token,
@@ -45,7 +47,7 @@ impl FrameDecoder {
                 message((DecodeAs::Responses { api, version }, framing))
             }
             FrameType::Structure(plan, lead) => {
-                let tree = decode_plan(plan, lead, bytes);
+                let tree = strict_plan(plan, lead, bytes);
                 PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
             }
             FrameType::Content(name) => content(name),
@@ -69,7 +71,7 @@ impl FrameDecoder {
             FrameType::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
             FrameType::Foreign(name) => undecoded(name, bytes, None, source),
         };
-        item.is_guess = match reading {
+        item.is_inferred = match reading {
             FrameType::Response { is_paired, .. } => !is_paired,
             FrameType::Structure(..) | FrameType::Content(_) | FrameType::RegistryValue { .. } => {
                 true
@@ -98,22 +100,17 @@ impl FrameDecoder {
         bytes: &[u8],
         source: &SourceMap,
     ) -> PasteItem {
-        undecoded(label, bytes, self.first_secret(ranking, bytes, source), source)
+        undecoded(label, bytes, self.first_secret(ranking, bytes), source)
     }
 
     /// The offset of the first byte that a request or a close reading would mask, or that names a
     /// credential.
-    pub(super) fn first_secret(
-        &self,
-        ranking: &[Scored],
-        bytes: &[u8],
-        source: &SourceMap,
-    ) -> Option<usize> {
+    pub(super) fn first_secret(&self, ranking: &[Scored], bytes: &[u8]) -> Option<usize> {
         let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
         let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
         let requests = [Framing::Sized, Framing::Bare].map(FrameType::Request);
         let offsets = closest.chain(requests).filter_map(|reading| {
-            let item = self.item(reading, bytes, source);
+            let item = self.item(reading, bytes, &SourceMap::default());
             let first = item.tree.hidden().first().copied();
             first.filter(|span| span.buffer == BufferId::FRAME)
         });
@@ -134,6 +131,23 @@ impl FrameDecoder {
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
     }
 
+    /// Diagnoses `tree`, which has type `ty`. No other type is considered for one that is a guess.
+    pub(super) fn diagnose_as(
+        &self,
+        ty: FrameType,
+        mut premises: Premises<'_>,
+        bytes: &[u8],
+        tree: &mut Tree,
+    ) {
+        premises.is_api_confirmed |= tree.is_type_guessed();
+        premises.is_direction_known |= tree.is_type_guessed();
+        match (ty, ty.message()) {
+            (FrameType::Structure(plan, lead), _) => diagnose_prefixed(plan, lead, bytes, tree),
+            (_, Some(message)) => self.diagnose(message, premises, bytes, tree),
+            _ => {}
+        }
+    }
+
     /// Makes the closest types in `ranking` the readings of `item`, whose type is a guess. They are
     /// diagnosed if `diagnoses` is set, and masked as for the `awaited` response.
     pub(super) fn add_rival_types(
@@ -146,19 +160,17 @@ impl FrameDecoder {
     ) {
         let as_reading = |item: &PasteItem, scored| {
             let mut summary = describe(scored, ranking).what;
-            if let Some(first) = item.tree.readings().first() {
-                summary += &format!("; {}", first.summary);
-            }
+            let faults =
+                item.tree.problems().iter().flat_map(|it| item.tree.faults_of(&it.problem));
+            faults.for_each(|fault| summary += &format!("; {}", fault.message));
             Some(tree::Reading::new(&summary, item.tree.clone(), Some(item.reading_type()?)))
         };
         let others = rivals(ranking).filter_map(|scored| {
             let mut other = self.item(scored.reading, bytes, &item.source);
             other.tree.set_type_guessed();
             other.tree.mask_as_guess(awaited);
-            if let Some(message) =
-                scored.reading.message().filter(|_| diagnoses && other.tree.needs_diagnosis())
-            {
-                self.diagnose(message, Premises::default(), bytes, &mut other.tree);
+            if diagnoses && other.tree.needs_diagnosis() {
+                self.diagnose_as(scored.reading, Premises::default(), bytes, &mut other.tree);
             }
             as_reading(&other, scored)
         });
@@ -166,7 +178,7 @@ impl FrameDecoder {
         let readings =
             first.map(|first| Vec::from_iter([first].into_iter().chain(others).take(MAX_READINGS)));
         if let Some(readings) = readings.filter(|readings| readings.len() > 1) {
-            item.tree.set_readings(readings);
+            item.tree.set_readings(readings, Vec::new());
         }
     }
 }

@@ -115,10 +115,10 @@ impl Splitter {
             return false;
         };
         // Any bytes are a malformed message of a stated type, and a body can pass for a response.
-        let is_identified =
-            !trial.has_guess && matches!(self.options.mode, DecodeMode::Auto | DecodeMode::Api(_));
+        let is_identified = !trial.has_inferred
+            && matches!(self.options.mode, DecodeMode::Auto | DecodeMode::Api(_));
         trial.are_messages
-            && (is_identified || is_valid(trial) && (frame_end.is_some() || !trial.has_guess))
+            && (is_identified || is_valid(trial) && (frame_end.is_some() || !trial.has_inferred))
     }
 }
 

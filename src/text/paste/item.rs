@@ -2,10 +2,14 @@
 
 use std::sync::Arc;
 
-use super::{error::PasteError, identify::verdict::Verdict};
+use super::{
+    error::PasteError,
+    identify::verdict::Verdict,
+    options::{Controls, Purpose},
+};
 use crate::message::annotate::records_tree;
 use crate::message::tree::{Builder, ReadingType, Tree};
-use crate::protocol::decode::{Confidence, Decoded, undecoded};
+use crate::protocol::decode::{Decoded, undecoded};
 use crate::protocol::schema::Plan;
 use crate::text::hextext::LineColumn;
 
@@ -34,19 +38,10 @@ pub(crate) trait PasteVisitor {
         true
     }
 
-    /// How the user can name the type of bytes that were not recognised.
-    fn type_advice(&self) -> &'static str {
-        "if you know the type, name it with --request, --response --api API --version N or --as \
-         NAME to see where decoding fails"
+    /// What the notes may tell the user to use.
+    fn controls(&self) -> Controls {
+        Controls::Flags
     }
-}
-
-/// What decoded items are needed for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Purpose {
-    Display,
-    /// Only to see how well they fit, so they need no diagnosis and no alternatives.
-    Trial,
 }
 
 /// One message, structure or run of undecoded bytes.
@@ -56,8 +51,9 @@ pub(crate) struct PasteItem {
     pub kind: ItemKind,
     /// False if the tree only displays the bytes.
     pub is_decoded: bool,
-    /// Whether the type was inferred solely from the fact that the bytes fit it.
-    pub is_guess: bool,
+    /// Whether the type was inferred solely from the fact that the bytes fit it. Even so, it may be
+    /// certain.
+    pub is_inferred: bool,
     /// How the type was chosen; `None` if the caller named it or the bytes are a valid request or
     /// the valid response to one.
     pub verdict: Option<Verdict>,
@@ -90,7 +86,7 @@ impl From<&ReadingType> for ItemKind {
 
 impl PasteItem {
     pub(super) fn new(tree: Tree, kind: ItemKind, source: SourceMap) -> PasteItem {
-        PasteItem { tree, kind, is_decoded: true, is_guess: false, verdict: None, source }
+        PasteItem { tree, kind, is_decoded: true, is_inferred: false, verdict: None, source }
     }
 
     /// An item that displays `bytes` under `label` without decoding them.
@@ -101,7 +97,7 @@ impl PasteItem {
 
     /// An item for a file that was identified by its name rather than by its content.
     pub(crate) fn from_file(name: &'static str, tree: Tree) -> PasteItem {
-        PasteItem::new(tree, ItemKind::Content(name), SourceMap::new(Vec::new()))
+        PasteItem::new(tree, ItemKind::Content(name), SourceMap::default())
     }
 
     /// Decodes record batches again with the key and value formats of `topic`. Other items are
@@ -113,13 +109,6 @@ impl PasteItem {
             self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
             self.tree.set_secrecy(secrecy);
             self.tree.set_topic(Some(topic));
-        }
-    }
-
-    pub(super) fn set_type_guessed(&mut self) {
-        self.tree.set_type_guessed();
-        if let Some(verdict) = &mut self.verdict {
-            verdict.confidence = Confidence::Low.name();
         }
     }
 
@@ -157,7 +146,7 @@ impl PasteItem {
 }
 
 /// Maps byte offsets to text positions. All items of one part share the same table.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct SourceMap {
     table: Arc<Vec<LineColumn>>,
     start: usize,

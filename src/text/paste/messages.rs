@@ -1,41 +1,32 @@
-//! Splits contiguous bytes into frames and decodes each as the type that the caller named, or else
-//! as its best reading.
+//! Splits contiguous bytes into frames, and then identifies, decodes, masks and diagnoses each.
 
 use super::{
     earlier::EarlierRequest,
-    frame::{FrameDecoder, Message, undecoded},
+    frame::{FrameDecoder, undecoded},
     identify::{
-        confidence::{is_guess, is_unsupported_produce, rests_on_guess},
-        evidence::KNOWN_MISTAKE,
+        Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
-        label::{LABEL, noted_response},
-        lone_response::{guess_api, guess_version, resembles_response},
-        raw_evidence::{SIGNATURE, is_size_prefixed},
-        scoring::rank_readings,
+        label::noted_response,
+        raw_evidence::is_size_prefixed,
         settle::Surroundings,
+        token_among_requests,
         verdict::{Verdict, is_suggested, paired_response, winner},
     },
-    item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
-    options::DecodeMode,
-    pairing::{LookAhead, Request, Requests, may_be_unmatched_response, response_ids},
-    salvage::salvage_batches,
+    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    options::{DecodeMode, Purpose},
+    pairing::{self, LookAhead, is_malformed_newcomer, may_be_unmatched_response, response_ids},
+    salvage::{is_outweighed_by_checksum, salvage_batches},
     signatures::Printable,
 };
+use crate::message::tree::{Awaited, NoRepair};
 use crate::protocol::decode::{
-    Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
-    split_messages,
+    Confidence, Coverage, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage,
+    LayoutMatch, PasteCorrelator, Premises, RequestHeader, RequestState, Requests, split_messages,
 };
-use crate::protocol::event::{self, Code, Problem, Role, Severity};
+use crate::protocol::event::{self, Code, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::Span;
 use crate::text::hextext::Part;
-
-/// Maximum number of items per input that are diagnosed, and that are tried against every layout.
-/// An input with more either repeats one mistake or is not Kafka traffic.
-const MAX_DIAGNOSED: usize = 1000;
-
-/// Maximum number of responses per input whose type is searched for.
-const MAX_GUESSED: usize = 32;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
 const AROUND_BATCHES: &str = "bytes outside a batch";
@@ -48,17 +39,25 @@ pub(super) struct MessageDecoder<'a> {
     frames: FrameDecoder,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
-    /// The API of responses, if the caller gave it without a version.
-    api: Option<ApiKey>,
+    identifier: Identifier,
+    /// It has the table of requests.
     correlator: PasteCorrelator,
-    requests: Requests,
     /// `None` in a trial, which needs no warnings about unanswered requests.
     pub look_ahead: Option<LookAhead<'a>>,
-    /// The API and version of the preceding item, if it is a request.
-    previous_request: Option<(ApiKey, i16)>,
+    /// The index of the preceding item among the requests, if it certainly is one.
+    previous_request: Option<usize>,
     n_malformed: usize,
-    n_ranked: usize,
-    n_guessed: usize,
+}
+
+/// One frame, with what its header or its correlation id suggests.
+struct Frame<'a> {
+    chunk: &'a Part,
+    bytes: &'a [u8],
+    proposal: IdentifiedMessage,
+    /// The index of the request that it would answer.
+    request: Option<usize>,
+    lacks_id: bool,
+    ends_at_gap: bool,
 }
 
 impl MessageDecoder<'_> {
@@ -72,34 +71,28 @@ impl MessageDecoder<'_> {
             catalogue,
             frames: FrameDecoder { catalogue },
             claim,
-            api,
+            identifier: Identifier::new(api),
             correlator: PasteCorrelator::new(catalogue),
-            requests: Requests::default(),
             look_ahead: None,
             previous_request: None,
             n_malformed: 0,
-            n_ranked: 0,
-            n_guessed: 0,
         }
     }
 
-    /// Matches later responses with `request`, as if it had just been decoded.
-    pub(super) fn recall(&mut self, request: &EarlierRequest) {
-        let source = SourceMap::new(Vec::new());
+    /// Matches later responses with `earlier`, as if it had just been decoded.
+    pub(super) fn recall(&mut self, earlier: &EarlierRequest) {
         // A response lacks its size only if the request had one.
-        let size = (request.content.len() as u32).to_be_bytes();
+        let size = (earlier.content.len() as u32).to_be_bytes();
         let (framing, size) =
-            if request.has_size { (Framing::Sized, &size[..]) } else { (Framing::Bare, &[][..]) };
-        let frame = [size, &request.content].concat();
-        let mut item = self.frames.item(FrameType::Request(framing), &frame, &source);
-        self.correlator.expect_response(&request.content);
-        self.requests.add(&mut item, framing, None, None);
-        let Some(header) = item.header() else {
-            return;
-        };
-        self.previous_request = (!request.is_answered).then_some((header.api, header.version));
-        if let Some(id) = header.correlation_id.filter(|_| request.is_answered) {
-            self.requests.answer(id, header.api, None);
+            if earlier.has_size { (Framing::Sized, &size[..]) } else { (Framing::Bare, &[][..]) };
+        let frame = [size, &earlier.content].concat();
+        let item = self.frames.item(FrameType::Request(framing), &frame, &SourceMap::default());
+        if let Some(mut request) = pairing::as_request(&item, framing, None) {
+            if earlier.is_answered {
+                request.state = RequestState::Answered;
+            }
+            let idx = self.correlator.requests.push(request);
+            self.previous_request = (!earlier.is_answered).then_some(idx);
         }
     }
 
@@ -111,12 +104,13 @@ impl MessageDecoder<'_> {
         visitor: &mut V,
     ) -> Result<(), V::Error> {
         self.correlator.set_endpoints(chunk.way);
-        let frames = match self.claim {
+        let proposals = match self.claim {
             Some(claim) => frames_of_type(self.catalogue, claim, &chunk.bytes),
-            None => self.correlator.identify(&chunk.bytes),
+            None => self.correlator.propose(&chunk.bytes),
         };
-        for frame in frames {
-            self.decode_frame(chunk, &frame, &source.skip(frame.range.start), visitor)?;
+        for proposal in proposals {
+            let source = source.skip(proposal.range.start);
+            self.decode_frame(&self.frame(chunk, proposal), &source, visitor)?;
         }
         Ok(())
     }
@@ -127,128 +121,113 @@ impl MessageDecoder<'_> {
     }
 
     pub(super) fn into_requests(self) -> Requests {
-        self.requests
+        self.correlator.requests
+    }
+
+    /// Checks `proposal` against the frames that have been shown as requests.
+    fn frame<'a>(&self, chunk: &'a Part, mut proposal: IdentifiedMessage) -> Frame<'a> {
+        let bytes = chunk.bytes.get(proposal.range.clone()).unwrap_or_default();
+        let requests = &self.correlator.requests;
+        let mut request = None;
+        if let DecodeAs::Responses { api, .. } = proposal.claim {
+            let ids = response_ids(proposal.framing, bytes).into_iter().flatten();
+            let mut found = ids.filter_map(|id| requests.find(id, api, chunk.way));
+            request = found.find(|&idx| requests.get(idx).is_some_and(|seen| seen.api == api));
+            if request.is_none() && self.claim.is_none() {
+                proposal.framing = self.request_framing(&proposal, bytes);
+                (proposal.claim, proposal.known) = (DecodeAs::Requests, Identification::Header);
+            }
+        }
+        let without_id = self.response_without_id(bytes).filter(|_| request.is_none());
+        if let Some(claim) = without_id {
+            let (framing, known) = (Framing::Sized, Identification::Paired);
+            proposal = IdentifiedMessage { claim, framing, known, ..proposal };
+            request = self.previous_request;
+        }
+        let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == proposal.range.end);
+        Frame { chunk, bytes, proposal, request, lacks_id: without_id.is_some(), ends_at_gap }
+    }
+
+    /// The response to the preceding request, if `bytes` are that only with their size as the id.
+    fn response_without_id(&self, bytes: &[u8]) -> Option<DecodeAs> {
+        let previous = self.previous_request.filter(|_| self.claim.is_none())?;
+        let request = self.correlator.requests.get(previous).filter(|it| it.has_size())?;
+        let (api, version, content) = (request.api, request.version, bytes.get(4..)?);
+        let fits = |content| {
+            LayoutMatch::message(self.catalogue, (Direction::Response, api, version), content)
+                .is_some_and(|matched| matched.coverage == Coverage::Exact)
+        };
+        // A count, a node id and a host also read as the header of Produce.
+        let is_known = |id| self.correlator.requests.have_client(id);
+        let has_header = RequestHeader::read(self.catalogue, content).is_some_and(|header| {
+            header.is_distinctive() || header.client_id.is_some_and(is_known)
+        });
+        (is_size_prefixed(bytes) && !has_header && fits(bytes) && !fits(content))
+            .then_some(DecodeAs::Responses { api, version })
     }
 
     fn decode_frame<V: PasteVisitor>(
         &mut self,
-        chunk: &Part,
-        frame: &IdentifiedMessage,
+        frame: &Frame<'_>,
         source: &SourceMap,
         visitor: &mut V,
     ) -> Result<(), V::Error> {
-        let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
-        let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
-        let mut message = (frame.claim, frame.framing);
-        let request = self.request_of(frame, bytes, chunk);
-        let context = request.as_ref().map(|request| request.context).unwrap_or_default();
-        let mut item = self.frames.message(message, context, bytes, source);
-        let mut hints = Vec::new();
-        let mut ranking = Vec::new();
-        let is_trial = visitor.purpose() == Purpose::Trial;
-        if frame.known == Identification::EmptyToken {
-            item = self.frames.item(FrameType::SaslToken(Framing::Sized), bytes, source);
-        } else if self.claim.is_some() {
-            // SASL tokens are sent where a request is expected, and must be masked.
-            let ranking = item.tree.has_errors().then(|| {
-                let surroundings = self.surroundings(chunk, frame, ends_at_gap, false);
-                rank_readings(self.catalogue, bytes, surroundings)
-            });
-            if let Some(best) = ranking.as_deref().and_then(winner)
-                && matches!(best.reading, FrameType::SaslToken(_))
-            {
-                item = self.frames.item(best.reading, bytes, source);
-            }
-        } else if !is_certain(frame, &item) {
-            self.n_ranked += 1;
-            let may_search = self.n_ranked <= MAX_DIAGNOSED;
-            let mut surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
-            // Other layouts could then only be alternatives.
-            surroundings.may_search &= !(is_trial && surroundings.identify(self.catalogue, bytes));
-            ranking = rank_readings(self.catalogue, bytes, surroundings);
-            if let Some(api) = self.api {
-                guess_version(self.catalogue, api, bytes, may_search, &mut ranking);
-            } else if winner(&ranking).is_none() && self.may_guess(&ranking, bytes, source) {
-                self.n_guessed += 1;
-                guess_api(self.catalogue, bytes, &mut ranking);
-            }
-            let is_searched = ranking.first().is_some_and(is_suggested);
-            let reading = winner(&ranking).map(|best| best.reading);
-            item = match reading {
-                Some(FrameType::Foreign(name)) => {
-                    self.frames.unrecognised(name, &ranking, bytes, source)
-                }
-                Some(FrameType::Response { is_paired: true, .. }) => item,
-                Some(reading) => self.frames.item(reading, bytes, source),
-                None if is_searched => {
-                    self.frames.unrecognised(POSSIBLE_RESPONSE, &ranking, bytes, source)
-                }
-                None => {
-                    let label = Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name());
-                    self.frames.unrecognised(label, &ranking, bytes, source)
-                }
+        let Frame { bytes, proposal, .. } = frame;
+        let (way, requests) = (frame.chunk.way, &self.correlator.requests);
+        let request = frame.request.and_then(|idx| requests.get(idx));
+        let context = request.map(|request| request.context()).unwrap_or_default();
+        let proposed = (proposal.claim, proposal.framing);
+        let mut item = self.frames.message(proposed, context, bytes, source);
+        let mut ty = Some(FrameType::of(proposed));
+        let (mut identity, mut hints) = (Identity::default(), Vec::new());
+        if proposal.known == Identification::EmptyToken || self.claim.is_some() {
+            let token = match proposal.known {
+                Identification::EmptyToken => Some(FrameType::SaslToken(Framing::Sized)),
+                _ if !item.tree.has_errors() => None,
+                _ => token_among_requests(self.catalogue, bytes, self.surroundings(frame)),
             };
-            if reading.is_none_or(|reading| may_be_unmatched_response(reading, &item))
-                || self.requests.may_have_secret_as_client_id(&item, chunk.way)
-            {
-                item.tree.mask_as_guess(self.requests.awaited(chunk.way));
+            if let Some(token) = token {
+                (ty, item) = (Some(token), self.frames.item(token, bytes, source));
             }
-            // Scoring skips the content of records, so only the tree has every error.
-            if let Some(best) = ranking.first_mut() {
-                best.score.has_error |= item.tree.has_errors();
+        } else if !is_certain(proposal, &item) || request.is_some_and(|it| it.is_guess) {
+            let surroundings = self.surroundings(frame);
+            let has_secret =
+                |ranking: &[Scored]| self.frames.first_secret(ranking, bytes).is_some();
+            let purpose = visitor.purpose();
+            identity =
+                self.identifier.identify(self.catalogue, bytes, surroundings, purpose, has_secret);
+            ty = winner(&identity.ranking).map(|best| best.reading);
+            if !matches!(ty, Some(FrameType::Response { is_paired: true, .. })) {
+                item = self.item(&identity.ranking, bytes, source);
             }
-            let mut verdict = Verdict::new(&ranking);
-            if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item, bytes)) {
-                let secret_at = self.frames.first_secret(&ranking, bytes, source);
-                let around = |bytes: &[u8], at| {
-                    let secret_at =
-                        secret_at.map(|secret| secret.saturating_sub(at).min(bytes.len()));
-                    undecoded(AROUND_BATCHES, bytes, secret_at, &source.skip(at))
-                };
-                if salvage_batches(bytes, source, around, visitor)? {
-                    if let Some(hint) = verdict.closest_hint() {
-                        visitor.note(PasteNote::hint(source, hint));
-                    }
-                    self.previous_request = None;
-                    return Ok(());
-                }
+            self.mask(ty, way, &mut item);
+            if self.salvage(&identity.ranking, &item, bytes, visitor)? {
+                self.previous_request = None;
+                return Ok(());
             }
-            message = reading.and_then(FrameType::message).unwrap_or(message);
-            if matches!(reading, Some(FrameType::Compressed(_))) {
-                verdict.recognised = item.is_decoded;
-            } else if !verdict.recognised && visitor.wants_strings() {
-                verdict.add_strings(&item.tree);
-            }
-            hints = verdict.hints(reading, &item.tree, visitor.type_advice());
-            item.verdict = Some(verdict);
-            if is_guess(&ranking) {
-                item.set_type_guessed();
-            }
-        } else if let DecodeAs::Responses { api, .. } = frame.claim {
+            hints = add_verdict(&mut identity, &mut item, visitor);
+        } else if let DecodeAs::Responses { api, .. } = proposal.claim {
             hints.push(paired_response(api));
         }
 
-        self.requests.add(&mut item, message.1, chunk.way, self.look_ahead);
-        // A gap at the end of the frame already explains its errors.
-        if !is_trial && item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
-            let is_api_confirmed = request.is_some() && message.0 == frame.claim;
-            let anchors =
-                request.as_ref().filter(|_| is_api_confirmed).map(|request| request.anchors());
-            let premises =
-                Premises { is_api_confirmed, request: anchors.as_ref(), ..Premises::default() };
-            self.diagnose(message, premises, bytes, &mut item);
-            if rests_on_guess(&ranking, &item.tree) {
-                item.set_type_guessed();
+        let message = ty.and_then(FrameType::message);
+        let answered = frame.request.filter(|_| message.is_some_and(|it| it.0 == proposal.claim));
+        let framing = message.map_or(proposal.framing, |(_, framing)| framing);
+        let requests = &mut self.correlator.requests;
+        pairing::answer(requests, answered, &mut item, (framing, way), self.look_ahead);
+        let own_idx = pairing::as_request(&item, framing, way).map(|it| requests.push(it));
+        self.previous_request = own_idx.filter(|_| !identity.is_guess);
+        if visitor.purpose() == Purpose::Display {
+            // A gap at the end of the frame already explains its errors.
+            if let Some(ty) = ty.filter(|_| item.tree.needs_diagnosis() && !frame.ends_at_gap) {
+                self.diagnose(ty, (own_idx, answered), bytes, &mut item);
+            }
+            if identity.is_guess {
+                let diagnoses = !frame.ends_at_gap && self.n_malformed <= MAX_GUESSED;
+                let (ranking, awaited) = (&identity.ranking, self.awaited(way));
+                self.frames.add_rival_types(&mut item, ranking, bytes, diagnoses, awaited);
             }
         }
-        if !is_trial && item.tree.is_type_guessed() {
-            let diagnoses = !ends_at_gap && self.n_malformed <= MAX_GUESSED;
-            let awaited = self.requests.awaited(chunk.way);
-            self.frames.add_rival_types(&mut item, &ranking, bytes, diagnoses, awaited);
-        }
-        let request = item.header();
-        let request = request.filter(|header| header.direction == Direction::Request);
-        self.previous_request = request.map(|header| (header.api, header.version));
         visitor.item(item)?;
         for hint in hints {
             if visitor.wants_notes() {
@@ -258,83 +237,148 @@ impl MessageDecoder<'_> {
         Ok(())
     }
 
-    /// Whether to search for the type of a malformed response. A wrong guess would show a secret.
-    fn may_guess(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> bool {
-        self.n_guessed < MAX_GUESSED
-            && resembles_response(bytes)
-            && self.frames.first_secret(ranking, bytes, source).is_none()
+    /// Decodes `bytes` as the winner of `ranking`, or only displays them.
+    fn item(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let label = match winner(ranking).map(|best| best.reading) {
+            Some(FrameType::Foreign(name)) => name,
+            Some(ty) => return self.frames.item(ty, bytes, source),
+            None if ranking.first().is_some_and(is_suggested) => POSSIBLE_RESPONSE,
+            None => Printable::of(bytes).map_or(UNRECOGNISED, |text| text.name()),
+        };
+        self.frames.unrecognised(label, ranking, bytes, source)
     }
 
-    /// The earlier request that has the correlation id of `frame`.
-    fn request_of(&self, frame: &IdentifiedMessage, bytes: &[u8], chunk: &Part) -> Option<Request> {
-        let is_paired = frame.known == Identification::Paired || self.claim.is_some();
-        let (DecodeAs::Responses { api, .. }, true) = (frame.claim, is_paired) else {
-            return None;
-        };
-        let mut ids = response_ids(frame.framing, bytes).into_iter().flatten();
-        ids.find_map(|id| self.requests.find(id, api, chunk.way))
-    }
-
-    fn surroundings<'a>(
-        &self,
-        chunk: &'a Part,
-        frame: &IdentifiedMessage,
-        ends_at_gap: bool,
-        may_search: bool,
-    ) -> Surroundings<'a> {
-        let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
-        let request = self.request_of(frame, bytes, chunk);
-        // A broker that always sends the same id is responding to a later request.
-        let is_stale = request.as_ref().is_some_and(|request| request.is_answered)
-            && self.requests.has_unanswered(chunk.way);
-        let (request_framing, paired) = match frame.claim {
-            DecodeAs::Requests => (frame.framing, None),
-            DecodeAs::Responses { api, version } => {
-                let requests = split_messages(self.catalogue, DecodeAs::Requests, bytes);
-                let is_paired =
-                    self.claim.is_some() || frame.known == Identification::Paired && !is_stale;
-                (
-                    requests.first().map_or(frame.framing, |one| one.framing),
-                    is_paired.then_some((api, version, frame.framing)),
-                )
-            }
-        };
-        Surroundings {
-            request_framing,
-            paired,
-            is_awaited: request.is_some_and(|request| !request.is_answered),
-            previous_request: self.previous_request,
-            label: chunk.label.as_deref(),
-            noted_response: noted_response(&chunk.notes, frame.range.start),
-            ends_at_gap,
-            is_in_stream: bytes.len() < chunk.bytes.len(),
-            has_raw_tokens: self.correlator.has_raw_tokens(),
-            may_search,
+    /// Masks what would be a secret if `item` were a response with a wrong header.
+    fn mask(&self, ty: Option<FrameType>, way: Endpoints, item: &mut PasteItem) {
+        let awaited = self.awaited(way);
+        if ty.is_none_or(|ty| may_be_unmatched_response(ty, item))
+            || awaited == Awaited::Secret && is_malformed_newcomer(&self.correlator.requests, item)
+        {
+            item.tree.mask_as_guess(awaited);
         }
     }
 
-    /// Diagnoses the malformed message `item`, and notes if that leaves its type a guess.
+    fn awaited(&self, way: Endpoints) -> Awaited {
+        match self.correlator.requests.await_secret(way) {
+            true => Awaited::Secret,
+            false => Awaited::NoSecret,
+        }
+    }
+
+    /// Emits the valid batches in `bytes` instead of `item`, if they are the stronger evidence.
+    fn salvage<V: PasteVisitor>(
+        &self,
+        ranking: &[Scored],
+        item: &PasteItem,
+        bytes: &[u8],
+        visitor: &mut V,
+    ) -> Result<bool, V::Error> {
+        if winner(ranking).is_some_and(|best| !is_outweighed_by_checksum(best, item, bytes)) {
+            return Ok(false);
+        }
+        let (secret_at, source) = (self.frames.first_secret(ranking, bytes), &item.source);
+        let around = |bytes: &[u8], at| {
+            let secret_at = secret_at.map(|secret| secret.saturating_sub(at).min(bytes.len()));
+            undecoded(AROUND_BATCHES, bytes, secret_at, &source.skip(at))
+        };
+        let is_salvaged = salvage_batches(bytes, source, around, visitor)?;
+        if is_salvaged && let Some(hint) = Verdict::new(ranking).closest_hint() {
+            visitor.note(PasteNote::hint(source, hint));
+        }
+        Ok(is_salvaged)
+    }
+
+    /// The framing under which the bytes of `proposal` come closest to a request.
+    fn request_framing(&self, proposal: &IdentifiedMessage, bytes: &[u8]) -> Framing<'static> {
+        let requests = match proposal.claim {
+            DecodeAs::Requests => Vec::new(),
+            _ => split_messages(self.catalogue, DecodeAs::Requests, bytes),
+        };
+        requests.first().map_or(proposal.framing, |one| one.framing)
+    }
+
+    fn surroundings<'a>(&self, frame: &Frame<'a>) -> Surroundings<'a> {
+        let Frame { chunk, bytes, proposal, .. } = frame;
+        let requests = &self.correlator.requests;
+        let request = frame.request.and_then(|idx| requests.get(idx));
+        // A broker that always sends the same id is responding to a later request.
+        let is_stale = request.is_some_and(|request| request.state == RequestState::Answered)
+            && requests.pending(chunk.way).next().is_some();
+        let paired = match proposal.claim {
+            DecodeAs::Responses { api, version } if self.claim.is_some() || !is_stale => {
+                Some((api, version, proposal.framing))
+            }
+            _ => None,
+        };
+        let previous = self.previous_request.and_then(|idx| requests.get(idx));
+        Surroundings {
+            request_framing: self.request_framing(proposal, bytes),
+            paired,
+            is_awaited: request.is_some_and(|request| request.is_pending()),
+            is_request_guessed: request.is_some_and(|request| request.is_guess),
+            lacks_id: frame.lacks_id,
+            previous_request: previous.map(|request| (request.api, request.version)),
+            label: chunk.label.as_deref(),
+            noted_response: noted_response(&chunk.notes, proposal.range.start),
+            ends_at_gap: frame.ends_at_gap,
+            is_in_stream: bytes.len() < chunk.bytes.len(),
+            has_raw_tokens: self.correlator.has_raw_tokens(),
+            may_search: false,
+        }
+    }
+
+    /// Diagnoses the malformed `item`, which is the request `own` or responds to `answered`.
     fn diagnose(
         &mut self,
-        message: Message,
-        premises: Premises<'_>,
+        ty: FrameType,
+        (own, answered): (Option<usize>, Option<usize>),
         bytes: &[u8],
         item: &mut PasteItem,
     ) {
-        self.n_malformed += 1;
+        self.n_malformed += usize::from(ty.message().is_some());
         if self.n_malformed > MAX_DIAGNOSED {
             return item.tree.add_problem(diagnosis_limit_problem());
         }
-        let is_request = item.verdict.is_some() && message.0 == DecodeAs::Requests;
-        let api = item.header().map(|header| header.api).filter(|_| is_request);
-        let undiagnosed = (api == Some(ApiKey::PRODUCE)).then(|| item.tree.clone());
-        self.frames.diagnose(message, premises, bytes, &mut item.tree);
-        if let Some(tree) = undiagnosed.filter(|_| is_unsupported_produce(&item.tree)) {
-            item.tree = tree;
-            item.set_type_guessed();
-            self.frames.diagnose(message, premises, bytes, &mut item.tree);
+        let anchors =
+            answered.and_then(|idx| self.correlator.requests.get(idx)).map(|it| it.anchors());
+        let premises = Premises {
+            is_api_confirmed: anchors.is_some(),
+            request: anchors.as_ref(),
+            ..Premises::default()
+        };
+        self.frames.diagnose_as(ty, premises, bytes, &mut item.tree);
+        // A client may try any version of ApiVersions, and learns the known ones from the answer.
+        let is_probe =
+            item.header().is_some_and(|it| it.api == ApiKey::API_VERSIONS && it.plan.is_none());
+        if is_probe && own.zip(self.look_ahead).is_some_and(|(idx, is_answered)| is_answered(idx)) {
+            item.tree.set_repair(Err(NoRepair::Valid));
         }
     }
+}
+
+/// Gives `item` the verdict on its type, and returns the notes that explain it.
+fn add_verdict(
+    identity: &mut Identity,
+    item: &mut PasteItem,
+    visitor: &impl PasteVisitor,
+) -> Vec<String> {
+    // Scoring skips the content of records, so only the tree has every error.
+    if let Some(best) = identity.ranking.first_mut() {
+        best.score.has_error |= item.tree.has_errors();
+    }
+    let ty = winner(&identity.ranking).map(|best| best.reading);
+    let mut verdict = Verdict::new(&identity.ranking);
+    if matches!(ty, Some(FrameType::Compressed(_))) {
+        verdict.recognised = item.is_decoded;
+    } else if !verdict.recognised && visitor.wants_strings() {
+        verdict.add_strings(&item.tree);
+    }
+    if identity.is_guess {
+        verdict.confidence = Confidence::Low.name();
+        item.tree.set_type_guessed();
+    }
+    item.verdict = Some(verdict.clone());
+    verdict.hints(ty, &item.tree, visitor.controls())
 }
 
 /// Whether `item` is valid in a layout that its header or its request names, so that no other
@@ -348,45 +392,6 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
         _ => false,
     };
     is_named && !item.tree.has_errors()
-}
-
-/// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
-fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> bool {
-    let tree = &item.tree;
-    let is_verified = |id| {
-        tree.node(id).is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
-    };
-    let is_produce =
-        item.header().is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
-    let is_weak = match best.reading {
-        _ if best.score.is_settled => false,
-        // Records are expected after this header, and a diagnosis says more about them.
-        FrameType::Request(framing) if is_produce && framing != Framing::Bare => false,
-        FrameType::Request(_) | FrameType::Response { is_paired: true, .. } => {
-            best.score.bits < SIGNATURE
-        }
-        FrameType::Response { .. }
-            if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
-        {
-            false
-        }
-        FrameType::Records | FrameType::Response { api: ApiKey::FETCH, .. }
-            if best.score.reasons.contains(&KNOWN_MISTAKE) =>
-        {
-            false
-        }
-        FrameType::Response { .. } | FrameType::Structure(..) | FrameType::Records => {
-            // A partial or malformed batch fits any bytes.
-            let is_doubtful = |problem: &Problem| {
-                problem.code == Code::PartialBatch || problem.severity == Severity::Error
-            };
-            best.score.coverage != Coverage::Exact
-                || tree.problems().iter().any(|found| is_doubtful(&found.problem))
-        }
-        FrameType::RegistryValue { .. } => true,
-        _ => false,
-    };
-    is_weak && !tree.nodes().any(is_verified)
 }
 
 /// Splits `bytes` into frames of the type given by the caller.

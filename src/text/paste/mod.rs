@@ -48,7 +48,7 @@ pub(crate) use error::PasteError;
 pub(crate) use identify::verdict::Verdict;
 pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;
-pub(crate) use options::{DecodeMode, PasteOptions};
+pub(crate) use options::{Controls, DecodeMode, PasteOptions};
 pub use packets::{PacketPayloads, extract_payloads};
 pub(crate) use parse::Paste;
 pub(crate) use rank::RankedInterpretation;

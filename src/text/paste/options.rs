@@ -36,3 +36,18 @@ pub(crate) enum DecodeMode {
     /// The named content of a bytes field, such as `SaslToken`.
     Content(&'static str),
 }
+
+/// How the user names the type of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Controls {
+    Flags,
+    Keys,
+}
+
+/// What decoded items are needed for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Display,
+    /// Only to see how well they fit, so they need no diagnosis and no alternatives.
+    Trial,
+}

@@ -5,6 +5,7 @@ use std::cell::LazyCell;
 use super::{
     earlier::EarlierRequest,
     error::PasteError,
+    identify::label::label_stated_types,
     interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
     item::{PasteNote, PasteVisitor},
     options::PasteOptions,
@@ -13,6 +14,7 @@ use super::{
     surroundings::read_by_lines,
     trial::try_pairing,
 };
+use crate::protocol::decode::RequestState;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Gap;
 
@@ -35,7 +37,8 @@ impl Paste {
     ) -> Result<Paste, PasteError> {
         let whole = parse_bytes(catalogue, input)
             .and_then(|candidates| interpret(catalogue, candidates, options));
-        let found = read_by_lines(catalogue, input, options, whole)?;
+        let mut found = read_by_lines(catalogue, input, options, whole)?;
+        label_stated_types(catalogue, input, &mut found.best.parsed.parts);
         Ok(Paste::new(catalogue, options, found))
     }
 
@@ -93,7 +96,7 @@ impl Paste {
         let parts = &interpretation.parsed.parts;
         let at_end =
             LazyCell::new(|| try_pairing(self.catalogue, self.options, &self.earlier, parts));
-        let look_ahead = |idx| at_end.is_answered(idx);
+        let look_ahead = |idx| at_end.get(idx).is_some_and(|it| it.state == RequestState::Answered);
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)
             .after(&self.earlier)
             .with_look_ahead(&look_ahead);

@@ -5,15 +5,16 @@ use super::{
     error::PasteError,
     frame,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
-    item::{PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
+    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::MessageDecoder,
-    options::{DecodeMode, PasteOptions},
-    pairing::{LookAhead, Requests},
+    options::{Controls, DecodeMode, PasteOptions, Purpose},
+    pairing::LookAhead,
     salvage::salvage_batches,
     stated_request::decode_stated_requests,
     structure::{decode_content, decode_records, decode_structure},
 };
 use crate::message::tree::Secrecy;
+use crate::protocol::decode::Requests;
 use crate::protocol::schema::{Catalogue, connect_secrets::is_config_fragment};
 use crate::text::hextext::Part;
 
@@ -114,7 +115,9 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     /// Decodes contiguous bytes.
     fn decode_chunk(&mut self, mut chunk: Part) -> Result<(), V::Error> {
         let source = SourceMap::new(std::mem::take(&mut chunk.places));
-        let (mode, purpose) = (self.mode, self.visitor.purpose());
+        let mode = self.mode;
+        // A gap at the end already explains the errors, so they need no diagnosis.
+        let purpose = if chunk.holes.is_empty() { self.visitor.purpose() } else { Purpose::Trial };
         let item = match mode {
             DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)
                 if chunk.bytes.is_empty() =>
@@ -180,7 +183,7 @@ impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
         self.inner.wants_strings()
     }
 
-    fn type_advice(&self) -> &'static str {
-        self.inner.type_advice()
+    fn controls(&self) -> Controls {
+        self.inner.controls()
     }
 }

@@ -1,13 +1,13 @@
 //! Ranks the notations of an ambiguous paste by the scores of the items that their bytes yield. Ties
 //! keep the parser's order, which reflects how closely the text resembles each notation.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeSet};
 
 use super::{
     error::PasteError,
     identify::raw_evidence::is_size_prefixed,
-    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, Purpose, SourceMap},
-    options::{DecodeMode, PasteOptions},
+    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    options::{DecodeMode, PasteOptions, Purpose},
     parts::PartDecoder,
     stated_request::decode_stated_requests,
     trial::{Fit, item_fit},
@@ -103,7 +103,13 @@ pub(super) fn rank(
         };
         ranked.push(RankedInterpretation { parsed, fit, first_error, score, parser_rank });
     }
-    ranked.sort_by_key(|interpretation| Reverse((interpretation.fit, interpretation.score)));
+    ranked.sort_by_cached_key(|it| {
+        // If nothing decodes, the notation that accounts for the most lines is the best.
+        let parts = it.parsed.parts.iter().filter(|_| is_ambiguous && it.fit == Fit::Nothing);
+        let lines =
+            BTreeSet::from_iter(parts.flat_map(|part| &part.places).map(|place| place.line));
+        Reverse((it.fit, it.score, lines.len()))
+    });
     ranked
 }
 
@@ -193,7 +199,7 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
         }
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Request { api, version } => {
-            let source = SourceMap::new(Vec::new());
+            let source = SourceMap::default();
             let items =
                 decode_stated_requests(catalogue, (api, version), Purpose::Trial, bytes, &source);
             items.iter().find_map(|item| first_error(&item.tree))

@@ -3,14 +3,18 @@
 
 use super::{
     identify::{
-        evidence::Score,
+        evidence::{KNOWN_MISTAKE, Score},
         frame_type::{FrameType, Scored},
-        raw_evidence::SIGNATURE,
+        label::LABEL,
+        raw_evidence::{SIGNATURE, is_size_prefixed},
         verdict::Verdict,
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     structure::decode_records,
 };
+use crate::protocol::decode::{Coverage, Framing};
+use crate::protocol::event::{Code, Problem, Role, Severity};
+use crate::protocol::schema::ApiKey;
 use crate::source::log_segment::find_batches;
 
 /// Emits each run of batches in `bytes`, and the items that `undecoded` makes of the ranges around
@@ -47,4 +51,43 @@ pub(super) fn salvage_batches<V: PasteVisitor>(
         visitor.item(undecoded(rest, at))?;
     }
     Ok(at > 0)
+}
+
+/// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
+pub(super) fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> bool {
+    let tree = &item.tree;
+    let is_verified = |id| {
+        tree.node(id).is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
+    };
+    let is_produce =
+        item.header().is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
+    let is_weak = match best.reading {
+        _ if best.score.is_settled() => false,
+        // Records are expected after this header, and a diagnosis says more about them.
+        FrameType::Request(framing) if is_produce && framing != Framing::Bare => false,
+        FrameType::Request(_) | FrameType::Response { is_paired: true, .. } => {
+            best.score.bits < SIGNATURE
+        }
+        FrameType::Response { .. }
+            if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
+        {
+            false
+        }
+        FrameType::Records | FrameType::Response { api: ApiKey::FETCH, .. }
+            if best.score.reasons.contains(&KNOWN_MISTAKE) =>
+        {
+            false
+        }
+        FrameType::Response { .. } | FrameType::Structure(..) | FrameType::Records => {
+            // A partial or malformed batch fits any bytes.
+            let is_doubtful = |problem: &Problem| {
+                problem.code == Code::PartialBatch || problem.severity == Severity::Error
+            };
+            best.score.coverage != Coverage::Exact
+                || tree.problems().iter().any(|found| is_doubtful(&found.problem))
+        }
+        FrameType::RegistryValue { .. } => true,
+        _ => false,
+    };
+    is_weak && !tree.nodes().any(is_verified)
 }

@@ -1,7 +1,10 @@
 //! Decodes bytes as requests of an API and version that the caller stated, whatever their headers
 //! say. The size prefix, or both it and the header, may be absent.
 
-use super::item::{ItemKind, PasteItem, Purpose, SourceMap};
+use super::{
+    item::{ItemKind, PasteItem, SourceMap},
+    options::Purpose,
+};
 use crate::message::annotate::{add_diagnosis, decode_plan};
 use crate::message::tree::Builder;
 use crate::protocol::decode::{

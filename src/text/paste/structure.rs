@@ -2,14 +2,15 @@
 
 use super::{
     error::PasteError,
-    item::{ItemKind, PasteItem, Purpose, SourceMap},
+    item::{ItemKind, PasteItem, SourceMap},
+    options::Purpose,
     signatures,
     standalone::{
         COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
         registry_value,
     },
 };
-use crate::message::annotate::{add_diagnosis, decode_plan, records_tree};
+use crate::message::annotate::{add_diagnosis, diagnose_prefixed, records_tree, strict_plan};
 use crate::message::tree::Builder;
 use crate::protocol::decode::{StructurePrefix, Subject, content};
 use crate::protocol::payload::{ContentFormat, named_content};
@@ -52,9 +53,14 @@ pub(super) fn decode_structure(
         }
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
-    let mut tree = decode_plan(plan, lead, bytes);
-    if purpose == Purpose::Display && lead == StructurePrefix::None && tree.has_errors() {
-        add_diagnosis(catalogue, Subject::Structure(plan), bytes, &mut tree);
+    let mut tree = strict_plan(plan, lead, bytes);
+    if purpose == Purpose::Display && tree.has_errors() {
+        match lead {
+            StructurePrefix::None => {
+                _ = add_diagnosis(catalogue, Subject::Structure(plan), bytes, &mut tree)
+            }
+            _ => diagnose_prefixed(plan, lead, bytes, &mut tree),
+        }
     }
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
 }

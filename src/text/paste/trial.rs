@@ -6,11 +6,11 @@ use super::{
     earlier::EarlierRequest,
     error::PasteError,
     identify::evidence::CONVINCING,
-    item::{PasteItem, PasteNote, PasteVisitor, Purpose},
-    options::PasteOptions,
-    pairing::Requests,
+    item::{PasteItem, PasteNote, PasteVisitor},
+    options::{PasteOptions, Purpose},
     parts::PartDecoder,
 };
+use crate::protocol::decode::Requests;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Part;
 
@@ -57,12 +57,13 @@ pub(super) struct Trial {
     pub score: i32,
     /// Whether every item is a request or response.
     pub are_messages: bool,
-    /// Whether the type of any item is a guess.
-    pub has_guess: bool,
+    /// Whether the type of any item is inferred from its fit.
+    pub has_inferred: bool,
 }
 
 impl Trial {
-    const EMPTY: Trial = Trial { fit: Fit::Sound, score: 0, are_messages: true, has_guess: false };
+    const EMPTY: Trial =
+        Trial { fit: Fit::Sound, score: 0, are_messages: true, has_inferred: false };
 
     /// Whether any item is recognised.
     pub(super) fn is_recognised(self) -> bool {
@@ -105,12 +106,12 @@ pub(super) fn try_pairing(
 
 /// How well `item` decodes, and its score.
 pub(super) fn item_fit(item: &PasteItem) -> (Fit, i32) {
-    let score = item
-        .verdict
-        .as_ref()
-        .map_or(UNRANKED_SCORE, |verdict| verdict.chosen.as_ref().map_or(0, |chosen| chosen.score));
+    // A settled type counts as convincing, whatever its values.
+    let chosen = item.verdict.as_ref().map(|verdict| verdict.chosen.as_ref());
+    let score =
+        chosen.map_or(UNRANKED_SCORE, |it| it.map_or(0, |it| it.score.max(CONVINCING as i32)));
     // A few bytes can match a layout by chance, so that is only a partial fit.
-    let is_weak = item.is_guess && (score as f32) < 1.5 * CONVINCING;
+    let is_weak = item.is_inferred && (score as f32) < 1.5 * CONVINCING;
     let fit = match item.is_decoded {
         false => Fit::Nothing,
         true if is_weak || item.tree.has_errors() => Fit::Partly,
@@ -133,7 +134,7 @@ impl PasteVisitor for Tally<'_> {
             fit: before.fit.min(fit),
             score: before.score + if is_recognised { score } else { 0 },
             are_messages: before.are_messages && item.header().is_some(),
-            has_guess: before.has_guess || item.is_guess,
+            has_inferred: before.has_inferred || item.is_inferred,
         });
         Ok(())
     }

@@ -389,9 +389,11 @@ fn diagnosis_hints(app: &App) -> Vec<Hint> {
         return Vec::new();
     };
     let has_choice = !message.tree.readings().is_empty() || message.tree.shown_reading().is_none();
+    let can_repair = message.tree.repaired().is_ok()
+        || message.tree.has_repair() && message.tree.shown_reading().is_some();
     let hints: [(bool, Hint); 2] = [
         (has_choice && message.tree.n_readings() > 0, (&[Action::NextReading], "next reading")),
-        (message.tree.has_repair(), (&[Action::Repair], "repair")),
+        (can_repair, (&[Action::Repair], "repair")),
     ];
     hints.into_iter().filter_map(|(applies, hint)| applies.then_some(hint)).collect()
 }

@@ -190,7 +190,7 @@ fn draw_rows(
     if let Some(line) = window.selected_line().and_then(|y| area.rows().nth(y)) {
         ui.theme.paint_selection(focused, line, buffer);
         if message.is_faulty(message.selected()) {
-            buffer.set_style(line, ui.theme.error());
+            buffer.set_style(line, message.fault_style(ui.theme));
         }
     }
 }

@@ -14,7 +14,6 @@ use crate::tui::{
 };
 
 const LABEL: &str = "note: ";
-const HEADING: &str = "possibly one of these:";
 
 pub(crate) fn has_notes(tree: &Tree) -> bool {
     !tree.notes().is_empty() || root_cause(tree).is_some() || !tree.readings().is_empty()
@@ -23,15 +22,12 @@ pub(crate) fn has_notes(tree: &Tree) -> bool {
 /// The faults of `tree` or else its first error, and the readings of a guess. Lines are wrapped to
 /// `width` columns, and carry the severity that colours them.
 pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severity>)> {
-    let readings = reading_lines(tree)
-        .into_iter()
-        .map(|line| (cut_to_width(&line, width.into()), Some(Severity::Warning)));
-    let readings = Vec::from_iter(readings);
+    let readings = reading_lines(tree, ":").into_iter();
+    let cut = |text: &str| (cut_to_width(text, width.into()), Some(Severity::Warning));
     // The rows of a shown guess say its faults, so its readings come first.
-    let shows_faults = readings.is_empty() || !tree.is_recovered();
+    let shows_faults = readings.len() == 0 || !tree.is_recovered();
     let faults = fault_lines(tree, width).filter(|_| shows_faults);
-    let heading = (!readings.is_empty()).then(|| (HEADING.to_owned(), Some(Severity::Warning)));
-    faults.chain(heading).chain(readings).collect()
+    faults.chain(readings.map(|line| cut(&line.text))).collect()
 }
 
 fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<Severity>)> {
@@ -44,7 +40,7 @@ fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<
 
 /// The faults of a shown guess, where a receiver fails, and the notes, wrapped to `width` columns.
 pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
-    let has_readings = tree.is_recovered() && !reading_lines(tree).is_empty();
+    let has_readings = tree.is_recovered() && !reading_lines(tree, "").is_empty();
     let faults = fault_lines(tree, width).filter(move |_| has_readings).map(|(line, _)| line);
     let errors = receiver_lines(tree, Truncation::Short);
     let errors = errors.flat_map(move |text| wrap_anywhere(&text, width.into()));
@@ -74,7 +70,12 @@ pub(crate) fn notes_view(tree: &Tree, width: u16) -> ViewText {
 
 /// Draws as many lines as fit, and says so if there are more.
 pub(crate) fn draw_notes(ui: DrawContext<'_>, tree: &Tree, area: Rect, buffer: &mut Buffer) {
-    let cause = cause_lines(tree, area.width).into_iter();
+    let mut cause = cause_lines(tree, area.width);
+    // The list of readings ends the causes. It scrolls to keep its selection above the last line.
+    let n_below = reading_lines(tree, "").iter().rev().position(|line| line.is_selected);
+    let n_needed = n_below.map_or(0, |n_below| cause.len() - n_below.saturating_sub(1));
+    let n_hidden = n_needed.saturating_sub(area.height.max(2).into());
+    let cause = cause.split_off(n_hidden).into_iter();
     // The causes keep the last line if they end there.
     let is_filled = cause.len() == usize::from(area.height);
     let notes = note_lines(tree, area.width).map(|line| (line, None));

@@ -239,13 +239,13 @@ impl Pastes {
         }
     }
 
-    /// The first of these messages with a diagnosis, or else an error, or else a warning, or else
+    /// The first of these messages with a fault to repair, or else an error, or else a warning, or else
     /// the first.
     pub(super) fn first_faulty(&self, messages: Range<usize>) -> usize {
         let first_with = |test: fn(&Tree) -> bool| {
             messages.clone().find(|&nth| self.current(nth).1.is_some_and(test))
         };
-        first_with(|tree| tree.confidence().is_some())
+        first_with(|tree| tree.confidence().is_some() && tree.needs_repair())
             .or_else(|| first_with(|tree| root_cause(tree).is_some()))
             .or_else(|| first_with(|tree| worst_problem_text(tree).is_some()))
             .unwrap_or(messages.start)

@@ -8,8 +8,8 @@ use crate::output::render::number_line;
 use crate::protocol::decode::{DecodeAs, Framing, sasl_token, undecoded};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::paste::{
-    DecodeMode, EarlierRequest, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
-    PasteVisitor, flags::DecodeFlags,
+    Controls, DecodeMode, EarlierRequest, NoteKind, Paste, PasteError, PasteItem, PasteNote,
+    PasteOptions, PasteVisitor, flags::DecodeFlags,
 };
 
 /// Maximum number of notes kept for one paste. A 1 MB paste can produce 100,000.
@@ -233,8 +233,8 @@ impl PasteVisitor for Collector {
         self.notes.len() < MAX_NOTES
     }
 
-    fn type_advice(&self) -> &'static str {
-        "if you know the type, press a and name it to see where decoding fails"
+    fn controls(&self) -> Controls {
+        Controls::Keys
     }
 }
 

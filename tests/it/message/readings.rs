@@ -55,6 +55,7 @@ fn every_front_end_has_the_same_short_readings() {
         for (idx, reading) in readings.iter().enumerate() {
             assert!(reading.summary.split(' ').count() <= 28, "{}", reading.summary);
             assert_eq!(json["readings"][idx]["summary"], reading.summary);
+            assert!(readings[..idx].iter().all(|it| it.summary != reading.summary), "{paste}");
             let is_sure = |it: &kafscope::Problem| it.confidence == Some(Confidence::High);
             assert!(!reading.message.problems().iter().any(is_sure), "{paste}");
             let args = ["decode", "--json", "--reading", &(idx + 1).to_string()];
@@ -74,6 +75,36 @@ fn a_guess_with_many_faults_yields_to_the_strict_tree() {
     assert!(text.find("\nerror [") < text.find("possibly one of these"), "{text}");
     let chosen = kafscope(&["decode", "--only", "tree", "--reading", "1"], &paste).stdout;
     assert!(chosen.contains("\n> 1  ") && chosen.contains(" (possibly "), "{chosen}");
+}
+
+#[test]
+fn shared_faults_come_first_and_readings_without_a_repair_are_marked() {
+    let paste = paste_of("describetopicpartitions-v0-no-throttle");
+    for args in [&["decode"][..], &["decode", "--strict"]] {
+        let text = kafscope(args, &paste).stdout;
+        let (above, list) = text.split_once("\npossibly one of these").unwrap();
+        assert!(above.lines().last().unwrap().contains("ThrottleTimeMs"), "{text}");
+        assert!(list.lines().last().unwrap().contains("-  the strict tree"), "{text}");
+        for (number, line) in (1..=4).zip(list.lines().skip(1)) {
+            let repair =
+                kafscope(&["decode", "--repair", "--reading", &number.to_string()], &paste);
+            assert_eq!(line.contains("[no repair]"), repair.status == 1, "{line}");
+        }
+    }
+}
+
+#[test]
+fn no_reading_refutes_itself_and_the_selected_one_stays_visible() {
+    let text = kafscope(&["decode"], "0000000f000000000000000000020100000000").stdout;
+    assert!(text.contains("\n> 1  ") && !text.contains("a request"), "{text}");
+    let mut terminal = Terminal::start(&[], 80, 24);
+    terminal.wait_for("Produce");
+    terminal
+        .send(&format!("\x1b[200~{}\x1b[201~", paste_of("describetopicpartitions-v0-no-throttle")));
+    for entry in ["> 1  ", "> 2  ", "> 3  ", "> 4  ", "> -  "] {
+        terminal.wait_for(entry);
+        terminal.send("#");
+    }
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod conversation_dumps;
 mod identification;
+mod identify_once;
 mod line_endings;
 mod lone_responses;
 mod paste_agreement;

@@ -106,6 +106,8 @@ fn all_four_agree() {
 fn notes_are_readable_on_a_small_screen() {
     let note = kafscope(&["decode"], RESPONSE).stderr;
     let note = words(note.lines().next().unwrap())[1..].join(" ");
+    // The TUI names no flags.
+    let note = regex::Regex::new(r" \(--[^)]*\)").unwrap().replace_all(&note, "").into_owned();
     let mut session = pasted(RESPONSE, 80, 24);
     let screen = screen_text(&session, 80, 24);
     assert!(screen.contains(&note), "{screen}");

@@ -6,7 +6,7 @@ use crate::message::tree::{NodeId, Reading, Tree};
 use crate::protocol::event::{Problem, Shape};
 
 pub(super) fn readings(tree: &Tree) -> Json {
-    let describe = |(Reading { summary, tree, .. }, number): (&Reading, usize)| {
+    let describe = |(reading @ Reading { summary, tree, .. }, number): (&Reading, usize)| {
         let root = tree.node(NodeId::ROOT);
         let version = root.and_then(|root| match root.shape {
             Shape::Message { version } | Shape::Body { version } => Some(version),
@@ -18,6 +18,7 @@ pub(super) fn readings(tree: &Tree) -> Json {
             "name": root.map(|root| root.name),
             "version": version,
             "summary": summary,
+            "repairable": !reading.lacks_repair(),
             "faults": Vec::from_iter(faults.map(fault)),
         })
     };

@@ -93,7 +93,7 @@ fn redact_item(
 ) {
     let identification = if follows_damage && !is_intact(&item.tree) {
         Identification::AfterDamage
-    } else if item.is_guess {
+    } else if item.is_inferred {
         output.note(
             "the message type is a guess, so the entire body is redacted; confirm it with \
              --as, or --response --api --version",

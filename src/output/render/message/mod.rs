@@ -22,7 +22,7 @@ pub(crate) use log_number::number_line;
 pub use object_tree::object_tree;
 pub use problems::problems;
 pub(crate) use problems::{problem_label, receiver_lines};
-pub(crate) use readings::{READINGS_HEADING, reading_lines};
+pub(crate) use readings::reading_lines;
 pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
 pub(crate) use tree_row::{EQUALS, RowText, ValueText};
 
@@ -70,7 +70,8 @@ pub fn message(
     };
     let (diagnosis, others): (Vec<_>, Vec<_>) =
         shown.into_iter().partition(|found| found.problem.code == Code::Diagnosis);
-    let (columns, readings) = (fitted_width(truncation), reading_lines(tree));
+    let columns = fitted_width(truncation);
+    let readings = reading_lines(tree, "; --reading N shows it, and --strict the strict tree");
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
             object_tree(out, tree, Wording::Counted, truncation, palette)?;
@@ -105,9 +106,9 @@ pub fn message(
             for line in receiver_lines(tree, truncation) {
                 writeln!(out, "{line}")?;
             }
-            if !readings.is_empty() {
-                let style = palette.severity(Severity::Warning);
-                writeln!(out, "{style}{READINGS_HEADING}{style:#}\n{}", readings.join("\n"))?;
+            let style = palette.severity(Severity::Warning);
+            for line in &readings {
+                writeln!(out, "{style}{}{style:#}", line.text)?;
             }
         }
         Ok(())

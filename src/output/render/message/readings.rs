@@ -2,21 +2,50 @@
 
 use crate::analysis::model::escape_str;
 use crate::message::tree::Tree;
+use crate::protocol::event::{Code, Role, Severity};
 
-/// Introduces the readings where flags choose among them.
-pub(crate) const READINGS_HEADING: &str =
-    "possibly one of these; --reading N shows it, --strict shows what a receiver sees";
+/// One escaped line of the list.
+pub(crate) struct ReadingLine {
+    pub text: String,
+    /// Whether it is the entry for the tree that is shown.
+    pub is_selected: bool,
+}
 
-/// One escaped line for each reading, with a mark on the one that is shown. There is none if the only
-/// reading is shown.
-pub(crate) fn reading_lines(tree: &Tree) -> Vec<String> {
+/// The faults that all readings share, and then an entry for each reading and for the strict tree.
+/// `advice` ends the heading. One reading is no list: its faults are named unless its tree shows them.
+pub(crate) fn reading_lines(tree: &Tree, advice: &str) -> Vec<ReadingLine> {
+    let plain = |text: String| ReadingLine { text, is_selected: false };
+    let shared = |lead: &'static str| {
+        tree.shared_faults().iter().map(move |fault| plain(format!("{lead}{}", escape_str(fault))))
+    };
     let (readings, shown) = (tree.readings(), tree.shown_reading());
-    if readings.len() == 1 && shown.is_some() {
-        return Vec::new();
+    let first = match readings {
+        [_] if shown.is_none() => return shared("possibly ").collect(),
+        [] | [_] => return Vec::new(),
+        [first, ..] => first,
+    };
+    let entry = |idx: Option<usize>, text: &str| {
+        let is_selected = shown == idx;
+        let mark = if is_selected { '>' } else { ' ' };
+        let number = idx.map_or("-".to_owned(), |idx| (idx + 1).to_string());
+        ReadingLine { text: format!("{mark} {number}  {text}"), is_selected }
+    };
+    let mut lines = Vec::from_iter(shared("in every reading, possibly "));
+    lines.push(plain(format!("possibly one of these{advice}")));
+    for (idx, reading) in readings.iter().enumerate() {
+        let remark = if reading.lacks_repair() { "[no repair] " } else { "" };
+        lines.push(entry(Some(idx), &format!("{remark}{}", escape_str(&reading.summary))));
     }
-    let lines = readings.iter().enumerate().map(|(idx, reading)| {
-        let mark = if shown == Some(idx) { '>' } else { ' ' };
-        format!("{mark} {}  {}", idx + 1, escape_str(&reading.summary))
-    });
-    lines.collect()
+    if first.tree.has_recovery() {
+        let problems = first.tree.problems().iter().map(|found| &found.problem);
+        let mut errors = problems.filter(|problem| problem.severity == Severity::Error).peekable();
+        // A size prefix says whether a message is cut.
+        let is_size = |id| first.tree.node(id).is_some_and(|node| node.role == Role::FrameSize);
+        let is_cut = !first.tree.nodes().any(is_size)
+            && errors.peek().is_some()
+            && errors.all(|error| error.code == Code::Short);
+        let what = if is_cut { "which may be valid, but cut" } else { "as a receiver reads it" };
+        lines.push(entry(None, &format!("the strict tree, {what}")));
+    }
+    lines
 }

@@ -47,6 +47,10 @@ impl Fault {
         Fault { span, brief: message.clone(), message, field: None }
     }
 
+    pub(super) fn is_same(&self, other: &Fault) -> bool {
+        self.span.at == other.span.at && self.message == other.message
+    }
+
     /// Whether it is a field that only some versions have. One mistake causes all of those.
     pub(super) fn is_version_field(&self) -> bool {
         self.field.is_some()

@@ -3,7 +3,7 @@
 
 use super::{Case, Fault, Subject, fix::size_edit};
 use crate::protocol::decode::{
-    DecodeAs,
+    DecodeAs, RequestHeader,
     costs::{self, COMMON, UNUSUAL, magnitude},
     edit::Edit,
     form::Form,
@@ -63,6 +63,14 @@ impl Case<'_> {
                     openings.extend(lowest.and_then(of_version).map(|it| Opening { start, ..it }));
                 }
             }
+        }
+        // A known version with a readable client id settles where the header starts.
+        let header =
+            self.bytes.get(self.start..).and_then(|it| RequestHeader::read(self.catalogue, it));
+        if matches!(self.subject, Subject::Message(DecodeAs::Requests, _))
+            && header.is_some_and(RequestHeader::is_complete)
+        {
+            openings.retain(|opening| opening.interpretation.start == self.start);
         }
         openings
     }

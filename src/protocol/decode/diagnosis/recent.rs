@@ -20,6 +20,7 @@ struct Key {
     request: Anchors,
     /// The bytes after the correlation id.
     content: Vec<u8>,
+    repeats_id: bool,
 }
 
 thread_local! {
@@ -51,6 +52,8 @@ impl Case<'_> {
         };
         let content =
             self.bytes.get(start.at..).filter(|it| start.follows_id && it.len() <= MAX_BYTES)?;
-        Some(Key { claim, request: self.premises.request?.without_id(), content: content.to_vec() })
+        let repeats_id = content.starts_with(self.bytes.get(start.at.checked_sub(4)?..start.at)?);
+        let request = self.premises.request?.without_id();
+        Some(Key { claim, request, content: content.to_vec(), repeats_id })
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{Doubt, Fault, Fix};
 use crate::protocol::decode::limits;
-use crate::protocol::event::{Code, FieldRef, Problem, Severity, counted};
+use crate::protocol::event::{Code, FieldRef, Problem, Severity};
 use crate::protocol::wire::{BufferId, Span};
 
 /// The mistakes that would explain a malformed message, and the location of the first.
@@ -149,26 +149,37 @@ pub(crate) fn diagnosis_note(repair: &Repair, confidence: Confidence) -> Diagnos
     DiagnosisNote { summary: hedged(repair.span, &repair.message), faults }
 }
 
-/// For each of `repairs`, the fault that tells it best from the others.
-pub(crate) fn differences(repairs: &[Repair]) -> Vec<String> {
-    let n_sharing = |fault: &&Fault| {
-        let has_it = |other: &&Repair| other.faults.iter().any(|it| it.brief == fault.brief);
+/// The faults that all of `repairs` have, and for each repair the words that tell it from the others.
+pub(crate) fn differences(repairs: &[Repair]) -> (Vec<String>, Vec<String>) {
+    let n_sharing = |fault: &Fault| {
+        let has_it = |other: &&Repair| other.faults.iter().any(|it| it.is_same(fault));
         repairs.iter().filter(has_it).count()
     };
-    let describe = |repair: &Repair| {
-        let is_own = |fault: &&Fault| repairs.len() == 1 || n_sharing(fault) < repairs.len();
-        let mut own = Vec::from_iter(repair.faults.iter().filter(is_own));
-        // Any fault of the fields says more than one of the size prefix.
-        own.sort_by_key(|fault| (fault.span.at == 0, n_sharing(fault)));
-        match own.as_slice() {
-            [] => "only the faults that all readings share".to_owned(),
-            [fault] => fault.brief.clone(),
-            [fault, more @ ..] => {
-                format!("{} (and {})", fault.brief, counted(more.len(), "more fault"))
-            }
-        }
-    };
-    repairs.iter().map(describe).collect()
+    let is_shared = |fault: &&Fault| n_sharing(fault) == repairs.len();
+    let shared = repairs.iter().take(1).flat_map(|first| &first.faults).filter(is_shared);
+    let shared = Vec::from_iter(shared.map(|fault| fault.message.clone()));
+    let mut summaries: Vec<String> = Vec::new();
+    for repair in repairs {
+        let mut own = Vec::from_iter(repair.faults.iter().filter(|fault| !is_shared(fault)));
+        // The end of a line may be cut, so what sets the reading apart comes first. The size prefix,
+        // at offset 0, rarely does.
+        own.sort_by_key(|fault| {
+            let leads_another = summaries.iter().any(|other| other.starts_with(&fault.brief));
+            (leads_another, fault.span.at == 0, n_sharing(fault))
+        });
+        let Some((first, more)) = own.split_first() else {
+            summaries.push(format!("nothing but that {}", shared.join(", and ")));
+            continue;
+        };
+        let is_worded_alike = |it: &Fault| it.brief == first.brief && !it.is_same(first);
+        let mut summary = match repairs.iter().flat_map(|it| &it.faults).any(is_worded_alike) {
+            true => format!("at 0x{:04x}, {}", first.span.at, first.message),
+            false => first.brief.clone(),
+        };
+        more.iter().for_each(|fault| summary += &format!("; {}", fault.brief));
+        summaries.push(summary);
+    }
+    (shared, summaries)
 }
 
 fn note(span: Span, message: String) -> Problem {

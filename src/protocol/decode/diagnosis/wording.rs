@@ -15,6 +15,9 @@ pub(super) fn describe(reading: &Parse<'_>, change: &Change) -> String {
     let (made, slot) = (&change.made, reading.layout.slot(change.made.slot));
     let written = reading.input.slice(made.start, made.end);
     match (made.deviation, slot.kind) {
+        (Some(Deviation::Unexpected(4)), _) if repeats_id(reading, made.start, written) => {
+            "the correlation id is written twice".to_owned()
+        }
         (Some(Deviation::Unexpected(_)), _) => unexpected(slot, written),
         (Some(Deviation::Displaced(id)), _) => out_of_order(reading, id, made.slot),
         (Some(deviation), SlotKind::Field(plan)) => field(slot, plan, deviation, change, written),
@@ -54,6 +57,15 @@ pub(super) fn missing_run(reading: &Parse<'_>, run: &[Change]) -> String {
         }
         _ => format!("{} are missing", listed(&names)),
     }
+}
+
+/// Whether the `bytes` at offset `at` of a response follow its correlation id, and equal it.
+fn repeats_id(reading: &Parse<'_>, at: usize, bytes: &[u8]) -> bool {
+    let mut earlier = reading.moves.iter().filter(|made| made.start < at);
+    reading.layout.body.kind == Kind::Response
+        && earlier.all(|made| reading.layout.slot(made.slot).part == Part::Header)
+        && bytes != [0; 4]
+        && at.checked_sub(4).is_some_and(|id_at| reading.input.slice(id_at, at) == bytes)
 }
 
 fn unexpected(slot: &Slot, bytes: &[u8]) -> String {

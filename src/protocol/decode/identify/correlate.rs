@@ -8,6 +8,7 @@ use super::{
     FrameRange,
     attached::{attached_response, is_ambiguous_id},
     header::{RequestHeader, sized_content},
+    requests::{Endpoints, Requests, SeenRequest},
     split_messages,
 };
 use crate::protocol::decode::{
@@ -50,31 +51,11 @@ pub enum Identification {
 #[derive(Debug)]
 pub struct PasteCorrelator {
     catalogue: &'static Catalogue,
-    requests: Vec<SeenRequest>,
+    pub(crate) requests: Requests,
     /// The endpoints of the current input, if known.
-    endpoints: Option<Endpoints>,
+    endpoints: Endpoints,
     /// How many more messages may be tried against every response schema.
     guesses_left: usize,
-}
-
-/// A request that a later response may match.
-#[derive(Debug)]
-struct SeenRequest {
-    correlation_id: i32,
-    api: ApiKey,
-    version: i16,
-    client_id: Option<Vec<u8>>,
-    endpoints: Option<Endpoints>,
-}
-
-/// The source and destination of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Endpoints(SocketAddr, SocketAddr);
-
-impl Endpoints {
-    fn reversed(self) -> Endpoints {
-        Endpoints(self.1, self.0)
-    }
 }
 
 impl PasteCorrelator {
@@ -82,7 +63,7 @@ impl PasteCorrelator {
     pub fn new(catalogue: &'static Catalogue) -> PasteCorrelator {
         PasteCorrelator {
             catalogue,
-            requests: Vec::new(),
+            requests: Requests::default(),
             endpoints: None,
             guesses_left: limits::MAX_GUESSED_MESSAGES,
         }
@@ -91,13 +72,23 @@ impl PasteCorrelator {
     /// Sets the source and destination of the following input, if it comes from packets.
     /// Correlation ids are unique only within a connection.
     pub fn set_endpoints(&mut self, endpoints: Option<(SocketAddr, SocketAddr)>) {
-        self.endpoints = endpoints.map(|(from, to)| Endpoints(from, to));
+        self.endpoints = endpoints;
     }
 
     /// Splits unlabelled `bytes` into messages and identifies each. The result is empty only if
     /// `bytes` is.
     pub fn identify(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
         self.identify_and_detach(bytes, limits::MAX_RESYNC_ATTEMPTS)
+    }
+
+    /// Like [`Self::identify`], but guesses no response and remembers no request. The caller adds
+    /// those that it finally takes for requests.
+    pub(crate) fn propose(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
+        self.guesses_left = 0;
+        let n_requests = self.requests.0.len();
+        let messages = self.identify(bytes);
+        self.requests.0.truncate(n_requests);
+        messages
     }
 
     /// Also separates requests from the responses attached to them, up to `n_splits` in a row.
@@ -136,20 +127,20 @@ impl PasteCorrelator {
 
     /// Whether any message in `bytes` is identified by more than its header.
     pub fn recognises(&mut self, bytes: &[u8]) -> bool {
-        let n_requests = self.requests.len();
+        let n_requests = self.requests.0.len();
         let messages = self.identify(bytes);
-        self.requests.truncate(n_requests);
+        self.requests.0.truncate(n_requests);
         messages.iter().any(|message| message.known != Identification::Header)
     }
 
     /// Finds the first offset after a gap from which identifiable messages fill the rest of `bytes`
     /// exactly.
     pub fn find_resume_offset(&mut self, bytes: &[u8]) -> Option<usize> {
-        let n_requests = self.requests.len();
+        let n_requests = self.requests.0.len();
         (0..bytes.len()).find(|&at| {
             let rest = bytes.get(at..).unwrap_or_default();
             let messages = self.frames(rest).unwrap_or_default();
-            self.requests.truncate(n_requests);
+            self.requests.0.truncate(n_requests);
             let last = messages.last().and_then(|message| rest.get(message.range.clone()));
             last.is_some_and(|frame| size(frame) == frame.len().checked_sub(4))
         })
@@ -157,13 +148,13 @@ impl PasteCorrelator {
 
     /// Parses `bytes` as size-prefixed requests and responses, with at least one matched pair.
     fn conversation(&mut self, bytes: &[u8]) -> Option<Vec<IdentifiedMessage>> {
-        let n_requests = self.requests.len();
+        let n_requests = self.requests.0.len();
         let messages = self.frames(bytes).filter(|messages| {
             (messages.len() > 1 || self.endpoints.is_some())
                 && messages.iter().any(|message| message.known == Identification::Paired)
         });
         if messages.is_none() {
-            self.requests.truncate(n_requests);
+            self.requests.0.truncate(n_requests);
         }
         messages
     }
@@ -221,25 +212,9 @@ impl PasteCorrelator {
         is_request
     }
 
-    /// Records the request in `content`, which may be malformed, have an unsupported version or start
-    /// with a second size prefix.
-    pub(crate) fn expect_response(&mut self, content: &[u8]) {
-        let read = |content| {
-            RequestHeader::read(self.catalogue, content).filter(|header| {
-                header.is_distinctive()
-                    || header.is_complete()
-                    || request_body(self.catalogue, content).is_some()
-            })
-        };
-        if let Some(header) = read(content).or_else(|| read(sized_content(content)?)) {
-            self.requests.push(SeenRequest {
-                correlation_id: header.correlation_id,
-                api: header.api,
-                version: header.version,
-                client_id: header.client_id.map(<[u8]>::to_vec),
-                endpoints: self.endpoints,
-            });
-        }
+    fn expect_response(&mut self, content: &[u8]) {
+        let read = SeenRequest::read(self.catalogue, content, self.endpoints);
+        self.requests.0.extend(read.map(|(request, _)| request));
     }
 
     /// The response to the latest request with the correlation id that `content` starts with.
@@ -261,9 +236,9 @@ impl PasteCorrelator {
     /// id of `content`, latest first.
     fn expected_responses(&self, content: &[u8]) -> impl Iterator<Item = DecodeAs> {
         let (id, body) = (int32(content, 0), content.get(4..).unwrap_or_default());
-        let is_match =
-            move |seen: &&SeenRequest| Some(seen.correlation_id) == id && self.is_reply_to(seen);
-        self.requests.iter().rev().filter(is_match).map(|&SeenRequest { api, version, .. }| {
+        let sent = self.requests.sent_to(self.endpoints).map(|(_, seen)| seen);
+        let same_id = sent.filter(move |seen| Some(seen.correlation_id) == id);
+        same_id.map(|&SeenRequest { api, version, .. }| {
             let fallback = unknown_version_fallback(self.catalogue, (api, version), body);
             DecodeAs::Responses { api, version: fallback.unwrap_or(version) }
         })
@@ -292,16 +267,13 @@ impl PasteCorrelator {
     /// The response that a recent request expects needs no further evidence than valid values.
     fn likely_responses(&self, content: &[u8]) -> Vec<Candidate> {
         let mut found = response_candidates(self.catalogue, Framing::Bare, content);
-        let recent = self.requests.iter().rev();
-        let expected = recent
-            .filter(|seen| self.is_reply_to(seen))
-            .take(limits::MAX_MISMATCHED_REQUESTS)
-            .find_map(|seen| {
-                found.iter().position(|candidate| {
-                    (candidate.api, candidate.version) == (seen.api, seen.version)
-                        && candidate.has_valid_values()
-                })
-            });
+        let recent = self.requests.sent_to(self.endpoints);
+        let expected = recent.take(limits::MAX_MISMATCHED_REQUESTS).find_map(|(_, seen)| {
+            found.iter().position(|candidate| {
+                (candidate.api, candidate.version) == (seen.api, seen.version)
+                    && candidate.has_valid_values()
+            })
+        });
         if let Some(idx) = expected {
             return vec![found.swap_remove(idx)];
         }
@@ -309,23 +281,17 @@ impl PasteCorrelator {
         found
     }
 
-    /// Whether the current input may flow in the opposite direction to `seen`.
-    fn is_reply_to(&self, seen: &SeenRequest) -> bool {
-        let both = seen.endpoints.zip(self.endpoints);
-        both.is_none_or(|(seen, reply)| seen.reversed() == reply)
-    }
-
     /// Whether SASL tokens are sent without a Kafka header, as after SaslHandshake version 0.
     pub(crate) fn has_raw_tokens(&self) -> bool {
         let is_handshake =
             |seen: &SeenRequest| seen.api == ApiKey::SASL_HANDSHAKE && seen.version == 0;
-        self.requests.iter().any(is_handshake)
+        self.requests.0.iter().any(is_handshake)
     }
 
     /// Whether `content` starts like a request with the client id of a recent one.
     fn has_known_client(&self, content: &[u8]) -> bool {
         let client_id = RequestHeader::read(self.catalogue, content).and_then(|it| it.client_id);
-        let mut recent = self.requests.iter().rev().take(limits::MAX_MISMATCHED_REQUESTS);
+        let mut recent = self.requests.0.iter().rev().take(limits::MAX_MISMATCHED_REQUESTS);
         client_id.is_some() && recent.any(|seen| seen.client_id.as_deref() == client_id)
     }
 

@@ -1,7 +1,7 @@
 //! Reads the start of a request whose version, client id or body may be wrong.
 
 use crate::protocol::decode::{
-    framing::{has_client_id, size},
+    framing::{has_client_id, request_body, size},
     limits,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -32,6 +32,19 @@ impl<'a> RequestHeader<'a> {
             _ => compact_text(content.get(8..)?),
         };
         Some(RequestHeader { api, version, correlation_id, is_version_known, client_id })
+    }
+
+    /// The plausible header at the start of `content` or after a second size prefix, and its offset.
+    pub(super) fn find(catalogue: &'static Catalogue, content: &'a [u8]) -> Option<(Self, usize)> {
+        let read = |content| {
+            RequestHeader::read(catalogue, content).filter(|header| {
+                header.is_distinctive()
+                    || header.is_complete()
+                    || request_body(catalogue, content).is_some()
+            })
+        };
+        let first = read(content).map(|header| (header, 0));
+        first.or_else(|| Some((read(sized_content(content)?)?, 4)))
     }
 
     /// Whether the version is known and the client id is readable.

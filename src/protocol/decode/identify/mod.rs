@@ -3,9 +3,11 @@
 mod attached;
 mod correlate;
 mod header;
+mod requests;
 mod split;
 
 pub(crate) use attached::is_ambiguous_id;
 pub use correlate::{Identification, IdentifiedMessage, PasteCorrelator};
 pub(crate) use header::RequestHeader;
+pub(crate) use requests::{Endpoints, RequestState, Requests, SeenRequest};
 pub use split::{FrameRange, split_messages};

@@ -1,14 +1,14 @@
 //! Decides whether the type that a ranking has chosen is a fact or a guess.
 
 use super::{
-    evidence::{CONVINCING, EXACT_MARGIN, PRECEDING_REQUEST, VALID_CHECKSUM},
+    evidence::{CONVINCING, CORRECT_SIZE, EXACT_MARGIN, PRECEDING_REQUEST, VALID_CHECKSUM},
     frame_type::{FrameType, Scored},
     label::LABEL,
-    raw_evidence::SIGNATURE,
-    verdict::{is_suggested, winner},
+    raw_evidence::{KNOWN_VERSION, SIGNATURE},
+    verdict::{is_suggested, outclasses, winner},
 };
 use crate::message::tree::Tree;
-use crate::protocol::decode::{Confidence, Coverage};
+use crate::protocol::decode::Coverage;
 use crate::protocol::event::Role;
 
 /// The lead over every other type that a fact needs, which is odds of 64 to 1.
@@ -19,51 +19,51 @@ pub(crate) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
     let is_first_of_type = |&(idx, found): &(usize, &Scored)| {
         ranking.iter().take(idx).all(|earlier| !earlier.reading.is_same_type(found.reading))
     };
-    let floor = ranking.first().map_or(0.0, |best| best.score.bits - EXACT_MARGIN);
-    let close =
-        ranking.iter().enumerate().skip(1).take_while(move |(_, it)| it.score.bits >= floor);
+    let is_close = |found: &Scored| {
+        ranking.first().is_some_and(|best| {
+            found.score.bits >= best.score.bits - EXACT_MARGIN && !outclasses(best, found)
+        })
+    };
+    let close = ranking.iter().enumerate().skip(1).filter(move |(_, found)| is_close(found));
     close.filter(is_first_of_type).map(|(_, found)| found)
 }
 
-/// Whether the winner of `ranking` is a guess.
-pub(crate) fn is_guess(ranking: &[Scored]) -> bool {
+/// Whether the winner of `ranking` is a guess, as far as the scores show.
+pub(super) fn is_guess(ranking: &[Scored]) -> bool {
     let Some(best @ Scored { reading, score }) = winner(ranking) else {
         return false;
     };
     let is_exact = score.coverage == Coverage::Exact;
     let is_close = |rival: &Scored| {
-        rival.score.bits + MIN_LEAD > score.bits
-            && (!is_exact || rival.score.coverage == Coverage::Exact)
+        // A type with a weaker basis must at least come close to convincing.
+        let own =
+            if rival.score.basis < score.basis { score.bits.max(CONVINCING) } else { score.bits };
+        rival.score.bits + MIN_LEAD > own && (!is_exact || rival.score.coverage == Coverage::Exact)
     };
-    match reading {
-        _ if is_suggested(best) => true,
-        _ if score.is_settled || score.reasons.contains(&PRECEDING_REQUEST) => false,
+    let is_supported = match reading {
+        _ if is_suggested(best) => return true,
+        _ if score.is_settled() || score.reasons.contains(&PRECEDING_REQUEST) => return false,
+        FrameType::Request(_) => {
+            let is_named =
+                [KNOWN_VERSION, CORRECT_SIZE].iter().any(|it| score.reasons.contains(it));
+            is_named && score.bits >= CONVINCING + MIN_LEAD
+        }
         FrameType::Response { is_paired: false, .. }
         | FrameType::Structure(..)
         | FrameType::Content(_) => {
             let is_confirmed =
                 score.reasons.contains(&VALID_CHECKSUM) || score.reasons.contains(&LABEL);
             let needed = if score.has_error { SIGNATURE } else { CONVINCING + MIN_LEAD };
-            let is_supported = is_exact && score.bits >= needed || is_confirmed;
-            !is_supported || rivals(ranking).any(is_close)
+            is_exact && score.bits >= needed || is_confirmed
         }
-        _ => false,
-    }
-}
-
-/// Whether a request won `ranking` narrowly, and only thanks to the guess that `tree` has.
-pub(crate) fn rests_on_guess(ranking: &[Scored], tree: &Tree) -> bool {
-    let is_narrow = |Scored { reading, score }: &Scored| {
-        matches!(reading, FrameType::Request(_))
-            && !score.is_settled
-            && score.bits < CONVINCING + MIN_LEAD
+        _ => return false,
     };
-    tree.confidence() == Some(Confidence::Low) && winner(ranking).is_some_and(is_narrow)
+    !is_supported || rivals(ranking).any(is_close)
 }
 
 /// Whether a malformed Produce request, diagnosed as `tree`, has only a header to show for it. The
 /// zeros that name Produce also start a response with a low correlation id, and other protocols.
-pub(crate) fn is_unsupported_produce(tree: &Tree) -> bool {
+pub(super) fn is_unsupported_produce(tree: &Tree) -> bool {
     let names_data = |tree: &Tree| {
         tree.nodes().any(|id| match tree.node(id).map(|node| node.role) {
             Some(Role::TopicName) => tree.text_or_bytes(id).is_some_and(|name| !name.is_empty()),

@@ -3,6 +3,8 @@
 //! A score estimates, in bits, how much likelier the bytes are under a reading than as unrelated
 //! data. Zeros count for nothing, because binary data of every kind is full of them.
 
+use std::cmp::Ordering;
+
 use crate::protocol::decode::Coverage;
 use crate::protocol::event::{
     Code, Descend, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value,
@@ -23,6 +25,8 @@ pub(crate) const EXACT_MARGIN: f32 = 16.0;
 /// The evidence that tells a layout from the many others that fit the same numbers.
 pub(crate) const READABLE_STRINGS: &str = "readable strings";
 
+pub(crate) const CORRECT_SIZE: &str = "a correct size prefix";
+
 /// The evidence that records are where the layout has them.
 pub(crate) const VALID_CHECKSUM: &str = "a valid checksum";
 
@@ -42,6 +46,21 @@ const MAX_BATCHES: usize = 4;
 /// The years 2005 to 2100 in milliseconds since the Unix epoch.
 const TIMESTAMPS: std::ops::Range<i64> = 1_104_537_600_000..4_102_444_800_000;
 
+/// What a type rests on, weakest first. Types are ranked by this, and then by their bits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Basis {
+    /// Its values are not convincing, or another type explains the bytes with fewer errors.
+    Other,
+    Values,
+    /// The notes beside the bytes name its header.
+    Noted,
+    Header,
+    /// It is the response to an earlier request.
+    Answered,
+    /// The caller or the text names it.
+    Stated,
+}
+
 /// The evidence for one reading.
 #[derive(Clone, Debug)]
 pub(crate) struct Score {
@@ -49,8 +68,7 @@ pub(crate) struct Score {
     pub coverage: Coverage,
     /// Whether there is an error that the layout does not show, such as a wrong size or checksum.
     pub has_error: bool,
-    /// Whether a request, a header or a label settles the type, however badly it fits.
-    pub is_settled: bool,
+    pub basis: Basis,
     /// The kinds of evidence in favour, as noun phrases.
     pub reasons: Vec<&'static str>,
 }
@@ -62,9 +80,19 @@ impl Score {
             bits,
             coverage: Coverage::Exact,
             has_error: false,
-            is_settled: false,
+            basis: if bits >= CONVINCING { Basis::Values } else { Basis::Other },
             reasons: vec![reason],
         }
+    }
+
+    /// Whether the type holds however badly it fits.
+    pub(crate) fn is_settled(&self) -> bool {
+        self.basis >= Basis::Header
+    }
+
+    /// Orders the better score first.
+    pub(crate) fn rank(&self, other: &Score) -> Ordering {
+        other.basis.cmp(&self.basis).then(other.bits.total_cmp(&self.bits))
     }
 
     /// How well the reading matches. It is exact only if it covers every byte without an error.
@@ -92,7 +120,7 @@ impl Score {
         self.has_error |= size != rest.len();
         let (bits, reason) = match (size.abs_diff(rest.len()), self.coverage) {
             _ if size < 4 => (-8.0, ""),
-            (0, _) => (28.0, "a correct size prefix"),
+            (0, _) => (28.0, CORRECT_SIZE),
             (1..=8, Coverage::Exact) => (8.0, "a nearly correct size prefix"),
             (1..=8, _) => (16.0, "a nearly correct size prefix"),
             (_, Coverage::Exact) => (-8.0, ""),
@@ -128,13 +156,7 @@ impl<'a> Evidence<'a> {
             bytes,
             end,
             api,
-            score: Score {
-                bits: 0.0,
-                coverage: Coverage::Exact,
-                has_error: false,
-                is_settled: false,
-                reasons: Vec::new(),
-            },
+            score: Score { reasons: Vec::new(), ..Score::of(0.0, "") },
             number_bits: 0.0,
             n_batches: 0,
             follows_size: false,

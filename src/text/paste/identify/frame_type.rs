@@ -34,6 +34,16 @@ pub(crate) enum FrameType {
 }
 
 impl FrameType {
+    /// A request, or the response to a known one.
+    pub(crate) fn of((claim, framing): (DecodeAs, Framing<'static>)) -> FrameType {
+        match claim {
+            DecodeAs::Requests => FrameType::Request(framing),
+            DecodeAs::Responses { api, version } => {
+                FrameType::Response { api, version, framing, is_paired: true }
+            }
+        }
+    }
+
     /// The version, if the same type can be read in several.
     pub(crate) fn version(self) -> Option<i16> {
         match self {

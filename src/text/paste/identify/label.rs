@@ -1,16 +1,19 @@
 //! What the text before pasted bytes, such as `Metadata response:`, and the notes beside them say
 //! about their type.
 
-use super::{evidence::Score, frame_type::FrameType};
-use crate::protocol::decode::Framing;
-use crate::protocol::schema::{ApiKey, Direction};
-use crate::text::hextext::Note;
+use super::{evidence::Score, frame_type::FrameType, raw_evidence::is_size_prefixed};
+use crate::protocol::decode::{Coverage, Framing, LayoutMatch, StructurePrefix};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
+use crate::text::hextext::{Note, Part};
 
 /// The evidence of a label that agrees with a reading.
 pub(crate) const LABEL: &str = "the label";
 
 /// A longer label is a sentence or a log line, which may mention any message.
 const MAX_TITLE_WORDS: usize = 8;
+
+/// The most lines from a comment or the name of a function to its bytes.
+const MAX_TITLE_DISTANCE: usize = 20;
 
 /// The text before a run of bytes.
 pub(crate) struct Label {
@@ -32,9 +35,7 @@ impl Label {
         let n_words = words.filter(|word| !word.is_empty()).count();
         text.retain(|character| character.is_ascii_alphanumeric());
         let direction = named_direction(&text);
-        let api = ApiKey::all()
-            .filter(|api| api.name().is_some_and(|name| mentions(&text, name)))
-            .max_by_key(|api| api.name().map(str::len));
+        let api = mentioned_apis(&text).into_iter().max_by_key(|api| api.name().map(str::len));
         // "producer response" does not name Produce.
         let name = api.and_then(ApiKey::name).map(str::to_ascii_lowercase);
         let is_whole_name =
@@ -56,6 +57,20 @@ impl Label {
             && self.version.is_none_or(|stated| stated == version)
     }
 
+    /// Whether the text has the API, the direction and the version of this response or body.
+    pub(crate) fn names(&self, ty: FrameType) -> bool {
+        let (api, direction) = match ty {
+            FrameType::Response { api, .. } => (Some(api), Direction::Response),
+            FrameType::Structure(plan, _) => match plan.kind {
+                Kind::Request => (plan.api_key.map(ApiKey), Direction::Request),
+                Kind::Response => (plan.api_key.map(ApiKey), Direction::Response),
+                _ => return false,
+            },
+            _ => return false,
+        };
+        (self.api, self.direction, self.version) == (api, Some(direction), ty.version())
+    }
+
     /// Adds the evidence for a reading of this direction, type name and version.
     pub(crate) fn add_evidence(
         &self,
@@ -69,6 +84,39 @@ impl Label {
         }
         if name.is_some_and(|name| mentions(&self.text, name)) {
             score.add(if self.version == Some(version) { 16.0 } else { 10.0 }, LABEL);
+        }
+    }
+}
+
+/// Labels each part with the message that its line or the nearest title above it names, if the bytes
+/// are exactly that message or its body. A title applies only to the next part.
+pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], parts: &mut [Part]) {
+    let text = String::from_utf8_lossy(input).to_ascii_lowercase();
+    let named = Vec::from_iter(text.lines().map(|line| {
+        let (direction, version) = (named_direction(line)?, named_version(line));
+        let apis = mentioned_apis(line).into_iter();
+        let layouts = version.map(|version| apis.map(move |api| (direction, api, version)));
+        Some(Vec::from_iter(layouts.into_iter().flatten()))
+    }));
+    let mut n_used = 0;
+    for part in parts.iter_mut().filter(|part| part.way.is_none()) {
+        let [line, last] =
+            [part.places.first(), part.places.last()].map(|it| it.map_or(0, |it| it.line as usize));
+        let first = n_used.max(line.saturating_sub(MAX_TITLE_DISTANCE)).min(line.saturating_sub(1));
+        n_used = last;
+        let nearest = named.get(first..line).and_then(|lines| lines.iter().flatten().next_back());
+        let fitting =
+            nearest.into_iter().flatten().filter_map(|&layout @ (direction, api, version)| {
+                let plan = catalogue.api_plan(api, direction, version)?;
+                let content =
+                    part.bytes.get(if is_size_prefixed(&part.bytes) { 4 } else { 0 }..)?;
+                let body = LayoutMatch::structure(plan, StructurePrefix::None, &part.bytes);
+                let mut matches =
+                    LayoutMatch::message(catalogue, layout, content).into_iter().chain([body]);
+                matches.any(|it| it.coverage == Coverage::Exact).then_some(plan)
+            });
+        if let [plan] = Vec::from_iter(fitting)[..] {
+            part.label = Some(format!("{} v{}", plan.name, plan.version));
         }
     }
 }
@@ -92,6 +140,11 @@ fn named_version(text: &str) -> Option<i16> {
             words.next();
             continue;
         }
+        // The end of a name such as `TestFetchResponseV4`.
+        let word = ["request", "response"]
+            .iter()
+            .find_map(|it| word.rsplit_once(it))
+            .map_or(word, |it| it.1);
         let digits = if word == "version" { words.next() } else { word.strip_prefix('v') };
         if let Some(version) = digits.and_then(|digits| digits.parse().ok()) {
             return Some(version);
@@ -116,6 +169,14 @@ pub(crate) fn noted_response(notes: &[Note], start: usize) -> Option<Framing<'st
     } else {
         is_named(start, &["correlation"]).then_some(Framing::Bare)
     }
+}
+
+/// The APIs in `text`, without Fetch if it has OffsetFetch.
+fn mentioned_apis(text: &str) -> Vec<ApiKey> {
+    let names = ApiKey::all().filter_map(|api| Some((api, api.name()?)));
+    let all = Vec::from_iter(names.filter(|(_, name)| mentions(text, name)));
+    let is_part = |name: &str| all.iter().any(|(_, other)| *other != name && other.contains(name));
+    all.iter().filter(|(_, name)| !is_part(name)).map(|&(api, _)| api).collect()
 }
 
 fn mentions(text: &str, name: &str) -> bool {

@@ -1,7 +1,7 @@
 //! Adds the types that the diagnosis search suggests for a response without its request to a ranking.
 
 use super::{
-    evidence::{CONVINCING, KNOWN_MISTAKE, POSSIBLE, Score},
+    evidence::{Basis, CONVINCING, KNOWN_MISTAKE, POSSIBLE, Score},
     frame_type::{FrameType, Scored},
     raw_evidence::int32,
     settle::has_size,
@@ -48,7 +48,7 @@ pub(crate) fn guess_api(catalogue: &'static Catalogue, bytes: &[u8], ranking: &m
     let bits = if is_clear { CONVINCING } else { CONVINCING - 1.0 };
     ranking.retain(|found| found.score.fit() == Coverage::Exact && found.score.bits <= bits);
     ranking.splice(..0, scored(&guesses, Framing::Sized, bits));
-    ranking.sort_by(|one, other| other.score.bits.total_cmp(&one.score.bits));
+    ranking.sort_by(|one, other| one.score.rank(&other.score));
 }
 
 /// Makes a response to `api` the winner of `ranking`, unless the bytes are known to be something else.
@@ -61,7 +61,7 @@ pub(crate) fn guess_version(
 ) {
     // A SASL token is never read as another type, which would unmask it.
     let is_known =
-        |best: &Scored| best.score.is_settled || matches!(best.reading, FrameType::SaslToken(_));
+        |best: &Scored| best.score.is_settled() || matches!(best.reading, FrameType::SaslToken(_));
     if winner(ranking).is_some_and(is_known) {
         return;
     }
@@ -78,11 +78,7 @@ pub(crate) fn guess_version(
         let guesses = guess_response(catalogue, Some(api), framing, bytes);
         *ranking = scored(&guesses, framing, CONVINCING);
     }
-    let best = ranking.first().map_or(CONVINCING, |best| best.score.bits);
-    for Scored { score, .. } in ranking {
-        score.bits = best.max(CONVINCING) - (best - score.bits);
-        score.is_settled = true;
-    }
+    ranking.iter_mut().for_each(|found| found.score.basis = Basis::Stated);
 }
 
 /// The readings of `guesses`, of which the first scores `best_bits`.

@@ -1,13 +1,109 @@
-//! Ranks the types that a pasted frame may have.
+//! Decides the type of a pasted frame, and whether that is a guess.
+//!
+//! Invariant: decoding, pairing and the diagnosis take this answer as given.
 
 pub(super) mod confidence;
 pub(super) mod evidence;
 pub(super) mod frame_type;
 pub(super) mod label;
-pub(super) mod lone_response;
+mod lone_response;
 pub(super) mod raw_evidence;
 mod record_evidence;
-pub(super) mod scoring;
+mod scoring;
 pub(super) mod self_evident;
 pub(super) mod settle;
 pub(super) mod verdict;
+
+use super::options::Purpose;
+use crate::message::annotate::{add_diagnosis, decode_message};
+use crate::protocol::decode::{DecodeAs, Subject};
+use crate::protocol::schema::{ApiKey, Catalogue};
+use confidence::{is_guess, is_unsupported_produce};
+use frame_type::{FrameType, Scored};
+use lone_response::{guess_api, guess_version, resembles_response};
+use raw_evidence::{header_offset, int16};
+use scoring::rank_types;
+use settle::Surroundings;
+use verdict::winner;
+
+/// Maximum number of items per input that are diagnosed, and that are tried against every layout.
+/// An input with more either repeats one mistake or is not Kafka traffic.
+pub(super) const MAX_DIAGNOSED: usize = 1000;
+
+/// Maximum number of responses per input whose type is searched for.
+pub(super) const MAX_GUESSED: usize = 32;
+
+/// The types that a frame may have, best first.
+#[derive(Default)]
+pub(super) struct Identity {
+    pub ranking: Vec<Scored>,
+    pub is_guess: bool,
+}
+
+/// Identifies the frames of one paste.
+#[derive(Default)]
+pub(super) struct Identifier {
+    /// The API of responses, if the caller gave it without a version.
+    api: Option<ApiKey>,
+    n_ranked: usize,
+    n_guessed: usize,
+}
+
+impl Identifier {
+    pub(super) fn new(api: Option<ApiKey>) -> Identifier {
+        Identifier { api, ..Identifier::default() }
+    }
+
+    /// `has_secret` says whether any of the closest types in a ranking would mask a byte.
+    pub(super) fn identify(
+        &mut self,
+        catalogue: &'static Catalogue,
+        bytes: &[u8],
+        mut surroundings: Surroundings<'_>,
+        purpose: Purpose,
+        has_secret: impl Fn(&[Scored]) -> bool,
+    ) -> Identity {
+        self.n_ranked += 1;
+        let may_search = self.n_ranked <= MAX_DIAGNOSED;
+        // In a trial, the other layouts of a settled frame could only be alternatives.
+        surroundings.may_search =
+            may_search && !(purpose == Purpose::Trial && surroundings.identify(catalogue, bytes));
+        let mut ranking = rank_types(catalogue, bytes, surroundings);
+        if let Some(api) = self.api {
+            guess_version(catalogue, api, bytes, may_search, &mut ranking);
+        } else if winner(&ranking).is_none()
+            && self.n_guessed < MAX_GUESSED
+            && resembles_response(bytes)
+            // A wrong guess would show a secret.
+            && !has_secret(&ranking)
+        {
+            self.n_guessed += 1;
+            guess_api(catalogue, bytes, &mut ranking);
+        }
+        let is_unfounded = match winner(&ranking).map(|best| best.reading) {
+            Some(FrameType::Response { is_paired: true, .. }) => surroundings.is_request_guessed,
+            Some(FrameType::Request(framing))
+                if int16(bytes, header_offset(framing)) == Some(ApiKey::PRODUCE.0) =>
+            {
+                let (mut tree, _) = decode_message(catalogue, DecodeAs::Requests, framing, bytes);
+                if is_unsupported_produce(&tree) && may_search && !surroundings.ends_at_gap {
+                    let subject = Subject::Message(DecodeAs::Requests, framing);
+                    add_diagnosis(catalogue, subject, bytes, &mut tree);
+                }
+                is_unsupported_produce(&tree)
+            }
+            _ => false,
+        };
+        Identity { is_guess: is_unfounded || is_guess(&ranking), ranking }
+    }
+}
+
+/// The SASL token that `bytes` are, although the caller named another type. It must be masked.
+pub(super) fn token_among_requests(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+    surroundings: Surroundings<'_>,
+) -> Option<FrameType> {
+    let best = winner(&rank_types(catalogue, bytes, surroundings))?.reading;
+    matches!(best, FrameType::SaslToken(_)).then_some(best)
+}

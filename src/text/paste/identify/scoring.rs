@@ -5,11 +5,11 @@
 
 use super::{
     evidence::{
-        CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, PRECEDING_REQUEST, READABLE_STRINGS,
-        Score, is_text, small_number_bits,
+        Basis, CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, PRECEDING_REQUEST,
+        READABLE_STRINGS, Score, is_text, small_number_bits,
     },
     frame_type::{FrameType, Scored},
-    label::{LABEL, Label},
+    label::Label,
     raw_evidence::{
         KNOWN_VERSION, add_request_header, header_offset, int16, int32, is_size_prefixed,
     },
@@ -34,6 +34,9 @@ const MIN_PARTIAL_BYTES: usize = 12;
 /// The difference in score below which two readings are equally plausible.
 const EQUAL_MARGIN: f32 = 5.0;
 
+const TOPIC_ID: &str = "a topic id";
+const REQUEST_ID: &str = "the correlation id of an earlier request";
+
 /// The match of a message whose API or version is unknown, which ends in its header.
 const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
     coverage: Coverage::Malformed,
@@ -46,7 +49,7 @@ const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
 };
 
 /// Returns the readings of `bytes`, best first. A request is always among them.
-pub(crate) fn rank_readings(
+pub(super) fn rank_types(
     catalogue: &'static Catalogue,
     bytes: &[u8],
     surroundings: Surroundings<'_>,
@@ -78,13 +81,11 @@ pub(crate) fn rank_readings(
     }
     ranking.found.retain(|found| !facts.rule_out(found));
     ranking.request();
-    ranking.prefer_exact();
-    ranking.prefer_valid();
-    ranking.prefer_noted();
+    ranking.weigh_values();
     facts.settle(&mut ranking.found);
     // The sort is stable, so ties keep responses before bodies and the newest version first.
     let mut found = ranking.found;
-    found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
+    found.sort_by(|a, b| a.score.rank(&b.score));
     found
 }
 
@@ -140,7 +141,9 @@ impl Ranking<'_> {
         if is_paired {
             // Values after a mistake are expected to be implausible.
             score.bits = score.bits.max(0.0);
-            score.add(40.0, "the correlation id of an earlier request");
+            let Surroundings { is_request_guessed, lacks_id, .. } = self.surroundings;
+            let bits = if is_request_guessed { CONVINCING } else { 40.0 };
+            score.add(bits, if lacks_id { PRECEDING_REQUEST } else { REQUEST_ID });
         } else {
             let guess_cost = 8.0 + self.guess_cost(start, matched, Some(api));
             match (is_named_frame, is_named) {
@@ -172,26 +175,7 @@ impl Ranking<'_> {
         }
         self.add_framing(&mut score, framing, matched);
         self.label.add_evidence(&mut score, Some(Direction::Response), api.name(), version);
-        if is_paired {
-            let floor = self.best(|rival| self.is_overruled(rival.reading, api, framing));
-            let floor = floor.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
-            score.bits = score.bits.max(floor);
-        }
         self.push(reading, score);
-    }
-
-    /// Whether the request of a response to `api` rules out the `rival` reading, however well that
-    /// fits. Only where the correlation id starts is open to doubt, unless the size prefix is right.
-    fn is_overruled(&self, rival: FrameType, api: ApiKey, framing: Framing<'_>) -> bool {
-        let is_awaited = self.surroundings.is_awaited;
-        match rival {
-            FrameType::Response { api: other, framing: same, .. } if same == framing => {
-                is_awaited || other == api
-            }
-            // A token must stay masked.
-            FrameType::SaslToken(_) => false,
-            _ => is_awaited && framing == Framing::Sized && is_size_prefixed(self.bytes),
-        }
     }
 
     fn structures(&mut self) {
@@ -270,21 +254,6 @@ impl Ranking<'_> {
             score.add(16.0, "the adjacent frames");
         }
 
-        // A cut response with a low correlation id starts like Produce, up to its first topic.
-        let has_body = score.reasons.contains(&READABLE_STRINGS) || matched.has_random_id;
-        let is_response = |found: &Scored| {
-            found.reading.message().is_some() && found.score.coverage == Coverage::Truncated
-        };
-        if api == ApiKey::PRODUCE
-            && !has_body
-            && self.is_cut(start)
-            && let Some(response) = self.best(is_response)
-            && response >= CONVINCING.max(score.bits - EXACT_MARGIN)
-        {
-            score.bits = score.bits.min(response - 1.0);
-            return self.push(FrameType::Request(framing), score);
-        }
-
         // A diagnosis makes the request convincing, and more so with a known key after a size.
         let is_sized_key = framing != Framing::Bare && api.0 != 0 && api.name().is_some();
         let diagnosed = CONVINCING + if is_sized_key { 20.0 } else { 4.0 };
@@ -295,6 +264,8 @@ impl Ranking<'_> {
             && self.surroundings.may_search
             // Runs of zeros are a Produce request with almost any mistake.
             && !content.starts_with(&[0; 4])
+            // Without a whole correlation id, nothing is left to make a mistake in.
+            && (names_layout || content.len() >= UNKNOWN_LAYOUT.end)
         {
             let subject = Subject::Message(DecodeAs::Requests, framing);
             let repairs = diagnose(catalogue, subject, self.bytes);
@@ -308,67 +279,49 @@ impl Ranking<'_> {
                     matched.coverage == Coverage::Truncated && matched.end >= UNKNOWN_LAYOUT.end
                 }
             };
-            if best.is_some_and(Repair::is_confident) || is_explained && names_layout {
-                score.add(diagnosed - score.bits, KNOWN_MISTAKE);
+            // Truncation is no mistake, so only a header speaks for bytes that are otherwise valid.
+            let is_mistake =
+                best.filter(|_| !self.is_cut(start) || matched.coverage == Coverage::Exact);
+            if is_mistake.is_some_and(Repair::is_confident) || is_explained && names_layout {
+                let reason = is_mistake.map_or(KNOWN_VERSION, |_| KNOWN_MISTAKE);
+                score.add(diagnosed - score.bits, reason);
             }
         }
         self.push(FrameType::Request(framing), score);
     }
 
-    /// Ranks a convincing exact reading above the inexact ones that are not much better.
-    fn prefer_exact(&mut self) {
-        let Some(exact) = self.best_exact().filter(|&bits| bits >= CONVINCING) else {
-            return;
-        };
+    /// Gives each convincing type the basis of its values, unless a type that is about as good
+    /// explains the bytes with fewer errors.
+    fn weigh_values(&mut self) {
+        let convincing = |bits: Option<f32>| bits.filter(|&bits| bits >= CONVINCING);
         // The paste says that the bytes are incomplete, or their size says that they are a frame.
-        if self.surroundings.ends_at_gap || is_size_prefixed(self.bytes) {
-            return;
-        }
+        let is_delimited = self.surroundings.ends_at_gap || is_size_prefixed(self.bytes);
+        let exact = convincing(self.best_exact()).filter(|_| !is_delimited);
+        let is_layout = |ty: FrameType| ty.version().is_some() || ty.message().is_some();
+        let valid =
+            convincing(self.best(|it| is_layout(it.reading) && it.score.fit() == Coverage::Exact));
+        let cut_response = convincing(self.best(|Scored { reading, score }| {
+            matches!(reading, FrameType::Response { .. }) && score.coverage == Coverage::Truncated
+        }));
+        let start = header_offset(self.surroundings.request_framing);
+        let is_cut_produce = int16(self.bytes, start) == Some(0) && self.is_cut(start);
         for Scored { reading, score } in &mut self.found {
+            let is_near =
+                |rival: Option<f32>, margin| rival.is_some_and(|it| score.bits < it + margin);
+            let has = |reason| score.reasons.contains(&reason);
+            let is_request = matches!(reading, FrameType::Request(_));
             // Any run of zeros is the header of Produce version 0, so that does not excuse an error.
-            let is_unnamed =
-                matches!(reading, FrameType::Request(_)) && !score.reasons.contains(&KNOWN_VERSION);
-            let is_inexact = score.coverage != Coverage::Exact || is_unnamed && score.has_error;
-            if is_inexact && score.bits < exact + EXACT_MARGIN {
-                score.bits = score.bits.min(exact - 1.0);
-            }
-        }
-    }
-
-    /// Ranks a convincing layout without an error above the equally plausible ones with an error.
-    fn prefer_valid(&mut self) {
-        let is_layout =
-            |reading: &FrameType| reading.version().is_some() || reading.message().is_some();
-        let valid = self
-            .best(|Scored { reading, score }| is_layout(reading) && score.fit() == Coverage::Exact);
-        let Some(valid) = valid.filter(|&bits| bits >= CONVINCING) else {
-            return;
-        };
-        for Scored { reading, score } in &mut self.found {
-            let has_error = is_layout(reading) && score.fit() != Coverage::Exact;
-            if has_error && score.bits < valid + EQUAL_MARGIN {
-                score.bits = score.bits.min(valid - 1.0);
-            }
-        }
-    }
-
-    /// Ranks the response that the notes describe above every guess, if its layout explains all
-    /// bytes. A SASL token is exempt, because it must stay masked.
-    fn prefer_noted(&mut self) {
-        let noted = self.surroundings.noted_response;
-        let is_noted = |found: &Scored| matches!(found.reading, FrameType::Response { framing, .. } if Some(framing) == noted);
-        let exact = self.best(|found| is_noted(found) && found.score.coverage == Coverage::Exact);
-        let Some(exact) = exact.filter(|&bits| self.best(is_noted) == Some(bits)) else {
-            return;
-        };
-        let is_token = |found: &Scored| matches!(found.reading, FrameType::SaslToken(_));
-        if self.best(is_token).is_some_and(|bits| bits > exact) {
-            return;
-        }
-        let rival = self.best(|found| !is_noted(found)).unwrap_or(0.0);
-        let lift = (rival.max(CONVINCING) + 1.0 - exact).max(0.0);
-        for found in self.found.iter_mut().filter(|found| is_noted(found)) {
-            found.score.add(lift, LABEL);
+            let is_inexact = score.coverage != Coverage::Exact
+                || is_request && !has(KNOWN_VERSION) && score.has_error;
+            let has_error = is_layout(*reading) && score.fit() != Coverage::Exact;
+            let answers_guess = has(REQUEST_ID) && self.surroundings.is_request_guessed;
+            // A cut response with a low correlation id starts like Produce, up to its first topic.
+            let is_bare_header = is_request && !has(READABLE_STRINGS) && !has(TOPIC_ID);
+            let is_outclassed = is_inexact && is_near(exact, EXACT_MARGIN)
+                || has_error && (is_near(valid, EQUAL_MARGIN) || answers_guess && valid.is_some())
+                || is_cut_produce && is_bare_header && is_near(cut_response, EXACT_MARGIN);
+            let is_convincing = score.bits >= CONVINCING && !is_outclassed;
+            score.basis = if is_convincing { Basis::Values } else { Basis::Other };
         }
     }
 
@@ -406,7 +359,7 @@ impl Ranking<'_> {
         let mut score = evidence.finish(matched.coverage);
         score.bits -= matched.penalty as f32;
         if matched.has_random_id && matched.coverage == Coverage::Truncated {
-            score.add(12.0, "a topic id");
+            score.add(12.0, TOPIC_ID);
         }
         if matched.ends_in_records {
             score.add(16.0, "a plausible batch header");

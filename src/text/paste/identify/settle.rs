@@ -1,12 +1,12 @@
 //! Lets what is known about bytes overrule the scores of their readings.
 //!
 //! A malformed message often fits another type better than its own. So an earlier request, a
-//! request header or a label settles the type, in that order, and the message is diagnosed as that.
+//! request header or a label settles the type, and the message is diagnosed as that.
 
 use super::{
-    evidence::{CONVINCING, EXACT_MARGIN},
+    evidence::{Basis, CONVINCING},
     frame_type::{FrameType, Scored},
-    label::Label,
+    label::{LABEL, Label},
     raw_evidence::{header_offset, int32, is_size_prefixed},
 };
 use crate::protocol::decode::{
@@ -30,6 +30,10 @@ pub(crate) struct Surroundings<'a> {
     pub paired: Option<(ApiKey, i16, Framing<'static>)>,
     /// Whether that request has had no response yet.
     pub is_awaited: bool,
+    /// Whether that request may as well be none. It then settles nothing.
+    pub is_request_guessed: bool,
+    /// Whether the bytes are that response without any correlation id.
+    pub lacks_id: bool,
     /// The API and version of the preceding item, if it is a request.
     pub previous_request: Option<(ApiKey, i16)>,
     /// The text before the bytes.
@@ -51,6 +55,7 @@ impl Surroundings<'_> {
     pub(crate) fn identify(&self, catalogue: &Catalogue, bytes: &[u8]) -> bool {
         let header = || RequestHeader::read(catalogue, bytes.get(4..)?);
         is_size_prefixed(bytes)
+            && !self.is_request_guessed
             && match self.paired {
                 Some((_, _, framing)) => self.is_awaited && framing == Framing::Sized,
                 None => {
@@ -74,6 +79,7 @@ impl Facts<'_> {
     pub(crate) fn rule_out(&self, found: &Scored) -> bool {
         let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
         match found.reading {
+            _ if self.is_stated(found) => false,
             FrameType::Structure(plan, _) => is_frame && plan.api().is_some(),
             FrameType::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
             FrameType::Records => is_frame || self.names_version_and_client(),
@@ -81,25 +87,60 @@ impl Facts<'_> {
         }
     }
 
-    /// Ranks the readings that the facts settle, if any, above the others.
+    /// Raises the basis of the types that the facts speak for.
     pub(crate) fn settle(&self, found: &mut [Scored]) {
         let Some(leader) = best(found, |_| true) else {
             return;
         };
-        let is_convincing = leader.score.bits >= CONVINCING;
+        let is_convincing = leader.score.basis > Basis::Other;
         // A SASL token is never read as another type, which would unmask it.
         if is_convincing && matches!(leader.reading, FrameType::SaslToken(_)) {
             return;
         }
-        if self.answers_request() {
-            promote(found, |reading| {
-                matches!(reading, FrameType::Response { is_paired: true, .. })
-            });
+        if !self.surroundings.is_request_guessed
+            && (self.answers_request() || self.is_overruled(leader.reading))
+        {
+            let is_paired = |ty| matches!(ty, FrameType::Response { is_paired: true, .. });
+            raise(found, Basis::Answered, |it| is_paired(it.reading));
+        } else if found.iter().any(|it| self.is_stated(it)) {
+            raise(found, Basis::Stated, |it| self.is_stated(it));
         } else if self.is_request(leader) {
-            promote(found, |reading| matches!(reading, FrameType::Request(_)));
+            raise(found, Basis::Header, |it| matches!(it.reading, FrameType::Request(_)));
         } else if self.is_labelled_response(found, leader) {
-            promote(found, |reading| self.label.states(reading));
+            raise(found, Basis::Stated, |it| self.label.states(it.reading));
+        } else if best(found, |ty| self.is_noted(ty)).is_some_and(|noted| {
+            let is_behind = !(is_convincing && self.is_noted(leader.reading));
+            is_behind && noted.score.coverage == Coverage::Exact
+        }) {
+            for noted in found.iter_mut().filter(|it| self.is_noted(it.reading)) {
+                noted.score.basis = Basis::Noted;
+                noted.score.reasons.push(LABEL);
+            }
         }
+    }
+
+    /// Whether the label names the API, direction and version of `found`, and the bytes are just that.
+    fn is_stated(&self, found: &Scored) -> bool {
+        found.score.fit() == Coverage::Exact && self.label.names(found.reading)
+    }
+
+    /// Whether the notes name the header of this response.
+    fn is_noted(&self, ty: FrameType) -> bool {
+        let noted = self.surroundings.noted_response;
+        matches!(ty, FrameType::Response { framing, .. } if Some(framing) == noted)
+    }
+
+    /// Whether an earlier request rules out the `rival` of its response, however well that fits. Only
+    /// where the correlation id starts is open to doubt, unless the size prefix is right.
+    fn is_overruled(&self, rival: FrameType) -> bool {
+        let Surroundings { paired, is_awaited, .. } = self.surroundings;
+        paired.is_some_and(|(api, _, framing)| match rival {
+            FrameType::Response { is_paired: true, .. } => false,
+            FrameType::Response { api: other, framing: same, .. } if same == framing => {
+                is_awaited || other == api
+            }
+            _ => is_awaited && framing == Framing::Sized && is_size_prefixed(self.bytes),
+        })
     }
 
     fn answers_request(&self) -> bool {
@@ -122,8 +163,10 @@ impl Facts<'_> {
         let Some(header) = self.header(framing) else {
             return false;
         };
-        if matches!(leader.reading, FrameType::Request(_)) && leader.score.bits >= CONVINCING {
-            return header.is_distinctive() || self.names_version_and_client();
+        let is_framed = framing == Framing::Sized && has_size(self.bytes);
+        if matches!(leader.reading, FrameType::Request(_)) && leader.score.basis > Basis::Other {
+            let is_whole = header.is_version_known && header.client_id.is_some() || is_framed;
+            return header.is_distinctive() && is_whole || self.names_version_and_client();
         }
         // Small numbers also read as the header of Produce, so it takes a valid batch to confirm one.
         if matches!(leader.reading, FrameType::Request(_))
@@ -132,7 +175,6 @@ impl Facts<'_> {
         {
             return true;
         }
-        let is_framed = framing == Framing::Sized && has_size(self.bytes);
         // Any other reading would show the secret.
         let is_secret = carries_secrets(header.api, Direction::Request);
         header.is_distinctive()
@@ -191,18 +233,9 @@ fn is_valid(found: &Scored) -> bool {
 /// The first of the included readings that have the highest score.
 fn best(found: &[Scored], is_included: impl Fn(FrameType) -> bool) -> Option<&Scored> {
     let included = found.iter().filter(|scored| is_included(scored.reading));
-    included.min_by(|a, b| b.score.bits.total_cmp(&a.score.bits))
+    included.min_by(|a, b| a.score.rank(&b.score))
 }
 
-/// Makes the best of the settled readings the winner, and keeps their order.
-fn promote(found: &mut [Scored], is_settled: impl Fn(FrameType) -> bool) {
-    let Some(own) = best(found, &is_settled).map(|scored| scored.score.bits) else {
-        return;
-    };
-    let rival = best(found, |reading| !is_settled(reading)).map(|scored| scored.score.bits);
-    let wanted = rival.filter(|&rival| rival >= own).map_or(own, |rival| rival + EXACT_MARGIN);
-    for Scored { score, .. } in found.iter_mut().filter(|scored| is_settled(scored.reading)) {
-        score.bits = wanted.max(CONVINCING) - (own - score.bits);
-        score.is_settled = true;
-    }
+fn raise(found: &mut [Scored], basis: Basis, is_raised: impl Fn(&Scored) -> bool) {
+    found.iter_mut().filter(|it| is_raised(it)).for_each(|it| it.score.basis = basis);
 }

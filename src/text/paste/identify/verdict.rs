@@ -3,14 +3,14 @@
 use serde::Serialize;
 
 use super::{
-    evidence::{CONVINCING, KNOWN_MISTAKE, POSSIBLE},
+    evidence::{Basis, KNOWN_MISTAKE, POSSIBLE, PRECEDING_REQUEST},
     frame_type::{FrameType, Scored},
     raw_evidence::{KNOWN_VERSION, int32},
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::{Confidence, Coverage};
 use crate::protocol::wire::{BufferId, Cursor};
-use crate::text::paste::{signatures::Printable, standalone::RECORD_VALUE};
+use crate::text::paste::{options::Controls, signatures::Printable, standalone::RECORD_VALUE};
 use crate::traffic::capture::with_article;
 
 /// How far below the winner an alternative may score and still be named.
@@ -71,17 +71,16 @@ impl Verdict {
         });
         let close = ranking.iter().filter(|Scored { reading, score }| {
             let is_exact_layout = reading.version().is_some() && score.coverage == Coverage::Exact;
-            score.bits >= floor || is_doubtful && is_exact_layout && score.bits >= POSSIBLE
+            let is_close = match winner.map(|winner| &winner.score) {
+                Some(first) if first.is_settled() => score.is_settled(),
+                first => score.bits >= floor || first.is_some_and(|it| std::ptr::eq(it, score)),
+            };
+            is_close || is_doubtful && is_exact_layout && score.bits >= POSSIBLE
         });
         let mut types: Vec<&Scored> = Vec::new();
         for scored in close {
             let mut seen = types.iter();
-            // A type that does not fit is not an alternative to one that does.
-            let is_outclassed = winner.is_some_and(|winner| {
-                winner.score.fit() == Coverage::Exact
-                    && scored.score.coverage != Coverage::Exact
-                    && scored.reading.version().is_some()
-            });
+            let is_outclassed = winner.is_some_and(|winner| outclasses(winner, scored));
             if !is_outclassed && !seen.any(|seen| seen.reading.is_same_type(scored.reading)) {
                 types.push(scored);
             }
@@ -117,19 +116,26 @@ impl Verdict {
 
     /// The notes for the item `tree`, which was decoded as `reading`.
     pub(crate) fn hints(
-        &self,
+        mut self,
         reading: Option<FrameType>,
         tree: &Tree,
-        advice: &str,
+        controls: Controls,
     ) -> Vec<String> {
+        if controls == Controls::Keys {
+            self.chosen.iter_mut().chain(&mut self.alternatives).for_each(|it| it.flags = None);
+        }
         let Some((chosen, reading)) = self.chosen.as_ref().zip(reading) else {
-            return self.unrecognised_hints(tree, advice);
+            return self.unrecognised_hints(tree, controls);
         };
         let what = &chosen.what;
         let mut hint = match reading {
             // The tree already shows the header that identifies it.
             FrameType::Request(_) if self.alternatives.is_empty() => return Vec::new(),
-            FrameType::Response { api, is_paired: true, .. } => paired_response(api),
+            FrameType::Response { api, is_paired: true, .. }
+                if !chosen.evidence.contains(&PRECEDING_REQUEST) =>
+            {
+                paired_response(api)
+            }
             _ if self.is_lone_response => format!(
                 "the type is a guess: decoded as {what}{}; paste its request before it to be sure",
                 flags(chosen)
@@ -176,14 +182,21 @@ impl Verdict {
         Some(format!("as a whole, the bytes come closest to {closest}"))
     }
 
-    fn unrecognised_hints(&self, tree: &Tree, advice: &str) -> Vec<String> {
+    fn unrecognised_hints(&self, tree: &Tree, controls: Controls) -> Vec<String> {
         let bytes = public_bytes(tree);
+        let (name_api, name_type) = match controls {
+            Controls::Flags => (
+                "name its API with --api",
+                "name it with --request, --response --api API --version N or --as NAME",
+            ),
+            Controls::Keys => ("press a and name its API", "press a and name it"),
+        };
         if self.is_lone_response
             && let Some((size, id)) = int32(bytes, 0).zip(int32(bytes, 4))
         {
             let hint = format!(
                 "possibly a malformed response with size {size} and correlation id {id}; paste its \
-                 request before it, or name its API with --api; candidates: {}",
+                 request before it, or {name_api}; candidates: {}",
                 self.alternative_list()
             );
             return [hint].into_iter().chain(self.strings_hint()).collect();
@@ -208,7 +221,8 @@ impl Verdict {
             hint += &format!("; as a number these bytes are {}", numbers.join(" or "));
         }
         let hints = [hint].into_iter().chain(self.strings_hint());
-        hints.chain(printable.is_none().then(|| advice.to_owned())).collect()
+        let advice = format!("if you know the type, {name_type} to see where decoding fails");
+        hints.chain(printable.is_none().then_some(advice)).collect()
     }
 
     fn strings_hint(&self) -> Option<String> {
@@ -228,7 +242,13 @@ impl Verdict {
 
 /// The best reading, if it is convincing.
 pub(crate) fn winner(ranking: &[Scored]) -> Option<&Scored> {
-    ranking.first().filter(|best| best.score.bits >= CONVINCING)
+    ranking.first().filter(|best| best.score.basis > Basis::Other)
+}
+
+/// A layout that does not fit is no alternative to a type that does.
+pub(super) fn outclasses(winner: &Scored, other: &Scored) -> bool {
+    let is_layout = other.reading.version().is_some() || other.reading.message().is_some();
+    winner.score.fit() == Coverage::Exact && other.score.coverage != Coverage::Exact && is_layout
 }
 
 /// Whether the search has suggested this reading.
@@ -245,6 +265,7 @@ pub(crate) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
     let Scored { reading, score } = scored;
     let ties = ranking.iter().filter(|other| {
         other.reading.is_same_type(*reading)
+            && other.score.is_settled() == score.is_settled()
             && score.bits - other.score.bits <= TIE
             && (score.fit() != Coverage::Exact || other.score.fit() == Coverage::Exact)
     });

@@ -45,12 +45,12 @@ pub(super) fn problems(
     for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
         writeln!(out, "<li class=\"has-note\">{}</li>", Markup(line))?;
     }
-    for line in reading_lines(tree) {
+    for line in reading_lines(tree, ":") {
         writeln!(
             out,
-            "<li class=\"{}\">possibly {}</li>",
+            "<li class=\"{}\">{}</li>",
             severity_class(Severity::Warning),
-            Markup(line)
+            Markup(line.text)
         )?;
     }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);

@@ -39,8 +39,8 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
     for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
         image.wrapped("ink", &line);
     }
-    for line in reading_lines(tree) {
-        image.wrapped(Severity::Warning.name(), &format!("possibly {line}"));
+    for line in reading_lines(tree, ":") {
+        image.wrapped(Severity::Warning.name(), &line.text);
     }
     let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
     if more > 0 {
