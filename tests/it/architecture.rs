@@ -47,7 +47,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("analysis/stats", "protocol tree log_segment session record_scan history"),
     ("analysis/check", "parallel protocol tree log_segment session record_scan history stats"),
     ("analysis/model", "protocol tree source text"),
-    ("analysis/query", "event schema records value_format explain tree session record_scan history stats model"),
+    ("analysis/query", "wire event schema records value_format explain tree session record_scan history stats model"),
     ("output/render", "parallel protocol tree compare source text analysis"),
     ("output/site", "files event schema decode explain encode tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source text model query render"),

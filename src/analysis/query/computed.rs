@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use super::info::info;
 use crate::analysis::history::{
     infer_broker,
     waits::{Wait, WaitPart},
@@ -50,6 +51,7 @@ macro_rules! computed_fields {
 
 // Each row gives a field's name, short name, type, stability and accessor.
 computed_fields! {
+    "info" "info" Text, Final: |row| FieldValue::Text(info(row).into());
     "broker" "broker" Int, Provisional: broker;
     "group" "group" Texts, Final: |row| ids(row, Entity::Group);
     "transactional_id" "transactional_id" Texts, Final: |row| ids(row, Entity::TransactionalId);

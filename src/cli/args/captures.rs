@@ -47,7 +47,8 @@ pub(in crate::cli) struct ListArgs {
     /// days), conn (or connection), client, server, api, v (version), client_id, topics, bytes,
     /// latency (latency_ms), error (errors).
     ///
-    /// Other columns: date, kind, key (api_key), correlation_id, status, topics_cut, records,
+    /// Other columns: info (what was asked and answered), date, kind, key (api_key), correlation_id,
+    /// status, topics_cut, records,
     /// request_size (request.size), response_size, packet, request_packet, response_packet,
     /// request_time, response_time, latency_last (to the last byte), throttle, latency_net
     /// (excluding throttle time), client_host, server_host, proxied_client, tls, tls_version

@@ -14,7 +14,7 @@ use super::{
 use crate::protocol::payload::Token;
 use crate::protocol::records::decompressed;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{self, ParseOutcome, Part};
+use crate::text::hextext::{self, LineColumn, ParseError, ParseOutcome, Part};
 use crate::traffic::capture::{Format, broker_text_file};
 
 /// The interpretations of a paste, or of some of its lines.
@@ -29,6 +29,10 @@ pub(super) fn interpret(
     mut candidates: Vec<ParsedBytes>,
     options: PasteOptions,
 ) -> Result<Interpretations, PasteError> {
+    if let Some(place) = candidates.first().and_then(|likeliest| ruler(&likeliest.parts)) {
+        let (found, expected) = ("only the ruler of a hex grid".into(), "its bytes".into());
+        return Err(PasteError::Syntax(ParseError { place, found, expected }));
+    }
     for candidate in &mut candidates {
         candidate.warnings.extend(prepare(&mut candidate.parts));
         split_at_headings(catalogue, options, &mut candidate.parts);
@@ -39,6 +43,15 @@ pub(super) fn interpret(
         best: ranked.next().ok_or(PasteError::Empty)?,
         alternatives: ranked.collect(),
     })
+}
+
+/// Where `parts` start, if each is the ruler of a grid, which a browser copies as one digit per line.
+fn ruler(parts: &[Part]) -> Option<LineColumn> {
+    let starts = [&b"\x01\x23\x45\x67\x89"[..], b"\0\x01\x02\x03\x04\x05\x06\x07\x08\x09"];
+    let is_column = |part: &Part| part.places.iter().take(5).is_sorted_by(|a, b| a.line < b.line);
+    let is_ruler =
+        |part: &Part| starts.iter().any(|it| part.bytes.starts_with(it)) && is_column(part);
+    parts.first()?.places.first().copied().filter(|_| parts.iter().all(is_ruler))
 }
 
 /// Converts the input to bytes in every notation that matches, likeliest notation first.

@@ -28,7 +28,7 @@ fn matches_a_response_to_its_request() {
     };
     assert_eq!(request.header().unwrap().client_id.as_deref(), Some("test"));
     assert_eq!(response.header().unwrap().correlation_id, Some(7));
-    assert!(response.is_decoded && !response.is_guess);
+    assert!(response.is_decoded && response.verdict.is_none());
     let start = response.positions().unwrap()[0];
     assert_eq!((start.line, start.column), (2, 1));
     let hint = decoded.notes.last().unwrap();

@@ -317,13 +317,15 @@ impl App {
             self.notify("select a message to compare it with another");
             return Effect::None;
         };
-        let Some(first) = self.marked.take() else {
-            if second.layout.is_some_and(|id| id.changes(id).is_some()) {
-                let key = self.keymap.name_of(Action::Compare);
-                self.notify(format!("{key} again shows what this version changed"));
-            }
+        // A layout stays marked after its changes are shown, but only for other versions of its API.
+        let is_related = |first: &Operand| match (first.layout, second.layout) {
+            (Some(first), Some(second)) => first.api == second.api,
+            _ => true,
+        };
+        let Some(first) = self.marked.take().filter(is_related) else {
+            let changes = second.layout.and_then(|id| id.changes(id));
             self.marked = Some(second);
-            return Effect::None;
+            return changes.map_or(Effect::None, |changes| self.open_view(changes));
         };
         match first.layout.zip(second.layout).and_then(|(first, second)| first.changes(second)) {
             Some(changes) => return self.open_view(changes),

@@ -321,19 +321,22 @@ fn in_panes(app: &App) -> Vec<Hint> {
 fn in_list(app: &App) -> Vec<Hint> {
     let query = app.list.query();
     let sort = if query.sort.is_empty() { "slowest" } else { "sort" };
-    let mut hints: Vec<Hint> = vec![(&[Action::Open], "open"), (&[Action::Filter], "filter")];
+    let mut hints: Vec<Hint> = vec![
+        (&[Action::Open], "open"),
+        (&[Action::OtherSide], app.wanted_side().other().name()),
+        (&[Action::Filter], "filter"),
+    ];
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
     }
-    hints.extend::<[Hint; 9]>([
-        (&[Action::Segments], "segments"),
-        (&[Action::Compare], "compare"),
+    hints.extend::<[Hint; 8]>([
         SAVE,
         (&[Action::Sort], sort),
+        (&[Action::Segments], "segments"),
+        (&[Action::Compare], "compare"),
         routine_hint(app),
         (&[Action::Search], "find"),
         (&[Action::NextProblem], "next error"),
-        (&[Action::OtherSide], app.wanted_side().other().name()),
         (&[Action::NextPane], "pane"),
     ]);
     hints.extend(ROW_KEYS.into_iter().take(2));

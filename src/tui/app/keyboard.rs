@@ -425,7 +425,9 @@ impl App {
         let query = self.list.with_next_sort_preset();
         self.notify(match (query.sort.as_str(), query.sort.strip_prefix('-')) {
             ("", _) => "in capture order".to_owned(),
-            (SLOWEST_FIRST, _) => "slowest first, by time to the last byte".to_owned(),
+            (SLOWEST_FIRST, _) => {
+                "slowest first, by time to the last byte; intended waits last".to_owned()
+            }
             (_, Some(column)) => format!("sorted by {column}, descending"),
             (column, None) => format!("sorted by {column}"),
         });

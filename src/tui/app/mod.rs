@@ -349,7 +349,7 @@ impl App {
             },
             cause_rows: tree.map_or(0, |tree| cause_lines(tree, width).len()),
             note_rows: notes.take(height.into()).count(),
-            tree_rows: is_standalone.then(|| self.panes.tree_rows()),
+            tree_rows: is_standalone.then(|| self.panes.tree_rows(width)),
             grid_width: self.panes.grid_width(),
             grid_rows: self.panes.grid_rows().filter(|_| is_standalone),
             is_paired: self.is_paired(),

@@ -13,12 +13,13 @@ use ratatui::{
 use super::{App, screen::Screen};
 use crate::analysis::model::escape_user_input;
 use crate::output::render::wrap;
+use crate::protocol::{explain::ErrorCode, schema::ApiKey};
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
     Effect, Launch, Msg, Pane, TextLine, View, ViewText,
     keys::{Action, Key, bindings},
     prompt::{Command, PromptKind, parse_command},
-    source::PastedInput,
+    source::{PastedInput, tables::model::TableId},
     tab::Tab,
     widgets::text_at,
 };
@@ -240,8 +241,21 @@ impl App {
     pub(super) fn narrow_to_typed(&mut self, typed: &str) {
         let word = typed.split([' ', ':']).next().unwrap_or_default();
         if self.is_on_start_screen() {
-            self.narrow_table(if is_word(word) { word } else { "" });
+            self.narrow_reference(if is_word(word) { word } else { "" });
         }
+    }
+
+    /// Narrows the list of APIs or that of errors, whichever alone has a name with `word`.
+    fn narrow_reference(&mut self, word: &str) {
+        let has_word = |name: &str| name.to_ascii_lowercase().contains(&word.to_ascii_lowercase());
+        let is_api = ApiKey::all().filter_map(ApiKey::name).any(has_word);
+        let is_error = ErrorCode::all().filter_map(ErrorCode::name).any(has_word);
+        let table = if is_api { TableId::Apis } else { TableId::Errors };
+        if is_api != is_error && self.tables.root() != Some(&table) {
+            self.tables.close();
+            self.tables.push(table);
+        }
+        self.narrow_table(word);
     }
 
     /// Whether there is nothing but the field and the lists of the reference.
@@ -259,6 +273,12 @@ impl App {
         {
             return parse_command(&format!("layout {text}")).map(Some);
         }
+        // A byte or two is no message, so a short number is an API key.
+        if text.parse().is_ok_and(|key| ApiKey(key).name().is_some())
+            && (text == "0" || !text.starts_with('0'))
+        {
+            return parse_command(&format!("layout {text}")).map(Some);
+        }
         if !is_name(&text) {
             return Ok((!text.is_empty()).then_some(Command::Decode(text)));
         }
@@ -268,7 +288,7 @@ impl App {
             if !self.is_on_start_screen() {
                 self.show_tab(Tab::Reference);
             }
-            self.narrow_table(&text);
+            self.narrow_reference(&text);
         }
         Ok(found)
     }

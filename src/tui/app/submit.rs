@@ -43,6 +43,17 @@ impl App {
     pub(super) fn open_prompt(&mut self, kind: PromptKind, text: &str) {
         self.prompt = Some(Prompt::new(kind, text, self.history.get().lines(kind)));
         self.completer.start(kind);
+        self.show_filter_examples();
+    }
+
+    /// Shows examples above a prompt for a filter of exchanges, while that is empty.
+    pub(super) fn show_filter_examples(&mut self) {
+        let is_of_exchanges = self.screen() == Screen::Exchanges;
+        let prompt =
+            self.prompt.as_mut().filter(|it| it.kind == PromptKind::Filter && is_of_exchanges);
+        if let Some(prompt) = prompt.filter(|prompt| prompt.text().is_empty()) {
+            prompt.note = self.completer.filter_examples();
+        }
     }
 
     /// Opens a prompt with text that typing replaces.

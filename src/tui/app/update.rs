@@ -43,15 +43,17 @@ impl App {
         }
     }
 
-    /// Runs the query again if its result depends on topic names.
+    /// Computes the cells again, and runs the query again if its result depends on topic names.
     pub(in crate::tui) fn repeat_query(&mut self) -> Option<Effect> {
+        self.list.columns.forget_cells();
         let query = self.list.query().clone();
         let is_affected = !query.sort.is_empty()
             || Filter::parse(&query.filter).is_ok_and(|filter| filter.depends_on_names());
-        is_affected.then(|| {
-            self.notice = None;
-            self.set_query(query)
-        })
+        if !is_affected {
+            return self.next_request();
+        }
+        self.notice = None;
+        Some(self.set_query(query))
     }
 
     /// Computes again the cells and the query that are final only once indexing has ended.
@@ -143,7 +145,10 @@ impl App {
             Msg::Marked { idx, side, pattern, places } => {
                 self.search.set_matches(&mut self.panes, (idx, side), pattern, places);
             }
-            Msg::Occurring(values) => self.completer.set_values(values),
+            Msg::Occurring(values) => {
+                self.completer.set_values(values);
+                self.show_filter_examples();
+            }
             Msg::Listed(directory, names) => self.completer.set_listing(directory, names),
             Msg::Showing(view, number) => self.pagers.set_progress(&view, number),
             Msg::Shown(view, mut text) => {

@@ -9,7 +9,10 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
+use super::{
+    Bookmarks, ExchangeList, SLOWEST_FIRST,
+    columns::{ColumnLayout, INFO},
+};
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::output::render::{cut_to_width, latency_text, time_of_day};
 use crate::tui::{
@@ -85,6 +88,8 @@ impl ListWidget<'_> {
         if idx.is_some_and(|idx| self.matching_exchanges.binary_search(&idx).is_ok()) {
             buffer.set_style(line, ui.theme.matching_row());
         }
+        let mut shown = layout.columns.iter().filter_map(|it| self.list.columns.all().get(it.idx));
+        let shows_errors = shown.any(|column| column.is(ExchangeField::Errors));
         for visible in &layout.columns {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
@@ -105,14 +110,13 @@ impl ListWidget<'_> {
                 }
                 _ => text,
             });
+            let info = (column.name == INFO).then(|| info_cell(row, text, shows_errors));
+            let text = info.as_deref().or(text);
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
                 (_, Some("")) => Style::new(),
-                ("error", _) if row.text(ExchangeField::Errors).is_empty() => ui.theme.warning(),
-                // The capture began after the request was sent.
-                ("error", _) if row.lacks_message && !row.has_request => ui.theme.dim(),
-                ("error", _) if row.lacks_message => ui.theme.warning(),
-                ("error", _) => ui.theme.error(),
+                (INFO, _) if shows_errors => Style::new(),
+                ("error" | INFO, _) => trouble_style(ui, row),
                 ("n", _) if is_bookmarked => ui.theme.mark(),
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
@@ -159,6 +163,29 @@ impl ListWidget<'_> {
     }
 }
 
+/// The cell of the `info` column, whose `text` may still be pending. Unless the list `shows_errors`,
+/// it stands in for that column and its TCP trouble.
+fn info_cell<'a>(row: &'a Row, text: Option<&'a str>, shows_errors: bool) -> Cow<'a, str> {
+    let errors = row.text(ExchangeField::Errors);
+    let pending = if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors };
+    let text = text.unwrap_or(pending);
+    match shows_errors || !errors.is_empty() || row.tcp_analysis.is_empty() {
+        true => text.into(),
+        false => format!("{}; {text}", row.tcp_analysis).into(),
+    }
+}
+
+fn trouble_style(ui: DrawContext<'_>, row: &Row) -> Style {
+    match row.text(ExchangeField::Errors) {
+        "" if row.tcp_analysis.is_empty() => Style::new(),
+        "" => ui.theme.warning(),
+        // The capture began after the request was sent.
+        _ if row.lacks_message && !row.has_request => ui.theme.dim(),
+        _ if row.lacks_message => ui.theme.warning(),
+        _ => ui.theme.error(),
+    }
+}
+
 /// The title text after the capture name: the selection, filter and sort order.
 fn heading(list: &ExchangeList) -> String {
     let query = list.query();
@@ -189,8 +216,10 @@ fn heading(list: &ExchangeList) -> String {
     if !query.filter.is_empty() {
         text.push_str(&format!(", filter {}", escape_unquoted(list.filter_label())));
     }
-    if !query.sort.is_empty() {
-        text.push_str(&format!(", sorted by {}", query.sort));
+    match query.sort.as_str() {
+        "" => {}
+        SLOWEST_FIRST => text.push_str(", slowest first"),
+        sort => text.push_str(&format!(", sorted by {sort}")),
     }
     if let Some(time) = list.scope.time_mark {
         text.push_str(&format!(", marked {}", time_of_day(time)));

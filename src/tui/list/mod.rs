@@ -24,15 +24,13 @@ use super::{
 use active_query::ActiveQuery;
 use columns::ColumnLayout;
 
+pub(super) use super::source::SLOWEST_FIRST;
 pub(super) use bookmarks::Anchor;
 pub use bookmarks::Bookmarks;
 pub(super) use columns::Columns;
 pub(super) use draw::ListWidget;
 pub(super) use jump_list::{JumpList, JumpLocation};
 pub(super) use unit::Unit;
-
-/// Sorts by time to last byte, which includes stalls within the response.
-pub(super) const SLOWEST_FIRST: &str = "-latency_last";
 
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
 const SORT_PRESETS: [&str; 8] =

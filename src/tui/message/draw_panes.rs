@@ -8,7 +8,7 @@ use super::{
     draw_tree::{self, TreePane},
     open_message::OpenMessage,
     panes::MessagePanes,
-    tree_window::TreeWindow,
+    tree_window::{TreeWindow, deserves_line, wants_spare_lines},
 };
 use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
 
@@ -22,11 +22,18 @@ impl MessagePanes {
     }
 
     /// The rows that the active tree needs to be whole, however it is folded.
-    pub(crate) fn tree_rows(&self) -> usize {
-        let lines_per_row = 1 + usize::from(self.tree_options.describes_below);
+    pub(crate) fn tree_rows(&self, width: u16) -> usize {
+        let options = &self.tree_options;
         self.message().map_or(0, |message| {
+            let n_descriptions = if options.describes_below {
+                message.max_rows
+            } else if wants_spare_lines(options, message, width) {
+                message.tree.nodes().filter(|&id| deserves_line(message, id)).count()
+            } else {
+                0
+            };
             // Each fault may need a line for its remark.
-            lines_per_row * message.max_rows + message.n_first_faults
+            message.max_rows + n_descriptions + message.n_first_faults
         })
     }
 

@@ -7,9 +7,10 @@ use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, tree_options::TreeOptions};
-use crate::analysis::model::full_meaning;
+use crate::analysis::model::{Wording, full_meaning};
 use crate::message::tree::NodeId;
 use crate::output::render::{TreeColumn, TreeFormat};
+use crate::protocol::event::Role;
 use crate::tui::{layout::TREE_HEADER_ROWS, widgets::scrollbar};
 
 /// A shorter pane has a row on every line.
@@ -28,6 +29,8 @@ pub(super) struct TreeWindow<'m> {
     pub describes_below: bool,
     /// The width of the column of descriptions; 0 if there is no room for one.
     meaning_width: usize,
+    /// In a layout without that column, the row from which spare lines hold the descriptions.
+    described_from: Option<NodeId>,
 }
 
 impl<'m> TreeWindow<'m> {
@@ -35,10 +38,13 @@ impl<'m> TreeWindow<'m> {
     pub(super) fn new(options: &TreeOptions, message: &'m OpenMessage, pane: Rect) -> Self {
         let area = without_top(pane, TREE_HEADER_ROWS as u16);
         let describes_below = options.describes_below && area.height >= MIN_DESCRIBED_HEIGHT;
-        let width = area.width.saturating_sub(scrollbar::WIDTH).into();
-        let format = TreeFormat::fitted(&options.columns, width, message.needed_widths());
-        let meaning_width = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
-        TreeWindow { message, area, describes_below, meaning_width }
+        let meaning_width = meaning_width(options, message, area.width);
+        let n_spare = usize::from(area.height).saturating_sub(message.rows().len());
+        let n_spare = if wants_spare_lines(options, message, area.width) { n_spare } else { 0 };
+        // The body is at the end, and matters more than the header.
+        let fields = message.rows().iter().rev().filter(|&&id| deserves_line(message, id));
+        let described_from = fields.take(n_spare).last().copied();
+        TreeWindow { message, area, describes_below, meaning_width, described_from }
     }
 
     /// The node on each line.
@@ -124,10 +130,37 @@ impl<'m> TreeWindow<'m> {
             Some(fault) if fault.note.is_empty() && self.area.height >= MIN_REMARK_HEIGHT => {
                 self.meaning_width
             }
+            _ if self.described_from.is_some_and(|first| id >= first) => {
+                return deserves_line(self.message, id);
+            }
             _ => return false,
         };
         full_meaning(tree, id, self.message.wording()).is_some_and(|text| text.width() > room)
     }
+}
+
+fn meaning_width(options: &TreeOptions, message: &OpenMessage, pane_width: u16) -> usize {
+    let width = pane_width.saturating_sub(scrollbar::WIDTH).into();
+    let format = TreeFormat::fitted(&options.columns, width, message.needed_widths());
+    format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len())
+}
+
+/// Whether `message` is a layout whose descriptions have no column in this width.
+pub(super) fn wants_spare_lines(
+    options: &TreeOptions,
+    message: &OpenMessage,
+    pane_width: u16,
+) -> bool {
+    message.wording() == Wording::Sample
+        && options.columns.contains(&TreeColumn::Meaning)
+        && meaning_width(options, message, pane_width) == 0
+}
+
+/// Whether a row has a description that says more than its name.
+pub(super) fn deserves_line(message: &OpenMessage, id: NodeId) -> bool {
+    let role = message.tree.node(id).map(|node| node.role);
+    !matches!(role, Some(Role::Length { .. } | Role::TaggedCount))
+        && full_meaning(&message.tree, id, message.wording()).is_some_and(|text| !text.is_empty())
 }
 
 fn without_top(area: Rect, rows: u16) -> Rect {

@@ -6,7 +6,7 @@ use super::{
     commands::{find_command, listed_commands},
     editor::{Prompt, PromptKind},
 };
-use crate::analysis::model::RecordField;
+use crate::analysis::model::{RecordField, escape_user_input};
 use crate::analysis::query::shorthand;
 use crate::analysis::query::{ObservedValues, column_names, complete_path, filter_names};
 use crate::message::tree::{NodeId, Tree};
@@ -65,6 +65,21 @@ impl Completer {
 
     pub(crate) fn set_values(&mut self, values: ObservedValues) {
         self.occurring = values;
+    }
+
+    /// Filters that select something in this capture; empty until its values are known.
+    pub(crate) fn filter_examples(&self) -> String {
+        let commonest = |name| self.occurring.of(name)?.first();
+        let examples = [
+            commonest("api").map(|api| format!("api == {api}")),
+            commonest("topics").map(|topic| format!("{topic} in topics")),
+            commonest("client_id").map(|id| format!("client_id == {id}")),
+            commonest("errors").map(|error| format!("{error} in errors")),
+        ];
+        match Vec::from_iter(examples.into_iter().flatten()) {
+            none if none.is_empty() => String::new(),
+            examples => escape_user_input(&format!("for example: {}", examples.join("; "))),
+        }
     }
 
     /// The filter that a bare name, such as `Produce`, stands for.

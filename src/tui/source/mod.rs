@@ -33,6 +33,7 @@ pub(super) use paste::{
 pub(super) use pasted_input::PastedInput;
 pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Pattern};
+pub(crate) use query::SLOWEST_FIRST;
 pub use query::{Query, QueryResult};
 pub(super) use reference_views::reference_view;
 pub(crate) use segments::SegmentSource;

@@ -28,3 +28,6 @@ pub struct QueryResult {
     /// Whether every indexed exchange has been examined.
     pub done: bool,
 }
+
+/// Sorts by time to last byte, which includes stalls within the response. Intended waits come last.
+pub(crate) const SLOWEST_FIRST: &str = "-latency_last";

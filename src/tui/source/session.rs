@@ -11,14 +11,14 @@ use super::{
     message_search,
     paste::{decode_paste, flags_of, redecode_paste},
     pattern::{Hit, Pattern},
-    query::{Query, QueryResult},
+    query::{Query, QueryResult, SLOWEST_FIRST},
     tables::{build::with_input, model::Tone},
     view::{View, ViewText},
 };
 use crate::analysis::history::waits::is_intended_wait;
-use crate::analysis::model::escape_user_input;
+use crate::analysis::model::{ExchangeFields, escape_user_input};
 use crate::analysis::query::{
-    Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
+    Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter, info,
 };
 use crate::message::annotate::Interpretation;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
@@ -63,6 +63,20 @@ fn n_settled(index: &Index, examined: usize) -> usize {
     };
     let mut recent = examined.saturating_sub(QUERY_BATCH / 2)..examined;
     recent.find(is_answered_since).unwrap_or(examined)
+}
+
+/// Moves the long polls and other intended waits among the slow exchanges, which lead `numbers`, to
+/// its end.
+fn put_intended_waits_last(session: &Session, index: &Index, numbers: &mut Vec<usize>) {
+    let exchanges = numbers.iter().map_while(|&n| index.exchange(n));
+    let is_slow = |it: &Exchange| {
+        it.latency_to_last().is_some_and(|nanos| Tone::of_latency(nanos) != Tone::Normal)
+    };
+    let n_slow = exchanges.take_while(is_slow).count();
+    let is_intended =
+        |n: &mut usize| index.exchange(*n).is_some_and(|it| is_intended_wait(session, &it));
+    let intended = Vec::from_iter(numbers.extract_if(..n_slow, is_intended));
+    numbers.extend(intended);
 }
 
 /// The default cells, and what the list shows beside them.
@@ -324,7 +338,22 @@ impl Exchanges for SessionSource<'_> {
         let is_affected = trouble.zip(exchange).is_some_and(|(trouble, exchange)| {
             self.session.index().has_tcp_trouble(&exchange, direction(side), trouble)
         });
-        match is_affected {
+        // So it does with `info`, in the last message, unless the request has the text itself.
+        let is_in_info = |exchange: &Exchange| {
+            let last = if exchange.response.is_some() { Side::Response } else { Side::Request };
+            let text = || {
+                info(ExchangeFields {
+                    session: self.session,
+                    index: &self.session.index(),
+                    exchange,
+                })
+            };
+            side == last
+                && pattern.is_in(text().as_bytes())
+                && (side == Side::Request || self.places(idx, Side::Request, pattern).is_empty())
+        };
+        let is_text = matches!(pattern, Pattern::Text(_)) && places.is_empty();
+        match is_affected || is_text && exchange.as_ref().is_some_and(is_in_info) {
             true => vec![Span::new(BufferId(0), 0, size_of::<i32>())],
             false => places,
         }
@@ -369,6 +398,9 @@ impl Exchanges for SessionSource<'_> {
                     true => sort.order(std::mem::take(&mut keyed)),
                     false => Vec::new(),
                 };
+                if query.sort == SLOWEST_FIRST {
+                    put_intended_waits_last(self.session, &index, &mut numbers);
+                }
             }
             drop(index);
             if stop() {

@@ -154,6 +154,7 @@ fn computed_field_is_the_same_in_json_csv_parquet_filters_and_sorting() {
     let csv = kafscope(&["export", CLUSTER, "--format=csv", "--columns", &columns], "").stdout;
     let cell = |value: &Json| match value {
         Json::Null => String::new(),
+        Json::String(text) if text.contains(',') => format!("\"{text}\""),
         Json::String(text) => text.clone(),
         Json::Array(list) => Vec::from_iter(list.iter().filter_map(Json::as_str)).join(" "),
         _ => value.to_string(),

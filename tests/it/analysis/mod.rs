@@ -16,6 +16,7 @@ mod finding_invariance;
 mod groups;
 mod host_names;
 mod incident_recordings;
+mod info;
 mod narrowing;
 mod offset_flow;
 mod refusals;

@@ -197,3 +197,10 @@ fn each_reading_has_its_own_values() {
     assert_eq!((&*names[0], &*names[2]), ("ferry-crossings", "rry-crossings"));
     assert!(readings.iter().all(|it| hex(&it.message.bytes()) == paste));
 }
+
+#[test]
+fn a_ruler_that_was_copied_as_a_column_is_no_bytes() {
+    let ruler = String::from_iter((0..16).map(|column| format!("{column:X}\n")));
+    let run = kafscope(&["decode"], format!("Request\n{ruler}0000\n0010\nfields\n"));
+    assert!(run.status == 2 && run.stderr.contains("only the ruler"), "{}", run.stderr);
+}

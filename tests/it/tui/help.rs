@@ -67,7 +67,7 @@ fn the_first_page_fits_40_rows_and_leads_to_the_rest() {
 fn enter_runs_the_selected_key() {
     for (through_help, direct) in [
         ("? <enter>", "<enter>"),
-        ("? j <enter>", "f"),
+        ("? j j <enter>", "f"),
         ("? / m a x i m i s e <enter> <enter>", "z"),
     ] {
         // The title names a temporary file.
@@ -97,6 +97,6 @@ fn duplicates_work_but_are_not_advertised() {
 
 #[test]
 fn the_footer_of_the_list_has_segments_and_compare() {
-    let screen = plain(&after("1", 80), 80);
+    let screen = plain(&after("1", 120), 120);
     assert!(screen.contains("K segments  X compare"), "{screen}");
 }

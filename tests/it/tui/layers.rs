@@ -126,7 +126,7 @@ fn comparing_layouts_shows_the_version_diff() {
     let mut session = start_screen();
     session.enter(":", "layout Fetch:12");
     assert_shows(&session, "X changes");
-    for keys in ["X X", "X p X"] {
+    for keys in ["X", "p X"] {
         session.press(keys);
         assert_shows(&session, "Fetch v11 -> v12");
         session.press("<esc>");
@@ -136,6 +136,10 @@ fn comparing_layouts_shows_the_version_diff() {
     let (y, strip) = screen.lines().enumerate().find(|(_, line)| line.contains("[11]")).unwrap();
     session.click(strip.find("13").unwrap() as u16, y as u16);
     assert_shows(&session, "Fetch v13 request");
+    session.press("X <esc>");
+    session.enter(":", "layout Produce:9");
+    session.press("X");
+    assert_shows(&session, "Produce v8 -> v9");
 }
 
 #[test]

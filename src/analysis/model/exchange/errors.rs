@@ -17,7 +17,6 @@ pub fn error_text(index: &Index, exchange: &Exchange) -> String {
 /// Appends the text of the `error` column.
 pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
     let from = out.len();
-    let messages = || [&exchange.request, &exchange.response].into_iter().flatten();
     for &code in index.errors(exchange) {
         push_separator(out, from);
         match ErrorCode(code).name() {
@@ -25,7 +24,16 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
             None => drop(write!(out, "{}", ErrorCode(code))),
         }
     }
-    let mut incomplete = messages().filter(|message| !message.is_fully_captured()).peekable();
+    for text in trouble_words(exchange) {
+        push_separator(out, from);
+        out.extend_from_slice(text.as_bytes());
+    }
+}
+
+/// What is wrong with an exchange apart from error codes.
+pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'static str> {
+    let messages = [&exchange.request, &exchange.response].into_iter().flatten();
+    let mut incomplete = messages.filter(|message| !message.is_fully_captured()).peekable();
     let problem = match (exchange.problems, incomplete.peek().is_some()) {
         (0, false) => None,
         (_, false) => Some(problem_term(exchange)),
@@ -41,10 +49,7 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
         Status::Unexpected => Some(word::UNEXPECTED),
         Status::RequestNotCaptured => Some(word::REQUEST_NOT_CAPTURED),
     };
-    for text in [problem, status].into_iter().flatten() {
-        push_separator(out, from);
-        out.extend_from_slice(text.as_bytes());
-    }
+    [problem, status].into_iter().flatten()
 }
 
 /// Whether [`push_error`] appends only the names of error codes.

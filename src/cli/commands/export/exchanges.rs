@@ -396,7 +396,9 @@ impl SelectedExchanges<'_> {
         index: &Index,
         contents: &Contents,
     ) -> std::fmt::Result {
-        let cells = ColumnCells::new(self.columns.clone());
+        // Only a page has the width for one more column.
+        let with_info = || columns("+info").ok().filter(|_| matches!(document, Document::Html));
+        let cells = ColumnCells::new(self.columns.clone().or_else(with_info));
         let heads = cells.headings();
         let mut rows = contents.listed.iter().filter_map(|&n| {
             let exchange = index.exchange(n)?;

@@ -56,6 +56,11 @@ const EMPTY_PRIORITY: u8 = 5;
 const BROKER: &str = "broker";
 const BROKER_PRIORITY: u8 = 7;
 
+/// The column that says what each exchange did, and its minimum, preferred and largest width. Those
+/// do not depend on its cells, which arrive later, so no column moves when they do.
+pub(crate) const INFO: &str = "info";
+const INFO_WIDTHS: (usize, usize, usize) = (27, 40, 200);
+
 /// Minimum width and maximum automatic width of a computed column.
 const COMPUTED_MIN_WIDTH: usize = 8;
 const COMPUTED_MAX_AUTO_WIDTH: usize = 32;
@@ -108,6 +113,7 @@ impl ListColumn {
                 all.push(ListColumn::new(BROKER, CellSource::Broker));
             }
         }
+        all.push(ListColumn::new(INFO, CellSource::Computed { is_number: false }));
         all
     }
 
@@ -207,7 +213,10 @@ impl ListColumn {
     pub(crate) fn natural_width(&self) -> usize {
         let max_auto_width =
             self.as_default().map_or(COMPUTED_MAX_AUTO_WIDTH, |default| default.max_auto_width);
-        let wanted = self.widest_cell.max(self.title().width()).min(max_auto_width);
+        let wanted = match self.name == INFO {
+            true => INFO_WIDTHS.1,
+            false => self.widest_cell.max(self.title().width()).min(max_auto_width),
+        };
         self.width.map_or(wanted, |width| width.max(self.width_floor))
     }
 
@@ -222,10 +231,12 @@ impl ListColumn {
                 (it.min_width, it.preferred_width, it.hide_priority.max(EMPTY_PRIORITY))
             }
             (_, Some(it)) => (it.min_width, it.preferred_width, it.hide_priority),
+            (_, None) if self.name == INFO => (INFO_WIDTHS.0, INFO_WIDTHS.1, 0),
             (_, None) => (COMPUTED_MIN_WIDTH, COMPUTED_MIN_WIDTH, 0),
         };
         let natural = self.natural_width();
-        let full = self.widest_cell.max(self.title().width());
+        let widest = if self.name == INFO { INFO_WIDTHS.2 } else { self.widest_cell };
+        let full = widest.max(self.title().width());
         let unless_set = |width: usize| self.width.map_or(width, |_| natural);
         ColumnWidth {
             min: unless_set(min.min(natural)),

@@ -4,12 +4,21 @@
 //! spare width goes to truncated columns. The time has microseconds only if nothing is hidden or cut.
 //! When it is scrolled, every column has its natural width and the first column stays pinned.
 
-use super::column::ListColumn;
+use super::column::{INFO, ListColumn};
 use crate::analysis::model::ExchangeField;
 use crate::output::render::fit_columns;
 
 /// Cells between two columns.
 pub(crate) const GAP: usize = 2;
+
+/// The width beyond which a client id grows only after `info` has its preferred width.
+const CLIENT_ID_BESIDE_INFO: usize = 14;
+
+/// The version is hidden just before the client id.
+const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
+
+/// The width down to which `info` shrinks so that the client id stays.
+const INFO_BESIDE_CLIENT_ID: usize = 18;
 
 /// Cells reserved for the arrow that indicates more columns.
 const ARROW_WIDTH: usize = 1;
@@ -95,13 +104,37 @@ fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>) -> Vec<VisibleC
 /// Fits the columns into `available` cells.
 fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
     let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
-    let is_tight = widths.iter().map(|it| it.full + GAP).sum::<usize>() > available + GAP;
+    let has_info = all.iter().any(|column| column.name == INFO);
+    let wanted = all
+        .iter()
+        .zip(&widths)
+        .map(|(it, width)| if it.name == INFO { width.preferred } else { width.full });
+    let is_tight = wanted.map(|width| width + GAP).sum::<usize>() > available + GAP;
     for (column, width) in all.iter().zip(&mut widths) {
         if is_tight && column.is(ExchangeField::Time) {
             width.full = width.preferred;
         }
+        // `info` says what these two do, so they yield to it first.
+        if has_info && (column.is(ExchangeField::Topics) || column.is(ExchangeField::Errors)) {
+            (width.hide_rank, width.is_optional) = (u8::MAX, true);
+        }
+        // The title of the tree has the version too.
+        if has_info && column.is(ExchangeField::Version) {
+            width.hide_rank = VERSION_PRIORITY_BESIDE_INFO;
+        }
+        if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
+            width.preferred = width.preferred.min(CLIENT_ID_BESIDE_INFO);
+        }
         if column.is_named(sorted) {
             width.hide_rank = 0;
+        }
+    }
+    if let Some(info_idx) = all.iter().position(|it| it.name == INFO && it.width.is_none()) {
+        let kept = widths.iter().filter(|width| width.hide_rank < VERSION_PRIORITY_BESIDE_INFO);
+        let excess =
+            kept.map(|width| width.min + GAP).sum::<usize>().saturating_sub(available + GAP);
+        if let Some(info) = widths.get_mut(info_idx) {
+            info.min = info.min.saturating_sub(excess).max(INFO_BESIDE_CLIENT_ID);
         }
     }
     let columns = assign_offsets(fit_columns(&widths, GAP, available).into_iter());

@@ -11,6 +11,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::analysis::model::ExchangeField as F;
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
+pub(crate) use column::INFO;
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;
 

@@ -42,16 +42,38 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     if is_foreign(name) {
         return None;
     }
-    if (name, operator) == ("port", "==") {
-        return Some(vec![format!("server.endsWith(\":{}\")", bare(value)?)]);
+    if let Some(condition) = bare(value).and_then(|value| of_endpoints(name, value)) {
+        match operator {
+            "==" => return Some(vec![condition]),
+            "!=" => return Some(vec![format!("!({condition})")]),
+            _ => {}
+        }
     }
     let subject = names.resolve(name).or_else(|| names.resolve_nearest(name));
     let Some(subject) = subject else {
         let values = [with_suffixes(value), quoted(value)];
         return Some(values.map(|value| applied(name, operator, &value)).to_vec());
     };
+    // `x in list` asks for an element, and `list contains x` for a part of one.
+    let is_membership =
+        name == right && operator == "contains" && matches!(subject.ty, Ty::List(_));
+    let operator = if is_membership { "==" } else { operator };
     let conditions = comparison(&subject, operator, value, names);
     Some(conditions.iter().map(|condition| subject.quantified(condition)).collect())
+}
+
+/// The condition that a field of Wireshark's TCP and IP layers equals `value`.
+fn of_endpoints(name: &str, value: &str) -> Option<String> {
+    let either = |test: String| format!("client.{test} || server.{test}");
+    Some(match name {
+        "port" => format!("server.endsWith(\":{value}\")"),
+        "tcp.port" => either(format!("endsWith(\":{value}\")")),
+        "ip.addr" => either(format!("startsWith(\"{value}:\")")),
+        "ipv6.addr" => either(format!("startsWith(\"[{value}]:\")")),
+        // Wireshark counts from 0.
+        "tcp.stream" => format!("connection == {}", u64::from(value.parse::<u32>().ok()?) + 1),
+        _ => return None,
+    })
 }
 
 /// A value or a list, with the suffixes that its long integers need.
@@ -135,7 +157,10 @@ fn comparison(subject: &Subject, operator: &str, value: &str, names: &Names) -> 
             let item = number.filter(|_| matches!(**element, Ty::Int));
             let item = item.unwrap_or(text);
             vec![match operator {
-                "==" | "contains" => format!("{item} in {name}"),
+                "==" => format!("{item} in {name}"),
+                "contains" if is_error || matches!(**element, Ty::Int) => {
+                    format!("{item} in {name}")
+                }
                 "!=" => format!("!({item} in {name})"),
                 _ => format!("{name}.exists(x, {})", applied("x", operator, &item)),
             }]

@@ -62,7 +62,8 @@ type Fact = (Rank, String);
 
 impl Summary {
     pub(super) fn of(activity: &Activity, length: Length) -> Summary {
-        let mut facts = errors(activity, length);
+        let errors = errors(activity, length);
+        let mut facts = errors.clone();
         // A client that cannot connect also gets errors, which matter less.
         let worst = facts.iter().map(|&(rank, _)| rank).max().unwrap_or(Rank::Common);
         // If it has written or read, the attempts may be another program's, so its setbacks lead.
@@ -91,6 +92,10 @@ impl Summary {
                     clauses.pop();
                     break;
                 }
+            }
+            let omitted = errors.iter().filter(|it| it.0 > Rank::Common && !clauses.contains(it));
+            if let n_omitted @ 1.. = omitted.count() {
+                clauses.push((Rank::Steady, counted(n_omitted, "more error")));
             }
         }
         let caveat = if activity.is_incomplete { " (partly captured)" } else { "" };
