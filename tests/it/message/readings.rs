@@ -118,18 +118,30 @@ fn a_zookeeper_reply_has_a_guessed_type_and_is_not_repaired() {
 }
 
 #[test]
-fn a_cut_response_is_never_another_type_as_a_fact() {
+fn a_cut_response_mostly_keeps_its_type_and_is_never_another_as_a_fact() {
     let mut random = Random(77);
     let responses = real_messages().into_iter().skip(1).step_by(2);
     let responses = Vec::from_iter(responses.filter(|it| (49..600).contains(&it.frame.len())));
-    for response in sweep::sample(responses, 12, &mut random) {
+    let responses = sweep::sample(responses, 12, &mut random);
+    let (n_responses, mut n_kept, mut n_whole_facts) = (responses.len(), 0, 0);
+    for response in responses {
+        let identify = |paste: &str| {
+            let output = kafscope(&["decode", "--json"], paste).stdout;
+            let json: Json = output.lines().next().unwrap().parse().unwrap();
+            let is_fact = json["kind"] != "data" && json["identification"]["confidence"] != "low";
+            (is_fact, json["api_key"] == response.api_and_version().0.0)
+        };
         let cut = &response.frame[..48 + random.below(response.frame.len() - 48)];
         let paste = hex(cut) + ["", " ..."][random.below(2)];
-        let output = kafscope(&["decode", "--json"], &paste).stdout;
-        let json: Json = output.lines().next().unwrap().parse().unwrap();
-        let is_fact = json["kind"] != "data" && json["identification"]["confidence"] != "low";
-        assert!(!is_fact || json["api_key"] == response.api_and_version().0.0, "{paste}");
+        let (is_fact, is_right) = identify(&paste);
+        assert!(!is_fact || is_right, "{paste}");
+        n_kept += usize::from(is_right);
+        n_whole_facts += usize::from(identify(&hex(&response.frame)) == (true, true));
     }
+    println!(
+        "of {n_responses}, {n_kept} keep their type, and {n_whole_facts} whole ones are facts"
+    );
+    assert!(n_kept * 2 > n_responses && n_whole_facts * 4 > n_responses * 3);
 }
 
 #[test]

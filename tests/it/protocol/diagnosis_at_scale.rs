@@ -39,8 +39,7 @@ fn an_offset_after_its_metadata_is_not_overwritten_as_a_length() {
         frame(&format!("{head} {ORDERS} 00000001 00000000 {partition}"))
     };
     for offset in [3_u64, 200, 4200, 65_540, 1_234_567, 1_245_185, 1_245_186, 5_000_000_003] {
-        let result = repaired(&[commit(format!("0000 {offset:016x}"))]);
-        assert!(result.is_none_or(|it| it == commit(format!("{offset:016x} 0000"))), "{offset}");
+        assert_eq!(repaired(&[commit(format!("0000 {offset:016x}"))]), None, "{offset}");
     }
 }
 
@@ -50,8 +49,8 @@ fn a_short_error_code_does_not_turn_an_empty_string_into_null() {
         let partitions = partitions(2, |idx| format!("{:016x} 0000 {error}", 4200 + idx));
         frame(&format!("0000004d {ORDERS} {partitions}"))
     };
-    let result = repaired(&[offset_fetch(1, 2), response("00")]);
-    assert!(result.is_none_or(|it| it == response("0000")));
+    assert_eq!(repaired(&[offset_fetch(1, 2), response("00")]), None);
+    assert_eq!(repaired(&[offset_fetch(1, 2), response("0000")]), Some(response("0000")));
 }
 
 #[test]

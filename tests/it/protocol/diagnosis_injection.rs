@@ -278,7 +278,7 @@ fn detectable_mutants(
 }
 
 #[test]
-fn every_known_mistake_is_diagnosed_at_its_offset() {
+fn each_kind_of_mistake_is_located_as_often_as_its_floor() {
     let (sample_len, mut failures) = (sweep::size(20, 110), Vec::new());
     let examples = all_api_plans().into_iter().step_by(2).map(|plan| (plan, example_body(plan)));
     for (mistake, mutants) in detectable_mutants(examples) {
@@ -335,7 +335,7 @@ fn most_mistakes_are_located_among_random_values() {
     }
     let n_injected = sample_len * mutants.len();
     println!("{n_located} of {n_injected} located");
-    assert!(n_located * 10 >= n_injected * 7);
+    assert!(n_located * 100 >= n_injected * 78);
 }
 
 #[test]

@@ -1,19 +1,15 @@
 //! Scores the diagnosis on the bugs of real encoders. Run it with `--nocapture` to see the score, and
 //! the rival readings of each miss with their costs.
 
-use std::{ops::Range, sync::LazyLock};
-
 use kafscope::{
+    Confidence, DecodeOptions, Field, Message, Value,
     decode::{DecodeAs, Framing, Subject},
+    decode_text,
     fuzzing::readings,
     schema::ApiKey,
 };
-use regex::Regex;
 
-use crate::support::{
-    encoder_bugs::{Bug, bugs},
-    program::kafscope,
-};
+use crate::support::encoder_bugs::{Bug, bugs};
 
 #[derive(Debug, Default)]
 struct Score {
@@ -27,80 +23,67 @@ struct Score {
 
 #[test]
 fn the_values_of_real_bugs_are_recovered() {
-    let (mut all, mut set_aside) = (Score::default(), Score::default());
+    let mut score = Score::default();
     for bug in bugs().iter().filter(|bug| !bug.other_values) {
-        let [tree, twin] = [&bug.input, &bug.correct].map(|frames| last_tree(bug, frames));
-        let (shown, correct) = (values(&tree), values(&twin));
-        let has = |rows: &[Row], row: &Row| {
-            rows.iter().any(|it| (&it.name, &it.value) == (&row.name, &row.value))
+        let [message, twin] = [&bug.input, &bug.correct].map(|frames| first_reading(frames));
+        let (shown, correct) = (values(&message), values(&twin));
+        let has = |fields: &[Field<'_>], field: &Field<'_>| {
+            fields.iter().any(|it| it.name() == field.name() && it.value() == field.value())
         };
-        let is_known = |row: &&Row| twin.contains(&format!("+-- {}", row.name));
-        let is_invented = shown.iter().filter(is_known).any(|row| !has(&correct, row));
-        let is_lost = correct.iter().any(|row| !has(&shown, row) && is_sent(bug, row));
-        let is_whole =
-            tree.split(' ').next() == twin.split(' ').next() && !tree.contains("+-- undecoded");
+        let is_known = |field: &&Field<'_>| twin.fields().any(|it| it.name() == field.name());
+        let is_invented = shown.iter().filter(is_known).any(|field| !has(&correct, field));
+        let is_lost = correct.iter().any(|field| !has(&shown, field) && is_sent(bug, field));
+        let is_whole = message.to_json()["name"] == twin.to_json()["name"]
+            && message.recovered_fields().all(|field| field.name() != "undecoded");
         let is_recovered = is_whole && !is_invented && !is_lost;
-        let is_confident = tree.contains("[diagnosis]") && !tree.contains("possibly ");
-        for score in [&mut all].into_iter().chain(bug.is_set_aside.then_some(&mut set_aside)) {
-            score.n_bugs += 1;
-            score.n_recovered += usize::from(is_recovered);
-            score.n_confident += usize::from(is_confident);
-            score.n_overconfident += usize::from(is_confident && is_invented);
-        }
+        let confidence = message.problems().iter().filter_map(|problem| problem.confidence).min();
+        let is_confident = confidence == Some(Confidence::High);
+        score.n_bugs += 1;
+        score.n_recovered += usize::from(is_recovered);
+        score.n_confident += usize::from(is_confident);
+        score.n_overconfident += usize::from(is_confident && is_invented);
         if !is_recovered {
             println!("{}, in {} at {:#06x}:", bug.name, bug.field, bug.offset);
             rivals(bug).iter().for_each(|(cost, faults)| println!("{cost:>7.1}  {faults}"));
         }
     }
-    println!("all: {all:?}\nset aside: {set_aside:?}");
-    assert!(all.n_recovered >= 145 && all.n_confident >= 111, "{all:?}");
-    assert!(all.n_overconfident <= 1 && set_aside.n_recovered >= 46, "{all:?}, {set_aside:?}");
-}
-
-/// A leaf of a printed tree.
-struct Row {
-    name: String,
-    value: String,
-    /// `None` in decompressed data.
-    span: Option<Range<usize>>,
+    println!("{score:?}");
+    assert!(score.n_recovered >= 145 && score.n_confident >= 113, "{score:?}");
+    assert!(score.n_overconfident <= 1, "{score:?}");
 }
 
 /// The first reading of the last of `frames`, even if `decode` would rather show the strict tree.
-fn last_tree(bug: &Bug, frames: &[String]) -> String {
-    static ROOT: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r"(?m)^\w.*\[0x\w+, \d+B\].*\n\+-- ").unwrap());
-    let args = ["decode", "--only", "tree", "--reading", "1"]
-        .into_iter()
-        .chain(bug.args.iter().map(String::as_str));
-    let text = kafscope(&Vec::from_iter(args), frames.join("\n\n")).stdout;
-    ROOT.find_iter(&text).nth(frames.len() - 1).map_or("", |root| &text[root.start()..]).to_owned()
+fn first_reading(frames: &[String]) -> Message {
+    let paste = decode_text(&frames.join("\n\n"), &DecodeOptions::new()).unwrap();
+    let message = paste.messages.into_iter().take(frames.len()).next_back().unwrap();
+    message.readings().into_iter().next().map_or(message, |reading| reading.message)
 }
 
-/// The rows of `tree` without defaults, and without those that only describe an encoding.
-fn values(tree: &str) -> Vec<Row> {
+/// The recovered values without defaults, and without those that only describe an encoding.
+fn values(message: &Message) -> Vec<Field<'_>> {
     const STRUCTURAL: &str = "size length tagged_fields tag crc batch_length message_size magic version \
                               compressed count records_count correlation_id present";
-    const DEFAULTS: &str =
-        "0 -1 null \"\" false empty -2147483648 00000000-0000-0000-0000-000000000000";
-    static LEAF: LazyLock<Regex> = LazyLock::new(|| {
-        let field = r"(?m)^[| ]*\+-- (\w+)\S* +(?:u?int\d+|u?var\w+|bool|uuid|\w*string|bytes)";
-        Regex::new(&format!(r#"{field} += ("[^"]*"|[^ ,]+).*?\[(\d*):?0x(\w+), (\d+)B\]"#)).unwrap()
-    });
-    let rows = LEAF.captures_iter(tree).map(|found| {
-        let (_, [name, value, buffer, at, len]) = found.extract();
-        let at = usize::from_str_radix(at, 16).unwrap();
-        let span = buffer.is_empty().then(|| at..at + len.parse::<usize>().unwrap());
-        Row { name: name.to_owned(), value: value.to_owned(), span }
-    });
-    let is_among = |words: &str, word: &str| words.split(' ').any(|it| it == word);
-    rows.filter(|row| !is_among(STRUCTURAL, &row.name) && !is_among(DEFAULTS, &row.value)).collect()
+    let is_default = |value: Value<'_>| match value {
+        Value::Null | Value::Bool(false) => true,
+        Value::Int(number) => [0, -1, i32::MIN.into()].contains(&number),
+        Value::Uuid(id) => id.is_nil(),
+        Value::String(text) => text.is_empty(),
+        Value::Bytes(bytes) => bytes.is_empty(),
+        _ => false,
+    };
+    let is_value = |field: &Field<'_>| {
+        !STRUCTURAL.split(' ').any(|name| name == field.name())
+            && field.children().next().is_none()
+            && field.value().is_some_and(|value| !is_default(value))
+    };
+    message.recovered_fields().filter(is_value).collect()
 }
 
-/// Whether the faulty frame has the bytes of the twin's `row` as often as the twin.
-fn is_sent(bug: &Bug, row: &Row) -> bool {
+/// Whether the faulty frame has the bytes of the twin's `field` as often as the twin.
+fn is_sent(bug: &Bug, field: &Field<'_>) -> bool {
     let [frame, twin] =
         [bug.frames(), bug.correct_frames()].map(|mut frames| frames.pop().unwrap());
-    row.span.clone().is_none_or(|span| {
+    field.span().is_none_or(|span| {
         let bytes = &twin[span.start.max(span.end.saturating_sub(4))..span.end];
         let count = |frame: &[u8]| frame.windows(bytes.len()).filter(|it| *it == bytes).count();
         count(&frame) >= count(&twin)

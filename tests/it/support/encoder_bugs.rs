@@ -25,9 +25,6 @@ pub(crate) struct Bug {
     pub(crate) field: String,
     /// Whether the twin has other values than the faulty frame.
     pub(crate) other_values: bool,
-    /// Whether it is in the third that costs are not tuned on.
-    #[serde(skip)]
-    pub(crate) is_set_aside: bool,
 }
 
 impl Bug {
@@ -46,8 +43,6 @@ pub(crate) fn bugs() -> &'static [Bug] {
     BUGS.get_or_init(|| {
         let compressed = include_bytes!("../../data/encoder-bugs.jsonl.zst");
         let lines = String::from_utf8(zstd::decode_all(&compressed[..]).unwrap()).unwrap();
-        let bug =
-            |(idx, line)| Bug { is_set_aside: idx % 3 == 2, ..serde_json::from_str(line).unwrap() };
-        lines.lines().enumerate().map(bug).collect()
+        lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     })
 }

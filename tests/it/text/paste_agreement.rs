@@ -7,7 +7,10 @@ use kafscope::{
 };
 use serde_json::Value as Json;
 
-use crate::support::{program::kafscope, tui_session::Session};
+use crate::support::{
+    program::{Run, kafscope},
+    tui_session::Session,
+};
 
 const REQUEST: &str = "00000015 000c 0000 00000006 0001 62 0001 67 00000001 0001 6d";
 const BARE_REQUEST: &str = "000c 0000 00000006 0001 62 0001 67 00000001 0001 6d";
@@ -59,46 +62,68 @@ fn first_json(stdout: &str) -> Json {
     serde_json::from_str(stdout.lines().next().unwrap()).unwrap()
 }
 
-#[test]
-fn all_four_agree() {
-    for (text, flags) in CASES {
-        let case = format!("{text} {flags}");
-        let run = |command: &str| kafscope(&[words(command), words(flags)].concat(), text);
-        let decode = run("decode --json");
-        assert_eq!(decode.status, 0, "{case}: {}", decode.stderr);
-        let expected = first_json(&decode.stdout);
-        let export = run("export - --format json");
-        assert_eq!(first_json(&export.stdout), expected, "{case}");
+/// Runs `command` with the flags on the text of a case.
+fn run(command: &str, (text, flags): (&str, &str)) -> Run {
+    let run = kafscope(&[words(command), words(flags)].concat(), text);
+    assert_eq!(run.status, 0, "{command} {flags} {text}: {}{}", run.stdout, run.stderr);
+    run
+}
 
-        let mut session = pasted(text, 200, 60);
-        if !flags.is_empty() {
-            session.enter("a", flags);
-        }
-        let screen = screen_text(&session, 200, 60);
-        let Effect::Copy(copied) = session.press("y n") else {
-            panic!("{case}: {screen}");
+fn pasted_as((text, flags): (&str, &str)) -> Session<EmptySource> {
+    let mut session = pasted(text, 200, 60);
+    if !flags.is_empty() {
+        session.enter("a", flags);
+    }
+    session
+}
+
+#[test]
+fn export_gives_the_json_of_decode() {
+    for case in CASES {
+        let [decoded, exported] =
+            ["decode --json", "export - --format json"].map(|it| first_json(&run(it, case).stdout));
+        assert_eq!(exported, decoded, "{case:?}");
+    }
+}
+
+#[test]
+fn the_tui_copies_the_values_and_problems_of_decode() {
+    let messages = |json: &Json| -> Vec<Json> {
+        let problems = json["problems"].as_array().unwrap().iter();
+        problems.map(|problem| problem["message"].clone()).collect()
+    };
+    for case in CASES {
+        let expected = first_json(&run("decode --json", case).stdout);
+        let Effect::Copy(copied) = pasted_as(case).press("y n") else {
+            panic!("{case:?}: nothing was copied");
         };
         let copied: Json = serde_json::from_str(&copied).unwrap();
         for member in ["kind", "name", "api", "version", "size", "value", "header", "body"] {
-            assert_eq!(copied[member], expected[member], "{case}: {member}");
+            assert_eq!(copied[member], expected[member], "{case:?}: {member}");
         }
-        let messages = |json: &Json| -> Vec<Json> {
-            let problems = json["problems"].as_array().unwrap().iter();
-            problems.map(|problem| problem["message"].clone()).collect()
-        };
-        assert_eq!(messages(&copied), messages(&expected), "{case}");
-        for note in decode.stderr.lines() {
+        assert_eq!(messages(&copied), messages(&expected), "{case:?}");
+    }
+}
+
+#[test]
+fn the_tui_shows_the_notes_of_decode() {
+    for case in CASES {
+        let screen = screen_text(&pasted_as(case), 200, 60);
+        for note in run("decode --json", case).stderr.lines() {
             let (_, end) = note.rsplit_once(": ").unwrap_or(("", note));
             assert!(screen.contains(&words(end).join(" ")), "{note}: {screen}");
         }
+    }
+}
 
-        // `diff` gives the same notes, and finds the bytes of a file equal to those of an argument.
-        let messages = messages_in(Catalogue::current(), text.as_bytes()).unwrap();
+#[test]
+fn diff_gives_the_notes_of_decode_and_finds_a_paste_equal_to_its_hex() {
+    for case in CASES {
+        let messages = messages_in(Catalogue::current(), case.0.as_bytes()).unwrap();
         let frames = messages.iter().flat_map(|it| it.tree.buffers()[0].bytes.iter());
         let hex: String = frames.map(|byte| format!("{byte:02x}")).collect();
-        let diff = run(&format!("diff {hex} -"));
-        assert_eq!(diff.status, 0, "{case}: {}{}", diff.stdout, diff.stderr);
-        assert!(diff.stderr.contains(&decode.stderr), "{case}: {}", diff.stderr);
+        let notes = run(&format!("diff {hex} -"), case).stderr;
+        assert!(notes.contains(&run("decode --json", case).stderr), "{case:?}: {notes}");
     }
 }
 

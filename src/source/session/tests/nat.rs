@@ -136,6 +136,9 @@ fn equal_sequence_numbers_alone_do_not_imply_a_copy() {
         assert_eq!(session.index().len(), 2 * n_exchanges);
         assert_eq!(n_nat_notes(&session), 0);
     }
+    // Each packet that the host receives is sent on with other addresses, which is evidence of NAT.
+    let forwarded = index(vec![cooked(SLL, twins.concat())]);
+    assert_eq!((forwarded.index().len(), n_nat_notes(&forwarded)), (n_exchanges, 1));
 }
 
 #[test]
