@@ -379,9 +379,16 @@ impl<'a> History<'a> {
             Some(Datum::Bytes(start, end)) => Some(self.input.slice(start, end)),
             _ => None,
         };
+        // Members often have equal metadata, which must not pass as an id.
+        let is_id = |made: &Move| {
+            let plan = self.layout.slot(made.slot).plan();
+            plan.is_some_and(|plan| matches!(plan.node.name, "MemberId" | "Leader"))
+        };
         self.slot.plan().is_some_and(|plan| plan.node.name == "MemberId")
             && text(made).is_some()
-            && self.recent(|it| it.slot != made.slot && text(it) == text(made)).is_some()
+            && self
+                .recent(|it| it.slot != made.slot && is_id(it) && text(it) == text(made))
+                .is_some()
     }
 
     /// Whether the slot refers to a broker, and the message has listed brokers without this `id`.
