@@ -273,7 +273,7 @@ impl App {
         {
             return parse_command(&format!("layout {text}")).map(Some);
         }
-        // A byte or two is no message, so a short number is an API key.
+        // One or two bytes are too few for a message, so such a number is an API key.
         if text.parse().is_ok_and(|key| ApiKey(key).name().is_some())
             && (text == "0" || !text.starts_with('0'))
         {
