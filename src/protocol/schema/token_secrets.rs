@@ -21,6 +21,9 @@ const MIN_USER_LEN: usize = 3;
 const TOKEN_ID_LEN: usize = 22;
 const HMAC_LEN: usize = 64;
 
+/// One HMAC in 200,000 has a run of this many characters that a topic name may have.
+const MIN_NAME_LEN: usize = 12;
+
 /// The secrets in `bytes`. They may overlap.
 pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
     // No form has a zero as its second byte, and a snap length can leave megabytes of zeros.
@@ -128,8 +131,8 @@ fn token_id_and_hmac(rest: &[u8]) -> Option<Range<usize>> {
         .then_some(1..1 + TOKEN_ID_LEN + hmac_at + HMAC_LEN)
 }
 
-/// Random bytes have 57 distinct values on average, half of them are not ASCII, and hardly any is
-/// zero. Topic ids with partitions between them differ only in the last respect.
+/// Random bytes have 57 distinct values on average, and half of them are not ASCII. So do topic ids,
+/// but those have the zeros of partitions or a name between them.
 fn is_random(bytes: &[u8; HMAC_LEN]) -> bool {
     let mut sorted = *bytes;
     sorted.sort_unstable();
@@ -137,6 +140,7 @@ fn is_random(bytes: &[u8; HMAC_LEN]) -> bool {
         && bytes.iter().filter(|byte| !byte.is_ascii()).count() >= 12
         && bytes.iter().filter(|&&byte| byte == 0).count() < 5
         && memmem::find(bytes, &[0; 3]).is_none()
+        && bytes.split(|byte| !is_base64(byte) && *byte != b'.').all(|run| run.len() < MIN_NAME_LEN)
 }
 
 /// The proof `,p=`, which follows the nonce `,r=` (RFC 5802). A whole digest needs no nonce.

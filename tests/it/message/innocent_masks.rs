@@ -112,6 +112,27 @@ fn valid_responses_are_not_masked_in_pastes_without_their_request() {
     }
 }
 
+/// A partition above 255 leaves few zeros between two topic ids.
+#[test]
+fn topic_ids_and_names_after_a_name_of_22_characters_are_not_a_token() {
+    let mut random = Random(86);
+    let mut traffic = connected();
+    for name_len in (12..32).cycle().take(100) {
+        let mut topic = || {
+            let name = &URL_SAFE_NO_PAD.encode(random.bytes(24))[..name_len];
+            json!({"TopicId": hex(&random.bytes(16)), "TopicName": name, "Partitions": [1234]})
+        };
+        let member = json!({
+            "SubscribedTopicRegex": "payments-settlement-eu",
+            "Assignment": {"TopicPartitions": [topic(), topic()]},
+        });
+        let values = json!({"Groups": [{"GroupId": "g", "Members": [member]}]});
+        let body = encoded("ConsumerGroupDescribeResponse", 0, &values);
+        traffic.send(1, Direction::Response, &framed(&[&[0, 0, 0, 7, 0], &body]));
+    }
+    assert_unmasked(&traffic.run(&["show", "--filter", "true", "--json"]).stdout);
+}
+
 #[test]
 fn no_correlation_id_turns_long_names_into_a_plain_token() {
     let values = json!({"GroupId": "payments-settlement-ledger-eu-west-1", "MemberId": "m"});
