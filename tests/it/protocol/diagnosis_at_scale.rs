@@ -100,6 +100,22 @@ fn sparse_partitions_are_not_taken_for_shifted_ones() {
     }
 }
 
+/// Without its last `01`, a list of empty metadata equals one that ends with null and lacks a tag.
+#[test]
+fn a_lost_empty_string_does_not_become_null() {
+    for n_partitions in [2, 6, 60] {
+        let correct = hex(&flexible_commit(&Vec::from_iter(0..n_partitions), None)[4..]);
+        let head = correct.strip_suffix("01000000").unwrap();
+        assert_eq!(repaired(&[frame(&format!("{head} 000000"))]), None, "{n_partitions}");
+
+        let all_null = correct.replace("0000000401", "0000000400");
+        for valid in [&correct, &all_null] {
+            let untagged = valid.strip_suffix("00").unwrap();
+            assert_eq!(repaired(&[frame(untagged)]), Some(frame(valid)), "{n_partitions}");
+        }
+    }
+}
+
 #[test]
 fn epochs_do_not_become_repeated_partitions() {
     let elements = (0..24).map(|idx| format!("{:08x} ffffffffffffffff", 417 + idx % 3));

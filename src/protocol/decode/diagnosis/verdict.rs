@@ -62,16 +62,17 @@ impl Case<'_> {
         // A wrong size is a fact if the fields end with the bytes.
         let is_plausible = is_firm || fault_bits == 0.0;
         let misalignment = best.misalignment.filter(|_| fault_bits > 0.0);
+        let doubtful_null = best.doubtful_null();
         let doubt = match misalignment.map(|it| it.kind) {
             Some(MisalignmentKind::RepeatedPartition) => Doubt::RepeatsPartition,
             Some(MisalignmentKind::Jump) => Doubt::ShiftsElements,
-            None if !rivals.is_empty() => Doubt::Ambiguous,
+            None if !rivals.is_empty() || doubtful_null.is_some() => Doubt::Ambiguous,
             None if !is_plausible => Doubt::Implausible,
             None if is_budget_spent && fault_bits > 0.0 => Doubt::Unfinished,
             None => return vec![repair],
         };
         let divergences = rivals.iter().map(|(rival, _)| best.divergence(rival));
-        let divergence = divergences.chain(misalignment.map(|it| it.at)).min();
+        let divergence = divergences.chain(misalignment.map(|it| it.at)).chain(doubtful_null).min();
         repair.doubt_at = divergence.filter(|_| is_plausible).unwrap_or(repair.span.at);
         let mut repairs = vec![repair.doubted(doubt)];
         // The user may recognise a reading that the costs do not favour.

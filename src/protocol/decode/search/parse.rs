@@ -346,6 +346,27 @@ impl<'a> Parse<'a> {
         })
     }
 
+    /// The offset of a null that may instead be the zero after a lost `01`. Its field was empty in the
+    /// previous element, and only zeros lie between it and a field that is missing once.
+    pub(in crate::protocol::decode) fn doubtful_null(&self) -> Option<usize> {
+        let missing_idx = self.moves.iter().position(|made| {
+            made.deviation == Some(Deviation::Missing)
+                && self.repeats.get(&(made.slot, Deviation::Missing)) == Some(&1)
+        })?;
+        let is_zeros =
+            |made: &Move| self.input.slice(made.start, made.end).iter().all(|&it| it == 0);
+        let mut earlier = self.moves.iter().take(missing_idx).rev();
+        while let Some(made) = earlier.next().filter(|made| is_zeros(made)) {
+            if made.datum == Some(Datum::Null)
+                && let Some(previous) = earlier.clone().find(|it| it.slot == made.slot)
+                && self.input.slice(previous.start, previous.end) == [1]
+            {
+                return Some(made.start);
+            }
+        }
+        None
+    }
+
     /// Whether it has fewer or more partitions than the request. A response with an error has none.
     fn miscounts_partitions(&self) -> bool {
         let empties_array = |made: &Move| {
