@@ -83,7 +83,9 @@ fn versus_list(megabytes: u64) {
         let usage = run(&["list", "--filter", filter]);
         report(&format!("list --filter: {name}"), &usage);
     }
-    for command in ["show --filter true --json", "stats", "check", "records"] {
+    for command in
+        ["list --columns +info", "show --filter true --json", "stats", "check", "records"]
+    {
         report(command, &run(&command.split(' ').collect::<Vec<_>>()));
     }
 }
