@@ -89,7 +89,7 @@ fn may_overwrite(
         (Role::Encoding, ..) => 1,
         _ => return numbers_in(old).any(|number| numbers_in(new).next() == Some(number)),
     };
-    // Text beside text is no length, unless it is nearly the right one: 49 is also the digit 1.
+    // Text beside text is not a length, unless it is nearly the right one: 49 is also the digit 1.
     let is_near = |number: i64| number.abs_diff(length as i64) <= MAX_SLIP;
     let is_text = |value| {
         matches!(value, Some(Value::String([_, ..], _) | Value::Bytes([b'!'..=b'~', ..], _)))

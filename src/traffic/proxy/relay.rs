@@ -146,7 +146,7 @@ impl<'p> Relay<'p> {
 
     /// Reports why the broker ended a connection before any data, if it is known. In TLS 1.3, a
     /// broker rejects the client's certificate after the handshake. An error after the client has
-    /// left is no failure to forward.
+    /// left is not a forwarding failure.
     fn explain_silence(&self, error: Option<&io::Error>) {
         if self.has_client_left.load(Ordering::Relaxed) {
             return;

@@ -338,7 +338,7 @@ impl Exchanges for SessionSource<'_> {
         let is_affected = trouble.zip(exchange).is_some_and(|(trouble, exchange)| {
             self.session.index().has_tcp_trouble(&exchange, direction(side), trouble)
         });
-        // So it does with `info`, in the last message, unless the request has the text itself.
+        // A match in `info` counts for the last message, unless the request has the text itself.
         let is_in_info = |exchange: &Exchange| {
             let last = if exchange.response.is_some() { Side::Response } else { Side::Request };
             let text = || {

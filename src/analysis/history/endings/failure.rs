@@ -1,7 +1,7 @@
 //! Decides whether a connection failed: its handshake never completed, or it ended before the server
 //! had served it. The detectors and `stats --by endings` share this definition.
 //!
-//! A port probe, a short-lived client and a server that closes idle connections are no failures.
+//! A port probe, a short-lived client and a server that closes idle connections are not failures.
 
 use super::{MAX_REACTION, TcpConnection};
 use crate::source::session::{Handshake, Peer, Version};

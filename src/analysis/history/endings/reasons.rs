@@ -59,7 +59,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) {
         .iter()
         .map(|connection| {
             let reason = evident_reason(connection).or_else(|| server.infer_reason(connection));
-            // The outcome of a failed attempt says it all.
+            // A failed attempt needs no detail beyond its outcome.
             let failure = connection.ending.failure.filter(|_| connection.is_established());
             let is_unexplained = matches!(reason, None | Some(Reason::Idle));
             failure.filter(|_| is_unexplained).map(Reason::Unserved).or(reason)

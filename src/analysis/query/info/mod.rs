@@ -57,7 +57,7 @@ fn errors(codes: &[i16], request: &Digest, response: &Digest, mut asked: String)
             Some(failure) => failure.subject.clone(),
             None => std::mem::take(&mut asked),
         };
-        // The failed part of a request with one subject says it all.
+        // Omit what was asked if the error already names the request's only subject.
         let is_said = subject == asked || request.topics.len() == 1 && subject == subjects(request);
         if is_said && asked.starts_with(&subject) {
             asked.clear();

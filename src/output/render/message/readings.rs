@@ -12,7 +12,7 @@ pub(crate) struct ReadingLine {
 }
 
 /// The faults that all readings share, and then an entry for each reading and for the strict tree.
-/// `advice` ends the heading. One reading is no list: its faults are named unless its tree shows them.
+/// `advice` ends the heading. A single reading gives only the faults that its tree lacks.
 pub(crate) fn reading_lines(tree: &Tree, advice: &str) -> Vec<ReadingLine> {
     let plain = |text: String| ReadingLine { text, is_selected: false };
     let shared = |lead: &'static str| {

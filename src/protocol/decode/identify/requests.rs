@@ -23,7 +23,7 @@ pub(crate) struct SeenRequest {
     pub(super) client_id: Option<Vec<u8>>,
     endpoints: Endpoints,
     pub state: RequestState,
-    /// Whether the bytes may as well be no request.
+    /// Whether it is only a guess that the bytes are a request.
     pub is_guess: bool,
     /// Its bytes, and the offset of its header in them.
     pub frame: (Arc<Vec<u8>>, usize),

@@ -157,7 +157,7 @@ impl BinaryParser<'_> {
                     self.at += 1;
                 }
                 // Keep the bytes read so far if the paste ends inside the binary.
-                // Without a comma, `<<` is rather Ruby's operator that appends.
+                // Without a comma, `<<` is more likely Ruby's append operator.
                 0 if !self.bits.part.bytes.is_empty() && has_comma => {
                     self.bits.part.mark_unclosed(self.at);
                     return Some(());

@@ -57,7 +57,7 @@ fn is_control(byte: u8) -> bool {
 fn binary_marker(input: &[u8]) -> Option<NotText> {
     let at = input.iter().position(|&byte| is_control(byte))?;
     let count = input.iter().filter(|&&byte| is_control(byte)).count();
-    // A log may print a few. A single line with a NUL is rather a PLAIN token.
+    // A log may print a few. A single line with a NUL is more likely a PLAIN token.
     let is_rare = count * 200 < input.len();
     let has_lines = input.trim_ascii().contains(&b'\n');
     let is_stray = at >= 16

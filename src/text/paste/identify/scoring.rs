@@ -279,7 +279,7 @@ impl Ranking<'_> {
                     matched.coverage == Coverage::Truncated && matched.end >= UNKNOWN_LAYOUT.end
                 }
             };
-            // Truncation is no mistake, so only a header speaks for bytes that are otherwise valid.
+            // Truncation is not a mistake, so otherwise valid bytes need a header as evidence.
             let is_mistake =
                 best.filter(|_| !self.is_cut(start) || matched.coverage == Coverage::Exact);
             if is_mistake.is_some_and(Repair::is_confident) || is_explained && names_layout {

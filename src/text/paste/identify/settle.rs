@@ -30,7 +30,7 @@ pub(crate) struct Surroundings<'a> {
     pub paired: Option<(ApiKey, i16, Framing<'static>)>,
     /// Whether that request has had no response yet.
     pub is_awaited: bool,
-    /// Whether that request may as well be none. It then settles nothing.
+    /// Whether the type of that request is a guess. It then settles nothing.
     pub is_request_guessed: bool,
     /// Whether the bytes are that response without any correlation id.
     pub lacks_id: bool,
@@ -87,7 +87,7 @@ impl Facts<'_> {
         }
     }
 
-    /// Raises the basis of the types that the facts speak for.
+    /// Raises the basis of the types that the facts support.
     pub(crate) fn settle(&self, found: &mut [Scored]) {
         let Some(leader) = best(found, |_| true) else {
             return;

@@ -245,7 +245,7 @@ pub(crate) fn winner(ranking: &[Scored]) -> Option<&Scored> {
     ranking.first().filter(|best| best.score.basis > Basis::Other)
 }
 
-/// A layout that does not fit is no alternative to a type that does.
+/// A layout that does not fit is not an alternative to a type that does.
 pub(super) fn outclasses(winner: &Scored, other: &Scored) -> bool {
     let is_layout = other.reading.version().is_some() || other.reading.message().is_some();
     winner.score.fit() == Coverage::Exact && other.score.coverage != Coverage::Exact && is_layout

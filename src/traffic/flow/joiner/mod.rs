@@ -173,7 +173,7 @@ impl Joiner {
         repeated.into_iter().chain(continued).max_by_key(|&(_, evidence)| evidence)
     }
 
-    /// Whether the payload of a segment shows that its pair is no alias after all.
+    /// Whether the payload of a segment shows that its pair is not an alias after all.
     fn is_refuted(
         &self,
         capture: &Capture,

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::traffic::net::Segment;
 
-/// Segments remembered. A host forwards a packet before it has handled so many others.
+/// Capacity of the ring, which exceeds the packets that a host handles while it forwards one.
 const MAX_SEGMENTS: usize = 1024;
 
 /// Four for each segment, so that random numbers rarely share a bucket.

@@ -1,8 +1,8 @@
 //! Clients whose connections to a server keep failing, with nothing ever answered.
 //!
 //! A client that another server answers has only skipped a dead bootstrap address. A port probe
-//! connects and closes by itself, which is no failure. A port number alone makes a server a broker
-//! only if the capture has no other.
+//! connects and closes by itself, which is not a failure. A port number alone makes a server a
+//! broker only if the capture has no other.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -23,7 +23,7 @@ use crate::source::session::Exchange;
 /// How many lookups show that a client is retrying. A healthy one makes up to three at its start.
 const MIN_LOOKUPS: usize = 10;
 
-/// So many are enough if each has its own connection, and sends the client to another address.
+/// The lower threshold for lookups that each have their own connection and name another address.
 const MIN_BOOTSTRAPS: usize = 3;
 
 /// The longest mean interval between retries: librdkafka's `reconnect.backoff.max.ms`.
