@@ -29,7 +29,7 @@ use super::{
     evaluate,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     prefilter::{LazyRecord, Prefilter},
-    quantifiers::Quantifiers,
+    quantifiers::{Quantifiers, Quantity, junction},
     record_paths::RecordPaths,
     references::{Scopes, Step},
     required::Requirement,
@@ -139,8 +139,7 @@ impl RecordFilter {
             if lazy.is_some_and(|record| !self.prefilter.may_be(true, &record, &self.context)) {
                 return Some(false);
             }
-            let result = variables.evaluate(&self.expr);
-            result.or_else(|| (!variables.has_unusable.load(Relaxed)).then_some(false))
+            variables.has_result(&self.expr, true)
         };
         with_evaluator_stack(self.depth, decide)
     }
@@ -190,10 +189,37 @@ struct Variables<'r> {
     filter: &'r RecordFilter,
     /// The record's decoded key and value, cached when an `exists` or `all` first reads them.
     walked: [OnceLock<Option<Field>>; 2],
+    /// Whether the current condition met a [`Failure::Unusable`], which a variable cannot return.
     has_unusable: AtomicBool,
 }
 
 impl Variables<'_> {
+    /// Whether the result of `expr` is `wanted`; `None` if that depends on a value that cannot be
+    /// compared. The logical operators are applied here, because CEL reports only the last of
+    /// their operands' failures.
+    fn has_result(&self, expr: &IdedExpr, wanted: bool) -> Option<bool> {
+        if let Expr::Call(call) = &expr.expr {
+            if let (Some(quantity), [left, right]) = (junction(call), call.args.as_slice()) {
+                // What one operand must yield to settle the junction.
+                let decisive = Some((quantity == Quantity::Exists) == wanted);
+                let left = self.has_result(left, wanted);
+                if left == decisive {
+                    return left;
+                }
+                let right = self.has_result(right, wanted);
+                return if right == decisive { right } else { left.and(right) };
+            }
+            if let (op::LOGICAL_NOT, [negated]) = (call.func_name.as_str(), call.args.as_slice()) {
+                return self.has_result(negated, !wanted);
+            }
+        }
+        self.has_unusable.store(false, Relaxed);
+        match self.evaluate(expr) {
+            Some(result) => Some(result == wanted),
+            None => (!self.has_unusable.load(Relaxed)).then_some(false),
+        }
+    }
+
     fn evaluate(&self, expr: &IdedExpr) -> Option<bool> {
         let result = evaluate(expr, &self.filter.context, self);
         if result == Err(Failure::Unusable) {

@@ -35,10 +35,19 @@ const PROTO: (&str, &str) = (
 /// The output for `filter`, in which `$` is the key or value, after checking it against a full read.
 pub(super) fn select_records(
     schema: Option<(&str, &str)>,
-    (root, values): (&str, &[Vec<u8>]),
+    values: (&str, &[Vec<u8>]),
     filter: &str,
     paths: &[&str],
 ) -> String {
+    select_and_count_skipped(schema, values, filter, paths).0
+}
+
+fn select_and_count_skipped(
+    schema: Option<(&str, &str)>,
+    (root, values): (&str, &[Vec<u8>]),
+    filter: &str,
+    paths: &[&str],
+) -> (String, usize) {
     let (name, text) = schema.unwrap_or_default();
     let (dir, schema) = schema_file(&format!("schema-{name}"), text);
     let batch = values
@@ -67,12 +76,12 @@ pub(super) fn select_records(
     let (full, max_skipped) = run(format!("[~_fields, value_fields].size() == 2 && ({whole})"));
     let (early, n_skipped) = run(filter.replace('$', "~_fields"));
     assert_eq!(early, full, "{filter}");
-    // Among several conditions, a missing member can reject a record before a comparison fails.
-    match ["&&", "||", ".all(", ".exists("].iter().any(|it| filter.contains(it)) {
+    // In an array, a missing member can reject a record before a comparison fails.
+    match [".all(", ".exists("].iter().any(|it| filter.contains(it)) {
         true => assert!(n_skipped <= max_skipped, "{filter}"),
         false => assert_eq!(n_skipped, max_skipped, "{filter}"),
     }
-    full.0
+    (full.0, n_skipped.unwrap_or(0))
 }
 
 fn path() -> impl Strategy<Value = String> {
@@ -262,6 +271,28 @@ fn early_rejection_selects_the_same_records() {
             let rows = select_records(Some(schema), ("value", &values), filter, &[]);
             assert!((1..values.len()).contains(&rows.lines().count()), "{} {filter}", schema.0);
         }
+    }
+}
+
+#[test]
+fn a_record_counts_as_skipped_if_a_failed_comparison_could_select_it() {
+    let values = [br#"{"n": 1, "s": "a", "xs": [{"s": "a"}]}"#.to_vec()];
+    let count = |filter: String| select_and_count_skipped(None, ("value", &values), &filter, &[]).1;
+    for failed in ["$.s < 2", "$.xs.all(x, x.s < 2)"] {
+        // The counts with `||` and with `&&`.
+        for (other, plain, negated) in [
+            ("$.n == 1", [0, 1], [0, 1]),
+            ("$.n == 2", [1, 0], [1, 0]),
+            ("$.absent == 1", [1, 0], [0, 1]),
+        ] {
+            for (left, right) in [(failed, other), (other, failed)] {
+                let junctions = ["||", "&&"].map(|operator| format!("{left} {operator} {right}"));
+                assert_eq!(junctions.clone().map(count), plain, "{junctions:?}");
+                let negations = junctions.map(|junction| format!("!({junction})"));
+                assert_eq!(negations.clone().map(count), negated, "{negations:?}");
+            }
+        }
+        assert_eq!(count(format!("({failed} || $.n == 1) && $.absent == 1")), 0, "{failed}");
     }
 }
 
