@@ -274,9 +274,11 @@ fn early_rejection_selects_the_same_records() {
     }
 }
 
+const MIXED_TYPES: &[u8] = br#"{"n": 1, "s": "a", "xs": [{"s": "a"}]}"#;
+
 #[test]
 fn a_record_counts_as_skipped_if_a_failed_comparison_could_select_it() {
-    let values = [br#"{"n": 1, "s": "a", "xs": [{"s": "a"}]}"#.to_vec()];
+    let values = [MIXED_TYPES.to_vec()];
     let count = |filter: String| select_and_count_skipped(None, ("value", &values), &filter, &[]).1;
     for failed in ["$.s < 2", "$.xs.all(x, x.s < 2)"] {
         // The counts with `||` and with `&&`.
@@ -293,6 +295,46 @@ fn a_record_counts_as_skipped_if_a_failed_comparison_could_select_it() {
             }
         }
         assert_eq!(count(format!("({failed} || $.n == 1) && $.absent == 1")), 0, "{failed}");
+    }
+}
+
+/// A filter of [`MIXED_TYPES`], and the results that it could have if each failed comparison were
+/// true or false. `None` stands for a missing member.
+fn filter_with_results() -> impl Strategy<Value = (String, Vec<Option<bool>>)> {
+    let conditions = select(vec![
+        ("$.n == 1", vec![Some(true)]),
+        ("$.n == 2", vec![Some(false)]),
+        ("$.absent == 1", vec![None]),
+        ("$.s < 2", vec![Some(true), Some(false)]),
+        ("$.xs.all(x, x.s < 2)", vec![Some(true), Some(false)]),
+    ]);
+    let conditions = conditions.prop_map(|(text, results)| (text.to_owned(), results));
+    conditions.prop_recursive(3, 8, 2, |inner| {
+        let negation = inner.clone().prop_map(|(text, results)| {
+            (format!("!({text})"), results.iter().map(|result| result.map(|it| !it)).collect())
+        });
+        let junction = (inner.clone(), any::<bool>(), inner).prop_map(|(left, is_or, right)| {
+            let apply = |(&one, &other): (&Option<bool>, &Option<bool>)| {
+                if [one, other].contains(&Some(is_or)) { Some(is_or) } else { one.and(other) }
+            };
+            let pairs = left.1.iter().flat_map(|one| right.1.iter().map(move |other| (one, other)));
+            let operator = if is_or { "||" } else { "&&" };
+            (format!("({} {operator} {})", left.0, right.0), pairs.map(apply).collect())
+        });
+        prop_oneof![1 => negation, 3 => junction]
+    })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
+    #[test]
+    fn a_record_is_skipped_if_only_some_results_select_it((filter, results) in filter_with_results()) {
+        let values = [MIXED_TYPES.to_vec()];
+        let (_, n_skipped) = select_and_count_skipped(None, ("value", &values), &filter, &[]);
+        let selects = |result: &Option<bool>| *result == Some(true);
+        let is_undecided = results.iter().any(selects) && !results.iter().all(selects);
+        prop_assert_eq!(n_skipped, usize::from(is_undecided), "{}", filter);
     }
 }
 
