@@ -17,6 +17,9 @@ const MAX_NONCE_DISTANCE: usize = 1024;
 const MIN_PASSWORD_LEN: usize = 4;
 const MIN_USER_LEN: usize = 3;
 
+/// The end of the size and the correlation id that start a response.
+const RESPONSE_HEADER_END: usize = 8;
+
 /// Brokers name a delegation token with a UUID in base64, and sign it with HMAC-SHA-512.
 const TOKEN_ID_LEN: usize = 22;
 const HMAC_LEN: usize = 64;
@@ -54,50 +57,82 @@ pub(crate) fn masked_text(bytes: &[u8]) -> Cow<'_, str> {
 }
 
 /// `[authzid] NUL authcid NUL passwd` (RFC 4616), split before the first NUL. Two Kafka strings of
-/// 32 bytes or more look the same, so something must show where the token starts or ends.
+/// 32 bytes or more look the same, so something must show where the token starts or ends. Its exact
+/// length outweighs that look, unless it is a correlation id or the end of another string.
 fn plain_password(before: &[u8], rest: &[u8]) -> Option<Range<usize>> {
     let user = leading_text(rest.get(1..)?);
     let password = leading_text(rest.get(1 + user.len()..)?.strip_prefix(&[0])?);
     if user.is_empty() || password.len() < MIN_PASSWORD_LEN {
         return None;
     }
-    // A shorter one may be the low byte of an error code or a count.
-    let is_name = user.len() >= MIN_USER_LEN;
-    if starts_with_string(password) && (starts_with_string(user) || !is_name) {
+    if is_string(user) && (ends_with_string(before) || is_request_header(before)) {
         return None;
     }
     let (start, end) = (2 + user.len(), 2 + user.len() + password.len());
     let n_text = trailing_text(before).len();
+    // Each place at which the token may start: the bytes before it, and the length of its authzid.
     // The text before the token may start with its length, if that byte is printable.
-    let has_length = [0, n_text.saturating_sub(1), n_text].into_iter().any(|authzid_len| {
-        let prefix = before.get(..before.len() - authzid_len).unwrap_or_default();
-        ends_with_length(prefix, authzid_len + start + MIN_PASSWORD_LEN..authzid_len + end)
+    let starts = [0, n_text.saturating_sub(1), n_text].map(|authzid_len| {
+        (before.get(..before.len() - authzid_len).unwrap_or_default(), authzid_len)
+    });
+    // The length may count a line break after the password.
+    let after = rest.get(end..)?;
+    let break_len = after.iter().take(2).take_while(|byte| b"\r\n".contains(byte)).count();
+    let has_exact_length = starts.iter().any(|&(prefix, authzid_len)| {
+        [end, end + break_len].iter().any(|end| ends_with_length(prefix, authzid_len + end))
+    });
+    let is_last = matches!(after.trim_ascii(), [] | [0]);
+    // A shorter one may be the low byte of an error code or a count.
+    let is_name = user.len() >= MIN_USER_LEN;
+    if starts_with_string(password) && (starts_with_string(user) || !is_name) {
+        // An error code and a string follow numbers of any value: a partition or a correlation id.
+        let may_be_error = !is_name && (!is_last || before.len() == RESPONSE_HEADER_END);
+        return (has_exact_length && !may_be_error).then_some(start..end);
+    }
+    let has_length = starts.iter().any(|&(prefix, authzid_len)| {
+        may_end_with_length(prefix, authzid_len + start + MIN_PASSWORD_LEN..authzid_len + end)
     });
     // Kafka accepts no other authorization id than the user name.
     let repeats_user = before.ends_with(user);
     let is_first = n_text == before.len();
-    let is_last = rest.get(end..).is_some_and(|after| matches!(after.trim_ascii_end(), [] | [0]));
     let is_delimited = (is_first || is_last) && !is_string(user) && !is_string(password);
-    (has_length || is_name && (repeats_user || is_delimited)).then_some(start..end)
+    let is_token = has_exact_length || has_length || is_name && (repeats_user || is_delimited);
+    is_token.then_some(start..end)
 }
 
-/// Whether `bytes` end with a length of `lens.end`, in any of Kafka's forms. An int32 is evidence
-/// enough for any of `lens`, as when text follows a token.
-fn ends_with_length(bytes: &[u8], lens: Range<usize>) -> bool {
-    let is_longest = |number: usize| (lens.end..=lens.end + 1).contains(&number);
-    let number = |high: u8, low: u8| usize::from(u16::from_be_bytes([high, low]));
+/// Whether `bytes` end with the length `len` in two or more bytes, in any of Kafka's forms. A compact
+/// length of one byte counts with the zero that ends a flexible header.
+fn ends_with_length(bytes: &[u8], len: usize) -> bool {
+    let is_len = |number: usize| (len..=len + 1).contains(&number);
+    let Some(&[first, second]) = bytes.last_chunk() else {
+        return false;
+    };
+    let varint = usize::from(second) << 7 | usize::from(first & 0x7f);
+    is_len(u16::from_be_bytes([first, second]).into()) || first >= 0x80 && is_len(varint)
+}
+
+/// Weaker evidence than [`ends_with_length`]: one byte for `lens.end`, or an int32 for any of `lens`,
+/// as when text follows a token.
+fn may_end_with_length(bytes: &[u8], lens: Range<usize>) -> bool {
     match *bytes {
-        [.., 0, 0, high, low] if lens.contains(&number(high, low)) => true,
-        [.., high, low] if is_longest(number(high, low)) => true,
-        // A varint of two bytes.
-        [.., low @ 0x80..=0xff, high]
-            if is_longest(usize::from(high) << 7 | usize::from(low & 0x7f)) =>
-        {
-            true
-        }
-        [.., low] => is_longest(low.into()),
+        [.., 0, 0, high, low] if lens.contains(&u16::from_be_bytes([high, low]).into()) => true,
+        [.., low] => (lens.end..=lens.end + 1).contains(&low.into()),
         [] => false,
     }
+}
+
+/// Whether `bytes` end with text after its own int16 length. One character could be part of a number.
+fn ends_with_string(bytes: &[u8]) -> bool {
+    let n_text = trailing_text(bytes).len();
+    [n_text, n_text.saturating_sub(1)].into_iter().filter(|&len| len > 1).any(|len| {
+        let prefix = bytes.get(..bytes.len() - len).and_then(<[u8]>::last_chunk);
+        prefix.is_some_and(|&prefix| usize::from(u16::from_be_bytes(prefix)) == len)
+    })
+}
+
+/// Whether `bytes` are an API key, a version and a correlation id, with or without a size before them.
+fn is_request_header(bytes: &[u8]) -> bool {
+    matches!(bytes.len(), 8 | 12) && matches!(bytes, [.., 0, _, 0, ..32, _, _, _, _])
 }
 
 /// Whether the first byte is the length of the others, as an int16's last byte or in compact form.

@@ -3,6 +3,7 @@
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use kafscope::{
     encode::{body, request_frame, response_frame},
+    render::framed_tree,
     schema::{ApiKey, Catalogue, Direction, Plan, StructPlan, TypePlan},
 };
 use serde_json::{Value as Json, json};
@@ -144,6 +145,42 @@ fn no_correlation_id_turns_long_names_into_a_plain_token() {
         traffic.send(1, Direction::Request, &frame);
     }
     assert_unmasked(&traffic.run(&["show", "--filter", "true", "--json"]).stdout);
+}
+
+#[test]
+fn equal_or_long_names_in_a_cut_request_are_not_a_plain_token() {
+    let (catalogue, mut random) = (Catalogue::current(), Random(87));
+    let api = ApiKey::parse("LeaveGroup").unwrap();
+    for _ in 0..2_000 {
+        let group = name(&mut random);
+        // The last byte before the group's name may be its length.
+        let prefix = format!("app{}", char::from(group.len().clamp(32, 126) as u8));
+        let client_id = [group.clone(), prefix + &group, name(&mut random)];
+        let client_id = &client_id[random.below(3)];
+        let member = format!("{client_id}-e13a38a9-55d0-41b8-8e86-5b06e29d4c3e");
+        let values = json!({"GroupId": group, "MemberId": member});
+        let (body, id) = (encoded("LeaveGroupRequest", 1, &values), random.below(256) as i32);
+        let frame = request_frame(catalogue, api, 1, id, Some(client_id), &body);
+        let frame = framed(&[&frame[4..frame.len() - 1 - random.below(member.len())]]);
+        let (tree, _) = framed_tree(catalogue, api, Direction::Request, 1, frame.clone());
+        assert!(tree.has_errors() && tree.hidden().is_empty(), "{}", hex(&frame));
+    }
+}
+
+#[test]
+fn lists_of_long_names_with_a_trailing_byte_are_not_a_plain_token() {
+    let (catalogue, mut random) = (Catalogue::current(), Random(88));
+    let api = ApiKey::parse("Metadata").unwrap();
+    for _ in 0..500 {
+        let mut topic =
+            || json!({"Name": format!("prod.eu-west-1.payments.ledger.{}", random.word())});
+        let values = json!({"Topics": [topic(), topic(), topic(), topic(), topic()]});
+        let (version, id) = ([4, 9][random.below(2)], random.below(256) as i32);
+        let body = [encoded("MetadataRequest", version, &values), vec![0]].concat();
+        let frame = request_frame(catalogue, api, version, id, Some(&name(&mut random)), &body);
+        let (tree, _) = framed_tree(catalogue, api, Direction::Request, version, frame.clone());
+        assert!(tree.has_errors() && tree.hidden().is_empty(), "{}", hex(&frame));
+    }
 }
 
 #[test]

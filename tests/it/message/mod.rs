@@ -3,6 +3,7 @@
 mod comparison;
 mod innocent_masks;
 mod malformed_secrets;
+mod masked_columns;
 mod readings;
 mod recovered;
 mod redaction;

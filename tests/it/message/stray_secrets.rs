@@ -2,7 +2,9 @@
 
 use kafscope::{
     encode::{request_frame, response_frame},
-    schema::{Catalogue, Direction},
+    render::framed_tree,
+    schema::{ApiKey, Catalogue, Direction},
+    wire::BufferId,
 };
 use memchr::memmem;
 use serde_json::{Value as Json, json};
@@ -175,6 +177,41 @@ fn a_plain_token_is_masked_whatever_follows_it() {
     }
     let cases = Vec::from_iter(frames.into_iter().map(|frame| Case { request: None, frame }));
     assert_masked_in_capture(&sweep::sample(cases, 30, &mut Random(5)));
+}
+
+/// Text of `len` bytes that ends with `end`. Its first byte is often its length as a Kafka string.
+fn text_like_a_string(len: usize, end: &str, random: &mut Random) -> String {
+    let first = [len - 1, len, 32 + random.below(95)][random.below(3)].clamp(33, 126);
+    let filler = "x".repeat(len - 1 - end.len());
+    format!("{}{filler}{end}", char::from(first as u8))
+}
+
+#[test]
+fn a_plain_token_with_its_length_is_masked_whatever_its_text() {
+    let (catalogue, mut random) = (Catalogue::current(), Random(6));
+    let mut n_valid = 0;
+    for _ in 0..2_000 {
+        let user_len = [1, 2, 5, 33 + random.below(100)][random.below(6).min(3)];
+        let user = text_like_a_string(user_len, "", &mut random);
+        let password = text_like_a_string(20 + random.below(110), MARKER, &mut random);
+        let authzid = ["", &user][random.below(2)];
+        let [inside, after] = [0; 2].map(|_| ["", "", "\n", "\r\n"][random.below(4)]);
+        let token = format!("{authzid}\0{user}\0{password}{inside}");
+        let version = 1 + random.below(2) as i16;
+        let values = json!({"AuthBytes": hex(token.as_bytes())});
+        let body = encoded("SaslAuthenticateRequest", version, &values);
+        let api = plan("SaslAuthenticateRequest", version).api().unwrap();
+        let client_id = [None, Some(""), Some(CLIENT_ID)][random.below(3)];
+        let frame = request_frame(catalogue, api, version, CORRELATION_ID, client_id, &body);
+        let api = ApiKey([12, 17, 99][random.below(3)]);
+        let frame = framed(&[&api.0.to_be_bytes(), &frame[6..], after.as_bytes()]);
+        let at = memmem::find(&frame, MARKER.as_bytes()).unwrap();
+        let (tree, _) = framed_tree(catalogue, api, Direction::Request, version, frame.clone());
+        // The mistakes can add up to a valid message, in which nothing is looked for.
+        n_valid += usize::from(tree.problems().is_empty());
+        assert!(tree.hides(BufferId::FRAME, at) || tree.problems().is_empty(), "{}", hex(&frame));
+    }
+    assert!(n_valid < 20, "{n_valid}");
 }
 
 #[test]

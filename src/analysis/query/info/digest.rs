@@ -8,7 +8,7 @@ use super::phrases::{MAX_NAME_CHARS, shortened};
 use crate::analysis::model::ExchangeFields;
 use crate::protocol::event::{Descend, Meaning, Node, Problem, Role, Shape, Sink, Value};
 use crate::protocol::explain::{self, Cluster, ClusterLookup};
-use crate::protocol::schema::{ApiKey, Direction, token_secrets::masked_text};
+use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Span};
 
 /// The most fields inside arrays that are kept. A line names only the first few.
@@ -35,7 +35,8 @@ const COUNTED: [&str; 11] = [
 /// The strings that name a struct with an error code, besides its topic.
 const SUBJECTS: [&str; 4] = ["GroupId", "Key", "ResourceName", "TransactionalId"];
 
-/// What a message says, up to its first gap. It is empty if the message is missing or misread.
+/// What a message says, up to its first gap and without its secrets. It is empty if the message is
+/// missing or misread.
 #[derive(Default)]
 pub(super) struct Digest {
     pub is_whole: bool,
@@ -98,7 +99,7 @@ impl Digest {
             wants_content: is_response && exchange.api_key() == ApiKey::SYNC_GROUP,
             levels: Vec::with_capacity(8),
         };
-        let decoded = session.decode_dyn(exchange, direction, &mut reader);
+        let decoded = session.decode_masked(exchange, direction, &mut reader);
         let is_whole = gap.is_none() && decoded.is_some_and(|it| it.plan.is_some());
         Digest { is_whole, ..reader.digest }
     }
@@ -256,7 +257,7 @@ impl Sink for Reader<'_> {
             return;
         };
         let name = if node.index.is_some() { level.name } else { node.name };
-        let text = |bytes| shortened(masked_text(bytes).into_owned(), MAX_NAME_CHARS);
+        let text = |bytes| shortened(String::from_utf8_lossy(bytes).into_owned(), MAX_NAME_CHARS);
         let number = match (node.role, value) {
             (Role::Length { .. } | Role::Size { .. } | Role::Encoding, _) => return,
             (Role::TaggedCount | Role::Throttle | Role::Secret, _) => return,
@@ -282,7 +283,7 @@ impl Sink for Reader<'_> {
                     .into_iter()
                     .for_each(|it| it.has_records = true);
             }
-            // The value of a config may be a secret.
+            // No line names the value of a config.
             (_, Value::String(..)) if name == "Value" => return,
             (_, Value::String(string, _)) => {
                 let push = |all: &mut String| {

@@ -76,6 +76,10 @@ impl Dictionary {
             self.known.remove(name.as_bytes());
             *name = HIDDEN.into();
         }
+        if let Some(idx) = self.new_placeholders.iter().rposition(|&it| it == id) {
+            self.new_placeholders.remove(idx);
+            self.placeholders.retain(|_, it| *it != id);
+        }
         *self.known.entry(HIDDEN.as_bytes().into()).or_insert(id)
     }
 

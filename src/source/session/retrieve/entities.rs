@@ -4,9 +4,7 @@
 use std::collections::HashSet;
 
 use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
-use crate::protocol::schema::{
-    ApiKey, Catalogue, FieldPlan, StructPlan, TypePlan, token_secrets::masked_text,
-};
+use crate::protocol::schema::{ApiKey, Catalogue, FieldPlan, StructPlan, TypePlan};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Direction, Exchange, Session};
 
@@ -122,7 +120,7 @@ impl Session {
             resource_type: None,
             ids: Vec::new(),
         };
-        self.decode_dyn(exchange, direction, &mut sink);
+        self.decode_masked(exchange, direction, &mut sink);
         let mut ids = sink.ids;
         if sink.has_coordinator_keys {
             let id = |key: &String| Some(entity.in_coordinator_key(key, sink.key_type?)?.into());
@@ -173,7 +171,7 @@ impl Sink for IdCollector {
             // An empty group id is legal, but an empty transactional id stands for none.
             Value::String([], _) if self.entity == Entity::TransactionalId => {}
             Value::String(id, _) if self.wants(node) => {
-                self.ids.push(masked_text(id).into_owned());
+                self.ids.push(String::from_utf8_lossy(id).into_owned());
             }
             _ => {}
         }

@@ -190,6 +190,10 @@ impl Facts {
         masked
     }
 
+    pub(super) fn drop_errors(&mut self, is_dropped: impl Fn(&i16) -> bool) {
+        self.errors.retain(|code| !is_dropped(code));
+    }
+
     pub(super) fn topic_ids(&self) -> &[NameId] {
         &self.topics
     }

@@ -5,6 +5,7 @@
 
 mod batch;
 mod facts;
+mod masking;
 mod schema;
 mod sparse;
 mod worker;

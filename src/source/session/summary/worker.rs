@@ -1,15 +1,13 @@
 //! Runs a [`Summariser`] over batches of messages and interns the results for the index.
 
-use std::collections::HashSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::batch::{MessageBatch, MessageBytes, MessageKind, QueuedMessage};
 use super::facts::{Facts, Summariser};
+use super::masking::MaskedValues;
 use super::sparse::SparseMessage;
-use crate::message::annotate::decode_message;
-use crate::protocol::decode::{DecodeAs, Framing};
-use crate::protocol::explain::Cluster;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, token_secrets::has_secret};
+use crate::protocol::explain::{Cluster, ErrorCode};
+use crate::protocol::schema::{Direction, token_secrets::has_secret};
 use crate::protocol::wire::Pieces;
 use crate::source::session::index::{Interner, MessageSummary, NameId, Summaries};
 use crate::traffic::kafka::RequestHeader;
@@ -63,15 +61,17 @@ impl<'a> SummaryWorker<'a> {
         let (n_sets, n_lists) = (self.topic_sets.len(), self.error_lists.len());
         let mut summaries = Summaries::default();
         let mut pieces = batch.pieces.as_slice();
-        let mut sparse = batch.sparse.iter();
+        let mut sparse_messages = batch.sparse.iter();
         summaries.messages.reserve(batch.messages.len());
         for message in &batch.messages {
             self.facts.row = message.row;
             let n_known = self.facts.dictionary.names().len();
+            let mut sparse = None;
             let mut client_id = match message.bytes {
                 MessageBytes::Contiguous(bytes) => self.summarise(&message.kind, bytes),
                 MessageBytes::Sparse => {
-                    sparse.next().map_or(0, |sparse| self.summarise_sparse(&message.kind, sparse))
+                    sparse = sparse_messages.next();
+                    sparse.map_or(0, |sparse| self.summarise_sparse(&message.kind, sparse))
                 }
                 MessageBytes::Pieces(n) => {
                     let (own, rest) = pieces.split_at_checked(n as usize).unwrap_or((pieces, &[]));
@@ -79,8 +79,11 @@ impl<'a> SummaryWorker<'a> {
                     self.summarise_pieces(&message.kind, Pieces::new(own))
                 }
             };
-            if self.facts.dictionary.names().len() > n_known {
-                self.mask_new_names(message, n_known, &mut client_id);
+            if self.facts.dictionary.names().len() > n_known
+                || self.facts.errors().iter().any(is_unknown_error)
+            {
+                let masked = self.masked_values(message, sparse);
+                self.mask(&masked, n_known, &mut client_id);
             }
             update_cluster(self.cluster, &self.facts);
             self.facts.resolve_placeholders(&mut summaries.resolved);
@@ -203,21 +206,32 @@ impl<'a> SummaryWorker<'a> {
         id.map_or(0, |id| id.0 + 1)
     }
 
-    /// Masks the names from `n_known` onwards that the tree of their message masks. An earlier name
-    /// has appeared in a place that is not secret.
+    /// What the tree of the message that was just summarised masks, if that message is damaged.
     #[cold]
-    fn mask_new_names(&mut self, message: &QueuedMessage<'_>, n_known: usize, client_id: &mut u32) {
-        let frame = match message.bytes {
-            _ if self.facts.problems == 0 || self.facts.records > 0 => None,
-            MessageBytes::Contiguous(bytes) => Some(bytes),
+    fn masked_values(
+        &mut self,
+        message: &QueuedMessage<'_>,
+        sparse: Option<&SparseMessage<'_>>,
+    ) -> MaskedValues {
+        let kind = &message.kind;
+        match (sparse, &message.bytes) {
+            (Some(sparse), _) => sparse
+                .with_frame(&mut self.zeros, |frame, gaps| MaskedValues::of(kind, frame, gaps)),
+            _ if self.facts.problems == 0 => MaskedValues::default(),
+            (_, MessageBytes::Contiguous(bytes)) => MaskedValues::of(kind, bytes, &[]),
             // A message with problems has been reassembled.
-            MessageBytes::Pieces(_) => Some(self.scratch.as_slice()),
-            MessageBytes::Sparse => None,
-        };
-        let hidden = frame.map(|frame| hidden_strings(&message.kind, frame)).unwrap_or_default();
+            _ => MaskedValues::of(kind, &self.scratch, &[]),
+        }
+    }
+
+    /// Masks the names from `n_known` onwards; an earlier one has appeared in a place that is not
+    /// secret. Drops masked error codes that Kafka does not define, which are two bytes of text.
+    #[cold]
+    fn mask(&mut self, masked: &MaskedValues, n_known: usize, client_id: &mut u32) {
+        self.facts.drop_errors(|code| is_unknown_error(code) && masked.error_codes.contains(code));
         let names = self.facts.dictionary.names().iter().enumerate().skip(n_known);
-        let secrets =
-            names.filter(|(_, name)| has_secret(name.as_bytes()) || hidden.contains(&***name));
+        let secrets = names
+            .filter(|(_, name)| has_secret(name.as_bytes()) || masked.names.contains(&***name));
         for id in Vec::from_iter(secrets.map(|(idx, _)| NameId(idx as u32))) {
             let masked = self.facts.mask_name(id);
             if *client_id == id.0 + 1 {
@@ -248,18 +262,8 @@ impl<'a> SummaryWorker<'a> {
     }
 }
 
-/// The strings that the tree of a message masks.
-fn hidden_strings(kind: &MessageKind, frame: &[u8]) -> HashSet<String> {
-    let claim = match *kind {
-        MessageKind::Request(_) => DecodeAs::Requests,
-        MessageKind::Response { api_key, version } => {
-            DecodeAs::Responses { api: ApiKey(api_key), version }
-        }
-        MessageKind::Orphan => return HashSet::new(),
-    };
-    let (tree, _) = decode_message(Catalogue::current(), claim, Framing::Sized, frame);
-    let hidden = tree.nodes().filter(|&id| tree.is_hidden(id));
-    hidden.filter_map(|id| Some(String::from_utf8_lossy(tree.text_or_bytes(id)?).into())).collect()
+fn is_unknown_error(&code: &i16) -> bool {
+    ErrorCode(code).name().is_none()
 }
 
 fn concatenate(scratch: &mut Vec<u8>, pieces: Pieces<'_>) {
