@@ -1,13 +1,14 @@
 //! The released flags are still accepted, and the released output is still produced.
 
+use std::collections::BTreeSet;
 use std::process::{Command, Output};
 
 use serde_json::Value;
 
 /// JSON members that hold prose, which may be reworded.
 const PROSE: &[&str] = &[
-    "about", "advice", "detail", "evidence", "facts", "guess", "meaning", "message", "reason",
-    "summary", "text",
+    "about", "advice", "detail", "evidence", "facts", "guess", "info", "meaning", "message",
+    "reason", "summary", "text",
 ];
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
@@ -36,16 +37,21 @@ fn released_commands_and_flags_are_accepted() {
         include_str!("fixtures/ed731b91/flags.txt"),
         include_str!("fixtures/d92e9c1a/flags.txt")
     );
+    // Each release repeats most flags of the one before.
+    let mut distinct = BTreeSet::new();
     for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
-        assert!(accepts(command, "--color", Some("never")), "{command}");
+        distinct.insert((command, "--color", Some("never")));
         for flag in flags.split_whitespace() {
             let (flag, values) = flag.split_once('=').unwrap_or((flag, ""));
             for value in values.split(',') {
                 let value = Some(value).filter(|value| !value.is_empty());
-                assert!(accepts(command, flag, value), "{command} {flag} {value:?}");
+                distinct.insert((command, flag, value));
             }
         }
+    }
+    for (command, flag, value) in distinct {
+        assert!(accepts(command, flag, value), "{command} {flag} {value:?}");
     }
 }
 
@@ -85,7 +91,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/c4412642/output.txt"),
         include_str!("fixtures/0dcb9ccc/output.txt"),
         include_str!("fixtures/ed731b91/output.txt"),
-        include_str!("fixtures/d92e9c1a/output.txt")
+        include_str!("fixtures/d92e9c1a/output.txt"),
+        include_str!("fixtures/fcd2ec30/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
