@@ -49,11 +49,13 @@ impl Session {
         let (catalogue, (key, _)) = (Catalogue::current(), exchange.api?);
         let definition = catalogue.api(ApiKey(key), direction);
         let has_secret_fields = definition.is_some_and(|it| secret_fields(&it.name).is_some());
-        if !has_secret_fields && !is_damaged && !self.is_redacting {
+        // Only a response confirms the API key. Under a wrong one, any field may be a secret.
+        let may_have_secret = has_secret_fields || is_damaged && exchange.response.is_none();
+        if !may_have_secret && exchange.problems == 0 && !self.is_redacting {
             return None;
         }
-        // A diagnosis reveals secrets only in such fields, or by correcting an unconfirmed API key.
-        let message = match has_secret_fields || exchange.response.is_none() {
+        // A diagnosis is slow, and finds more only where a secret may be.
+        let message = match may_have_secret {
             true => self.open_message(catalogue, exchange, direction),
             false => self.decode_message(catalogue, exchange, direction),
         };
