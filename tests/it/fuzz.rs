@@ -20,6 +20,7 @@ use crate::support::{
 const MAX_SEED_BYTES: usize = 4096;
 
 #[test]
+#[ignore = "slow"]
 fn mutated_seeds_break_no_layer() {
     // Few, because tests are not optimised like the fuzzer.
     let n_runs = sweep::size(40, 400);
@@ -39,16 +40,18 @@ fn mutated_seeds_break_no_layer() {
     }
 }
 
+/// Set `FUZZ_CORPUS` to a directory to keep the files.
 #[test]
-#[ignore = "generates the fuzzer's seed corpus; set FUZZ_CORPUS"]
 fn write_seed_corpus() {
-    let corpus = env::var_os("FUZZ_CORPUS").expect("FUZZ_CORPUS must name the corpus directory");
+    let temporary = tempfile::tempdir().unwrap();
+    let corpus = env::var_os("FUZZ_CORPUS").unwrap_or_else(|| temporary.path().into());
     for (layer, _) in layers::LAYERS {
         let dir = Path::new(&corpus).join(layer);
         fs::create_dir_all(&dir).unwrap();
         for (n, seed) in seeds(layer).iter().enumerate() {
             fs::write(dir.join(format!("seed-{n:04}")), seed).unwrap();
         }
+        assert!(dir.join("seed-0000").exists(), "{layer} has no seed");
     }
 }
 

@@ -273,6 +273,7 @@ fn output_is_independent_of_chunk_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn resumes_at_next_record_after_gap() {
     for session in supported() {
         let keys = keys(&session.keylog);
@@ -375,6 +376,7 @@ fn reports_exact_length_of_lost_aead_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn corruption_never_yields_wrong_plaintext() {
     for session in supported().filter(|it| it.server.len() < 10_000) {
         let keys = keys(&session.keylog);

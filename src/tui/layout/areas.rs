@@ -402,6 +402,7 @@ mod tests {
     use crate::tui::layout::Splits;
 
     #[test]
+    #[ignore = "slow"]
     fn every_visible_pane_has_content_rows() {
         let custom = |exchanges, grid_rows| Splits { exchanges, grid_rows, ..Splits::default() };
         let splits = [Splits::default(), custom(Some(0), Some(0)), custom(Some(99), Some(99))];

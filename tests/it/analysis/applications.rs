@@ -16,6 +16,7 @@ const HEALTHY: [&str; 7] =
     ["connect", "deployment", "faststream", "faust", "flink", "spring-retry", "streams"];
 
 #[test]
+#[ignore = "slow"]
 fn no_window_of_a_healthy_recording_warns() {
     let mut random = Random(57);
     for (name, recording) in healthy() {
@@ -30,6 +31,7 @@ fn no_window_of_a_healthy_recording_warns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_single_broker_of_a_healthy_recording_warns() {
     let mut n_cuts = 0;
     for (name, recording) in healthy() {

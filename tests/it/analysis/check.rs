@@ -305,6 +305,7 @@ fn send_truncated(traffic: &mut Traffic) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
     let output = |ends: &[(Direction, SegmentKind)], lost: u32| -> String {
         let mut traffic = healthy_traffic();

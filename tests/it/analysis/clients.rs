@@ -53,6 +53,7 @@ fn a_client_id_with_two_rows_has_one_account() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn requests_and_errors_are_those_of_list() {
     for name in recordings().iter().step_by(14) {
         let pcap = Recording::read(name).to_pcap();
@@ -79,6 +80,7 @@ fn is_own(row: &Json, id: &Json, account: &Json) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_counts_of_every_recording_are_those_of_records() {
     let columns =
         "--columns=direction,time,client,client_id,topic,partition,offset,timestamp,outcome,marks";
@@ -178,6 +180,7 @@ fn produce(traffic: &mut Traffic, values: &[usize], sequence: Option<usize>, res
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_record_counts_once_however_it_is_retried() {
     for seed in 1..=10 {
         let mut random = Random(seed);

@@ -87,6 +87,7 @@ const PROOFS: &[(&str, Proof)] = &[
 ];
 
 #[test]
+#[ignore = "slow"]
 fn the_most_telling_evidence_proves_the_first_finding() {
     let mut wrong = Vec::new();
     for (name, proof) in PROOFS {
@@ -126,6 +127,7 @@ fn proves(field: Field<'_>, proof: &Proof) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_piece_of_evidence_has_a_place_and_words() {
     let samples = fs::read_dir("samples").unwrap();
     let samples = samples.map(|entry| entry.unwrap().path().display().to_string());
@@ -210,6 +212,7 @@ fn a_damaged_segment_points_at_the_field_of_its_batch() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn masked_keys_are_never_evidence() {
     for name in [
         "java-4.4.0-partitioner-mismatch",

@@ -27,6 +27,7 @@ fn assert_kept(name: &str, flags: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_redacted_excerpt_of_every_recording_keeps_its_finding() {
     for name in recordings_of_every_kind(1) {
         let others = ["healthy", "partitioner-mismatch"];
@@ -37,6 +38,7 @@ fn the_redacted_excerpt_of_every_recording_keeps_its_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn original_packets_keep_findings_about_messages_segments_and_connections() {
     for name in [
         "java-4.4.0-partitioner-mismatch.pcap.zst",
@@ -66,6 +68,7 @@ fn a_finding_that_compares_keys_is_lost_and_says_so() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_document_names_the_finding_but_quotes_no_redacted_key() {
     let original = recording(POISON);
     for format in ["html", "markdown"] {

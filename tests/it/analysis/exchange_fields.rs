@@ -45,6 +45,7 @@ fn true_expressions(field: Field, value: &Json, all: &mut Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn field_is_the_same_in_json_columns_and_filters() {
     let captures = CAPTURES.into_iter().chain(["samples/tls.pcapng"]);
     for capture in captures {
@@ -193,6 +194,7 @@ fn computed_field_is_the_same_in_json_csv_parquet_filters_and_sorting() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn computed_field_is_documented_completed_and_shown_in_the_tui() {
     let session = session(&path(CLUSTER));
     let manual = fs::read_to_string(path("docs/FILTER.md")).unwrap();

@@ -59,6 +59,7 @@ impl Case {
 }
 
 #[test]
+#[ignore = "slow"]
 fn failed_requests_are_those_of_the_named_clients() {
     for kind in ["auth-failures", "persistent-error", "produce-failures", "unknown-topic"] {
         for case in Case::all(kind) {

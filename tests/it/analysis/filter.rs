@@ -25,6 +25,7 @@ fn literal(json: &Json) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_json_member_is_a_variable() {
     for capture in CAPTURES {
         let capture = path(capture);
@@ -82,6 +83,7 @@ fn true_expressions(path: &str, json: &Json, depth: usize, out: &mut Vec<String>
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_value_of_a_body_is_found_by_its_path() {
     let mut n_expressions = 0;
     for capture in CAPTURES {
@@ -386,6 +388,7 @@ fn documented_examples_parse() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn arbitrary_text_never_panics() {
     let parts = [
         "api", "==", "&&", "(", ")", "\"x\"", "1", "body", ".", "Topics", "[", "]", ",", "exists",

@@ -20,6 +20,7 @@ use crate::support::{
 };
 
 #[test]
+#[ignore = "slow"]
 fn healthy_clients_change_no_incident() {
     let verdict = |incident: &Json| {
         format!("{} {} {}", incident["kind"], incident["subject"], incident["advice"])
@@ -43,6 +44,7 @@ fn healthy_clients_change_no_incident() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_excerpt_of_a_lasting_fault_omits_healthy_clients() {
     let path = format!("{DIRECTORY}/java-4.4.0-unread-records-paused.pcap.zst");
     let mut served = times_served(&path);

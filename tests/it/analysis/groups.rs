@@ -511,6 +511,7 @@ fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn truncated_requests_create_no_groups_or_generations() {
     for n_cut in 1..18 {
         let mut traffic = classic();

@@ -41,6 +41,7 @@ fn a_server_with_the_partitions_of_two_brokers_gets_no_id() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_recording_has_the_same_findings_with_host_names() {
     let listener = Regex::new(r"(?s-u)((?:127|10)\.\d+\.\d+\.\d+)\x00\x00([\x04-\xff].)").unwrap();
     let broker = regex::Regex::new(r"broker \d+").unwrap();

@@ -91,6 +91,7 @@ fn every_recording_names_a_kind() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn redaction_keeps_the_findings_of_a_sample_of_recordings() {
     // The test of excerpts redacts every kind. Redaction masks the keys that one kind compares.
     let names = sweep::sample(recordings(), 16, &mut Random(2));

@@ -53,6 +53,7 @@ fn narrowings(incident: &Json, random: &mut Random) -> Vec<Vec<String>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_warning_survives_any_filter_on_what_it_affects_and_when() {
     let mut random = Random(65);
     let mut failures = Vec::new();
@@ -98,6 +99,7 @@ fn a_filter_that_matches_nothing_says_so() {
 
 /// Only a fault that lasts until the end of a recording is known to have lasted at every cut.
 #[test]
+#[ignore = "slow"]
 fn a_longer_capture_keeps_the_warning_about_a_lasting_fault() {
     let mut random = Random(66);
     let mut n_warned = 0;

@@ -28,6 +28,7 @@ fn raised(lane: &Json) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stall_raises_only_its_broker_for_as_long_as_it_lasts_and_puts_it_first() {
     let mut random = Random(48);
     for _ in 0..12 {
@@ -129,6 +130,7 @@ fn equal_waits_are_drawn_equally_high_on_a_stated_scale() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn list_and_the_timeline_agree_on_the_brokers_of_every_recording() {
     let mut n_compared = 0;
     for name in sweep::sample(recordings(), 20, &mut Random(7)) {

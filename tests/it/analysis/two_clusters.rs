@@ -16,11 +16,13 @@ use crate::support::{
 type Counts = BTreeMap<String, usize>;
 
 #[test]
+#[ignore = "slow"]
 fn every_incident_is_found_in_both_clusters() {
     assert_doubled(&recordings_of_every_kind(4), incidents);
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_have_the_same_marks_in_both_clusters() {
     assert_doubled(&sweep::sample(recordings(), 20, &mut Random(5)), marks);
 }

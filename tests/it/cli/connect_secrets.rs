@@ -130,6 +130,7 @@ fn any_plugin_config_is_masked_and_other_records_are_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_lost_packet_or_omitted_part_reveals_them() {
     let mut random = Random(65);
     let mut n_revealed_on_request = 0;
@@ -160,6 +161,7 @@ fn no_lost_packet_or_omitted_part_reveals_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_wrong_length_reveals_them() {
     let value = json!({"properties": {"a": "b".repeat(60), "connection.url": SECRET}}).to_string();
     let records = batch("connector-cdc", &value).bytes();

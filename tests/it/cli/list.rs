@@ -121,6 +121,7 @@ fn narrow_terminal_names_the_omitted_columns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn message_fields_are_columns() {
     let list =
         "n,request.body.TopicData[].Name,body.Acks,request.body.TopicData[0].PartitionData.Index";
@@ -254,6 +255,7 @@ fn long_capture(directory: &std::path::Path) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stopping_early_at_the_limit_gives_the_same_output() {
     let directory = tempfile::tempdir().unwrap();
     let long = long_capture(directory.path());

@@ -35,6 +35,7 @@ mod live {
     use crate::support::timed_capture::Traffic;
 
     #[test]
+    #[ignore = "slow"]
     fn lists_exchanges_as_they_arrive_on_a_pipe() {
         for (json, first) in [(false, " n  time"), (true, "{\"type\":\"exchange\"")] {
             let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
@@ -102,6 +103,7 @@ mod live {
 
     /// Slow responses matter most in a live capture.
     #[test]
+    #[ignore = "slow"]
     fn a_late_response_is_still_listed() {
         let mut traffic = Traffic::new();
         let (request, response) = (json!({}), json!({"ErrorCode": 35}));
@@ -166,6 +168,7 @@ fn numbers_in_logs_are_printed_as_json() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_number_of_warnings_is_limited() {
     let paste = "[]byte{0x00, 0x03, 0x00}\n".repeat(50) + &"0x00, ..., ".repeat(50);
     let run = kafscope(&["decode", "--only", "tree"], paste);

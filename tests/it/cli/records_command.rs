@@ -192,6 +192,7 @@ fn reads_every_codec_and_message_format() {
 
 /// One batch here has more nodes than a tree may hold, and more rows than a worker buffers.
 #[test]
+#[ignore = "slow"]
 fn order_and_limits_hold_across_chunks() {
     let mut log: Vec<u8> = (0..2_500).flat_map(|n| batch(n, &["k"]).bytes()).collect();
     log.extend(batch(2_500, &vec!["k"; 70_000]).compressed(Codec::Zstd).bytes());

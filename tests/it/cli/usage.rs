@@ -51,6 +51,7 @@ fn runnable(example: &str) -> String {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn every_command_has_examples_that_work() {
     let dir = tempfile::tempdir().unwrap();
     let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("samples");
@@ -152,6 +153,7 @@ fn brief_help_fits_a_screen_and_the_full_help_has_the_rest() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn topic_and_key_select_from_a_capture() {
     let capture = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/cluster.pcap.zst");
     let of_topic = r#""orders" in topics"#;

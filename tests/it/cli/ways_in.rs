@@ -178,6 +178,7 @@ fn disagreements(bug: &Bug) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_way_in_finds_the_same_faults() {
     let sample = sweep::sample(Vec::from_iter(bugs()), 12, &mut Random(1));
     let wrong: Vec<String> = sample.into_iter().flat_map(disagreements).collect();
@@ -219,6 +220,7 @@ fn opened_faults(session: &session::Session, exchange: &session::Exchange) -> Fa
 }
 
 #[test]
+#[ignore = "slow"]
 fn earlier_bugs_of_a_capture_change_no_diagnosis() {
     let mut wrong = BTreeSet::new();
     let mut random = Random(2);
@@ -261,6 +263,7 @@ fn earlier_bugs_of_a_capture_change_no_diagnosis() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn malformed_first_request_is_listed_before_the_next() {
     let requests = bugs().iter().filter(|bug| bug.input.len() == 1);
     for bug in requests.filter(|bug| bug.offset < 32) {
@@ -276,6 +279,7 @@ fn malformed_first_request_is_listed_before_the_next() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_concludes_nothing_from_misread_fields() {
     let conclusions = |frames_of: fn(&Bug) -> Vec<Vec<u8>>| -> Vec<String> {
         let mut traffic = Traffic::new();

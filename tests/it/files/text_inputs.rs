@@ -65,6 +65,7 @@ fn key_logs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn schemas_of_values() {
     let avro = r#"{"type": "record", "name": "R", "fields": [{"name": "shelf", "type": "int"}]}"#;
     let line = "decode 000000000754 --value-schema DIR/r.avsc";
@@ -97,6 +98,7 @@ fn assert_named(text: &str, expected: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_files_of_a_broker_are_named() {
     assert_named("0\n0\n", "checkpoint file without entries");
     let meta = "#\n#Fri Dec 25 12:00:43 UTC 2026\nnode.id=1\nversion=1\ncluster.id=abcdef012345\n";

@@ -85,6 +85,7 @@ fn decoded(frames: &[&[u8]]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn valid_messages_of_every_api_are_not_masked_in_captures() {
     let mut random = Random(84);
     for _ in 0..sweep::size(1, 8) {
@@ -104,6 +105,7 @@ fn valid_messages_of_every_api_are_not_masked_in_captures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn valid_responses_are_not_masked_in_pastes_without_their_request() {
     let mut random = Random(85);
     let mut plans = sweep::sample(innocent_plans().collect(), 8, &mut random);

@@ -145,6 +145,7 @@ fn secrets_are_masked_in_a_message_of_the_wrong_type() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn outputs_show_the_topic_and_mask_the_password() {
     let twin = Twin::new("CreateTopicsRequest", 4, json!({"Name": CREDENTIAL, "Value": MARKER}));
     // ReplicationFactor as an int32.

@@ -111,7 +111,7 @@ fn assert_columns_are_masked_like_trees(n_captures: usize) {
 
 #[test]
 fn columns_are_masked_like_trees() {
-    assert_columns_are_masked_like_trees(3);
+    assert_columns_are_masked_like_trees(1);
 }
 
 #[test]

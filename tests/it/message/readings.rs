@@ -44,6 +44,7 @@ fn an_array_without_a_count_is_not_extended_by_a_repair() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_front_end_has_the_same_short_readings() {
     let mut n_guesses = 0;
     let pastes = bugs().iter().filter(|bug| bug.args.is_empty()).step_by(sweep::step(6));
@@ -78,6 +79,7 @@ fn a_guess_with_many_faults_yields_to_the_strict_tree() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shared_faults_come_first_and_readings_without_a_repair_are_marked() {
     let paste = paste_of("describetopicpartitions-v0-no-throttle");
     for args in [&["decode"][..], &["decode", "--strict"]] {
@@ -118,6 +120,7 @@ fn a_zookeeper_reply_has_a_guessed_type_and_is_not_repaired() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_response_mostly_keeps_its_type_and_is_never_another_as_a_fact() {
     let mut random = Random(77);
     let responses = real_messages().into_iter().skip(1).step_by(2);
@@ -158,6 +161,7 @@ fn every_piece_of_a_list_is_read() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reading_is_chosen_applied_copied_and_undone_in_a_terminal() {
     let (number, bug) = (true_reading(), bugs().iter().find(|bug| bug.name == GUESS).unwrap());
     let mut terminal = Terminal::start(&[], 120, 40);

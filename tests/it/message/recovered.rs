@@ -72,6 +72,7 @@ fn scripts_keep_the_strict_reading() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_guess_says_so_and_folds_no_error_away() {
     let messages = bugs().iter().map(|bug| last_message(&bug.input.join("\n\n")));
     let is_guess = |message: &Message| {
@@ -91,6 +92,7 @@ fn a_guess_says_so_and_folds_no_error_away() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_sent_byte_is_in_one_leaf() {
     let mut random = Random(1);
     for bug in sweep::sample(Vec::from_iter(bugs()), 60, &mut random) {

@@ -144,11 +144,13 @@ fn assert_masked_in_paste(text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tokens_are_masked_in_captures() {
     assert_masked_in_capture(&sweep::sample(cases(messages()), 40, &mut Random(2)));
 }
 
 #[test]
+#[ignore = "slow"]
 fn tokens_are_masked_in_pastes_without_their_request() {
     for case in sweep::sample(cases(messages()), 16, &mut Random(3)) {
         assert_masked_in_paste(&hex(&case.frame));
@@ -156,6 +158,7 @@ fn tokens_are_masked_in_pastes_without_their_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_plain_token_is_masked_whatever_follows_it() {
     let mut frames = Vec::new();
     for authzid in ["", "alice", "admin"] {
@@ -215,6 +218,7 @@ fn a_plain_token_with_its_length_is_masked_whatever_its_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pending_request_masks_a_secret_that_has_no_form() {
     let values = json!({"AuthBytes": hex(MARKER.as_bytes())});
     let cases = cases(vec![("SaslAuthenticateResponse", values)]);

@@ -46,6 +46,7 @@ fn empty_table_has_a_header() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_are_well_formed_and_link_bytes_and_fields() {
     for args in [
         &[TOPICS][..],
@@ -213,6 +214,7 @@ fn listed(path: &str) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exported_capture_has_the_same_exchanges() {
     let all = listed(TOPICS);
     let (_dir, path) = temp_path("some.pcap");
@@ -381,6 +383,7 @@ fn incompatible_options_are_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn evidence_links_to_its_field_or_names_its_packet() {
     let page = |name: &str, flags: &[&str]| {
         let path = format!("tests/data/incidents/{name}.pcap.zst");

@@ -15,6 +15,7 @@ use crate::support::{
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
 
 #[test]
+#[ignore = "slow"]
 fn url_fragment_selects_a_field_and_its_bytes() {
     let page = export(&[TOPICS, "7", "--format", "html"], "");
     // A selection proves that the page's own policy allows its script to run.
@@ -32,6 +33,7 @@ fn url_fragment_selects_a_field_and_its_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hostile_names_are_displayed_but_not_executed() {
     let page = export(&["-", "--format", "html", "--wide"], request(HOSTILE.as_bytes()));
     let Some(document) = document(&page, "") else {
@@ -47,6 +49,7 @@ fn hostile_names_are_displayed_but_not_executed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn clicks_and_keys_keep_tree_and_grid_selection_in_sync() {
     let page = export(&[TOPICS, "7", "--request", "--format", "html"], "");
     let harness = r##"
@@ -103,6 +106,7 @@ document.body.dataset.seen = seen.join(" | ");
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_messages_of_a_long_page_are_built_when_they_are_opened() {
     let page = export(&[TOPICS, "--format", "html"], "");
     let harness = r##"

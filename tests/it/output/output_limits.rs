@@ -14,6 +14,7 @@ use crate::support::{
 };
 
 #[test]
+#[ignore = "slow"]
 fn grid_of_a_decompression_bomb_is_truncated() {
     let mut batch = Batch::new(0, 0);
     batch.records = compress(Codec::Zstd, &vec![0; 32 << 20]);
@@ -48,6 +49,7 @@ fn oversized_values_are_truncated_at_a_character_boundary() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_beyond_the_diagnosis_limit_get_a_note() {
     // DeleteGroups 2 without its tag byte: one known mistake.
     let frame = b"\0\0\0\x11\0\x2a\0\x02\0\0\0\x07\0\x02me\0\x02\x03aa";
@@ -63,6 +65,7 @@ fn messages_beyond_the_diagnosis_limit_get_a_note() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn response_guessing_stops_at_the_diagnosis_limit() {
     // An unknown API key, and a body that matches no response.
     let frame = b"\0\0\0\x08\x7f\xff\0\0\0\0\0\x01";

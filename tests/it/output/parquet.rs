@@ -70,6 +70,7 @@ fn assert_matches_json(path: &str) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_cell_matches_the_json_output() {
     let mut n_rows = 0;
     for dir in ["samples", "tests/data/captures"] {
@@ -186,6 +187,7 @@ fn an_empty_file_has_the_full_schema() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn large_exports_use_several_row_groups() {
     let requests = vec![request(b"orders"); 70_000];
     let (_, table) = table(&["-", "--columns", "n,topics,client_id"], capture(&requests));

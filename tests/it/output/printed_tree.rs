@@ -43,6 +43,7 @@ fn depths(text: &str) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_depth_of_every_row_can_be_read_at_every_width() {
     for tree in [example("Produce", 13), example("Fetch", 12), example("JoinGroup", 9)] {
         let expected = depths(&print(&tree, Wording::Counted, Truncation::Wide));

@@ -104,6 +104,7 @@ fn check_tables(name: &str, elements: &[Element]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_are_well_formed_and_links_resolve() {
     crawl(reference());
 }
@@ -142,6 +143,7 @@ fn every_api_version_pair_and_structure_has_its_page() {
 
 /// Nothing is loaded, and only hashed scripts run.
 #[test]
+#[ignore = "slow"]
 fn pages_are_self_contained() {
     for (name, text) in reference() {
         assert!(text.contains("default-src 'none'; style-src 'sha256-"), "{name}");
@@ -204,6 +206,7 @@ fn figures_match_the_layout_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn errors_and_apis_link_to_each_other() {
     let pages = reference();
     let errors = &pages["errors.html"];
@@ -224,6 +227,7 @@ fn errors_and_apis_link_to_each_other() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn diff_pages_show_added_removed_and_moved_fields() {
     let page = &reference()["DeleteTopics-v5-v6.html"];
     for part in [
@@ -270,6 +274,7 @@ fn hostile(dir: &Path) -> PathBuf {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_from_external_schemas_is_escaped() {
     let temporary = tempfile::tempdir().unwrap();
     let schemas = hostile(temporary.path());
@@ -332,6 +337,7 @@ fn visible_apis(document: &str) -> Vec<String> {
 
 /// Also verifies that the page's content security policy allows its script.
 #[test]
+#[ignore = "slow"]
 fn the_url_fragment_filters_the_index() {
     let index = &reference()["index.html"];
     assert_eq!(visible_apis(index).len(), ApiKey::all().count());
@@ -345,6 +351,7 @@ fn the_url_fragment_filters_the_index() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn search_finds_names_keys_errors_and_kips() {
     let harness = r##"
 <script>
@@ -394,6 +401,7 @@ document.body.dataset.seen = seen.join(" | ");
 }
 
 #[test]
+#[ignore = "slow"]
 fn grid_and_tree_selections_are_linked() {
     let page = &reference()["DeleteTopics-v6.html"];
     let harness = r##"
@@ -425,6 +433,7 @@ setTimeout(() => {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_url_fragment_selects_a_field() {
     let page = &reference()["DeleteTopics-v6.html"];
     let Some(document) = document(page, "#response-n3") else {

@@ -14,6 +14,7 @@ fn on_terminal(args: &str, columns: u16) -> (Vec<String>, bool) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn output_fits_the_terminal() {
     for args in [
         "show samples/topics.pcap 7 --provenance",

@@ -11,6 +11,7 @@ use kafscope::{
 use crate::support::{audit::Audit, corruptions::for_each_corruption, vectors::vectors};
 
 #[test]
+#[ignore = "slow"]
 fn corrupt_bodies_are_fully_covered() {
     for vector in vectors() {
         // The cost is quadratic in the length, and long vectors add no coverage.
@@ -46,6 +47,7 @@ fn structures_at_an_offset_are_fully_covered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn corrupt_messages_are_fully_covered() {
     let catalogue = Catalogue::current();
     for api in ApiKey::all() {

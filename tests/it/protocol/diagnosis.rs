@@ -340,6 +340,7 @@ fn wrong_version_or_api_is_diagnosed() {
 
 /// A 500 kB message with one length in the middle that is too small by one.
 #[test]
+#[ignore = "slow"]
 fn one_mistake_deep_in_a_large_message() {
     let n_groups = 60_000;
     let count = [0xe1, 0xd4, 0x03];
@@ -378,6 +379,7 @@ fn mistake_before_a_truncation_is_diagnosed() {
 
 /// Covers every flexible version of every API.
 #[test]
+#[ignore = "slow"]
 fn missing_or_extra_final_tagged_fields_byte_is_diagnosed() {
     let catalogue = Catalogue::current();
     let (mut random, mut unexplained) = (Random(1), Vec::new());

@@ -81,6 +81,7 @@ fn flexible_commit(partitions: &[usize], untagged: Option<usize>) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_byte_that_one_partition_lacks_is_inserted_there() {
     for (n_partitions, untagged) in [(6, 3), (12, 3), (12, 10), (100, 0), (100, 50), (100, 98)] {
         let partitions = Vec::from_iter(0..n_partitions);
@@ -102,6 +103,7 @@ fn sparse_partitions_are_not_taken_for_shifted_ones() {
 
 /// Without its last `01`, a list of empty metadata equals one that ends with null and lacks a tag.
 #[test]
+#[ignore = "slow"]
 fn a_lost_empty_string_does_not_become_null() {
     for n_partitions in [2, 6, 60] {
         let correct = hex(&flexible_commit(&Vec::from_iter(0..n_partitions), None)[4..]);

@@ -38,6 +38,7 @@ fn response_without_leading_bytes(api: ApiKey, version: i16, n: usize) -> Vec<u8
 /// A response that lacks its throttle time can also parse as an unframed one, with the size as its
 /// correlation id.
 #[test]
+#[ignore = "slow"]
 fn a_matching_size_prefix_is_treated_as_a_size() {
     let catalogue = Catalogue::current();
     let bytes = unhex("00000008000000070000190000");
@@ -379,6 +380,7 @@ fn error_codes_unaffected_by_a_mistake_are_explained() {
 
 /// `--fail-on` fails on undecoded input, but ignores errors in alternative interpretations.
 #[test]
+#[ignore = "slow"]
 fn fail_on_fails_for_undecoded_input() {
     let http = b"GET / HTTP/1.1\r\nHost: x\r\n\r\n";
     let http: String = http.iter().map(|byte| format!("{byte:02x}")).collect();

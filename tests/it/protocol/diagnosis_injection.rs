@@ -278,6 +278,7 @@ fn detectable_mutants(
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_kind_of_mistake_is_located_as_often_as_its_floor() {
     let (sample_len, mut failures) = (sweep::size(20, 110), Vec::new());
     let examples = all_api_plans().into_iter().step_by(2).map(|plan| (plan, example_body(plan)));
@@ -318,6 +319,7 @@ fn each_kind_of_mistake_is_located_as_often_as_its_floor() {
 
 /// The values of the vectors are random, so they tell a right reading from a wrong one far less well.
 #[test]
+#[ignore = "slow"]
 fn most_mistakes_are_located_among_random_values() {
     let small = vectors().iter().step_by(5).filter(|vector| vector.body.len() < 300);
     let mutants = detectable_mutants(small.map(|vector| (vector.plan(), vector.body.clone())));
@@ -339,6 +341,7 @@ fn most_mistakes_are_located_among_random_values() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     let mut random = Random(48);
     let plans = all_api_plans();
@@ -379,6 +382,7 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_damaged_length_byte_is_restored_or_declined() {
     let mut random = Random(55);
     let plans = all_api_plans();

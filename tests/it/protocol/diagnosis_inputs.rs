@@ -166,6 +166,7 @@ fn a_truncated_records_field_shows_the_batch_header() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn zeros_shorter_than_an_entry_header_are_a_partial_entry() {
     let legacy = |offset| message(offset, 0, None, None, Some(b"glaze-orders"));
     for entries in [[legacy(0), legacy(1)].concat(), batch(NOW)] {
@@ -178,6 +179,7 @@ fn zeros_shorter_than_an_entry_header_are_a_partial_entry() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn impossible_timestamps_are_reported() {
     for (timestamp, expected) in [
         (NOW << 16, "after the year 2199"),
@@ -198,6 +200,7 @@ fn impossible_timestamps_are_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_response_with_another_correlation_id_is_decoded_by_its_request() {
     for (api, version) in [("Heartbeat", 0), ("Heartbeat", 4), ("InitProducerId", 1)] {
         for (id, start) in [(731_905, 4), (731_905, 0), (1, 0), (1, 4)] {

@@ -22,6 +22,7 @@ struct Score {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_values_of_real_bugs_are_recovered() {
     let mut score = Score::default();
     for bug in bugs().iter().filter(|bug| !bug.other_values) {

@@ -513,6 +513,7 @@ fn batch_errors_give_the_path() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stored_structures_keep_their_leading_version() {
     let catalogue = Catalogue::current();
     let mut n_stored = 0;

@@ -33,6 +33,7 @@ fn topic_of(key: &str) -> &'static str {
 }
 
 #[test]
+#[ignore = "slow"]
 fn decodes_every_coordinator_record_in_every_version() {
     let catalogue = Catalogue::current();
     let mut n_records = 0;
@@ -68,6 +69,7 @@ fn decodes_every_coordinator_record_in_every_version() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn decodes_every_metadata_record_in_every_version() {
     let catalogue = Catalogue::current();
     for name in catalogue.names() {

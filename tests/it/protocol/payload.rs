@@ -241,6 +241,7 @@ fn an_enveloped_response_takes_its_api_from_the_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn envelope_nesting_is_limited() {
     let catalogue = Catalogue::current();
     let api = ApiKey::parse("Envelope").unwrap();

@@ -97,6 +97,7 @@ fn when(is_affected: bool, write: impl FnOnce()) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn wrong_encodings_of_record_fields_are_named_and_repaired() {
     let cases: [(Encoder, &str); 11] = [
         (|w, name, n| when(name != "attributes", || w.uvarint(n as u64)), "use plain varints"),

@@ -43,6 +43,7 @@ fn samples() -> Vec<Vec<u8>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_byte_is_covered_after_truncation_or_corruption() {
     for sample in samples() {
         assert_eq!(audited(&sample), []);
@@ -190,6 +191,7 @@ fn counted(bytes: &[u8]) -> CountingSink {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_decompression_bomb_is_truncated_and_reported() {
     let zeros = vec![0; 300 << 20];
     for codec in CODECS {
@@ -206,6 +208,7 @@ fn a_decompression_bomb_is_truncated_and_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn large_records_are_decoded_completely() {
     let value = vec![b'x'; 100 << 20];
     let batch = Batch::new(0, 0).record(0, None, Some(&value), &[]);

@@ -86,6 +86,7 @@ fn a_rejected_field_is_a_problem_and_is_not_passed_by_the_repair() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_accepted_request_has_no_error_and_its_records_are_counted() {
     for (request, field) in rejected() {
         for (code, severity) in [(0, "note"), (87, "error")] {

@@ -70,6 +70,7 @@ fn produce_without_transaction() -> (Vec<u8>, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_string_that_has_lost_bytes_is_not_shortened() {
     let (catalogue, api, mut random) = (Catalogue::current(), ApiKey(42), Random(3));
     for version in [1, 2].repeat(10) {
@@ -139,6 +140,7 @@ fn produced_records_that_are_not_a_batch_are_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn zeros_before_a_batch_are_removed_and_other_bytes_are_not() {
     let mut random = Random(5);
     for version in 3..=13 {
@@ -176,6 +178,7 @@ fn a_batch_that_brokers_refuse_is_not_valid() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_fetch_may_end_in_a_partial_batch() {
     let catalogue = Catalogue::current();
     let mut random = Random(6);

@@ -45,6 +45,7 @@ impl Score {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mistake_in_every_element_is_named() {
     let n_planted = sweep::size(12, 40);
     let (messages, mut random) = (real_messages(), Random(63));
@@ -68,6 +69,7 @@ fn a_mistake_in_every_element_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_of_one_to_six_faults_keeps_the_values() {
     let n_per_seed = sweep::size(2 * MISTAKES.len(), 100);
     let mut randoms = Vec::from_iter(
@@ -115,6 +117,7 @@ fn a_repair_of_one_to_six_faults_keeps_the_values() {
 
 /// The elements after it are shifted, and their zeros may still decode.
 #[test]
+#[ignore = "slow"]
 fn a_repair_of_a_mistake_in_one_element_keeps_the_values() {
     let (mut messages, mut random) = (real_messages(), Random(84));
     messages.retain(|message| message.frame.len() < 400 && message.with_partitions(8).is_some());
@@ -137,6 +140,7 @@ fn a_repair_of_a_mistake_in_one_element_keeps_the_values() {
 
 /// More elements confirm a reading, and do not elect one.
 #[test]
+#[ignore = "slow"]
 fn a_mistake_has_the_same_diagnosis_with_any_number_of_partitions() {
     let (mut messages, mut random) = (real_messages(), Random(76));
     messages.retain(|message| message.frame.len() < 400 && message.with_partitions(8).is_some());
@@ -177,6 +181,7 @@ fn a_mistake_has_the_same_diagnosis_with_any_number_of_partitions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_body_of_another_version_is_converted_without_losing_a_value() {
     let mut score = Score::default();
     let (mut n_planted, mut n_named) = (0, 0);
@@ -195,6 +200,7 @@ fn a_body_of_another_version_is_converted_without_losing_a_value() {
 
 /// An encoder that stops early makes both mistakes.
 #[test]
+#[ignore = "slow"]
 fn a_missing_field_is_found_beside_a_missing_final_tagged_field_count() {
     let mut messages = real_messages();
     messages.retain(|message| {

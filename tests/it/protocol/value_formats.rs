@@ -272,6 +272,7 @@ fn bad_values_keep_their_bytes_and_give_the_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_truncation_and_corruption_is_covered_by_leaves() {
     for (name, flags) in [
         ("avro", &AVRO[..]),

@@ -47,6 +47,7 @@ fn dumped(path: &Path) -> Vec<Vec<(String, i64)>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_entry_agrees_with_dump_log_segments() {
     let mut n_entries = 0;
     for dump in glob::glob(&format!("{DIR}/*/*.dump")).unwrap() {

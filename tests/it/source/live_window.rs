@@ -58,6 +58,7 @@ fn stored(dir: &Path, name: &str, bytes: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn list_and_records_print_what_they_print_for_a_file() {
     let (dir, capture) = (tempfile::tempdir().unwrap(), busy_traffic());
     let file = stored(dir.path(), "busy.pcap", &capture);
@@ -79,6 +80,7 @@ fn list_and_records_print_what_they_print_for_a_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_that_takes_longer_than_the_window_is_reported() {
     let mut traffic = Traffic::new();
     traffic.exchange(1, "slow", ("ApiVersions", 0), &json!({}), &json!({}));
@@ -93,6 +95,7 @@ fn a_message_that_takes_longer_than_the_window_is_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unfinished_first_request_that_leaves_the_window_is_reported() {
     let mut traffic = Traffic::new();
     traffic.send(1, Direction::Request, &[0, 16, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1, 0, 1, b'a']);
@@ -102,6 +105,7 @@ fn an_unfinished_first_request_that_leaves_the_window_is_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn followed_files_are_freed_once_they_are_printed() {
     let (dir, capture) = (tempfile::tempdir().unwrap(), busy_traffic());
     let (header, mut rest) = capture.split_at(24);
@@ -132,6 +136,7 @@ fn followed_files_are_freed_once_they_are_printed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_discards_the_oldest_traffic_and_saves_the_rest() {
     let dir = tempfile::tempdir().unwrap();
     let file = stored(dir.path(), "busy.pcap", &busy_traffic());

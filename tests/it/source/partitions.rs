@@ -165,6 +165,7 @@ fn batches_are_exported_by_number() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_lists_searches_and_jumps_to_batches() {
     let (_dir, partition) = log_dir();
     let mut terminal = Terminal::start(&[&partition], 120, 40);

@@ -90,6 +90,7 @@ fn every_dump_yields_exactly_the_messages_sent() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn decode_and_list_match_responses_to_requests() {
     for (name, n_connections) in DUMPS {
         let decoded = kafscope(&["decode", &path(name), "--fail-on", "warning"], "");

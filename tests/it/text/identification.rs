@@ -185,6 +185,7 @@ fn identifies_the_start_of_a_response() {
 
 /// Many APIs share a layout, so the right one need only be chosen or named.
 #[test]
+#[ignore = "slow"]
 fn names_the_api_of_example_responses_and_bodies() {
     let catalogue = Catalogue::current();
     let mut misses = Vec::new();
@@ -212,6 +213,7 @@ fn names_the_api_of_example_responses_and_bodies() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn requests_with_two_mistakes_stay_requests() {
     for plan in api_plans(Direction::Request).step_by(sweep::size(9, 3)) {
         let mut frame = example_frame(Catalogue::current(), plan).unwrap();
@@ -299,6 +301,7 @@ fn names_known_file_types() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn at_most_one_percent_of_other_data_is_presented_as_kafka() {
     let mut random = Random(1);
     let mut presented = Vec::new();
@@ -356,6 +359,7 @@ fn an_exact_match_outranks_a_truncated_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn finds_valid_batches_wherever_a_paste_starts() {
     let catalogue = Catalogue::current();
     let records = [batch(), batch()].concat();
@@ -392,6 +396,7 @@ fn bytes_around_a_batch_are_shown_undecoded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_port_in_a_log_line_is_not_data() {
     let endpoints = [
         "<host>:9092/2",

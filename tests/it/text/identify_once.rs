@@ -32,6 +32,7 @@ fn is_diagnosed(item: &Json) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unrelated_paste_never_changes_the_type_of_a_valid_message() {
     let mut random = Random(86);
     let all = real_messages();

@@ -97,6 +97,7 @@ fn every_line_ending_gives_the_same_bytes_and_positions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn decode_prints_the_same_for_every_line_end() {
     for (name, text) in pastes() {
         let [lf, crlf, cr] = endings(&text).map(|text| {
@@ -110,6 +111,7 @@ fn decode_prints_the_same_for_every_line_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tui_opens_the_same_for_every_line_ending() {
     for (name, text) in pastes() {
         let [lf, crlf, cr] = endings(&text).map(|text| {

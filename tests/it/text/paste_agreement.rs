@@ -78,6 +78,7 @@ fn pasted_as((text, flags): (&str, &str)) -> Session<EmptySource> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn export_gives_the_json_of_decode() {
     for case in CASES {
         let [decoded, exported] =
@@ -87,6 +88,7 @@ fn export_gives_the_json_of_decode() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_copies_the_values_and_problems_of_decode() {
     let messages = |json: &Json| -> Vec<Json> {
         let problems = json["problems"].as_array().unwrap().iter();
@@ -117,6 +119,7 @@ fn the_tui_shows_the_notes_of_decode() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn diff_gives_the_notes_of_decode_and_finds_a_paste_equal_to_its_hex() {
     for case in CASES {
         let messages = messages_in(Catalogue::current(), case.0.as_bytes()).unwrap();

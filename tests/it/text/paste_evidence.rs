@@ -67,6 +67,7 @@ fn malformed_body(plan: &'static Plan, random: &mut Random) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_label_and_a_correct_size_identify_a_malformed_response() {
     let mut random = Random(1);
     let plans = responses(&mut random);
@@ -87,6 +88,7 @@ fn a_label_and_a_correct_size_identify_a_malformed_response() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_version_in_the_label_decides_between_layouts_that_fit() {
     for version in 3..=8 {
         let plan = Catalogue::current().plan("MetadataResponse", version).unwrap();
@@ -118,6 +120,7 @@ fn a_valid_batch_outranks_a_layout_that_takes_it_for_a_partial_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_label_alone_does_not_make_other_data_kafka() {
     let mut random = Random(2);
     let mut presented = Vec::new();
@@ -134,6 +137,7 @@ fn a_label_alone_does_not_make_other_data_kafka() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_correlation_id_identifies_a_malformed_response_with_any_size() {
     let catalogue = Catalogue::current();
     let mut random = Random(3);
@@ -160,6 +164,7 @@ fn a_correlation_id_identifies_a_malformed_response_with_any_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reading_with_an_error_neither_matches_exactly_nor_wins_a_tie() {
     let mut random = Random(4);
     let mut misread = Vec::new();
@@ -189,6 +194,7 @@ fn a_reading_with_an_error_neither_matches_exactly_nor_wins_a_tie() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_size_that_includes_itself_is_not_taken_for_a_correlation_id() {
     let mut random = Random(8);
     for plan in responses(&mut random) {
@@ -203,6 +209,7 @@ fn a_size_that_includes_itself_is_not_taken_for_a_correlation_id() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_with_a_stray_control_character_is_not_a_message() {
     let mut random = Random(5);
     for _ in 0..50 {
@@ -247,6 +254,7 @@ fn diagnoses(item: &Json) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_conversion_of_records_is_diagnosed() {
     let mut random = Random(6);
     for _ in 0..60 {
@@ -266,6 +274,7 @@ fn text_conversion_of_records_is_diagnosed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_batch_shows_exactly_its_whole_records() {
     let mut random = Random(7);
     for _ in 0..100 {

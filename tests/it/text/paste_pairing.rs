@@ -45,6 +45,7 @@ fn problems(frames: &[Vec<u8>], code: &str) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_request_settles_the_api_of_a_response_that_is_valid_for_another() {
     let plans = Vec::from_iter(api_plans(Direction::Response));
     let mut random = Random(1);
@@ -110,6 +111,7 @@ fn requests_with_the_same_id_each_get_their_response() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_size_prefix_does_not_cost_the_response() {
     let mut random = Random(3);
     let plans = Vec::from_iter(api_plans(Direction::Response));

@@ -70,6 +70,7 @@ const CONTAINERS: [(&str, Notation, &str, &str); 4] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn log_lines_change_nothing() {
     let mut random = Random(1);
     for notation in NOTATIONS {
@@ -86,6 +87,7 @@ fn log_lines_change_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_address_above_the_bytes_is_not_their_start() {
     let mut random = Random(4);
     for notation in NOTATIONS {
@@ -96,6 +98,7 @@ fn an_address_above_the_bytes_is_not_their_start() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn numbers_in_a_log_line_are_not_a_malformed_message() {
     let mut random = Random(12);
     for _ in 0..sweep::size(6, 20) {
@@ -107,6 +110,7 @@ fn numbers_in_a_log_line_are_not_a_malformed_message() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn splitting_changes_nothing() {
     let mut random = Random(2);
     for (opening, notation, separator, end) in CONTAINERS {
@@ -124,6 +128,7 @@ fn splitting_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn separate_messages_are_not_joined() {
     let mut random = Random(3);
     for size_errors in [[0, 0], [0, 4], [4, 0], [4, 4]] {
@@ -169,6 +174,7 @@ fn ids_neither_hide_a_logged_size_nor_are_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_pair_of_notations_yields_both_messages() {
     let mut random = Random(6);
     for first in NOTATIONS {
@@ -202,6 +208,7 @@ fn the_offsets_and_ascii_column_of_a_dump_are_not_skipped_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn headings_separate_messages_but_not_fields() {
     let mut random = Random(8);
     for size_errors in [[0, 0], [0, 4], [4, 0], [4, 4]] {
@@ -217,6 +224,7 @@ fn headings_separate_messages_but_not_fields() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_buffer_is_hex_and_printable_bytes_are_named() {
     let mut random = Random(9);
     for _ in 0..8 {

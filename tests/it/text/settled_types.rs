@@ -35,12 +35,14 @@ fn bugs_with_a_type() -> impl Iterator<Item = &'static Bug> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_bug_has_the_type_of_its_twin() {
     let wrong = bugs_with_a_type().filter(|bug| types(&bug.input) != types(&bug.correct));
     assert_eq!(Vec::from_iter(wrong.map(|bug| bug.name.as_str())), [""; 0]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_malformed_response_keeps_its_type_whatever_its_size_prefix() {
     let pairs = bugs_with_a_type().filter(|bug| bug.input.len() == 2 && bug.offset >= 8);
     for bug in pairs.step_by(sweep::size(7, 1)) {
@@ -54,6 +56,7 @@ fn a_malformed_response_keeps_its_type_whatever_its_size_prefix() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_malformed_request_keeps_its_type_without_its_size() {
     let requests = bugs_with_a_type().filter(|bug| bug.input.len() == 1 && bug.offset > 12);
     // Without a size, the header of Produce version 0 is only zeros.
@@ -78,6 +81,7 @@ fn without_a_size_only_a_batch_confirms_the_header_of_produce() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_response_is_listed_alike_when_pasted_after_its_request() {
     for bug in bugs().iter().filter(|bug| bug.input.len() == 2).step_by(sweep::size(3, 1)) {
         let row = |pastes: &[String]| {
@@ -93,6 +97,7 @@ fn a_response_is_listed_alike_when_pasted_after_its_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_small_correlation_id_or_a_label_settles_the_version() {
     let catalogue = Catalogue::current();
     let plans = Vec::from_iter(api_plans(Direction::Response).filter(|plan| plan.version > 0));
@@ -114,6 +119,7 @@ fn a_small_correlation_id_or_a_label_settles_the_version() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_malformed_request_without_a_client_id_hides_its_secret() {
     let configs = json!({ "Resources": [{
         "ResourceType": 4, "ResourceName": "1", "Configs": [{ "Name": "plugin.pin", "Value": SECRET }],

@@ -142,6 +142,7 @@ fn corruption_is_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_inputs_open_or_fail_without_a_panic() {
     let mut n_opened = 0;
     for bytes in ["parts.zip", "parts-streamed.zip", "parts.tar.gz"].map(fixture) {

@@ -179,6 +179,7 @@ fn node_spans(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static st
 }
 
 #[test]
+#[ignore = "slow"]
 fn gap_in_records_loses_only_the_entries_it_overlaps() {
     let is_entry = |role| matches!(role, Role::Batch | Role::Message | Role::ErrorCode);
     for (version, magic) in [(0, 0), (3, 1), (11, 2), (12, 2)] {

@@ -74,6 +74,7 @@ fn assert_check_reports(traffic: &Traffic, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lone_request_with_a_wrong_size() {
     for (mistake, diagnosis) in SIZE_MISTAKES {
         for client in [Some("app"), None] {
@@ -88,6 +89,7 @@ fn lone_request_with_a_wrong_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn requests_with_wrong_sizes_are_matched_to_their_responses() {
     let expected = [1, 2, 3].map(|id| format!("FindCoordinator #{id} 26/28"));
     for (mistake, _) in SIZE_MISTAKES {

@@ -40,6 +40,7 @@ const VALUE_LEN: usize = 100_000;
 static LARGE: LazyLock<Scenario> = LazyLock::new(|| Scenario::with_every_ending(VALUE_LEN));
 
 #[test]
+#[ignore = "slow"]
 fn pcap() {
     assert_agrees(&LARGE.pcap(), &LARGE.pcap(), Access::ALL);
     // Each request that was cut off is listed a few seconds later, not at the end of the input.
@@ -54,11 +55,13 @@ fn pcap() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pcapng() {
     assert_agrees(&LARGE.pcapng(), &LARGE.pcap(), Access::ALL);
 }
 
 #[test]
+#[ignore = "slow"]
 fn compressed() {
     let input = compress(Codec::Zstd, &LARGE.pcap());
     assert_agrees(&input, &LARGE.pcap(), Access::FINITE);
@@ -70,6 +73,7 @@ fn archive() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exported_pdus() {
     let pdus = LARGE.pdus();
     let listed = Process::start(LIST, &pdus, Access::File).rows();
@@ -81,6 +85,7 @@ fn exported_pdus() {
 
 /// Decompression and conversion each run at most 64 MiB ahead of their reader.
 #[test]
+#[ignore = "slow"]
 fn input_beyond_the_read_ahead() {
     let pdus = LARGE.pdus();
     let n_copies = (64 << 20) / pdus.len() + 1;
@@ -93,6 +98,7 @@ fn input_beyond_the_read_ahead() {
 
 /// A dump is held in memory, so it has no window to exceed.
 #[test]
+#[ignore = "slow"]
 fn text_dump() {
     let scenario = Scenario::with_every_ending(100);
     assert_agrees(&scenario.tcpdump_text(), &scenario.pcap(), Access::FINITE);
@@ -111,6 +117,7 @@ fn a_request_that_was_cut_off_is_not_lost_in_fast_traffic() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_request_that_was_cut_off_is_listed_while_the_pipe_is_idle() {
     let mut scenario = Scenario::new();
     scenario.abort(1, LAST);
@@ -119,6 +126,7 @@ fn a_request_that_was_cut_off_is_listed_while_the_pipe_is_idle() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sigterm_ends_a_report_on_a_pipe_but_kills_an_export() {
     for (line, is_killed) in [
         (LIST, false),

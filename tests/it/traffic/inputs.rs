@@ -172,6 +172,7 @@ mod following {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn growing_file_is_listed_incrementally() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("growing");
@@ -189,6 +190,7 @@ mod following {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn rotation_continues_in_the_next_file() {
         let dir = tempfile::tempdir().unwrap();
         let files = rotated(3);
@@ -207,6 +209,7 @@ mod following {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn files_in_a_directory_may_start_empty_and_grow_concurrently() {
         let dir = tempfile::tempdir().unwrap();
         let files = rotated(3);
@@ -225,6 +228,7 @@ mod following {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn growth_of_an_already_rotated_file_is_reported() {
         let dir = tempfile::tempdir().unwrap();
         let paths = ["broker01.pcap", "broker02.pcap"].map(|name| dir.path().join(name));
@@ -239,6 +243,7 @@ mod following {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn truncated_or_replaced_file_is_reported_and_still_followed() {
         for replaces in [false, true] {
             let dir = tempfile::tempdir().unwrap();

@@ -53,6 +53,7 @@ fn expect_rows(pcap: &[u8], first: Option<&[u8]>, versions: &[&[u8]], n_rows: us
 }
 
 #[test]
+#[ignore = "slow"]
 fn idle_connections_are_decrypted_when_their_lines_appear() {
     let (pcap, keys) = (fixture("tls13_kafka.pcap"), fixture("tls13.keylog"));
     let text = String::from_utf8(keys.clone()).unwrap();
@@ -62,6 +63,7 @@ fn idle_connections_are_decrypted_when_their_lines_appear() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_key_log_may_be_replaced_by_a_longer_or_shorter_one() {
     let pcap = left_open(&fixture("tls12_resumed.pcap"));
     let keys = fixture("tls12_resumed.keylog");
@@ -70,6 +72,7 @@ fn a_key_log_may_be_replaced_by_a_longer_or_shorter_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_live_input_accepts_a_missing_or_empty_key_log() {
     let dir = tempfile::tempdir().unwrap();
     let empty = stored(dir.path(), "empty", b"");

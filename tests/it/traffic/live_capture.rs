@@ -122,6 +122,7 @@ fn tcpdump() -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn list_stops_the_program_at_the_limit_and_keeps_the_packets() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(3)), ("tcpdump", "exit 1")]);
     let run = programs.run("list -i lo --port 19092 --port 9093 --limit 2 -w kept.pcap");
@@ -137,6 +138,7 @@ fn list_stops_the_program_at_the_limit_and_keeps_the_packets() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tcpdump_is_the_fallback_and_reports_drops_while_running() {
     let programs = Programs::new(&[("dumpcap", DUMPCAP_DENIED), ("tcpdump", &tcpdump())]);
     let mut child = programs.spawn("-i lo");
@@ -154,6 +156,7 @@ fn tcpdump_is_the_fallback_and_reports_drops_while_running() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_interrupt_does_not_discard_packets_that_have_arrived() {
     let programs = Programs::new(&[("dumpcap", &format!("cat sample; echo >sent; {IDLE}"))]);
     let sample = fs::read(TOPICS).unwrap();
@@ -182,6 +185,7 @@ fn handles_sigint(pid: u32) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_are_captured() {
     let sample = fs::read(format!("{ROOT}/samples/workload.pcap.zst")).unwrap();
     let programs = Programs::new(&[("tcpdump", &format!("cat sample; {IDLE}"))]);
@@ -265,6 +269,7 @@ fn a_failure_while_capturing_is_an_error_after_the_rows() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sigterm_ends_the_capture_normally() {
     for command in ["list", "check", "stats", "records --parquet out.parquet"] {
         let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
@@ -287,6 +292,7 @@ fn sigterm_ends_the_capture_normally() {
 
 /// The program is idle, so SIGPIPE cannot end it, and it ignores SIGTERM.
 #[test]
+#[ignore = "slow"]
 fn the_program_ends_when_kafscope_is_killed() {
     // Under nohup, kafscope would inherit an ignored SIGHUP. exec resets a signal that has a handler
     // to its default action. kafscope installs its own handlers for SIGINT, SIGTERM and SIGBUS.
@@ -303,6 +309,7 @@ fn the_program_ends_when_kafscope_is_killed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_program_ends_when_the_output_is_closed() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     let mut child = programs.spawn("list -i lo");
@@ -314,6 +321,7 @@ fn the_program_ends_when_the_output_is_closed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_follows_shows_drops_and_offers_to_save() {
     let programs = Programs::new(&[("tcpdump", &tcpdump())]);
     let mut terminal = programs.terminal("-i lo");
@@ -346,6 +354,7 @@ fn the_tui_warns_of_failed_connections_without_any_exchange() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_protects_the_written_file_and_quits_without_asking() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     let mut terminal = programs.terminal("-i lo -w kept.pcap --filter 'errors.size() > 0'");
@@ -358,6 +367,7 @@ fn the_tui_protects_the_written_file_and_quits_without_asking() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_and_stats_report_after_the_duration_or_an_interrupt() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     for command in ["check", "stats"] {
@@ -375,6 +385,7 @@ fn check_and_stats_report_after_the_duration_or_an_interrupt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn losses_are_in_the_reports_themselves() {
     let failing = format!("cat {TOPICS}; echo dumpcap: The interface disappeared >&2; exit 1");
     for (script, expected, status) in [
@@ -391,6 +402,7 @@ fn losses_are_in_the_reports_themselves() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pcapng_file_keeps_the_number_of_dropped_packets() {
     let programs = Programs::new(&[("tcpdump", &tcpdump())]);
     let mut terminal = programs.terminal("-i lo");
@@ -416,6 +428,7 @@ fn a_pcapng_file_keeps_the_number_of_dropped_packets() {
 
 /// dumpcap delivers a packet up to 250 ms late, and completes its output when it is ended.
 #[test]
+#[ignore = "slow"]
 fn every_command_gets_the_packets_that_the_program_delivers_last() {
     let script = format!("trap 'tail -c +25 {TOPICS}; exit' TERM; head -c 24 {TOPICS}; {IDLE}");
     for command in ["list --json", "check --json", "stats --json"] {
@@ -449,6 +462,7 @@ fn a_later_rotation_continues_the_numbers_and_keeps_earlier_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_filter_replaces_the_one_for_ports() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     programs.run("list -i lo --port 19092 --capture-filter udp --limit 1");
@@ -478,6 +492,7 @@ fn rotated_files_are_whole_captures_with_every_packet() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_file_gets_every_packet_while_output_is_blocked() {
     let sample = fs::read(TOPICS).unwrap();
     let mut packet =

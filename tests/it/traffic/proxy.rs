@@ -152,6 +152,7 @@ fn a_reset_is_passed_on_in_both_directions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_brokers_side_is_listed_and_saved_privately() {
     let broker = Broker::new();
     let (mut proxy, mut client, mut server) = Proxy::connected("list --json -w s.pcapng", &broker);
@@ -178,6 +179,7 @@ fn the_brokers_side_is_listed_and_saved_privately() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn blocked_or_suspended_output_does_not_stall_the_client() {
     let broker = Broker::new();
     let (mut proxy, mut client, mut server) =

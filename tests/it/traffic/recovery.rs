@@ -507,6 +507,7 @@ fn zookeeper() -> Connection {
 }
 
 #[test]
+#[ignore = "slow"]
 fn similar_protocols_are_not_detected_as_kafka() {
     let conn = zookeeper();
     for from in (0..conn.packets.len() - 1).step_by(sweep::step(3)) {

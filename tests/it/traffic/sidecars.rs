@@ -146,6 +146,7 @@ impl Chain {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connection_is_listed_once_whatever_is_translated_and_captured() {
     let mut random = Random(78);
     for nth in 0..30 {

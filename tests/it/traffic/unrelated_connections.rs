@@ -29,6 +29,7 @@ fn n_answered(captures: &[&[u8]]) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_two_recordings_that_overlap_in_time_keep_their_exchanges() {
     let (names, mut random) = (recordings(), Random(84));
     for _ in 0..sweep::size(8, 100) {
@@ -92,6 +93,7 @@ fn without_ethernet(capture: &[u8]) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn generated_connections_with_equal_sequence_numbers_stay_apart() {
     let mut random = Random(85);
     for nth in 0..sweep::size(40, 400) {

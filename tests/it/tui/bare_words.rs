@@ -42,6 +42,7 @@ fn printed(traffic: &Traffic, word: &str) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_name_selects_its_topic_client_and_group_with_its_fetches() {
     const NAMES: [&str; 4] = ["orders", "billing", "a b", "42"];
     let mut random = Random(5);

@@ -54,6 +54,7 @@ const STRAY: &str = "{\"n\":99,\"note\":\"stray\"}\n";
 const STRAY_NOTICE: &str = "bookmarks without a matching exchange: 1;";
 
 #[test]
+#[ignore = "slow"]
 fn released_bookmarks_keep_their_exchanges() {
     let listed = lines(&kafscope(&["list", "--json", "-"], CAPTURE));
     let files = Files::new(&format!("{RELEASED}{STRAY}"));

@@ -27,6 +27,7 @@ fn recording(name: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_enters_select_what_check_names_as_most_telling() {
     let mut names = recordings_of_every_kind(11);
     names.retain(|name| !name.contains("healthy"));

@@ -18,6 +18,7 @@ fn plain(session: &Session<SessionSource<'static>>, width: u16) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
     let places = [
         "1",

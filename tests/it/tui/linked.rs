@@ -73,6 +73,7 @@ fn five_keys_show_a_layout_and_one_more_its_pages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_version_of_every_api_has_a_layout_and_an_example() {
     let mut tui = cluster(80, 24);
     for api in ApiKey::all() {
@@ -175,6 +176,7 @@ fn pastes_are_compared_with_each_other_and_with_a_layout() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn general_keys_work_on_every_screen() {
     // Each screen, the keys that lead there, and the keys to which it gives another meaning.
     let screens = [

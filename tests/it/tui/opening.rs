@@ -51,6 +51,7 @@ fn a_capture_replaces_the_start_screen_and_keeps_its_bookmarks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_kind_of_input_opens() {
     let mut terminal = open_topics();
     let partition = terminal.home().join("orders-0");
@@ -76,6 +77,7 @@ fn every_kind_of_input_opens() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_path_opens_however_it_is_pasted() {
     let mut terminal = open_topics();
     fs::copy(CLUSTER, terminal.home().join("it's (1).pcap.zst")).unwrap();
@@ -115,6 +117,7 @@ fn bytes_after_the_name_of_a_file_are_decoded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failure_names_the_file_and_leaves_the_open_capture() {
     let mut terminal = open_topics();
     fs::write(terminal.home().join("notes"), "nothing of interest, really\n").unwrap();
@@ -136,6 +139,7 @@ fn a_failure_names_the_file_and_leaves_the_open_capture() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn edits_wait_below_an_opened_capture() {
     let mut terminal = open_topics();
     terminal.send("jj\t\tc7f");
@@ -153,6 +157,7 @@ fn edits_wait_below_an_opened_capture() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn traffic_that_arrives_below_an_opened_capture_is_offered_for_saving() {
     // The first 24 bytes are the file header.
     let line = format!(

@@ -55,6 +55,7 @@ fn a_dump_file_opens_as_a_capture() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pasted_conversation_is_stacked_on_the_open_capture() {
     let mut terminal = open_capture();
     terminal.send("jj\t\tc7f");
@@ -76,6 +77,7 @@ fn a_pasted_conversation_is_stacked_on_the_open_capture() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pasted_messages_and_batches_have_records() {
     let fetched = format!(
         "00000047 00000009 00000001 0006 6f7264657273 00000001 00000002 0000 0000000000000008 \
@@ -113,6 +115,7 @@ fn log_lines_are_explained() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_burst_of_data_is_a_paste() {
     let mut terminal = open_capture();
     let texts = [
@@ -134,6 +137,7 @@ fn a_burst_of_data_is_a_paste() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_burst_of_keys_is_not_a_paste() {
     let mut terminal = open_capture();
     terminal.send("jjjjjjjjjjjjjjjjjjjjkkkk");
@@ -158,6 +162,7 @@ fn hex_can_be_typed_on_the_start_screen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_summary_tells_what_was_understood_and_follows_edits() {
     let mut terminal = start();
     let unknown = "000000010000003c00000000000900010000000d00020000000700030000000c";

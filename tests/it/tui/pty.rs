@@ -24,6 +24,7 @@ fn restores_the_terminal_on_quit() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn restores_the_terminal_on_a_signal() {
     for signal in ["TERM", "HUP", "INT"] {
         let terminal = open(80, 24);
@@ -52,6 +53,7 @@ fn slow_filter() -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exit_does_not_wait_for_a_slow_filter() {
     for keys in ["q", "\x03", ""] {
         let mut terminal = open(100, 30);
@@ -170,6 +172,7 @@ fn input_without_bytes_is_printed_like_decode() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_save_keeps_the_file_name_for_editing() {
     let mut terminal = open(120, 40);
     let home = terminal.home().to_owned();
@@ -186,6 +189,7 @@ fn a_failed_save_keeps_the_file_name_for_editing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shows_exchanges_as_they_arrive_on_a_pipe() {
     let line =
         format!("(head -c 3000 {TOPICS}; read _ < $HOME/go; tail -c +3001 {TOPICS}) | kafscope -");

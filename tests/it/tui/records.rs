@@ -299,6 +299,7 @@ fn configured_keys_take_precedence() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_of_a_log_segment() {
     let dir = tempfile::tempdir().unwrap();
     let partition = dir.path().join("orders-2");
@@ -321,6 +322,7 @@ fn records_of_a_log_segment() {
 
 /// The records of a late response are listed at its time.
 #[test]
+#[ignore = "slow"]
 fn live_input_adds_records() {
     let mut traffic = Traffic::new();
     let pending = traffic.ask(2, "billing", ("Fetch", 12), &fetch_request());

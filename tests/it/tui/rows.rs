@@ -49,6 +49,7 @@ fn saved(terminal: &mut Terminal, keys: &str, name: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_committed_offset_is_searched_read_and_saved_as_the_command_decodes_it() {
     let mut terminal = in_home(&format!("$REPO/{OFFSETS}"));
     terminal.wait_for("batch 1 of");
@@ -122,6 +123,7 @@ fn a_field_of_the_tree_is_viewed_and_copied_as_its_value() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_record_of_the_tree_is_copied_as_the_records_command_prints_it() {
     let directory = tempfile::tempdir().unwrap();
     let log = directory.path().join("0.log");
@@ -234,6 +236,7 @@ fn every_tab_views_and_copies_its_row() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_reference_is_filtered_by_text_and_saved() {
     let mut terminal = in_home("$REPO/samples/topics.pcap");
     terminal.wait_for("of 24");

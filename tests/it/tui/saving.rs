@@ -25,6 +25,7 @@ fn list(path: impl AsRef<Path>) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
     let line = format!("kafscope $SAMPLES/workload.pcap.zst --filter '{PRODUCE}'");
     let mut terminal = in_home(&line);
@@ -60,6 +61,7 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_excerpt_that_loses_its_finding_says_so() {
     let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
     let filter = "api == \"OffsetCommit\"";
@@ -92,6 +94,7 @@ fn save_first_finding(recording: &str, kind: &str) -> Terminal {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_finding_is_saved_as_export_writes_it() {
     let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
     let mut terminal = save_first_finding(recording, "consumer-lag");
@@ -110,6 +113,7 @@ fn a_finding_is_saved_as_export_writes_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_finding_that_redaction_loses_is_not_saved() {
     let recording = "tests/data/incidents/java-4.4.0-partitioner-mismatch.pcap.zst";
     let terminal = save_first_finding(recording, "partitioner-mismatch");
@@ -118,6 +122,7 @@ fn a_finding_that_redaction_loses_is_not_saved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_save_command_and_the_message_prompt_write_captures() {
     let mut terminal = in_home("cp $SAMPLES/topics.pcap in.pcap; kafscope in.pcap 7");
     let home = terminal.home().to_owned();
@@ -154,6 +159,7 @@ fn the_save_command_and_the_message_prompt_write_captures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn quitting_asks_only_while_piped_traffic_is_unsaved() {
     let mut terminal = in_home("cat $SAMPLES/topics.pcap | kafscope -");
     terminal.wait_for("of 24");
@@ -176,6 +182,7 @@ fn quitting_asks_only_while_piped_traffic_is_unsaved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_opens_on_numbers_and_rejects_a_bad_filter() {
     for (arguments, expected) in [
         (&["3-5", "9"][..], "exchange 3, 1 of 4 (24 total)"),

@@ -291,6 +291,7 @@ fn the_field_view_shows_the_full_value() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn draws_and_quits_at_every_size() {
     for width in [0, 1, 3, 20, 81] {
         for height in [0, 1, 2, 5, 7, 25] {

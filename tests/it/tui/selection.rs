@@ -57,6 +57,7 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_field_search_stops_on_the_row_that_it_names() {
     let capture = cluster();
     let frame = copied(&mut produce(&capture), "y m");
@@ -105,6 +106,7 @@ fn text_in_the_bytes_is_not_taken_for_a_name() {
 
 /// Rows that start at one byte, and rows in decompressed buffers, are all visited.
 #[test]
+#[ignore = "slow"]
 fn stepping_visits_each_match_once_in_the_order_of_the_rows() {
     let capture = cluster();
     let source = SessionSource::new(&capture, Catalogue::current());

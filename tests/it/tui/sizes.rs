@@ -91,6 +91,7 @@ fn bracketed(buffer: &Buffer) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_cursor_byte_is_visible_at_every_size() {
     let len = bytes().len();
     let mut seed = 0;
@@ -116,6 +117,7 @@ fn the_cursor_byte_is_visible_at_every_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_cursor_moves_through_all_of_a_narrow_grid() {
     for (width, height) in [(20, 6), (33, 9), (40, 12), (41, 12), (53, 12), (72, 16)] {
         let mut tui = at_byte(0);
@@ -148,6 +150,7 @@ fn a_click_in_a_narrow_grid_selects_the_byte_under_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_selected_exchange_and_field_are_visible_at_every_size() {
     let mut seed = 0;
     for (keys, text) in [

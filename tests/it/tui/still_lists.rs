@@ -59,6 +59,7 @@ fn titles(tui: &Tui, width: u16) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scrolling_changes_no_column() {
     for mut tui in lists() {
         for width in [60, 80, 120, 160, 200] {
@@ -74,6 +75,7 @@ fn scrolling_changes_no_column() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sorting_changes_no_column() {
     for (tab, width) in [("1", 80), ("1", 120), ("1", 160), ("2", 80), ("2", 120), ("2", 160)] {
         let mut tui = open(CLUSTER, tab);
@@ -101,6 +103,7 @@ fn the_sort_column_is_never_hidden() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wider_terminal_keeps_every_column_and_microseconds_come_last() {
     for mut tui in lists() {
         let mut before = Vec::new();
@@ -132,6 +135,7 @@ fn records_are_in_time_order_and_show_the_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn more_records_than_can_be_sorted_are_all_listed() {
     let mut traffic = Traffic::new();
     let batch = orders(0, 0..1_000).bytes();

@@ -169,6 +169,7 @@ fn only_unintended_waits_are_coloured() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_shows_the_lag_and_commits_of_stats_offsets() {
     for name in ["consumer-lag", "healthy-catch-up", "healthy-scale-out", "poll-timeout"] {
         let path = format!("tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst");

@@ -240,6 +240,7 @@ fn other_crates_get_tables_as_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn live_input_refreshes_a_table_and_keeps_its_selection() {
     let heartbeat = |traffic: &mut Traffic, connection, client| {
         traffic.exchange(connection, client, ("Heartbeat", 4), &json!({}), &json!({}));

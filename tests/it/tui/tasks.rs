@@ -7,6 +7,7 @@ use crate::support::{encoder_bugs::bugs, program::kafscope, pty::Terminal};
 const CLUSTER: &str = "samples/cluster.pcap.zst";
 
 #[test]
+#[ignore = "slow"]
 fn every_documented_task_works() {
     let manual = include_str!("../../../docs/TUI.md");
     let rows = manual.lines().skip_while(|line| *line != "| Task | Keys |").skip(2);

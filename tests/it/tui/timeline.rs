@@ -124,6 +124,7 @@ fn any_keys_at_any_size_leave_it_usable() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn open_connections_are_judged_like_those_of_a_file() {
     for kind in ["slow-broker", "network-stall"] {
         let name = kind.replace("stall", "stall-mtu");

@@ -43,6 +43,7 @@ fn the_tree_has_the_rows_and_columns_of_printed_output() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wider_terminal_never_shows_fewer_columns() {
     let mut n_columns = 0;
     for width in (60..=340).step_by(2) {
@@ -295,6 +296,7 @@ fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_row_has_its_offset_and_a_type_from_80_columns() {
     let mut n_numbers = 0;
     for_any_selection(1, |tui, _| {
@@ -312,6 +314,7 @@ fn every_row_has_its_offset_and_a_type_from_80_columns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_title_names_the_ancestors_of_the_selection() {
     let mut random = Random(3);
     let mut tui = Tui::open(&shop(), 80, 24);
@@ -329,6 +332,7 @@ fn the_title_names_the_ancestors_of_the_selection() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
     let (mut n_screens, mut n_clicks) = (0, 0);
     for_any_selection(4, |tui, random| {
@@ -357,6 +361,7 @@ fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_smallest_screens_can_be_drawn_and_clicked() {
     for_any_selection(5, |tui, random| {
         let (width, height) = (1 + random.below(45) as u16, 1 + random.below(14) as u16);

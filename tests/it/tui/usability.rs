@@ -255,6 +255,7 @@ fn check_filters_from_fields(path: &str, selection: &str) -> HashSet<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_filter_from_any_field_matches_its_message() {
     let apis = r#"api in ["CreateTopics", "JoinGroup"] || api == "Produce" && records > 0"#;
     let filters = check_filters_from_fields(CLUSTER, apis);

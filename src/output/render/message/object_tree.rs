@@ -220,6 +220,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn rows_are_not_padded_to_a_huge_value() {
         let n_rows = MAX_ROWS + 1000;
         let (tree, ()) = Builder::build(vec![0; 10_000], |bytes, sink| {

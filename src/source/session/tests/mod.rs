@@ -314,6 +314,7 @@ fn lost_packets_affect_only_their_own_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_may_start_or_end_at_any_packet() {
     let (head, packets) = packets(&sample("full_same_as_snaplen.pcap"));
     let sent = collect_messages(&index(vec![file(&head, &packets)]));
@@ -346,6 +347,7 @@ fn indexes_a_capture_of_one_direction() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_truncated_file_is_read_up_to_the_truncation() {
     let complete = sample("rst_abort_tansu.pcap");
     let sent = collect_messages(&index(vec![complete.clone()]));

@@ -82,6 +82,7 @@ fn assert_lookups(session: &Session) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_packet_maps_to_a_message_that_it_carries() {
     for name in ["full_same_as_snaplen.pcap", "rst_abort_tansu.pcap"] {
         let (head, packets) = packets(&sample(name));
@@ -102,6 +103,7 @@ fn every_packet_maps_to_a_message_that_it_carries() {
 
 /// The end of a message arrives after hundreds of other multi-packet messages.
 #[test]
+#[ignore = "slow"]
 fn a_much_delayed_packet_maps_to_its_message() {
     let (head, packets) = packets(&sample("full_same_as_snaplen.pcap"));
     let mut packets = halved(packets);

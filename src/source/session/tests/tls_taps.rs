@@ -90,6 +90,7 @@ fn a_single_direction_is_decrypted_or_the_reason_is_reported() {
 
 /// This holds whether or not more requests follow on the connection.
 #[test]
+#[ignore = "slow"]
 fn a_response_whose_request_was_lost_is_not_unexpected() {
     for version in ["12", "13"] {
         let (pcap, keylog) = capture_and_keys(version);

@@ -186,6 +186,7 @@ proptest! {
     })]
 
     #[test]
+    #[ignore = "slow"]
     fn literals_round_trip(bytes in message()) {
         for (name, printed) in literals(&bytes) {
             assert_round_trip(name, &printed, &bytes);

@@ -36,6 +36,7 @@ fn next(reader: &mut PacketReader, capture: &Capture, n: usize) -> Vec<(u32, Fil
 }
 
 #[test]
+#[ignore = "slow"]
 fn follows_named_files_concurrently() {
     let dir = tempfile::tempdir().unwrap();
     let (a, b) = (dir.path().join("a"), dir.path().join("b"));

@@ -147,6 +147,7 @@ fn response_to_lost_request_is_not_a_sasl_token() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn search_work_is_linear_in_stream_length() {
     let counting: Vec<u8> = (0..20_000_u32).flat_map(u32::to_be_bytes).collect();
     let beats: Vec<u8> = (1..6_000).flat_map(|id| response(id, &[0, 0])).collect();

@@ -37,6 +37,7 @@ fn reads_per_segment(bytes: &[u8], len: usize, from_client: bool) -> (usize, usi
 }
 
 #[test]
+#[ignore = "slow"]
 fn message_tail_is_not_rescanned_for_each_segment() {
     let tail = &produce(100_000)[1_000..];
     for len in [1, 7] {

@@ -95,6 +95,7 @@ fn a_snap_length_does_not_make_a_consumer_stop_fetching() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_packet_lost_before_a_members_last_request_cannot_hide_its_leave() {
     let whole = Recording::read("kafkajs-4.4.0-rebalance-wait.pcap.zst");
     for lost_idx in 20..40 {

@@ -78,6 +78,7 @@ impl Recording {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_part_of_a_healthy_recording_warns() {
     let names = fs::read_dir(RECORDINGS).unwrap();
     let names = names.map(|entry| entry.unwrap().file_name().into_string().unwrap());

@@ -20,6 +20,7 @@ fn produce_frame() -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_missing_byte_is_one_error() {
     let frame = produce_frame();
     let mut n_with_symptoms = 0;

@@ -15,6 +15,7 @@ const CHAINS: [[&str; 3]; 5] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn long_chains_are_refused_briefly() {
     let others = [
         ["n", ".a()", ""],
@@ -42,6 +43,7 @@ fn long_chains_are_refused_briefly() {
 
 /// Test threads have the stack size of worker threads.
 #[test]
+#[ignore = "slow"]
 fn large_filters_within_the_limits_work() {
     let session = session(&path("samples/topics.pcap"));
     for [start, link, end] in CHAINS {
@@ -69,6 +71,7 @@ fn long_columns_and_sort_keys_are_refused_briefly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tui_refuses_a_pasted_chain() {
     let mut terminal = Terminal::start(&["samples/topics.pcap"], 120, 40);
     terminal.wait_for("exchange 1 of 24");

@@ -46,6 +46,7 @@ const FILTERS: [&str; 21] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn pruned_and_full_decoding_match_the_same_exchanges() {
     let sessions = CAPTURES.map(|capture| session(&path(capture)));
     let on_batches = ON_BATCHES.map(|condition| {

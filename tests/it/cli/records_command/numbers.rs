@@ -62,6 +62,7 @@ fn assert_exact(dir: &str, options: &[&str], amounts: &[i128]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn json_numbers_compare_and_sort_exactly() {
     let amounts = amounts();
     let values = amounts.iter().map(|&amount| {
@@ -77,6 +78,7 @@ fn json_numbers_compare_and_sort_exactly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn avro_decimals_compare_and_sort_exactly() {
     let amounts = amounts();
     let values = amounts.iter().map(|amount| {

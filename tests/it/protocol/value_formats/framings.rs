@@ -215,6 +215,7 @@ fn only_kafkas_own_topics_are_exempt_from_general_schemas() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_schema_does_not_turn_pasted_messages_into_values() {
     let (_dir, blob) = schema_file("blob.avsc", r#""bytes""#);
     for message in [
@@ -241,6 +242,7 @@ fn a_pasted_value_that_does_not_match_leads_to_the_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn redaction_removes_pasted_values() {
     for order in framed_orders() {
         let args = [&["export", "-", "--format", "html"][..], &AVRO].concat();

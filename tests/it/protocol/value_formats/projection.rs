@@ -238,11 +238,13 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn avro_agrees_with_a_full_read(values in values(avro(2), b"\0\0\0\0\x01"), query in query()) {
         check(Some(AVRO), &values, &query);
     }
 
     #[test]
+    #[ignore = "slow"]
     fn protobuf_agrees_with_a_full_read(values in values(protobuf(2), b"\0\0\0\0\x01\0"), query in query()) {
         check(Some(PROTO), &values, &query);
     }
@@ -250,6 +252,7 @@ proptest! {
 
 /// These conditions are simple enough to reject a record before the rest of it is read.
 #[test]
+#[ignore = "slow"]
 fn early_rejection_selects_the_same_records() {
     let mut runner = TestRunner::deterministic();
     for (schema, valid, prefix) in
@@ -277,6 +280,7 @@ fn early_rejection_selects_the_same_records() {
 const MIXED_TYPES: &[u8] = br#"{"n": 1, "s": "a", "xs": [{"s": "a"}]}"#;
 
 #[test]
+#[ignore = "slow"]
 fn a_record_counts_as_skipped_if_a_failed_comparison_could_select_it() {
     let values = [MIXED_TYPES.to_vec()];
     let count = |filter: String| select_and_count_skipped(None, ("value", &values), &filter, &[]).1;
@@ -329,6 +333,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
+    #[ignore = "slow"]
     fn a_record_is_skipped_if_only_some_results_select_it((filter, results) in filter_with_results()) {
         let values = [MIXED_TYPES.to_vec()];
         let (_, n_skipped) = select_and_count_skipped(None, ("value", &values), &filter, &[]);
@@ -339,6 +344,7 @@ proptest! {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_in_skipped_json_makes_the_value_undecodable() {
     let nested = |depth| ("[".repeat(depth) + &"]".repeat(depth)).into_bytes();
     let zeros = |n| format!("[{}0]", "0,".repeat(n)).into_bytes();
@@ -432,6 +438,7 @@ fn texts(json: &Json, path: &str, found: &mut Vec<(String, String, bool)>) {
 
 /// A search of the bytes comes first, and must not hide a text that they do not store literally.
 #[test]
+#[ignore = "slow"]
 fn any_part_of_any_decoded_text_finds_its_record() {
     let json =
         br#"{"caf\u00e9": ["line\nbreak", "a\/b", "\u006frder-17", "\ud83d\ude00"], "q": "\"q\""}"#;

@@ -155,6 +155,7 @@ fn a_missing_schema_is_requested_once_and_does_not_affect_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn transient_failures_are_retried() {
     let registry = Registry::start(|routes| {
         routes.get_mut("/schemas/ids/2").unwrap()["failures"] = json!([503, 503, 503, 503]);

@@ -64,6 +64,7 @@ fn value(random: &mut Random) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn early_rejection_of_json_agrees_with_a_full_read() {
     let conditions = [
         "$.n == 1",

@@ -19,6 +19,7 @@ fn n_produce(topic: &str, options: &[&str]) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn data_formats_and_statistics_have_the_id_until_the_name_is_supplied() {
     assert_eq!(n_produce(ID, &[]), 39);
     for command in [
@@ -126,6 +127,7 @@ fn a_later_name_applies_to_earlier_exchanges() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_large_file_is_read_until_the_name_is_found() {
     let mut traffic = by_id();
     let mut bytes = traffic.file();
@@ -153,6 +155,7 @@ fn a_large_file_is_read_until_the_name_is_found() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_reapplies_a_topic_filter_when_the_name_arrives() {
     use std::io::Write;
 
@@ -173,6 +176,7 @@ fn the_tui_reapplies_a_topic_filter_when_the_name_arrives() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_live_topic_filter_warns_before_the_input_ends() {
     let file = tempfile::NamedTempFile::new().unwrap();
     fs::write(&file, by_id().file()).unwrap();

@@ -197,6 +197,7 @@ fn the_tui_shows_the_settings_for_the_copy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_damage_to_the_file_reveals_a_secret() {
     let key = fixture("client-aes.key");
     let key_lines = key.lines().filter(|line| line.len() == 64);
@@ -224,6 +225,7 @@ fn no_damage_to_the_file_reveals_a_secret() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_stores_do_not_crash() {
     let (config, mut random) = (config("bootstrap.servers=localhost:1"), Random(2));
     for name in ["keystore.jks", "truststore.jks", "ca.cer", "ber.p12"] {

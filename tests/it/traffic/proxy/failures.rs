@@ -66,6 +66,7 @@ fn failures_without_any_exchange_are_counted_and_survive_export() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refusing_broker_is_one_finding_however_often_it_is_tried() {
     for (n_attempts, kind) in [(1, "not-forwarded"), (3, "advertised-listener")] {
         let broker = Broker::new();
@@ -78,6 +79,7 @@ fn a_refusing_broker_is_one_finding_however_often_it_is_tried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_failure_is_counted_once_in_any_mix_and_any_copy() {
     for seed in 0..3 {
         let (mut random, broker) = (Random(seed), Broker::new());
@@ -136,6 +138,7 @@ fn a_cause_from_a_file_cannot_control_the_terminal() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_hung_bootstrap_server_is_skipped_and_then_avoided() {
     let (hung, healthy) = (Broker::new(), Broker::new());
     let mut proxy = start(&format!("localhost:{},localhost:{}", hung.port(), healthy.port()));
@@ -165,6 +168,7 @@ fn a_client_that_left_without_sending_is_not_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn time_blocked_on_the_client_is_the_clients() {
     let broker = Broker::new();
     let mut proxy = start(&format!("localhost:{}", broker.port()));

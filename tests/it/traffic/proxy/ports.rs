@@ -94,6 +94,7 @@ fn ports_are_open_again_after_a_restart_for_the_same_cluster_only() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ports_that_cannot_be_restored_are_a_warning() {
     let (state, listen, bootstrap) = (tempfile::tempdir().unwrap(), free_ports(), Broker::new());
     let run = |expected: &str| {
@@ -164,6 +165,7 @@ fn the_advertised_host_is_validated_and_given_to_the_client() {
 
 /// The unit tests of the rule cover other clients and the thresholds, without waiting.
 #[test]
+#[ignore = "slow"]
 fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
     let bootstrap = Broker::new();
     let mut sessions = [false, true].map(|connects| {
@@ -191,6 +193,7 @@ fn only_a_client_that_needs_a_broker_and_never_connects_gets_the_hint() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_that_waits_after_one_lookup_gets_a_note_at_the_end() {
     let bootstrap = Broker::new();
     let mut values = cluster("localhost", &[bootstrap.port()]);

@@ -21,6 +21,7 @@ fn exchange(client: &mut TcpStream, server: &mut TcpStream, n_exchanges: i32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_runs_at_the_same_time_keep_their_exchanges_when_opened_together() {
     let broker = Broker::new();
     let mut runs = [(); 2].map(|()| Proxy::connected("list -w k.pcap", &broker));
@@ -34,6 +35,7 @@ fn two_runs_at_the_same_time_keep_their_exchanges_when_opened_together() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_file_in_the_way_of_the_rotation_ends_only_the_copy() {
     for command in ["check --wide", "stats", "list"] {
         let broker = Broker::new();

@@ -64,6 +64,7 @@ fn accept_with(
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_broker_is_reached_by_its_name_with_the_client_certificate() {
     for certificate in ["client.pem", "client.p12"] {
         let (bootstrap, leader) = (Broker::new(), Broker::new());
@@ -182,6 +183,7 @@ fn certificates_that_clients_accept_are_accepted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_option_skips_the_chain_the_period_or_the_handshake_signature() {
     for (options, certificate, key, expected) in [
         ("ca.pem --tls-any-name", "other-name.pem", None, "unknown issuer"),

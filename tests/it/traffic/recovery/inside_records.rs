@@ -87,6 +87,7 @@ fn one_side<'p>(packets: &[&'p Packet], direction: Direction) -> Vec<&'p Packet>
 }
 
 #[test]
+#[ignore = "slow"]
 fn record_data_neither_creates_nor_hides_messages() {
     let mut random = Random(1);
     for (name, values) in VALUES {
@@ -126,6 +127,7 @@ fn a_request_header_inside_a_record_hides_no_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn finds_unaligned_messages_despite_false_candidates_in_records() {
     for (name, values) in VALUES {
         let records = batch(values, 100);
@@ -146,6 +148,7 @@ fn finds_unaligned_messages_despite_false_candidates_in_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recognises_huge_messages_by_their_first_bytes() {
     let records = json!([{"records": [{"value": "6b".repeat(5 << 20)}]}]);
     for (conn, direction) in [

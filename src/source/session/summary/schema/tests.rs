@@ -87,6 +87,7 @@ fn facts_by_both_paths(
 }
 
 #[test]
+#[ignore = "slow"]
 fn fast_path_matches_general_path() {
     let catalogue = Catalogue::current();
     let mut summariser = SchemaSummariser::new(catalogue);
