@@ -8,6 +8,7 @@ use std::{
 
 use crate::analysis::stats::timeline::Selection;
 use crate::message::tree::Secrecy;
+use crate::output::render::{NameSets, Names};
 
 use super::{
     Exchanges, Pattern,
@@ -56,10 +57,11 @@ pub(super) enum TaskLane {
     Findings,
     Timeline,
     Traffic,
+    Names,
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 9] = [
+    pub(super) const ALL: [TaskLane; 10] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
@@ -69,6 +71,7 @@ impl TaskLane {
         TaskLane::Findings,
         TaskLane::Timeline,
         TaskLane::Traffic,
+        TaskLane::Names,
     ];
 }
 
@@ -88,6 +91,8 @@ pub(super) enum TaskRequest {
     Timeline(Box<Selection>, String),
     /// Count the exchanges that the scan has not seen.
     Traffic(Box<TrafficScan>),
+    /// Shorten these names for every width.
+    Names(NameSets),
 }
 
 #[derive(Debug)]
@@ -100,6 +105,7 @@ pub(super) enum TaskReply {
     Fields(RowFields),
     Table(TableReply),
     Traffic(Box<TrafficScan>),
+    Names(Names),
 }
 
 #[derive(Debug)]
@@ -125,6 +131,10 @@ impl Task {
 
     pub(super) fn traffic(scan: Box<TrafficScan>) -> Task {
         Task::new(TaskLane::Traffic, 0, TaskRequest::Traffic(scan))
+    }
+
+    pub(super) fn names(sets: NameSets) -> Task {
+        Task::new(TaskLane::Names, 0, TaskRequest::Names(sets))
     }
 
     /// Performs the task and passes its output to `send`. It ends early once `stop` returns true.
@@ -161,6 +171,11 @@ impl Task {
                     scan.advance(session, stop);
                 }
                 send(TaskReply::Traffic(scan));
+            }
+            TaskRequest::Names(sets) => {
+                let names = sets.names();
+                names.prepare(stop);
+                send(TaskReply::Names(names));
             }
             TaskRequest::Timeline(selection, filter) => {
                 let numbers = selected_exchanges(exchanges, &selection, &filter, stop);

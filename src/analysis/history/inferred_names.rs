@@ -16,6 +16,7 @@ pub(crate) fn infer_topic_names(session: &Session) {
         matches!(exchange.api_key(), ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT)
     };
     if index.unresolved_topic_ids().len() == 0
+        || index.has_inferred_names()
         || session.was_abandoned()
         || !index.exchanges().any(is_commit)
     {

@@ -31,10 +31,11 @@ pub use hex::hex;
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
 pub(crate) use json::{FieldJson, body_value, data_children, embedded_values};
 pub(crate) use json_item::ItemLine;
-pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use node_text::{
-    fault_note, full_meaning, is_quoted, length_note_of, scalar_text, value_label,
+    MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, is_quoted, length_note_of, scalar_text,
+    value_label,
 };
+pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::timestamp;

@@ -16,7 +16,7 @@ use crate::protocol::wire::{BufferId, Span};
 /// How long values and field descriptions ("meanings") are truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Truncation {
-    /// Truncate meanings to 78 characters and values to 64.
+    /// Truncate meanings to 78 characters, and values other than short strings to 64.
     Short,
     /// Truncate values, and fit lines to this width: a field's description fills the rest or is
     /// dropped.
@@ -59,6 +59,8 @@ const MAX_MEANING_CHARS: usize = 78;
 /// Limit on a field's description with [`Truncation::Fit`]; longer lines are hard to read.
 const MAX_FITTED_MEANING_CHARS: usize = 160;
 const MAX_VALUE_CHARS: usize = 64;
+/// A string of up to this many bytes may be a name, and is never truncated.
+pub(crate) const MAX_WHOLE_STRING_BYTES: usize = 255;
 const MAX_HEX_BYTES: usize = 16;
 
 const COMPACT_SIZE_NOTE: &str = " (compact, len+1)";
@@ -231,7 +233,8 @@ fn leaf_value(
             };
         }
         Value::String(text, prefix) => {
-            let text = string(text, prefix, truncation);
+            let is_short = text.len() <= MAX_WHOLE_STRING_BYTES;
+            let text = string(text, prefix, if is_short { Truncation::Wide } else { truncation });
             return match explain::stream_time(node, value) {
                 Some(time) => format!("{text}, stream time {time}"),
                 None => text,

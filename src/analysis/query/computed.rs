@@ -11,6 +11,7 @@ use crate::analysis::history::{
     waits::{Wait, WaitPart},
 };
 use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
+use crate::analysis::stats::partitions_of;
 use crate::source::session::Entity;
 
 /// An exchange field that is not in the released enum
@@ -55,6 +56,7 @@ computed_fields! {
     "broker" "broker" Int, Provisional: broker;
     "group" "group" Texts, Final: |row| ids(row, Entity::Group);
     "transactional_id" "transactional_id" Texts, Final: |row| ids(row, Entity::TransactionalId);
+    "partitions" "partitions" Texts, Final: partitions;
     "wait_ms" "wait" Span, Provisional: |row| span(wait(row).map(|wait| wait.total()));
     "wait_sending_ms" "wait_sending" Span, Provisional: |row| part(row, WaitPart::Sending);
     "wait_network_ms" "wait_network" Span, Provisional: |row| part(row, WaitPart::Network);
@@ -89,6 +91,11 @@ fn broker(row: ExchangeFields<'_>) -> FieldValue<'_> {
     let node = row.session.broker_of(row.index, row.exchange.connection);
     let node = node.or_else(|| infer_broker(row.session, row.index, row.exchange.server()));
     node.map_or(FieldValue::Null, |node| FieldValue::Int(node.into()))
+}
+
+fn partitions(row: ExchangeFields<'_>) -> FieldValue<'_> {
+    let partitions = partitions_of(row.session, row.index, row.exchange).into_iter();
+    FieldValue::Texts(Box::new(partitions.map(|(topic, index)| format!("{topic}-{index}").into())))
 }
 
 fn tcp_analysis(row: ExchangeFields<'_>) -> FieldValue<'_> {

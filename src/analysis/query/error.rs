@@ -44,6 +44,14 @@ impl QueryError {
         }
     }
 
+    /// The error for a bare `word` that only occurs within `names`.
+    pub(super) fn unknown_name(word: &str, names: &[String]) -> QueryError {
+        let hint = did_you_mean(&Vec::from_iter(names.iter().map(String::as_str)));
+        let message = format!("the capture has no name {}{hint}", escape_user_input(word));
+        let correction = names.first().filter(|_| names.len() == 1).cloned();
+        QueryError { correction, ..QueryError::new(word, 0..word.chars().count(), message) }
+    }
+
     /// Offers `correction`, and drops the hints that it replaces or contradicts.
     pub(super) fn with_correction(mut self, correction: String) -> QueryError {
         let agrees = self.suggested_name().is_some_and(|name| correction.contains(name));
@@ -152,6 +160,10 @@ pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -
     if candidates.is_empty() {
         candidates.extend(nearest(name, names.iter().copied()));
     }
+    did_you_mean(&candidates)
+}
+
+fn did_you_mean(candidates: &[&str]) -> String {
     match candidates.split_at_checked(MAX_SUGGESTIONS) {
         _ if candidates.is_empty() => String::new(),
         Some((first, more)) if !more.is_empty() => {

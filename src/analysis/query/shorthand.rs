@@ -1,9 +1,17 @@
 //! Expands a bare word into one filter condition for each kind of name that it is in the capture.
-//! A valid filter, such as `routine`, keeps its meaning.
+//! `orders-37` is a partition unless it is such a name. A valid filter, such as `routine`, keeps its meaning.
 
-use super::{Column, Filter, ObservedValues, RecordFilter, text_literal};
+use std::collections::BTreeSet;
+
+use super::{Column, Filter, ObservedValues, QueryError, RecordFilter, text_literal};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
+
+/// The variables whose values a bare word may be.
+const NAME_VARIABLES: [&str; 4] = ["topics", "group", "transactional_id", "client_id"];
+
+/// Nearly every name contains a shorter word.
+const MIN_SOUGHT_CHARS: usize = 2;
 
 /// A bare word and the filter that it was expanded to.
 #[derive(Clone, Debug, Default)]
@@ -32,7 +40,8 @@ pub(crate) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<S
     }
     let mut names = names_in_capture(word, observed);
     if names.is_empty() {
-        names = protocol_names(word).collect();
+        let partition = partition_name(word).filter(|_| is_partition(word, observed));
+        names = protocol_names(word).chain(partition).collect();
     }
     any_of(&names, fetches(word, observed))
 }
@@ -42,7 +51,7 @@ pub(crate) fn provisional_filter(word: &str) -> Option<String> {
     if !is_plain_word(word) || Filter::parse(word).is_ok() {
         return None;
     }
-    any_of(&Vec::from_iter(possible_names(word)), None)
+    any_of(&Vec::from_iter(possible_names(word).chain(partition_name(word))), None)
 }
 
 /// Whether `text` has no CEL syntax and does not start with a variable.
@@ -59,7 +68,7 @@ fn has_syntax(text: &str) -> bool {
 
 fn any_of(names: &[Name], fetches: Option<String>) -> Option<String> {
     let conditions = names.iter().map(|Name { variable, literal }| match *variable {
-        "topics" | "errors" => format!("{literal} in {variable}"),
+        "topics" | "partitions" | "errors" => format!("{literal} in {variable}"),
         _ => format!("{variable} == {literal}"),
     });
     let conditions: Vec<String> = conditions.chain(fetches).collect();
@@ -74,6 +83,7 @@ pub(crate) fn record_filter(word: &str, observed: &ObservedValues) -> Option<Str
     }
     let literal = text_literal(word);
     let mut names = names_in_capture(word, observed);
+    let partition = partition_records(word).filter(|_| names.is_empty());
     if names.is_empty() {
         if has_syntax(word) {
             return None;
@@ -87,8 +97,58 @@ pub(crate) fn record_filter(word: &str, observed: &ObservedValues) -> Option<Str
         "errors" => format!("error == {literal}"),
         _ => format!("{variable} == {literal}"),
     }));
-    conditions.extend(fetches(word, observed));
+    conditions.extend(fetches(word, observed).into_iter().chain(partition));
     Some(conditions.join(" || "))
+}
+
+/// The condition for the records of the partition that `word` may name.
+pub(crate) fn partition_records(word: &str) -> Option<String> {
+    let (topic, index) = split_partition(word)?;
+    Some(format!("topic == {} && partition == {index}", text_literal(topic)))
+}
+
+/// An error for a `word` that is no name, which offers the names that contain it; `None` if there are
+/// none. An ellipsis stands for any text, as in a short name.
+pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<QueryError> {
+    let wanted = word.trim_end_matches('?').to_lowercase();
+    if has_syntax(word) || Column::named(word).is_ok() || wanted.chars().count() < MIN_SOUGHT_CHARS
+    {
+        return None;
+    }
+    let all = NAME_VARIABLES.into_iter().filter_map(|variable| observed.of(variable)).flatten();
+    // A name that needs an escape cannot be typed as a word.
+    let all = all.filter_map(|literal| literal.strip_prefix('"')?.strip_suffix('"'));
+    let all = all.filter(|name| !name.contains('\\'));
+    let mut names =
+        BTreeSet::from_iter(all.clone().filter(|name| contains(name, &wanted)).map(str::to_owned));
+    if let Some((topic, index)) = split_partition(&wanted).filter(|_| names.is_empty()) {
+        let topics = all.filter(|name| contains(name, topic)).map(|name| format!("{name}-{index}"));
+        names.extend(topics.filter(|partition| is_partition(partition, observed)));
+    }
+    (!names.is_empty()).then(|| QueryError::unknown_name(word, &Vec::from_iter(names)))
+}
+
+/// Whether `name` has the parts of the lower-case `pattern` in their order.
+fn contains(name: &str, pattern: &str) -> bool {
+    let name = name.to_lowercase();
+    let mut parts = pattern.split('…').filter(|part| !part.is_empty());
+    parts.try_fold(name.as_str(), |rest, part| Some(rest.split_once(part)?.1)).is_some()
+}
+
+/// The topic and the index in a word such as `orders-37`.
+fn split_partition(word: &str) -> Option<(&str, i32)> {
+    let (topic, digits) = word.rsplit_once('-').filter(|(topic, _)| !topic.is_empty())?;
+    let index = digits.parse().ok().filter(|index: &i32| index.to_string() == digits)?;
+    Some((topic, index))
+}
+
+fn partition_name(word: &str) -> Option<Name> {
+    split_partition(word).map(|_| Name { variable: "partitions", literal: text_literal(word) })
+}
+
+fn is_partition(word: &str, observed: &ObservedValues) -> bool {
+    let topics = split_partition(word).zip(observed.of("topics"));
+    topics.is_some_and(|((topic, _), topics)| topics.contains(&text_literal(topic)))
 }
 
 fn names_in_capture(word: &str, observed: &ObservedValues) -> Vec<Name> {
@@ -99,8 +159,7 @@ fn names_in_capture(word: &str, observed: &ObservedValues) -> Vec<Name> {
 }
 
 fn possible_names(word: &str) -> impl Iterator<Item = Name> {
-    let variables = ["topics", "group", "transactional_id", "client_id"];
-    let names = variables.map(|variable| Name { variable, literal: text_literal(word) });
+    let names = NAME_VARIABLES.map(|variable| Name { variable, literal: text_literal(word) });
     names.into_iter().chain(protocol_names(word))
 }
 

@@ -16,6 +16,8 @@ pub(crate) struct Attribution {
     pub(crate) accepted: u64,
     /// Produced records for which the broker returned an error.
     pub(crate) failed: u64,
+    /// Whether the row includes exchanges with a topic id for which its name was inferred.
+    pub(crate) is_inferred: bool,
 }
 
 /// The records and errors of an exchange that belong to one topic or partition.
@@ -25,11 +27,13 @@ pub(super) struct Part {
     /// The records of partitions with an error.
     pub(super) n_failed: u64,
     pub(super) has_error: bool,
+    pub(super) is_inferred: bool,
 }
 
 impl Attribution {
     /// Adds one topic's or partition's share of an exchange that names `n_rows` of them.
     pub(super) fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize) {
+        self.is_inferred |= part.is_inferred;
         if n_rows > 1 {
             let messages = exchange.request.iter().chain(&exchange.response);
             self.shared_exchanges += 1;

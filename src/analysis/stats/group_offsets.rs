@@ -9,6 +9,7 @@ use crate::analysis::history::{
     offsets::{Consumer, Detail, Ends, Offsets, Position, Progress},
     topology::{Topic, TopicPartition, Topology},
 };
+use crate::protocol::event::INFERRED_MARK;
 use crate::source::session::{Endpoint, Partition};
 
 /// The owners and offsets of one group's partitions at the end of the capture.
@@ -117,6 +118,12 @@ impl GroupDescriber<'_, '_> {
         let subscribed = group.members.iter().flat_map(|member| &member.topics);
         let mut topics: BTreeSet<_> = subscribed.map(ToString::to_string).collect();
         topics.extend(last_assigned.keys().map(|partition| partition.topic.name.to_string()));
+        let marked = |name: String| {
+            let instance = self.topology.topic(cluster, &name, i64::MAX).instance;
+            let mark = self.mark(self.offsets.reader.number(&name, instance));
+            name + mark
+        };
+        let topics = topics.into_iter().map(marked).collect();
         if group.kind == Some(GroupKind::Share) {
             last_assigned.clear();
         }
@@ -125,7 +132,7 @@ impl GroupDescriber<'_, '_> {
             .map(|(partition, owner)| {
                 let topic =
                     self.offsets.reader.number(&partition.topic.name, partition.topic.instance);
-                let label = partition.to_string();
+                let label = partition.to_string() + self.mark(topic);
                 let index = partition.index;
                 let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
                     return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
@@ -141,6 +148,11 @@ impl GroupDescriber<'_, '_> {
             .collect();
         partitions.sort_by_key(|row| std::cmp::Reverse(row.progress.lag()));
         GroupOffsets { id: group.id.clone(), coordinators, topics, partitions }
+    }
+
+    /// What follows the name of the topic with this number.
+    fn mark(&self, topic: Option<usize>) -> &'static str {
+        if topic.is_some_and(|topic| self.offsets.is_inferred(topic)) { INFERRED_MARK } else { "" }
     }
 
     /// The partitions that a group reads or should read, with their owners in the last assignments.

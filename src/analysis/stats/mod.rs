@@ -34,7 +34,7 @@ pub use encrypted::{Encrypted, encrypted};
 pub(crate) use entity_table::{EntityTable, entity_table};
 pub(crate) use group_offsets::{GroupOffsets, Owner, PartitionOffsets, group_offsets};
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
-pub(crate) use partitions::partition_exchanges;
+pub(crate) use partitions::{InferredTopics, partition_exchanges, partitions_of};
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats};
 pub use software::{Software, software};

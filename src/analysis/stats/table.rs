@@ -8,7 +8,7 @@ use std::{
 use super::{
     By, Software, Sort, Tally,
     attribution::{Attribution, Part},
-    partitions::{Partition, PartitionCounter, names_partitions},
+    partitions::{InferredTopics, Partition, PartitionCounter, names_partitions},
     software,
     tally::{Records, has_error},
     time_buckets::Buckets,
@@ -103,7 +103,7 @@ pub fn stats(
     sort: Sort,
     max_buckets: usize,
 ) -> Stats {
-    report(session, index, keep, by, sort, max_buckets).stats
+    report(session, index, keep, by, sort, max_buckets, InferredTopics::ById).stats
 }
 
 /// Builds the tables of [`stats`], and counts the shared traffic and the accepted and failed
@@ -115,8 +115,10 @@ pub(crate) fn report(
     by: &[By],
     sort: Sort,
     max_buckets: usize,
+    inferred: InferredTopics,
 ) -> Report {
-    let mut builder = TableBuilder { session, index, keep, waits: vec![false; index.len() + 1] };
+    let waits = vec![false; index.len() + 1];
+    let mut builder = TableBuilder { session, index, keep, inferred, waits };
     let mut total = Tally::default();
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
@@ -163,6 +165,7 @@ struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
     keep: ExchangeFilter<'s>,
+    inferred: InferredTopics,
     /// By exchange number, whether the latency is an intended wait, such as a long poll.
     waits: Vec<bool>,
 }
@@ -251,14 +254,16 @@ impl TableBuilder<'_> {
     /// An exchange counts towards each of its topics. The messages are decoded only if the index
     /// cannot determine which topic has the records and errors, or which records failed.
     fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
-        let mut counter = PartitionCounter::new(self.session);
+        let mut counter = PartitionCounter::new(self.session, self.index, self.inferred);
         let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
-            let topics: Vec<&str> = self.index.topics(&exchange).collect();
+            let topics = self.index.topics(&exchange);
+            let topics = Vec::from_iter(topics.map(|topic| self.inferred.key(self.index, topic)));
             let whole = Part {
                 n_records: exchange.records.into(),
                 n_failed: 0,
                 has_error: has_error(self.index, &exchange),
+                is_inferred: false,
             };
             let is_split = exchange.api.is_some_and(|(key, _)| names_partitions(ApiKey(key)));
             let needs_decoding = match topics.len() {
@@ -271,7 +276,7 @@ impl TableBuilder<'_> {
                     counts.add_to(parts.entry(topic).or_default());
                 }
             }
-            for &topic in &topics {
+            for &(topic, is_inferred) in &topics {
                 let decoded = parts.get(topic).copied().unwrap_or_default();
                 let part = if needs_decoding && topics.len() > 1 {
                     decoded
@@ -279,7 +284,12 @@ impl TableBuilder<'_> {
                     Part { n_failed: decoded.n_failed, ..whole }
                 };
                 let row = by_key.entry(topic).or_default();
-                row.add(&exchange, part, topics.len(), self.is_wait(&exchange));
+                row.add(
+                    &exchange,
+                    Part { is_inferred, ..part },
+                    topics.len(),
+                    self.is_wait(&exchange),
+                );
             }
         }
         by_key
@@ -289,7 +299,7 @@ impl TableBuilder<'_> {
     }
 
     fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
-        let mut counter = PartitionCounter::new(self.session);
+        let mut counter = PartitionCounter::new(self.session, self.index, self.inferred);
         let mut by_key: HashMap<Partition, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
             let Some((key, _)) = exchange.api else {

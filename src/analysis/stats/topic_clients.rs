@@ -32,6 +32,8 @@ pub(crate) struct Usage {
     /// The size of the batches on the wire.
     pub(crate) bytes: u64,
     pub(crate) exchanges: Vec<u32>,
+    /// Whether the topic's name was inferred for its id.
+    pub(crate) is_inferred: bool,
 }
 
 /// The clients of all topics in the selected exchanges.
@@ -52,6 +54,7 @@ pub(crate) fn topic_clients<'a>(
             connections.map(|connection| ((connection, partition.topic), consumer.group())),
         );
     }
+    let inferred = BTreeSet::from_iter(offsets.inferred.iter().map(|name| name.topic));
     let mut clients: BTreeMap<TopicClient<'a>, Usage> = BTreeMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let fetcher = offsets.fetchers.get(&exchange.connection);
@@ -82,6 +85,7 @@ pub(crate) fn topic_clients<'a>(
                 let data = batches(records).filter(|(batch, _)| !batch.attributes.is_control());
                 let codecs = data.map(|(batch, _)| batch.attributes.codec());
                 usage.codecs.extend(codecs.map(|codec| codec.map_or("none", |codec| codec.name())));
+                usage.is_inferred |= inferred.contains(&row.partition.topic);
                 usage.acks.extend(reader.body.acks);
                 usage.records += count_records(records);
                 usage.bytes += row.record_bytes;

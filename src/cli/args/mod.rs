@@ -125,6 +125,7 @@ impl Args {
         if let Some(Command::Records(args)) = &mut self.command {
             let word = args.filter.as_deref().filter(|text| is_plain_word(text));
             let expanded = word.and_then(|word| record_filter(word, &ObservedValues::default()));
+            args.word = word.map(str::to_owned);
             args.filter = args.period.restrict(expanded.or(args.filter.take()), "record_time");
             if let Some(key) = &args.key {
                 filter::require(&mut args.filter, &format!("key == {}", text_literal(key)));

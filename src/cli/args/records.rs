@@ -17,6 +17,10 @@ pub(in crate::cli) struct RecordsArgs {
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
+    /// The bare word from which the filter was expanded.
+    #[arg(skip)]
+    pub word: Option<String>,
+
     #[command(flatten)]
     pub input: InputArgs,
 

@@ -14,7 +14,7 @@ use crate::cli::{
     args::CheckArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_names, warn_undecided, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -59,7 +59,7 @@ fn run_on_capture(
 ) -> anyhow::Result<Outcome> {
     let mut filter = parse_filter(&args.filter, output)?;
     let session = input.index(&args.inputs, &args.input, output)?;
-    resolve_word(&args.filter, &session, &mut filter)?;
+    resolve_names(&args.filter, &session, &mut filter)?;
     capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);

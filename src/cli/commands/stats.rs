@@ -10,13 +10,14 @@ use crate::analysis::history::{
     ExchangeFilter, History,
     endings::Endings,
     groups::{Group, groups},
+    infer_topic_names,
     transactions::{Transactions, transactions},
     usable::timeline_caveat,
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::{
-    By, Encrypted, Sort, Table, clients::Clients, encrypted, entity_table, report,
+    By, Encrypted, InferredTopics, Sort, Table, clients::Clients, encrypted, entity_table, report,
     timeline::Timeline,
 };
 use crate::cli::{
@@ -25,7 +26,7 @@ use crate::cli::{
     support::{
         capture_notes,
         entity_selection::EntitySelection,
-        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_names, warn_undecided, warn_unresolved},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -33,7 +34,8 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    AccountBuilder, AccountTable, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
+    AccountBuilder, AccountTable, Fit, LineWidth, Names, RowLimit, TimelineStyle, account_text,
+    changes_table,
     clients::{Length, RowAccounts, clients_text},
     encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
     group_json, groups_text, offsets_table, table_json, table_text,
@@ -66,6 +68,7 @@ struct Scope<'a> {
     index: &'a Index,
     filter: Option<&'a Filter>,
     keep: ExchangeFilter<'a>,
+    fit: Fit<'a>,
 }
 
 impl<'a> Scope<'a> {
@@ -106,7 +109,11 @@ fn run_on_capture(
     }
     let mut filter = parse_filter(&args.filter, output)?;
     let session = input.index(&args.inputs, &args.input, output)?;
-    resolve_word(&args.filter, &session, &mut filter)?;
+    resolve_names(&args.filter, &session, &mut filter)?;
+    let has_topics = tables.iter().any(|by| matches!(by, StatsBy::Topic | StatsBy::Partition));
+    if !args.json && (has_topics || args.transactions) {
+        infer_topic_names(&session);
+    }
     capture_notes::print(&session, output);
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
@@ -132,7 +139,14 @@ fn run_on_capture(
     {
         output.note(&caveat);
     }
-    let scope = Scope { session: &session, index: &index, filter: filter.as_ref(), keep: &keep };
+    let width = width(args);
+    let names = match width {
+        LineWidth::Bound(_) if !args.json => &Names::of_capture(&session, &index),
+        _ => Names::NONE,
+    };
+    let fit = Fit { width, names };
+    let scope =
+        Scope { session: &session, index: &index, filter: filter.as_ref(), keep: &keep, fit };
     if args.timeline {
         return print_timeline(args, scope, output);
     }
@@ -140,17 +154,22 @@ fn run_on_capture(
         let selected = scope.selected(Entity::Group);
         let mut groups = groups(&session, &index, &keep);
         groups.retain(|group| selected.contains(&group.id));
-        return print_groups(args, &groups, output);
+        return print_groups(args, &groups, fit, output);
     }
     if args.transactions {
-        return print_transactions(args, &selected_transactions(scope), output);
+        let timelines = match selected_transactions(scope) {
+            timelines if args.json => timelines,
+            timelines => timelines.with_inferred_names(&index),
+        };
+        return print_transactions(args, &timelines, output);
     }
     let mut has_output = !by.is_empty() && !index.is_empty();
     if has_output {
         print_tables(args, &by, scope, output)?;
     }
     for build in accounts {
-        has_output |= print_account(args, &build(&session, &index, &keep), has_output, output)?;
+        let table = build(&session, &index, &keep);
+        has_output |= print_account(args, &table, fit, has_output, output)?;
     }
     Ok(outcome(has_output))
 }
@@ -202,20 +221,13 @@ fn print_timeline(
             let palette = output.palette();
             let glyphs = screen::marks();
             output.stream(|out| {
-                timeline_text(
-                    out,
-                    timeline,
-                    palette,
-                    glyphs,
-                    extent(args),
-                    width(args),
-                    args.buckets,
-                )
+                timeline_text(out, timeline, palette, glyphs, extent(args), scope.fit, args.buckets)
             })?;
         }
     }
     let has_lanes = timeline.is_some();
-    let has_changes = print_account(args, &changes_table(&history, keep), has_lanes, output)?;
+    let changes = changes_table(&history, keep);
+    let has_changes = print_account(args, &changes, scope.fit, has_lanes, output)?;
     Ok(outcome(has_lanes || has_changes))
 }
 
@@ -223,6 +235,7 @@ fn print_timeline(
 fn print_account(
     args: &StatsArgs,
     table: &AccountTable,
+    fit: Fit<'_>,
     follows_output: bool,
     output: &mut Output,
 ) -> anyhow::Result<bool> {
@@ -242,7 +255,7 @@ fn print_account(
         true => RowLimit::All,
         false => extent(args),
     };
-    output.stream(|out| account_text(out, table, palette, screen::marks(), rows, width(args)))?;
+    output.stream(|out| account_text(out, table, palette, screen::marks(), rows, fit))?;
     Ok(true)
 }
 
@@ -291,6 +304,7 @@ fn print_transactions(
 fn print_groups(
     args: &StatsArgs,
     groups: &[Group],
+    fit: Fit<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if groups.is_empty() {
@@ -309,8 +323,9 @@ fn print_groups(
         row_limit: args.top.map_or(RowLimit::All, RowLimit::Top),
         truncation: screen::truncation(args.wide),
         folds_loops: !args.all,
+        fit,
     };
-    output.stream(|out| groups_text(out, groups, style, screen::line_width()))?;
+    output.stream(|out| groups_text(out, groups, style))?;
     Ok(Outcome::Success)
 }
 
@@ -320,21 +335,21 @@ fn print_tables(
     scope: Scope<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let Scope { session, index, keep, .. } = scope;
+    let Scope { session, index, keep, fit, .. } = scope;
     let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
     let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
     let by = sections.iter().filter_map(|section| match section {
         Section::By(by) => Some(*by),
         Section::Entity(_) => None,
     });
-    let report = report(session, index, keep, &by.collect::<Vec<By>>(), sort, buckets);
+    let inferred = if args.json { InferredTopics::ById } else { InferredTopics::ByName };
+    let report = report(session, index, keep, &by.collect::<Vec<By>>(), sort, buckets, inferred);
     let (stats, attributions) = (&report.stats, &report.attributions);
     let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
-    let width = width(args);
     if args.json {
         output.json(&total_json(stats))?;
     } else {
-        output.stream(|out| total_text(out, stats, width))?;
+        output.stream(|out| total_text(out, stats, fit.width))?;
     }
     for &section in sections {
         match section {
@@ -347,7 +362,7 @@ fn print_tables(
                 if !args.json {
                     output.line("")?;
                     output.stream(|out| {
-                        table_text(out, table, attributions, palette, marks, rows, width)
+                        table_text(out, table, attributions, palette, marks, rows, fit)
                     })?;
                 }
                 // The default tables need only the index, and stay fast without the history.
@@ -367,9 +382,8 @@ fn print_tables(
                     entity_table_json(&table).try_for_each(|line| output.json(&line))?;
                 } else {
                     output.line("")?;
-                    output.stream(|out| {
-                        entity_table_text(out, &table, palette, marks, rows, width)
-                    })?;
+                    output
+                        .stream(|out| entity_table_text(out, &table, palette, marks, rows, fit))?;
                 }
             }
         }

@@ -5,7 +5,10 @@ use anyhow::Context;
 use super::output::Output;
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::timestamp;
-use crate::analysis::query::{Filter, ObservedValues, Selection, Sort, shorthand::exchange_filter};
+use crate::analysis::query::{
+    Filter, ObservedValues, Selection, Sort,
+    shorthand::{exchange_filter, similar_names},
+};
 use crate::cli::args::{FilterArg, RowArgs};
 use crate::source::session::{Index, Session};
 
@@ -23,23 +26,28 @@ pub(in crate::cli) fn parse_filter(
     Ok(filter)
 }
 
-/// If `--filter` is a bare word, replaces `filter` with what the word names in the indexed capture.
+/// Prepares `filter` for the names in the indexed capture: replaces a bare word with what it names,
+/// and infers the names of topic ids if the filter needs them.
 ///
 /// # Errors
 /// The word is neither a name in the capture nor an expression.
-pub(in crate::cli) fn resolve_word(
+pub(in crate::cli) fn resolve_names(
     arg: &FilterArg,
     session: &Session,
     filter: &mut Option<Filter>,
 ) -> anyhow::Result<()> {
+    if filter.as_ref().is_some_and(Filter::uses_topics) {
+        infer_topic_names(session);
+    }
     let Some((text, provisional)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) else {
         return Ok(());
     };
-    infer_topic_names(session);
-    let word = &provisional.word;
-    let resolved = match exchange_filter(word, &ObservedValues::of_capture(session)) {
+    let (word, observed) = (&provisional.word, ObservedValues::of_capture(session));
+    let resolved = match exchange_filter(word, &observed) {
         Some(exact) => Filter::parse(&text.replacen(&provisional.filter, &exact, 1)),
-        None => Filter::parse(word),
+        None => {
+            Filter::parse(word).map_err(|error| similar_names(word, &observed).unwrap_or(error))
+        }
     };
     *filter = Some(resolved.context("--filter")?);
     Ok(())

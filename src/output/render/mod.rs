@@ -7,6 +7,7 @@ mod compat;
 mod document;
 mod list;
 mod message;
+mod names;
 mod reference;
 pub(crate) mod report;
 mod text;
@@ -30,13 +31,14 @@ pub(crate) use message::{
     EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, number_line,
     problem_label, reading_lines, receiver_lines,
 };
+pub(crate) use names::{NameScan, NameSets, Names};
 pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
     framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
-pub(crate) use report::stats::{AccountTable, clients, timeline};
+pub(crate) use report::stats::{AccountTable, Fit, clients, timeline};
 pub(crate) use report::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
     offsets_table, topic_clients_table, waits_table,
@@ -56,7 +58,9 @@ pub(crate) use report::{
 pub(crate) use report::{
     entries_summary, entries_text, entry_details, entry_json, partitions_text,
 };
-pub(crate) use text::{ColumnWidth, fit_columns, fitted_width, reflowed};
+pub(crate) use text::{
+    ColumnWidth, cut_between_facts, fit_columns, fitted_width, reflowed, split_to_width,
+};
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
     push_spaces, time_of_day, width_of, wrap, write_json,

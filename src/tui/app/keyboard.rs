@@ -34,7 +34,7 @@ impl App {
         if action == Some(Action::Exit) {
             return self.quit();
         }
-        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
         if let Some(result) = self.overlay.as_mut().and_then(|it| it.menu_key(ui, event, action)) {
             return self.on_overlay_event(result);
         }
@@ -51,7 +51,7 @@ impl App {
     /// Scrolls `pane` one step left (`by` < 0) or right.
     pub(super) fn scroll_horizontally(&mut self, pane: Pane, by: isize) {
         let areas = self.areas();
-        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
         match pane {
             Pane::Exchanges if self.detour.is_some() => {
                 let action = if by < 0 { Action::Left } else { Action::Right };
@@ -124,7 +124,7 @@ impl App {
     /// Offers `action` to the overlay, then to the screen, and then gives it its general meaning.
     pub(super) fn perform(&mut self, action: Action) -> Effect {
         if let Some(overlay) = self.overlay.as_mut().filter(|_| action != Action::Suspend) {
-            let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+            let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
             let event = overlay.perform(ui, action);
             return self.on_overlay_event(event);
         }

@@ -362,6 +362,6 @@ impl App {
     }
 
     fn draw_context(&self) -> DrawContext<'_> {
-        DrawContext::new(self.theme, &self.keymap, &self.layout)
+        DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names())
     }
 }

@@ -86,7 +86,8 @@ impl App {
         let areas = self.areas();
         if areas.is_on_other_side(at) {
             if let Some(by) = horizontal_scroll(event) {
-                let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+                let ui =
+                    DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
                 self.panes.scroll_horizontally(ui, &areas, true, by);
             } else if let Some(rows) = vertical_scroll(event) {
                 self.panes.move_other_cursor(at, rows, &areas);
@@ -197,7 +198,12 @@ impl App {
             }
             match pane {
                 Pane::Exchanges if self.detour.is_some() => {
-                    let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+                    let ui = DrawContext::new(
+                        self.theme,
+                        &self.keymap,
+                        &self.layout,
+                        self.traffic.names(),
+                    );
                     if self.tables.click(ui, at, area) && is_double {
                         self.open_linked_row();
                     }

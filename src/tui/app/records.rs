@@ -21,6 +21,7 @@ impl App {
         self.records
             .next_task(self.pager_area(), self.panes.secrecy())
             .or_else(|| self.traffic.request(self.is_indexing()).map(Task::traffic))
+            .or_else(|| self.traffic.request_names().map(Task::names))
             .or_else(|| self.next_table_task())
     }
 
@@ -36,6 +37,10 @@ impl App {
             if let Some(traffic) = self.traffic.traffic() {
                 self.list.set_widest(traffic.widest.clone());
             }
+            return self.finish_update(Effect::None);
+        }
+        if let TaskReply::Names(names) = output.reply {
+            self.traffic.set_names(names);
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {

@@ -9,7 +9,7 @@ use super::{
     hints,
 };
 use crate::analysis::model::escape_user_input;
-use crate::output::render::{cut_to_width, latency_text};
+use crate::output::render::latency_text;
 use crate::protocol::event::counted;
 use crate::tui::{
     Pane,
@@ -109,8 +109,8 @@ fn messages(app: &App) -> Vec<Part> {
         parts.push((text, app.theme.warning()));
     }
     if let Some(link) = app.origin() {
-        let headline = cut_to_width(&link.list.headline, usize::from(app.layout.size.0));
-        parts.push((headline, app.theme.mark()));
+        let headline = app.traffic.names().fit(&link.list.headline, app.layout.size.0.into());
+        parts.push((headline.into(), app.theme.mark()));
     }
     parts
 }

@@ -250,7 +250,7 @@ impl App {
                 Effect::None
             }
             Command::Filter(word) => {
-                let filter = self.completer.expand_name(&word).unwrap_or_else(|| word.clone());
+                let filter = self.completer.expand_name(&word)?;
                 let effect = self.apply_query(self.list.with_filter(filter.clone()))?;
                 self.list.scope.shorthand = Shorthand { word, filter };
                 self.note_filter_place();

@@ -148,7 +148,7 @@ impl App {
     /// A click selects a row, and another opens it.
     pub(super) fn click_table(&mut self, at: Position) -> Effect {
         let area = self.pager_area();
-        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
         match self.tables.click(ui, at, area) {
             true => self.open_selection(),
             false => Effect::None,

@@ -260,8 +260,7 @@ impl Summary<'_> {
         let rest = width.saturating_sub(kind.width());
         let mut item = Item::text(kind, ui.theme.severity(worst.severity));
         if rest >= MIN_WORST_WIDTH.min(worst.headline.width() + 1) {
-            let headline = format!(" {}", worst.headline);
-            let headline = cut_to_width(&headline, rest);
+            let headline = format!(" {}", ui.names.fit(&worst.headline, rest.saturating_sub(1)));
             item.spans.push((headline, Style::new()));
         }
         item.action = Some(Action::Tab(Tab::Findings));

@@ -1,7 +1,11 @@
-//! Keeps the traffic totals up to date, with at most one background scan at a time.
+//! Keeps the traffic totals and the short names up to date, with at most one background task for each.
 
-use std::time::{Duration, Instant};
+use std::{
+    thread,
+    time::{Duration, Instant},
+};
 
+use crate::output::render::{NameSets, Names};
 use crate::tui::source::traffic::{Traffic, TrafficScan};
 
 /// Minimum time between two scans of a growing index.
@@ -16,6 +20,10 @@ pub(crate) struct TrafficCounter {
     scan: Option<Box<TrafficScan>>,
     is_stale: bool,
     last_finished: Option<Instant>,
+    names: Names,
+    /// The names that have no short forms yet, with all others.
+    new_names: Option<NameSets>,
+    is_shortening: bool,
 }
 
 impl Default for TrafficCounter {
@@ -25,6 +33,9 @@ impl Default for TrafficCounter {
             scan: Some(Box::default()),
             is_stale: false,
             last_finished: None,
+            names: Names::default(),
+            new_names: None,
+            is_shortening: false,
         }
     }
 }
@@ -32,6 +43,10 @@ impl Default for TrafficCounter {
 impl TrafficCounter {
     pub(crate) fn traffic(&self) -> Option<&Traffic> {
         self.traffic.as_ref()
+    }
+
+    pub(crate) fn names(&self) -> &Names {
+        &self.names
     }
 
     /// Records that the index has changed.
@@ -48,9 +63,24 @@ impl TrafficCounter {
     }
 
     /// Takes back the advanced scan.
-    pub(crate) fn finish(&mut self, scan: Box<TrafficScan>) {
+    pub(crate) fn finish(&mut self, mut scan: Box<TrafficScan>) {
+        self.new_names = scan.new_names.take().or(self.new_names.take());
         self.traffic = scan.traffic.duration().map(|_| scan.traffic.clone());
         self.scan = Some(scan);
         self.last_finished = Some(Instant::now());
+    }
+
+    /// The names to shorten, if some are new and no task is doing that.
+    pub(crate) fn request_names(&mut self) -> Option<NameSets> {
+        let names = self.new_names.take_if(|_| !self.is_shortening)?;
+        self.is_shortening = true;
+        Some(names)
+    }
+
+    pub(crate) fn set_names(&mut self, names: Names) {
+        let old = std::mem::replace(&mut self.names, names);
+        self.is_shortening = false;
+        // Freeing the labels of many names would hold up the next key.
+        drop(thread::Builder::new().spawn(move || drop(old)));
     }
 }

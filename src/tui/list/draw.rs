@@ -19,7 +19,6 @@ use crate::tui::{
     Pane, Row,
     widgets::{
         DrawContext, draw_title, draw_wrapped,
-        name::cut_name,
         scrollbar::{self, Mark},
         table::Tone,
         text_at, title_text, truncate_start,
@@ -121,12 +120,7 @@ impl ListWidget<'_> {
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
-            let text = text.unwrap_or(PENDING_CELL);
-            let text = match column.is(ExchangeField::ClientId) || column.is(ExchangeField::Topics)
-            {
-                true => cut_name(text, visible.width),
-                false => text.into(),
-            };
+            let text = ui.names.fit(text.unwrap_or(PENDING_CELL), visible.width);
             let text = aligned(&text, visible.width, column.is_right_aligned());
             let end = text_at(buffer, line, to_u16(visible.x), 0, &text, style);
             // Marks are characters in the gap, so that they survive the selection's colour.

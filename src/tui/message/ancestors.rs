@@ -21,7 +21,7 @@ pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
             || matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. });
         let is_implied = is_list || is_wrapper && !labels.is_empty();
         is_list = node.index.is_some();
-        let subject = node.index.and_then(|_| summariser.subject(step));
+        let subject = node.index.and_then(|_| summariser.subject(step, NodeId::ROOT));
         labels.push(match (node.role, node.index, subject) {
             (_, None, _) if is_implied => continue,
             (_, None, _) => tree.name(step).to_owned(),

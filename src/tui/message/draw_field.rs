@@ -12,7 +12,7 @@ use super::{
 };
 use crate::analysis::model::{Truncation, escape, full_meaning, hex, is_quoted, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::{EQUALS, cut_to_width};
+use crate::output::render::{EQUALS, Names, cut_to_width};
 use crate::protocol::event::{Prefix, Role, Value};
 use crate::protocol::wire::Span;
 use crate::tui::{
@@ -91,7 +91,8 @@ fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
     content(message, id, n_cells).unwrap_or_else(|| {
         let text = node_text(&message.tree, id, message.wording(), Truncation::Short);
         let printed = text.and_then(|text| text.value);
-        let value = ValueCell::new(message, id, printed.as_deref()).text.fitted(usize::MAX);
+        let value =
+            ValueCell::new(message, id, printed.as_deref()).text.fitted(usize::MAX, Names::NONE);
         value.strip_prefix(EQUALS).unwrap_or(&value).to_owned()
     })
 }

@@ -111,7 +111,7 @@ fn draw_ancestors(
     let x = u16::try_from(title_width + 1).unwrap_or(u16::MAX);
     let room = usize::from(area.width.saturating_sub(x)).saturating_sub(SEPARATOR.width());
     if !line.is_empty() && room > 1 {
-        let text = format!("{SEPARATOR}{}", truncate_start(&line, room));
+        let text = format!("{SEPARATOR}{}", truncate_start(&ui.names.shorten(&line, room), room));
         let style = ui.theme.title(focused).remove_modifier(Modifier::BOLD);
         text_at(buffer, area, x, 0, &text, style);
     }
@@ -127,7 +127,7 @@ pub(crate) fn overflow(
     let window = TreeWindow::new(options, message, area);
     let area = content_area(window);
     let lines = TreeLines::new(options, window, window.lines(), area.width.into(), true);
-    excess(&lines.segments(ui.theme), area)
+    excess(&lines.segments(ui), area)
 }
 
 /// The text that a pane that occupies `area` has for the selected node.
@@ -141,7 +141,7 @@ pub(super) fn selected_text(
     let width = usize::from(content_area(window).width);
     let is_visible = message.hscroll == 0 && window.selected_line().is_some();
     let selected = is_visible.then(|| message.selected()).into_iter();
-    let lines = TreeLines::new(options, window, selected, width, false).segments(ui.theme);
+    let lines = TreeLines::new(options, window, selected, width, false).segments(ui);
     let whole = lines.into_iter().flatten().filter(|cell| cell.x + cell.text.width() <= width);
     whole.map(|cell| cell.text).collect()
 }
@@ -181,7 +181,7 @@ fn draw_rows(
     let (message, area) = (window.message, content_area(window));
     let lines =
         TreeLines::new(options, window, window.lines(), area.width.into(), message.hscroll > 0);
-    let lines = lines.segments(ui.theme);
+    let lines = lines.segments(ui);
     // Vertical scrolling may have brought shorter rows into view.
     let skip = message.hscroll.min(excess(&lines, area));
     for (y, segments) in (0..area.height).zip(&lines) {

@@ -8,11 +8,14 @@
 use std::collections::HashMap;
 
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::Shape;
+use crate::protocol::event::{Role, Shape};
 use crate::protocol::wire::BufferId;
 
-/// Trees with at most this many nodes start fully unfolded.
+/// Trees with at most this many nodes start unfolded.
 const MAX_UNFOLDED_NODES: usize = 400;
+
+/// In such a tree, each of more partitions than this starts as one row, unless the tree has an error.
+const MAX_UNFOLDED_PARTITIONS: u32 = 4;
 
 /// In larger trees, arrays with more elements than this start folded.
 const MAX_UNFOLDED_ELEMENTS: u32 = 16;
@@ -72,10 +75,21 @@ impl Folding {
             || (mode == FoldMode::BySize && tree.len() <= MAX_UNFOLDED_NODES)
         {
             self.unfolded.fill(u64::MAX);
-            self.rows = Vec::from_iter(tree.nodes().filter(|&id| self.is_listed(tree, id)));
-            return;
+            if mode == FoldMode::BySize && !tree.has_errors() && tree.faults().is_empty() {
+                let partitions = tree.nodes().filter(|&id| is_one_of_many_partitions(tree, id));
+                partitions.for_each(|id| self.set_unfolded(id, false));
+            }
+        } else {
+            self.unfold_top_levels(tree, mode);
         }
-        // Only the top levels can start unfolded, and folded subtrees are skipped.
+        self.rows = self.visible(tree, NodeId::ROOT);
+        if !tree.is_empty() {
+            self.rows.insert(0, NodeId::ROOT);
+        }
+    }
+
+    /// Folded subtrees are skipped, so this takes no longer for a large tree.
+    fn unfold_top_levels(&mut self, tree: &Tree, mode: FoldMode) {
         let levels = match mode {
             FoldMode::Folded => ALWAYS_UNFOLDED_LEVELS,
             _ => UNFOLDED_LEVELS,
@@ -89,10 +103,6 @@ impl Folding {
                 true => tree.children(id).next().or_else(|| tree.after(id)),
                 false => tree.after(id),
             };
-        }
-        self.rows = self.visible(tree, NodeId::ROOT);
-        if !tree.is_empty() {
-            self.rows.insert(0, NodeId::ROOT);
         }
     }
 
@@ -196,6 +206,14 @@ impl Folding {
         }
         rows
     }
+}
+
+/// Whether node `id` is a struct with a partition index, in a long array.
+fn is_one_of_many_partitions(tree: &Tree, id: NodeId) -> bool {
+    let parent = tree.parent(id).and_then(|parent| tree.node(parent));
+    let is_index = |field| tree.node(field).is_some_and(|node| node.role == Role::Partition);
+    matches!(parent.map(|node| node.shape), Some(Shape::Array { len: Some(len), .. }) if len > MAX_UNFOLDED_PARTITIONS)
+        && tree.children(id).any(is_index)
 }
 
 fn is_short(tree: &Tree, id: NodeId) -> bool {

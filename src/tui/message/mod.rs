@@ -30,6 +30,7 @@ mod pending_jump;
 mod scroll_marks;
 mod side_choice;
 mod summary;
+mod summary_line;
 #[cfg(test)]
 pub(super) mod tests;
 mod tree_lines;

@@ -3,11 +3,13 @@
 //! The roles and shapes of the nodes decide what is shown; no API is special. A summary reads a
 //! bounded number of nodes and bytes, however large the subtree is.
 
-use super::leaf_index::LeafIndex;
-use crate::analysis::model::{escape, hex};
+use std::collections::BTreeSet;
+
+use super::{leaf_index::LeafIndex, summary_line::Summary};
+use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
-use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value};
+use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value, ranges};
 use crate::protocol::explain::{self, ErrorCode};
 use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::Span;
@@ -24,27 +26,20 @@ const MAX_VALUE_WIDTH: usize = 48;
 /// Number of bytes shown of a value that is not text.
 const MAX_HEX_BYTES: usize = 8;
 
-/// The fields that say most about a partition, with the labels that Kafka's tools give them.
-const LEADERSHIP: [(&str, &str); 3] = [("LeaderId", "leader"), ("IsrNodes", "isr"), ("Isr", "isr")];
+/// The most partitions that are read to write them as ranges.
+const MAX_RANGED_PARTITIONS: usize = 1_024;
 
-/// A line that can be shortened by omitting details from its end.
-#[derive(Debug, Default)]
-pub(super) struct Summary {
-    /// What identifies the node, and any error in it.
-    pub essence: String,
-    /// Text to append, each part with its leading separator.
-    pub details: Vec<String>,
-    pub has_error: bool,
-}
-
-impl Summary {
-    fn push(&mut self, part: &str) {
-        if !self.essence.is_empty() && !part.is_empty() {
-            self.essence.push(' ');
-        }
-        self.essence.push_str(part);
-    }
-}
+/// The fields that say most about a partition, and what precedes their values.
+const PARTITION_FACTS: [(&str, &str); 8] = [
+    ("LeaderId", " leader="),
+    ("IsrNodes", " isr="),
+    ("Isr", " isr="),
+    ("FetchOffset", " from "),
+    ("CommittedOffset", " at "),
+    ("BaseOffset", " at "),
+    ("Offset", " at "),
+    ("HighWatermark", " hw="),
+];
 
 /// What the header of a batch says, as far as it was decoded.
 pub(super) struct BatchFacts {
@@ -71,15 +66,18 @@ impl<'a> Summariser<'a> {
         match node.shape {
             Shape::Struct { .. } | Shape::Body { .. } | Shape::Header { .. } => {
                 let has_topic = self.topic(id).is_some();
-                match self.error(id) {
+                summary.partition = self.partition(id).filter(|_| !has_topic);
+                let has_subject = summary.partition.is_some();
+                match self.error(id, has_subject) {
                     Some(error) => (summary.essence, summary.has_error) = (error, true),
-                    None => summary.push(&self.subject(id).unwrap_or_default()),
+                    None if has_subject => {}
+                    None => summary.push(&self.subject(id, id).unwrap_or_default()),
                 }
                 self.add_fields(id, has_topic, &mut summary);
             }
             _ => {
                 summary.push(size);
-                match self.error(id) {
+                match self.error(id, false) {
                     Some(error) if size.is_empty() => summary.essence = error,
                     Some(error) => summary.essence = format!("{size}: {error}"),
                     None => {
@@ -93,28 +91,32 @@ impl<'a> Summariser<'a> {
         summary
     }
 
-    /// The first error code within node `id`, after the subject that it concerns.
-    fn error(self, id: NodeId) -> Option<String> {
+    /// The first error code within node `id`, after the subject that it concerns unless the line
+    /// `has_subject` already.
+    fn error(self, id: NodeId, has_subject: bool) -> Option<String> {
         let (&first, others) = self.leaves.errors_in(self.tree, id).split_first()?;
         let Some(Value::Int16(code)) = self.tree.value(first) else {
             return None;
         };
         let mut enclosing = self.tree.ancestors(first).take_while(|&outer| outer >= id);
-        let mut text = match enclosing.find_map(|outer| self.subject(outer)) {
-            Some(subject) => format!("{subject} {}", ErrorCode(code)),
-            None => ErrorCode(code).to_string(),
-        };
+        let mut text =
+            match enclosing.find_map(|outer| self.subject(outer, id)).filter(|_| !has_subject) {
+                Some(subject) => format!("{subject} {}", ErrorCode(code)),
+                None => ErrorCode(code).to_string(),
+            };
         if !others.is_empty() {
             text.push_str(&format!(" (+{} more)", others.len()));
         }
         Some(text)
     }
 
-    /// The partition, topic, broker or API that a struct is about.
-    pub(super) fn subject(self, id: NodeId) -> Option<String> {
+    /// The partition, topic, broker or API that a struct is about. A partition has its topic if node
+    /// `outermost` contains that.
+    pub(super) fn subject(self, id: NodeId, outermost: NodeId) -> Option<String> {
         let text = |role| self.bare_text(self.with_role(id, role)?);
-        if let Some(partition) = text(Role::Partition) {
-            let mut enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
+        if let Some(partition) = self.partition(id) {
+            let enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
+            let mut enclosing = enclosing.take_while(|&outer| outer >= outermost);
             return Some(match enclosing.find_map(|outer| self.topic(outer)) {
                 Some(topic) => format!("{topic}-{partition}"),
                 None => format!("partition {partition}"),
@@ -126,6 +128,10 @@ impl<'a> Summariser<'a> {
             Some(format!("broker {broker} at {host}:{port}"))
         };
         self.topic(id).or_else(broker).or_else(|| text(Role::ApiKey))
+    }
+
+    fn partition(self, id: NodeId) -> Option<String> {
+        self.bare_text(self.with_role(id, Role::Partition)?)
     }
 
     /// The topic that a struct names, or else gives the id of.
@@ -144,9 +150,14 @@ impl<'a> Summariser<'a> {
         let is_record = matches!(role, Some(Role::Record | Role::Message));
         let has_address = self.with_role(id, Role::Host).is_some();
         // Without a topic, the first string usually names the struct: a member, config or header.
-        let mut wants_name = !has_topic;
-        let mut n_leading = 0;
+        let mut wants_name = !has_topic && summary.partition.is_none();
+        let is_partition = self.partition(id).is_some();
         for (child, node) in self.fields(id) {
+            if let Some(fact) = self.partition_fact(child, node, is_partition) {
+                summary.details.insert(summary.n_facts, fact);
+                summary.n_facts += 1;
+                continue;
+            }
             let value = self.tree.value(child);
             let is_essential = match node.role {
                 Role::Offset { absolute } => {
@@ -158,11 +169,6 @@ impl<'a> Summariser<'a> {
                 Role::TopicName | Role::TopicId | Role::Partition | Role::ApiKey => continue,
                 Role::BrokerId | Role::Host | Role::Port if has_address => continue,
                 Role::ErrorCode => continue,
-                _ if LEADERSHIP.iter().any(|(name, _)| *name == node.name) => {
-                    summary.details.insert(n_leading, self.leadership(child, node));
-                    n_leading += 1;
-                    continue;
-                }
                 _ if self.is_unset(child, node) => continue,
                 Role::GroupId | Role::TransactionalId => {
                     wants_name = false;
@@ -176,17 +182,23 @@ impl<'a> Summariser<'a> {
                 (None, _) => {}
             }
         }
-        if summary.essence.is_empty() && !summary.details.is_empty() {
+        if summary.partition.is_none() && summary.essence.is_empty() && !summary.details.is_empty()
+        {
             let first = summary.details.remove(0);
             summary.push(first.trim_start());
         }
     }
 
-    /// One of the [`LEADERSHIP`] fields in its short form, as in ` isr=1,2,3`.
-    fn leadership(self, id: NodeId, node: &Node) -> String {
-        let label = LEADERSHIP.iter().find(|(name, _)| *name == node.name);
+    /// One of the [`PARTITION_FACTS`] in its short form, as in ` isr=1,2,3`. An offset counts only in
+    /// a struct that `is_partition`, and if it is not negative.
+    fn partition_fact(self, id: NodeId, node: &Node, is_partition: bool) -> Option<String> {
+        let (_, label) = PARTITION_FACTS.iter().find(|(name, _)| *name == node.name)?;
+        if matches!(self.tree.value(id), Some(Value::Int64(offset)) if offset < 0 || !is_partition)
+        {
+            return None;
+        }
         let value = self.value_text(id).unwrap_or_else(|| self.elements(id).join(","));
-        format!(" {}={value}", label.map_or(node.name, |&(_, label)| label))
+        Some(format!("{label}{value}"))
     }
 
     /// The offsets, record count and attributes of a batch.
@@ -238,6 +250,9 @@ impl<'a> Summariser<'a> {
 
     /// A short label for each of the first elements of an array.
     fn elements(self, id: NodeId) -> Vec<String> {
+        if let Some(indexes) = self.partition_indexes(id).filter(|all| !all.is_empty()) {
+            return vec![ranges(indexes)];
+        }
         listed(self.fields(id).filter_map(|(element, node)| {
             if self.tree.value(element).is_some() {
                 return self.value_text(element);
@@ -245,7 +260,7 @@ impl<'a> Summariser<'a> {
             if node.role == Role::Batch {
                 return Some(self.batch(element));
             }
-            self.subject(element).or_else(|| {
+            self.subject(element, id).or_else(|| {
                 let mut fields = self.fields(element);
                 let (name, _) = fields.find(|&(field, node)| {
                     node.role == Role::Payload
@@ -254,6 +269,25 @@ impl<'a> Summariser<'a> {
                 self.value_text(name)
             })
         }))
+    }
+
+    /// The indexes of an array whose elements are all different partitions of the enclosing topic.
+    fn partition_indexes(self, id: NodeId) -> Option<BTreeSet<i32>> {
+        let mut indexes = BTreeSet::new();
+        for element in self.tree.children(id).filter(|&child| !self.tree.is_missing(child)) {
+            let index = match self.tree.node(element).filter(|node| is_content(node)) {
+                None => continue,
+                Some(node) if node.role == Role::Partition => element,
+                Some(_) if self.topic(element).is_some() => return None,
+                Some(_) => self.with_role(element, Role::Partition)?,
+            };
+            match self.tree.value(index).filter(|_| !self.tree.is_hidden(index)) {
+                Some(Value::Int32(index @ 0..))
+                    if indexes.insert(index) && indexes.len() <= MAX_RANGED_PARTITIONS => {}
+                _ => return None,
+            }
+        }
+        Some(indexes)
     }
 
     /// The first leaves at any depth below node `id`, as `name=value`.
@@ -274,7 +308,7 @@ impl<'a> Summariser<'a> {
             _ if !may_nest => return None,
             Shape::Array { len, .. } => match self.elements(id) {
                 labels if labels.is_empty() => format!("({})", len?),
-                labels => format!("[{}]", cut_to_width(&labels.join(", "), MAX_VALUE_WIDTH)),
+                labels => format!("[{}]", labels.join(", ")),
             },
             Shape::Content { ty, len } if node.role == Role::Compressed => {
                 format!("({ty}, {len} bytes)")
@@ -308,7 +342,7 @@ impl<'a> Summariser<'a> {
         match self.tree.value(id)? {
             Value::Null(_) => None,
             Value::Uuid(uuid) if uuid.is_nil() => None,
-            Value::String(text, _) if !self.tree.is_hidden(id) => Some(short_text(text)),
+            Value::String(text, _) if !self.tree.is_hidden(id) => Some(string_text(text)),
             _ => self.value_text(id),
         }
     }
@@ -327,10 +361,10 @@ impl<'a> Summariser<'a> {
         }
         Some(match value {
             Value::Null(_) => "null".to_owned(),
-            Value::String(text, _) => format!("\"{}\"", short_text(text)),
+            Value::String(text, _) => format!("\"{}\"", string_text(text)),
             Value::Bytes(bytes, _) => bytes_text(bytes),
             Value::Uuid(uuid) => match self.tree.cluster().topic(uuid) {
-                Some(name) if node.role == Role::TopicId => short_text(name.as_bytes()),
+                Some(name) if node.role == Role::TopicId => string_text(name.as_bytes()),
                 _ => explain::base64(uuid),
             },
             Value::Bool(value) => value.to_string(),
@@ -428,6 +462,12 @@ fn text_start(bytes: &[u8]) -> Option<&[u8]> {
     // The limit may split a character.
     let is_whole = text.len() == start.len() || text.len() + 4 > 4 * MAX_VALUE_WIDTH;
     (is_whole && !text.chars().any(char::is_control)).then_some(text.as_bytes())
+}
+
+/// A name is whole here, and is shortened only when the line is fitted. A sentence is cut.
+fn string_text(text: &[u8]) -> String {
+    let is_name = text.len() <= MAX_WHOLE_STRING_BYTES && !text.contains(&b' ');
+    if is_name { escape(text) } else { short_text(text) }
 }
 
 fn short_text(text: &[u8]) -> String {

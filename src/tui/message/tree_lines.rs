@@ -12,9 +12,12 @@ use super::{
 };
 use crate::analysis::model::{Truncation, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::{NeededWidths, RowText, TreeColumn, TreeFormat};
+use crate::output::render::{Names, NeededWidths, RowText, TreeColumn, TreeFormat};
 use crate::protocol::event::Role;
-use crate::tui::{Theme, widgets::scrolled_line::Segment};
+use crate::tui::{
+    Theme,
+    widgets::{DrawContext, scrolled_line::Segment},
+};
 
 /// A larger tree is not measured, and has the columns of a captured message.
 const MAX_MEASURED_NODES: usize = 2_000;
@@ -77,8 +80,8 @@ impl<'m> TreeLines<'m> {
     }
 
     /// The text of each line of the window.
-    pub(super) fn segments(&self, theme: Theme) -> Vec<Vec<Segment>> {
-        let message = self.window.message;
+    pub(super) fn segments(&self, ui: DrawContext<'_>) -> Vec<Vec<Segment>> {
+        let (theme, message) = (ui.theme, self.window.message);
         let mut lines = Vec::new();
         for row in &self.rows {
             let styles = RowStyles::new(theme, message, row);
@@ -89,7 +92,7 @@ impl<'m> TreeLines<'m> {
                 (false, false) => '+',
             };
             let joint = format!("{mark}-{} ", if is_folded { '▸' } else { '-' });
-            lines.push(self.line(row, &joint, &styles));
+            lines.push(self.line(row, &joint, &styles, ui.names));
             if self.window.is_described_below(row.id) {
                 lines.push(self.description_line(theme, row, &styles));
             }
@@ -97,7 +100,7 @@ impl<'m> TreeLines<'m> {
         lines
     }
 
-    fn line(&self, row: &Row, joint: &str, styles: &RowStyles) -> Vec<Segment> {
+    fn line(&self, row: &Row, joint: &str, styles: &RowStyles, names: &Names) -> Vec<Segment> {
         let (is_described_below, row) = (self.window.is_described_below(row.id), &row.text);
         let branch = match row.levels.get(self.n_hidden_levels..) {
             Some(shown) if !shown.is_empty() || row.levels.is_empty() => {
@@ -106,7 +109,7 @@ impl<'m> TreeLines<'m> {
             // The joint is in the indentation that is left out.
             _ => String::from_iter(['…'].into_iter().chain(joint.chars().skip(1))),
         };
-        let mut cells = self.format.row(&branch, row);
+        let mut cells = self.format.row(&branch, row, names);
         cells.retain(|cell| cell.column != Some(TreeColumn::Meaning) || !is_described_below);
         let segments = cells.into_iter().map(|cell| {
             let style = match cell.column {

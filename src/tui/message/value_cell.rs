@@ -58,17 +58,8 @@ impl ValueCell {
             _ => printed.unwrap_or_default(),
         };
         let summary = Summariser { tree, leaves }.summary(id, size);
-        let mut text = match size {
-            "" => summary.essence,
-            _ => format!("{EQUALS}{}", summary.essence),
-        };
-        let mut forms = vec![text.clone()];
-        for (detail, n_details) in summary.details.iter().zip(1..) {
-            text.push_str(detail);
-            let is_cut = n_details < summary.details.len();
-            forms.push(format!("{text}{}", if is_cut { " …" } else { "" }));
-        }
-        (!text.is_empty())
+        let forms = summary.forms(if size.is_empty() { "" } else { EQUALS });
+        (!forms.is_empty())
             .then(|| ValueCell { text: ValueText::of_summary(forms), has_error: summary.has_error })
     }
 }

@@ -370,6 +370,7 @@ mod tests {
             keymap: &Keymap::default(),
             focus: Pane::Exchanges,
             screen: ratatui::layout::Rect::new(0, 0, columns, 24),
+            names: crate::output::render::Names::NONE,
         };
         let help = Help { shows_all: true, ..Help::new("list", Pane::Exchanges, Vec::new()) };
         let lines = help.lines(ui);

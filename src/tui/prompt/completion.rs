@@ -8,7 +8,9 @@ use super::{
 };
 use crate::analysis::model::{RecordField, escape_user_input};
 use crate::analysis::query::shorthand;
-use crate::analysis::query::{ObservedValues, column_names, complete_path, filter_names};
+use crate::analysis::query::{
+    Filter, ObservedValues, QueryError, column_names, complete_path, filter_names,
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Shape;
 use crate::protocol::explain::ErrorCode;
@@ -82,9 +84,17 @@ impl Completer {
         }
     }
 
-    /// The filter that a bare name, such as `Produce`, stands for.
-    pub(crate) fn expand_name(&self, word: &str) -> Option<String> {
-        shorthand::exchange_filter(word, &self.occurring)
+    /// The filter that a bare name, such as `Produce`, stands for; otherwise `word` itself.
+    ///
+    /// # Errors
+    /// The word is no filter, and only part of some names.
+    pub(crate) fn expand_name(&self, word: &str) -> Result<String, QueryError> {
+        if let Some(filter) = shorthand::exchange_filter(word, &self.occurring) {
+            return Ok(filter);
+        }
+        let similar =
+            Filter::parse(word).err().and_then(|_| shorthand::similar_names(word, &self.occurring));
+        similar.map_or_else(|| Ok(word.to_owned()), Err)
     }
 
     /// The record filter that a bare word, such as a key, stands for.

@@ -21,6 +21,9 @@ const GAP: usize = 2;
 /// Each cell of the screen beyond this width widens a column, until the text has enough.
 const GROWTH_FROM: usize = 100;
 
+/// The least width for names of more than twice this length, which need two words to differ.
+const LONG_NAME_WIDTH: usize = 14;
+
 /// The columns at their narrowest, in the order of [`cells`] and of `RecordColumn`.
 pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
     [
@@ -29,12 +32,12 @@ pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
         column("direction", "dir", Text { min: 8 }, 2),
         column("client", "client", Text { min: 9 }, 9),
         column("topic", "topic", Text { min: 8 }, 5),
-        column("partition", "p", Number, 8),
-        column("offset", "offset", Number, 6),
+        column("partition", "p", Number, 6),
+        column("offset", "offset", Number, 7),
         column("key", "key", Text { min: 10 }, 0),
         column("value", "value", Text { min: 16 }, 1),
         column("headers", "headers", Text { min: 24 }, 10),
-        column("outcome", "outcome", Text { min: 7 }, 7),
+        column("outcome", "outcome", Text { min: 7 }, 8),
     ]
 }
 
@@ -76,10 +79,20 @@ impl Presentation {
         self.hides_microseconds =
             widths.sum::<usize>() + usize::from(scrollbar::WIDTH) > width + GAP;
 
+        let mut spare = width.saturating_sub(GROWTH_FROM);
+        for column in [Client, Topic] {
+            let is_long =
+                cells.get(column as usize).is_some_and(|it| it.text.width() > 2 * LONG_NAME_WIDTH);
+            let column = columns.get_mut(column as usize).filter(|_| is_long);
+            if let Some(Text { min }) = column.map(|it| &mut it.sizing) {
+                spare = spare.saturating_sub(LONG_NAME_WIDTH - *min);
+                *min = LONG_NAME_WIDTH;
+            }
+        }
+
         // An interpreted key or value, such as a window's time or an exception, is of no use when
         // cut short. The minimums never grow faster than the screen, so widening hides no column.
         let [key, value] = overview.widest.interpreted_widths;
-        let mut spare = width.saturating_sub(GROWTH_FROM);
         for (column, wanted) in [
             (Key, key),
             (Value, value.clamp(28, 36)),
@@ -89,8 +102,9 @@ impl Presentation {
             (Key, 16),
             (Value, value.clamp(36, 56)),
             // Spare width goes to the names first, because few rows have a long value to fill it.
-            (Client, 48),
+            (Client, 24),
             (Topic, 32),
+            (Client, 48),
             (Value, value),
         ] {
             let content = cells.get(column as usize).map_or(0, |cell| cell.text.width());

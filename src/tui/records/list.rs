@@ -84,7 +84,8 @@ impl RecordList {
         unit: Unit,
     ) -> RecordList {
         let mut table = Table::new(&columns(unit));
-        table.names = vec![RecordColumn::Client as usize, RecordColumn::Topic as usize];
+        let data = [RecordColumn::Key, RecordColumn::Value, RecordColumn::Headers];
+        table.verbatim = data.map(|column| column as usize).into();
         table.sorted = sort.map(header_mark);
         RecordList {
             selection,

@@ -404,7 +404,7 @@ impl RecordsView {
                     self.fields = FieldsLoad::Loaded(fields);
                 }
             }
-            TaskReply::Table(_) | TaskReply::Traffic(_) => {}
+            TaskReply::Table(_) | TaskReply::Traffic(_) | TaskReply::Names(_) => {}
         }
         None
     }

@@ -129,8 +129,9 @@ impl<'s> SessionSource<'s> {
             Target::Connection => origin.connection == exchange.connection,
             Target::Client => origin.client_id == exchange.client_id,
             Target::Topic => {
-                let topics: Vec<&str> = index.topics(origin).collect();
-                index.topics(exchange).any(|topic| topics.contains(&topic))
+                let name = |topic| index.inferred_name(topic).unwrap_or(topic);
+                let topics: Vec<&str> = index.topics(origin).map(name).collect();
+                index.topics(exchange).any(|topic| topics.contains(&name(topic)))
             }
             Target::CorrelationId => origin.correlation_id == exchange.correlation_id,
             Target::TimeOfDay(wanted) => exchange.time().rem_euclid(DAY) >= wanted,

@@ -1,5 +1,5 @@
-//! Counts the exchanges and errors of a capture over time, and measures the list's columns,
-//! resuming as the index grows.
+//! Counts the exchanges and errors of a capture over time, measures the list's columns and collects
+//! its names, resuming as the index grows.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -14,6 +14,7 @@ use super::{
     session::list_row,
 };
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields, is_follower_fetch, is_routine};
+use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
 
@@ -120,6 +121,9 @@ impl Traffic {
 #[derive(Debug, Default)]
 pub(crate) struct TrafficScan {
     pub traffic: Traffic,
+    /// All names, if the last call found new ones.
+    pub new_names: Option<NameSets>,
+    names: NameScan,
     /// Number of exchanges counted.
     examined: usize,
     /// The numbers of the counted exchanges whose outcome is not known yet.
@@ -127,7 +131,7 @@ pub(crate) struct TrafficScan {
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
     was_numbering_final: bool,
-    sampler: Sampler<5>,
+    sampler: Sampler<6>,
     /// Number of exchanges seen with an error or without one of their messages.
     n_unusual: usize,
 }
@@ -147,6 +151,7 @@ impl TrafficScan {
             self.followers.clear();
         }
         drop(index);
+        let n_names = self.names.sets.len();
         let pending = std::mem::take(&mut self.pending);
         let mut numbers = pending.into_iter().chain(self.examined + 1..=len).peekable();
         while numbers.peek().is_some() && !stop() {
@@ -158,6 +163,8 @@ impl TrafficScan {
             }
         }
         self.examined = self.examined.max(len);
+        self.names.add_hosts(session);
+        self.new_names = (self.names.sets.len() > n_names).then(|| self.names.sets.clone());
     }
 
     fn count(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
@@ -171,6 +178,7 @@ impl TrafficScan {
             first_error: (has_error || is_malformed).then_some(exchange.n),
         };
         self.traffic.add(exchange.time(), interval);
+        self.names.add(session, index, exchange);
         self.measure(session, index, exchange, has_error || is_malformed);
         if !exchange.is_complete() {
             return self.pending.push(n);
@@ -194,6 +202,7 @@ impl TrafficScan {
             messages.into_iter().flatten().map(|message| digits(message.size.into())).sum(),
             exchange.latency().map_or(0, |nanos| digits(nanos.unsigned_abs())),
             self.n_unusual.min(MEASURED_ROWS),
+            self.names.sets.len().min(MEASURED_ROWS),
         ];
         if !self.sampler.picks(MEASURED_ROWS, sizes) {
             return;

@@ -3,10 +3,10 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 use unicode_width::UnicodeWidthStr;
 
-use crate::output::render::wrap;
+use crate::output::render::{split_to_width, wording::TextTable, wrap};
 use crate::tui::{
     keys::Action,
-    source::tables::model::{Detail, Tone},
+    source::tables::model::{Detail, TableCell, Tone},
     widgets::{DrawContext, text_at},
 };
 
@@ -20,8 +20,14 @@ const MAX_LINE_WIDTH: usize = 160;
 pub(super) struct Line<'a> {
     label: &'a str,
     indent: usize,
-    text: String,
+    content: Content<'a>,
     tone: Tone,
+}
+
+enum Content<'a> {
+    Text(String),
+    /// Fitted only if it is drawn.
+    Row(&'a TextTable, &'a [TableCell]),
 }
 
 /// Wraps a table's note and a row's details to `width` cells, with the labels in a margin.
@@ -34,21 +40,22 @@ pub(super) fn lines<'a>(
     let labels = details.iter().map(|detail| detail.label.width());
     let margin = (labels.max().unwrap_or(0) + LABEL_GAP).min(width / 2);
     let details = details.iter();
-    let details = details.map(|it| (it.label.as_str(), it.text.as_str(), it.tone));
-    let note = note.map(|note| ("", note, Tone::Warning));
+    let details = details.map(|it| (it.label.as_str(), it.text.as_str(), it.tone, it.row.as_ref()));
+    let note = note.map(|note| ("", note, Tone::Warning, None));
     let paragraphs = note.into_iter().chain(details);
-    paragraphs.flat_map(move |(label, text, tone)| {
+    paragraphs.flat_map(move |(label, text, tone, row)| {
         let indent = if label.is_empty() { 0 } else { margin };
         let available = width.saturating_sub(indent).max(1);
-        // Wrapping would collapse the spaces of aligned text.
-        let texts = match text.width() <= available {
-            true => vec![text.to_owned()],
-            false => wrap_long_words(text, available),
+        let contents = match row {
+            Some((table, cells)) => vec![Content::Row(table, cells)],
+            // Wrapping would collapse the spaces of aligned text.
+            None if text.width() <= available => vec![Content::Text(text.to_owned())],
+            None => wrap_long_words(text, available).into_iter().map(Content::Text).collect(),
         };
-        texts.into_iter().enumerate().map(move |(n, text)| Line {
+        contents.into_iter().enumerate().map(move |(n, content)| Line {
             label: if n == 0 { label } else { "" },
             indent,
-            text,
+            content,
             tone,
         })
     })
@@ -56,13 +63,8 @@ pub(super) fn lines<'a>(
 
 /// Like [`wrap`], but also breaks words that are longer than a line.
 fn wrap_long_words(text: &str, width: usize) -> Vec<String> {
-    let lines = wrap(text, width).into_iter();
-    let lines = lines.flat_map(|line| {
-        let chars: Vec<char> = line.chars().collect();
-        let parts = chars.chunks(width).map(String::from_iter);
-        parts.collect::<Vec<_>>()
-    });
-    lines.collect()
+    let lines = wrap(text, width);
+    lines.iter().flat_map(|line| split_to_width(line, width)).map(str::to_owned).collect()
 }
 
 /// Draws a rule in the first row of `area` and `lines` below it. The rule says if some do not fit.
@@ -75,10 +77,19 @@ pub(super) fn draw<'a>(
 ) {
     let rule = "─".repeat(usize::from(area.width));
     text_at(buffer, area, 0, 0, &rule, ui.theme.faint());
+    // A row has at most one table in its details.
+    let mut layout = None;
     for (y, line) in (1..area.height).zip(lines.by_ref()) {
         text_at(buffer, area, 0, y, line.label, ui.theme.dim());
         let x = u16::try_from(line.indent).unwrap_or(u16::MAX);
-        text_at(buffer, area, x, y, &line.text, line.tone.style(ui.theme));
+        let text = match line.content {
+            Content::Text(text) => text,
+            Content::Row(table, cells) => {
+                let fitted = || table.layout(Some(area.width.into()));
+                layout.get_or_insert_with(fitted).line(cells, ui.names)
+            }
+        };
+        text_at(buffer, area, x, y, &text, line.tone.style(ui.theme));
     }
     if lines.next().is_some() {
         let hint = match is_zoomed {

@@ -143,7 +143,7 @@ impl<'a> Screen<'a> {
         let texts = (&*self.title(total), placeholder);
         table.grid.draw(ui, texts, cells, areas.grid, buffer);
         if let Some(view) = &table.timeline {
-            view.draw(ui.theme, table.selected_index(), areas.timeline, buffer);
+            view.draw(ui, table.selected_index(), areas.timeline, buffer);
             if view.has_focus {
                 let (title_bar, _) = split(areas.grid.intersection(buffer.area), 1);
                 Clear.render(title_bar, buffer);

@@ -14,19 +14,19 @@ use crate::output::render::timeline::{Chart, ChartRow, wording};
 use crate::tui::{
     Theme,
     source::tables::model::Tone,
-    widgets::{draw_title, text_at},
+    widgets::{DrawContext, draw_title, text_at},
 };
 
 impl TimelineView {
     /// `finding` is the index of the selected one, whose span is highlighted.
     pub(crate) fn draw(
         &self,
-        theme: Theme,
+        ui: DrawContext<'_>,
         finding: Option<usize>,
         area: Rect,
         buffer: &mut Buffer,
     ) {
-        let chart = self.chart(area.width);
+        let (theme, chart) = (ui.theme, Chart { names: ui.names, ..self.chart(area.width) });
         let height = usize::from(area.height.saturating_sub(FIXED_ROWS));
         let lanes = self.lanes();
         let visible = lanes.get(self.scroll..lanes.len().min(self.scroll + height));
@@ -40,6 +40,7 @@ impl TimelineView {
             false => format!("timeline{position}; {}", chart.legend(visible)),
         };
         let area = area.intersection(buffer.area);
+        let title = ui.names.shorten(&title, usize::from(area.width.saturating_sub(1)));
         let body = draw_title(theme, self.has_focus, &title, area, buffer);
         let rows = [chart.axis_row(), chart.findings_row(finding)].into_iter();
         let rows = rows.chain(visible.iter().map(|lane| chart.lane_row(lane)));

@@ -9,7 +9,7 @@ use super::keys::Action;
 use crate::analysis::history::periods::Period;
 use crate::analysis::stats::timeline::{Axis, Lane, Selection, Timeline};
 use crate::output::render::{
-    Glyphs,
+    Glyphs, Names,
     timeline::{Chart, Columns, wording},
 };
 
@@ -203,6 +203,7 @@ impl TimelineView {
             axis: Axis::covering(Period::new(start, start + length), columns.cells),
             columns,
             glyphs: Glyphs::Unicode,
+            names: Names::NONE,
         }
     }
 

@@ -2,7 +2,6 @@
 //! tables.
 
 pub(crate) mod ansi;
-pub(crate) mod name;
 pub(crate) mod scrollbar;
 pub(crate) mod scrolled_line;
 pub(crate) mod table;
@@ -13,7 +12,7 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::{Pane, Theme, keys::Keymap, layout::ScreenLayout};
-use crate::output::render::cut_to_width;
+use crate::output::render::{Names, cut_between_facts};
 
 /// A file name in a title is never truncated to fewer cells than this.
 const MIN_NAME_WIDTH: usize = 12;
@@ -25,11 +24,17 @@ pub(crate) struct DrawContext<'a> {
     pub keymap: &'a Keymap,
     pub focus: Pane,
     pub screen: Rect,
+    pub names: &'a Names,
 }
 
 impl<'a> DrawContext<'a> {
-    pub(crate) fn new(theme: Theme, keymap: &'a Keymap, layout: &ScreenLayout) -> DrawContext<'a> {
-        DrawContext { theme, keymap, focus: layout.focus, screen: layout.screen() }
+    pub(crate) fn new(
+        theme: Theme,
+        keymap: &'a Keymap,
+        layout: &ScreenLayout,
+        names: &'a Names,
+    ) -> DrawContext<'a> {
+        DrawContext { theme, keymap, focus: layout.focus, screen: layout.screen(), names }
     }
 }
 
@@ -55,7 +60,7 @@ pub(crate) fn draw_title(
     buffer: &mut Buffer,
 ) -> Rect {
     let marker = if focused { "▌" } else { " " };
-    let text = cut_to_width(text, usize::from(area.width.saturating_sub(1)));
+    let text = cut_between_facts(text, usize::from(area.width.saturating_sub(1)));
     let line = format!("{marker}{text}");
     buffer.set_style(Rect { height: area.height.min(1), ..area }, theme.title(focused));
     text_at(buffer, area, 0, 0, &line, theme.title(focused));

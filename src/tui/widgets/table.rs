@@ -13,9 +13,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    DrawContext, draw_title, draw_wrapped, name::cut_name, scroll_to_show, scrollbar, text_at,
-};
+use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
 use crate::output::render::{ColumnWidth, cut_to_width, fit_columns};
 use crate::tui::{Theme, keys::Action};
 
@@ -64,8 +62,8 @@ pub(crate) struct Table {
     n_skipped: usize,
     /// The column that the rows are sorted by, which is never hidden, and whether they descend.
     pub sorted: Option<(usize, bool)>,
-    /// The columns of names, which lose whole words instead of their end.
-    pub names: Vec<usize>,
+    /// The columns of record data, which lose their end even if they contain a name.
+    pub verbatim: Vec<usize>,
 }
 
 /// A visible column.
@@ -85,7 +83,7 @@ impl Slot {
     fn start_of(&self, text: &str) -> u16 {
         let indent = match self.column.sizing {
             Sizing::Number => self.width.saturating_sub(text.width()),
-            Sizing::Text { .. } => 0,
+            Sizing::Text { .. } | Sizing::Address => 0,
         };
         u16::try_from(self.x + indent).unwrap_or(u16::MAX)
     }
@@ -100,7 +98,7 @@ impl Table {
             scroll: 0,
             n_skipped: 0,
             sorted: None,
-            names: Vec::new(),
+            verbatim: Vec::new(),
         }
     }
 
@@ -206,7 +204,8 @@ impl Table {
         let visible = self.visible(area);
         let area = area.intersection(buffer.area);
         Clear.render(area, buffer);
-        let mut body = draw_title(ui.theme, true, title, area, buffer);
+        let title = ui.names.shorten(title, usize::from(area.width.saturating_sub(1)));
+        let mut body = draw_title(ui.theme, true, &title, area, buffer);
         if self.len == 0 {
             draw_wrapped(buffer, body, &[(placeholder, Style::new())], "");
             return;
@@ -228,9 +227,9 @@ impl Table {
                 let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
                     return ("…".into(), Style::new());
                 };
-                let text = match self.names.contains(&slot.idx) {
-                    true => cut_name(&cell.text, slot.width),
-                    false => cell.text.as_str().into(),
+                let text = match self.verbatim.contains(&slot.idx) {
+                    true => cut_to_width(&cell.text, slot.width).into(),
+                    false => ui.names.fit(&cell.text, slot.width),
                 };
                 (text, cell.tone.style(ui.theme))
             });
@@ -277,13 +276,19 @@ impl Table {
     fn layout(&self, available: usize) -> Vec<Slot> {
         let columns = self.columns.iter().enumerate().skip(self.n_skipped);
         let filled = Vec::from_iter(columns.filter(|(_, (_, content))| *content > 0));
+        let key_width = TableColumn::key_width(&self.columns, available);
         let widths = filled.iter().map(|&(idx, &(column, content))| {
             let is_sorted = self.sorted.is_some_and(|(sorted, _)| sorted == idx);
             let full = content.max(column.title.width());
             let (min, preferred) = match column.sizing {
                 // On a narrow screen, content needs the space more than the titles of numbers do.
                 Sizing::Number if available < WIDE_GAP_FROM => (content, content),
-                Sizing::Number => (content, full),
+                Sizing::Number | Sizing::Address => (content, full),
+                Sizing::Text { min }
+                    if column.is_long_key(content) && !self.verbatim.contains(&idx) =>
+                {
+                    (content.min(min.max(key_width)), full)
+                }
                 Sizing::Text { min } => (content.min(min), full),
             };
             ColumnWidth {
@@ -326,7 +331,6 @@ fn draw_line<'a>(
 ) {
     for slot in slots {
         let (text, style) = content(slot);
-        let text = cut_to_width(&text, slot.width);
         text_at(buffer, area, slot.start_of(&text), y, &text, style);
     }
 }

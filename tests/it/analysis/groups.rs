@@ -538,7 +538,7 @@ fn timelines_read_the_versions_of_kafka_4_4() {
     let join = json!({"GroupId": "g", "MemberId": "m"});
     traffic.exchange(1, "p", ("StreamsGroupHeartbeat", 1), &join, &json!({"MemberEpoch": 1}));
     for (flag, expected) in
-        [("--transactions", "offsets of group g for orders 2"), ("--groups", "p joins epoch 1")]
+        [("--transactions", "offsets of group g for orders-2"), ("--groups", "p joins epoch 1")]
     {
         let text = traffic.run(&["stats", flag]).stdout;
         assert!(text.contains(expected), "{text}");

@@ -13,7 +13,7 @@ fn groups_list_subscriptions_connectors_and_tasks() {
         ("faust", "subscribes to faust_app.count-page-views-band-repartition"),
         ("connect", "is assigned connector "),
         ("connect", "is assigned task"),
-        ("streams", "is assigned logins 1; task 0_1 in generation"),
+        ("streams", "is assigned logins-1; task 0_1 in generation"),
         ("streams", "is assigned no partitions; standby task 1_"),
     ] {
         let text = output(recording, &["stats", "--groups", "--limit", "500"]);

@@ -6,6 +6,7 @@ mod inferred_names;
 mod large_batches;
 mod list;
 mod manual_links;
+mod production;
 mod program;
 mod records_command;
 mod transcripts;

@@ -74,7 +74,7 @@ fn list_drops_only_default_columns() {
     let args = format!("list {CLUSTER} --limit 1 --columns n,time,client,server");
     let chosen = on_terminal(&args, 40);
     assert_eq!(chosen[0], "n time client server");
-    assert_eq!(chosen[1], "1 13:07:49.685386 127.0.0.1:… 127.0.0.1…");
+    assert_eq!(chosen[1], "1 13:07:49.685386 127.0.0.1:53020 …");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn the_narrow_list_says_who_is_talking() {
     tui.enter("f", r#"api == "JoinGroup""#);
     let [header, row] = header_and_row(&tui.screen(80, 24), "latency│");
     assert_eq!(header, "n time API client id latency info");
-    assert!(row.contains(" billing"), "{row}");
+    assert!(row.contains(" billi") && row.contains("a-3 "), "{row}");
     tui.enter(":", "columns client_id,api,n,time");
     let [header, _] = header_and_row(&tui.screen(80, 24), "API");
     assert_eq!(header, "client id API n time");

@@ -16,6 +16,7 @@ mod navigation;
 mod opening;
 mod paste;
 mod pasted_captures;
+mod production;
 mod pty;
 mod records;
 mod repair;

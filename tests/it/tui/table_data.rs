@@ -87,7 +87,7 @@ fn an_idempotent_producer_leads_to_its_faults() {
     tui.press("6");
     assert_line(&tui, &["checkout", "8", "idempotent", "29"]);
     tui.press("<enter>");
-    assert_line(&tui, &["6 orders6 1: MESSAGE_TOO_LARGE"]);
+    assert_line(&tui, &["6 orders6-1: MESSAGE_TOO_LARGE"]);
     tui.press("<enter>");
     assert_line(&tui, &["faults of producer 8"]);
 }

@@ -69,7 +69,7 @@ fn share_finding(keys: &str) -> Terminal {
 
 fn see_group(keys: &str) -> Terminal {
     let terminal = open("samples/slow-consumer.pcap.zst", "1 warning");
-    follow(terminal, keys, &["0  poll-timeout", "exceeded its poll interval (exchange 36)"])
+    follow(terminal, keys, &["0 poll-timeout", "exceeded its poll interval (exchange 36)"])
 }
 
 fn find_record(keys: &str) -> Terminal {

@@ -100,7 +100,7 @@ fn records_and_batches_are_summarised() {
     tui.run("3").press("r <enter> z");
     tui.find("offsets 100-101, 2 records, uncompressed");
     tui.find(r#"key="order-15" value={"item":"widget 15"}"#);
-    assert!(tui.line("PartitionData[0]").contains(" orders-2"));
+    assert!(tui.line("PartitionData[0]").contains(" partition 2 "));
     tui.run("path Partitions[0].Records[1]").press("h");
     let line = tui.line("▸ RecordBatch[1]");
     assert!(line.contains("offsets 102-104, 3 records, gzip"), "{line}");
@@ -121,10 +121,11 @@ fn summaries_name_topics_by_id_and_count_errors() {
     traffic.exchange(1, "c", ("Fetch", 13), &json!({}), &response);
     let mut tui = Tui::open(&traffic, 200, 40);
     tui.press("j <enter>").assert_selected(ERROR);
-    assert!(tui.line("▸ PartitionData[496]").contains(" orders-496"));
-    let summary = "500 elements: orders-497 NOT_LEADER_OR_FOLLOWER (+2 m";
+    assert!(tui.line("▸ PartitionData[496]").contains(" partition 496 "));
+    let summary = "500 elements: partition 497 NOT_LEADER_OR_FOLLOWER (+2";
     tui.run("path Responses[0].Partitions").press("h k");
     assert_eq!(tui.cell(summary).fg, Color::Red);
+    tui.find("orders-497 NOT_LEADER_OR_FOLLOWER (+2 more)");
 }
 
 #[test]
@@ -134,7 +135,7 @@ fn the_summary_of_a_partition_has_its_leader_and_isr() {
     let topics = json!({"Topics": [{"Name": "orders", "Partitions": [partition]}]});
     traffic.exchange(1, "c", ("Metadata", 12), &json!({}), &topics);
     let mut tui = Tui::open(&traffic, 120, 50);
-    tui.press("<enter> r").find("orders-308 leader=2 isr=2,3");
+    tui.press("<enter> r").find("partition 308 leader=2 isr=2,3");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The wording of repetitions and lists in incident summaries.
 
-use crate::protocol::event::{MILLISECOND, SECOND, duration, listed, times};
+use crate::protocol::event::{MILLISECOND, SECOND, by_topic, duration, listed, times};
 
 /// How often and for how long, e.g. `once, for 7.2 s` or `twice, for about 6 s each`.
 pub(super) fn occasions(lengths: &[i64]) -> String {
@@ -29,6 +29,11 @@ pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
         more => items.push(format!("{more} more")),
     }
     listed(&items)
+}
+
+/// Lists partitions by topic, e.g. `audit-1 and orders 0-2,5`.
+pub(super) fn list_partitions<'t>(partitions: impl IntoIterator<Item = (&'t str, i32)>) -> String {
+    list(by_topic(partitions))
 }
 
 /// Joins the clauses that are not empty, e.g. `a, b, or c`.

@@ -46,6 +46,11 @@ struct Fetches {
 }
 
 impl Offsets<'_> {
+    /// Whether the name of the topic with this number was inferred for its id.
+    pub(crate) fn is_inferred(&self, topic: usize) -> bool {
+        self.inferred.iter().any(|name| name.topic == topic)
+    }
+
     /// Merges each topic that is known only by id with the named topic that its consumers commit.
     /// Returns a map from the old topic numbers to the new ones.
     pub(super) fn infer_topic_names(&mut self) -> BTreeMap<usize, usize> {

@@ -24,6 +24,12 @@ pub(crate) struct TopicPartition {
     pub(crate) index: i32,
 }
 
+impl TopicPartition {
+    pub(crate) fn name_and_index(&self) -> (&str, i32) {
+        (&self.topic.name, self.index)
+    }
+}
+
 impl fmt::Display for TopicPartition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}-{}", self.topic.name, self.index)

@@ -9,6 +9,7 @@
 mod builder;
 mod epochs;
 mod gaps;
+mod inferred;
 mod markers;
 mod produce;
 mod requests;

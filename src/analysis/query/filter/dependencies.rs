@@ -9,7 +9,7 @@ pub(super) struct Dependencies {
     pub(super) decoded: bool,
     /// The filter uses a field that is final only at the end of the input.
     pub(super) provisional: bool,
-    /// The filter uses `topics`.
+    /// The filter uses `topics` or `partitions`.
     pub(super) topics: bool,
     /// The filter compares a timestamp.
     pub(super) time: bool,

@@ -152,7 +152,7 @@ impl Filter {
         self.window.period(start.midpoint(end))
     }
 
-    /// Whether the filter uses `topics`.
+    /// Whether the filter uses `topics` or `partitions`.
     pub(crate) fn uses_topics(&self) -> bool {
         self.dependencies.topics
     }

@@ -139,7 +139,7 @@ impl Checker<'_> {
             self.dependencies.decoded |= matches!(name, "body" | "embedded" | "problems");
             self.dependencies.provisional |=
                 ComputedField::named(name).is_some_and(ComputedField::is_provisional);
-            self.dependencies.topics |= name == "topics";
+            self.dependencies.topics |= matches!(name, "topics" | "partitions");
             self.dependencies.either_message |= matches!(name, "body" | "embedded");
             return Ok(ty.clone());
         }

@@ -21,6 +21,7 @@ use crate::analysis::model::{
     is_follower_fetch, is_routine,
 };
 use crate::analysis::query::computed::ComputedField;
+use crate::analysis::stats::partitions_of;
 use crate::protocol::schema::Direction;
 use crate::source::session::Entity;
 
@@ -95,6 +96,18 @@ impl VariableResolver for Variables<'_> {
                 let is_follower = || is_follower_fetch(session, exchange);
                 let is_routine = is_routine(session, index, exchange, is_follower);
                 CowVal::owned(CelBool::from(is_routine))
+            }
+            "partitions" => {
+                let ExchangeFields { session, index, exchange } = state.fields;
+                let seen = partitions_of(session, index, exchange).into_iter().map(|(topic, n)| {
+                    let inferred = index.inferred_name(&topic).map(|name| format!("{name}-{n}"));
+                    state
+                        .reads
+                        .quoted
+                        .topic(&format!("{topic}-{n}"), inferred.as_deref())
+                        .to_owned()
+                });
+                list(seen.map(CelString::from))
             }
             "body" => {
                 let direction = self.body?;

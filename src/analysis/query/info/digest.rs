@@ -4,7 +4,7 @@ use std::{ops::Range, sync::Arc};
 
 use uuid::Uuid;
 
-use super::phrases::{MAX_NAME_CHARS, shortened};
+use super::phrases::shortened;
 use crate::analysis::model::ExchangeFields;
 use crate::protocol::event::{Descend, Meaning, Node, Problem, Role, Shape, Sink, Value};
 use crate::protocol::explain::{self, Cluster, ClusterLookup};
@@ -81,7 +81,11 @@ pub(super) struct Failure {
 }
 
 impl Digest {
-    pub(super) fn of(row: ExchangeFields<'_>, direction: Direction) -> Digest {
+    pub(super) fn of(
+        row: ExchangeFields<'_>,
+        direction: Direction,
+        max_name_chars: usize,
+    ) -> Digest {
         let ExchangeFields { session, index, exchange } = row;
         let message = exchange.message(direction);
         let Some(message) = message.filter(|_| !session.is_misread(exchange, direction)) else {
@@ -94,6 +98,7 @@ impl Digest {
             digest: Digest::default(),
             cluster: None,
             row,
+            max_name_chars,
             end: gap.unwrap_or(usize::MAX),
             wants_errors: is_response && !index.errors(exchange).is_empty(),
             wants_content: is_response && exchange.api_key() == ApiKey::SYNC_GROUP,
@@ -166,6 +171,7 @@ impl Digest {
 struct Reader<'a> {
     digest: Digest,
     row: ExchangeFields<'a>,
+    max_name_chars: usize,
     cluster: Option<Arc<Cluster>>,
     /// The offset of the first gap.
     end: usize,
@@ -212,7 +218,7 @@ impl Reader<'_> {
     fn topic_of(&mut self, id: Uuid) -> String {
         let cluster = self.cluster.get_or_insert_with(|| self.row.session.cluster());
         match cluster.topic(id) {
-            Some(name) => shortened(name.to_owned(), MAX_NAME_CHARS),
+            Some(name) => shortened(name.to_owned(), self.max_name_chars),
             None => shortened(explain::base64(id), ID_CHARS + 1),
         }
     }
@@ -257,7 +263,8 @@ impl Sink for Reader<'_> {
             return;
         };
         let name = if node.index.is_some() { level.name } else { node.name };
-        let text = |bytes| shortened(String::from_utf8_lossy(bytes).into_owned(), MAX_NAME_CHARS);
+        let max_chars = self.max_name_chars;
+        let text = |bytes| shortened(String::from_utf8_lossy(bytes).into_owned(), max_chars);
         let number = match (node.role, value) {
             (Role::Length { .. } | Role::Size { .. } | Role::Encoding, _) => return,
             (Role::TaggedCount | Role::Throttle | Role::Secret, _) => return,

@@ -18,11 +18,21 @@ use phrases::{joined, shortened, subjects};
 /// The most characters of the field.
 const MAX_CHARS: usize = 200;
 
+/// The most characters of a name in a line that would otherwise be too long.
+const MAX_NAME_CHARS: usize = 48;
+
 /// The text of the field. It is not escaped.
 pub(crate) fn info(row: ExchangeFields<'_>) -> String {
+    match line(row, MAX_CHARS) {
+        text if text.chars().count() <= MAX_CHARS => text,
+        _ => shortened(line(row, MAX_NAME_CHARS), MAX_CHARS),
+    }
+}
+
+fn line(row: ExchangeFields<'_>, max_name_chars: usize) -> String {
     let exchange = row.exchange;
-    let [request, response] =
-        [Direction::Request, Direction::Response].map(|direction| Digest::of(row, direction));
+    let digest = |direction| Digest::of(row, direction, max_name_chars);
+    let [request, response] = [Direction::Request, Direction::Response].map(digest);
     let sides = Sides { request: &request, response: &response, n_records: exchange.records };
     let (ask, answer) = apis::wording(exchange.api_key());
     let asked = match request.is_whole {
@@ -41,7 +51,7 @@ pub(crate) fn info(row: ExchangeFields<'_>) -> String {
     }
     match joined("; ", clauses) {
         text if text.is_empty() => "no error".to_owned(),
-        text => shortened(text, MAX_CHARS),
+        text => text,
     }
 }
 

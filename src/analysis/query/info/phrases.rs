@@ -3,9 +3,6 @@
 use super::digest::{Digest, Partition};
 use crate::protocol::event::counted;
 
-/// The most characters of one name.
-pub(super) const MAX_NAME_CHARS: usize = 48;
-
 /// The most names or partitions that are listed. More become a total.
 pub(super) const MAX_LISTED: usize = 3;
 

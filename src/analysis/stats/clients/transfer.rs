@@ -174,6 +174,11 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             if draft.partitions.is_empty() { &draft.requested } else { &draft.partitions };
         let numbers: BTreeSet<_> = partitions.iter().map(|partition| partition.topic).collect();
         let topics: Vec<_> = numbers.into_iter().map(|topic| offsets.topic(topic)).collect();
+        for inferred in &offsets.inferred {
+            if draft.topics.remove(&*inferred.id) {
+                draft.topics.insert(offsets.topic(inferred.topic).name.to_string());
+            }
+        }
         draft.topics.extend(topics.iter().map(|topic| topic.name.to_string()));
         let n_topic_partitions: Option<usize> =
             topics.iter().map(|topic| self.partition_counts.get(topic)).sum();

@@ -23,7 +23,7 @@ use crate::cli::{
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
     support::{
         capture_notes,
-        filter::{note_no_match, resolve_word, selection, warn_undecided, warn_unresolved},
+        filter::{note_no_match, resolve_names, selection, warn_undecided, warn_unresolved},
         indexing,
         output::{self, Output},
     },
@@ -66,8 +66,8 @@ pub(super) fn run(
     // Index everything: later messages may resolve the topic ids of earlier ones, and a pcap
     // excerpt searches the entire capture.
     let mut session = indexing::index(inputs, &args.input, output)?;
-    resolve_word(&args.filter, &session, &mut selection.filter)?;
-    if selection.filter.as_ref().is_some_and(|filter| filter.uses_topics()) {
+    resolve_names(&args.filter, &session, &mut selection.filter)?;
+    if matches!(format, ExportFormat::Html | ExportFormat::Markdown | ExportFormat::Svg) {
         infer_topic_names(&session);
     }
     warn_unresolved(selection.filter.as_ref(), &session, output);

@@ -13,7 +13,7 @@ use crate::cli::{
     args::ListArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, resolve_word, selection, warn_undecided, warn_unresolved},
+        filter::{note_no_match, resolve_names, selection, warn_undecided, warn_unresolved},
         indexing::{self, Reading},
         input_kind::Input,
         live_input::{self, LiveInput},
@@ -65,7 +65,7 @@ fn list(
     } else if args.filter.shorthand.is_some() {
         indexing::run_to_end(&session);
         drop(rows);
-        resolve_word(&args.filter, &session, &mut selection.filter)?;
+        resolve_names(&args.filter, &session, &mut selection.filter)?;
         rows = RowWriter::new(args, &selection, output)?;
     } else if let Some(limit) = selection.limit.filter(|_| !needs_end) {
         indexing::run_up_to_limit(&session, selection.filter.as_ref(), limit);

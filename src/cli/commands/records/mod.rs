@@ -10,7 +10,9 @@ use std::{cell::LazyCell, path::Path, time::Duration};
 use anyhow::{Context, anyhow};
 
 use crate::analysis::history::infer_topic_names;
-use crate::analysis::query::{RecordDefaults, RecordFilter, RecordSort};
+use crate::analysis::query::{
+    RecordDefaults, RecordFilter, RecordSort, shorthand::partition_records,
+};
 use crate::cli::{
     Outcome,
     args::{ExchangeOptions, RecordsArgs},
@@ -25,6 +27,7 @@ use crate::cli::{
     },
 };
 use crate::message::tree::Secrecy;
+use crate::output::render::{Names, RecordText};
 use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
 use crate::source::session::Session;
@@ -222,11 +225,16 @@ fn write_capture(
         infer_topic_names(&session);
     }
     capture_notes::print(&session, output);
+    let of_name = filter_of_name(args, &session)?;
+    let selection = Selection { filter: of_name.as_ref().or(selection.filter), ..selection };
     let totals = match printed {
         Some(totals) => totals,
         None => {
             let index = session.index();
             let source = CaptureSource::new(&session, &index, secrecy);
+            if let Writer::Text(RecordText::Table(table), _) = writer {
+                table.set_names(|| Names::of_capture(&session, &index));
+            }
             writer.write_all(&source, selection, output)?
         }
     };
@@ -237,6 +245,15 @@ fn write_capture(
         n => format!("no exchange has records ({n} total)"),
     };
     Ok((totals, why_empty))
+}
+
+/// The filter without its partition, if that came from a bare word that is itself a name.
+fn filter_of_name(args: &RecordsArgs, session: &Session) -> anyhow::Result<Option<RecordFilter>> {
+    let word = args.word.as_deref().filter(|&word| session.index().names().any(|it| it == word));
+    let (Some(partition), Some(text)) = (word.and_then(partition_records), &args.filter) else {
+        return Ok(None);
+    };
+    Ok(Some(RecordFilter::parse(&text.replacen(&partition, "false", 1)).context("--filter")?))
 }
 
 /// A filter of records selects no exchanges, so only the suggested one is known to omit a leg.

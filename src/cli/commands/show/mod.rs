@@ -9,7 +9,6 @@ use anyhow::anyhow;
 
 use self::printer::Printer;
 use super::{index_file, segment};
-use crate::analysis::history::infer_topic_names;
 use crate::cli::{
     Outcome,
     args::{
@@ -17,7 +16,7 @@ use crate::cli::{
         exchange_numbers::{self, ALL, NumberPolicy},
     },
     support::{
-        filter::{note_no_match, parse_filter, resolve_word, warn_undecided, warn_unresolved},
+        filter::{note_no_match, parse_filter, resolve_names, warn_undecided, warn_unresolved},
         index_input, indexing,
         input_kind::Input,
         output::Output,
@@ -43,12 +42,9 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
         output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
-    resolve_word(&args.filter, &session, &mut filter)?;
+    resolve_names(&args.filter, &session, &mut filter)?;
     let mut outcome = Outcome::Success;
     let mut n_shown = 0;
-    if filter.as_ref().is_some_and(|filter| filter.uses_topics()) {
-        infer_topic_names(&session);
-    }
     let mut printer = Printer {
         args,
         session: &session,

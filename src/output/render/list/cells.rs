@@ -10,7 +10,7 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::{event::INFERRED_MARK, schema::ApiKey};
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
 
 /// Further topics in a cell are only counted.
@@ -185,7 +185,7 @@ fn push_topics(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
         let inferred = index.inferred_name(name);
         push_escaped(out, inferred.unwrap_or(name));
         if inferred.is_some() {
-            out.extend_from_slice(b" (inferred)");
+            out.extend_from_slice(INFERRED_MARK.as_bytes());
         }
     }
     let more = names.count();

@@ -1,9 +1,9 @@
 //! Writes exchanges as an aligned text table.
 //!
 //! Column widths are measured on a sample of the rows. With a maximum width, the widest text columns
-//! shrink to fit and truncated cells end in `…`. Without one, nothing is truncated.
+//! shrink to fit and have short names. Without one, nothing is truncated.
 
-use std::io;
+use std::{io, sync::Arc};
 
 use unicode_width::UnicodeWidthStr;
 
@@ -11,12 +11,16 @@ use super::{
     cache::{ColumnGroup, table_key},
     cells::{RowCells, push_exchange_latency, push_exchange_number, push_sizes},
 };
-use crate::analysis::model::ExchangeField as F;
+use crate::analysis::model::{ExchangeField as F, RecordField};
 use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
-use crate::output::render::text::{
-    ColumnWidth, cut_to_width, fit_columns, indent, push_spaces, push_time_of_day, width_of,
+use crate::output::render::{
+    names::Names,
+    text::{
+        ColumnWidth, MAX_ALIGNED_WIDTH, cut_between_facts, cut_to_width, fit_columns, indent,
+        push_spaces, push_time_of_day, width_of,
+    },
 };
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// Rows sampled to measure the columns. A wider cell elsewhere shifts its row, or is truncated.
 const MAX_SAMPLED_ROWS: usize = 4_000;
@@ -24,14 +28,14 @@ const MAX_SAMPLED_ROWS: usize = 4_000;
 /// The smaller sample used when a column requires decoding.
 const MAX_DECODED_ROWS: usize = 200;
 
-/// The widest column when nothing is truncated. A longer cell shifts the rest of its own row only.
-pub(super) const MAX_COLUMN_WIDTH: usize = 60;
-
 /// Text columns are never shrunk below this.
 const MIN_TEXT_WIDTH: usize = 6;
 
 /// Default columns are dropped rather than shrinking text columns below this.
 const LEGIBLE_WIDTH: usize = 12;
+
+/// The legible width of a column of long names, up to a fifth of the line.
+const NAME_WIDTH: usize = 24;
 
 /// The legible width of the error column, up to a third of the line. Most error names fit.
 const ERROR_WIDTH: usize = 40;
@@ -58,6 +62,7 @@ pub struct ColumnTable {
     is_chosen: bool,
     /// The headings of the dropped columns.
     omitted: Vec<String>,
+    names: Arc<Names>,
 }
 
 impl ColumnTable {
@@ -72,6 +77,7 @@ impl ColumnTable {
             spacing: Spacing { max_width, gap: GAP },
             is_chosen,
             omitted: Vec::new(),
+            names: Arc::default(),
         }
     }
 
@@ -133,7 +139,7 @@ impl ColumnTable {
             true => MAX_DECODED_ROWS,
             false => MAX_SAMPLED_ROWS,
         };
-        let widest = self.spacing.max_width.map_or(MAX_COLUMN_WIDTH, |_| usize::MAX);
+        let widest = self.spacing.max_width.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
         let mut cell = Vec::new();
         for exchange in (0..len).step_by(len / max_rows + 1).filter_map(nth) {
             let mut row = RowCells::new(session, index, &exchange);
@@ -147,11 +153,13 @@ impl ColumnTable {
         let droppable = if self.is_chosen { &[][..] } else { &droppable };
         let (columns, omitted) = (&mut self.columns, &mut self.omitted);
         // An address without its port tells nothing, so it is dropped rather than truncated.
-        let is_whole = |column: &Column| match column.field() {
-            Some(F::Client | F::Server) => !self.is_chosen,
-            _ => column.is_time(),
+        let is_whole = |column: &Column| {
+            matches!(column.field(), Some(F::Client | F::Server)) || column.is_time()
         };
         self.widths = self.spacing.fit(columns, &mut self.widths, droppable, omitted, is_whole);
+        if let Some(session) = session.filter(|_| self.spacing.max_width.is_some()) {
+            self.names = Arc::new(Names::of_capture(session, index));
+        }
         // Cached cells are padded to the old widths.
         self.groups = ColumnGroup::partition(&self.columns);
     }
@@ -161,7 +169,7 @@ impl ColumnTable {
         for (column, &width) in self.columns.iter().zip(&self.widths) {
             let from = line.len();
             line.extend_from_slice(column.heading.as_bytes());
-            self.spacing.align(&mut line, from, column, width, false);
+            self.spacing.align(&mut line, from, column, width, false, None);
             push_spaces(&mut line, self.spacing.gap);
         }
         self.spacing.end_line(&mut line, 0);
@@ -177,7 +185,7 @@ impl ColumnTable {
         exchange: &Exchange,
         mut push_cell: impl FnMut(&mut Vec<u8>, &Column),
     ) {
-        let (start, spacing) = (out.len(), self.spacing);
+        let (start, spacing, names) = (out.len(), self.spacing, &*self.names);
         for group in &mut self.groups {
             let columns = self.columns.get(group.columns.clone()).unwrap_or_default();
             let widths = self.widths.get(group.columns.clone()).unwrap_or_default();
@@ -192,7 +200,7 @@ impl ColumnTable {
                 for (idx, (column, &width)) in columns.iter().zip(widths).enumerate() {
                     let (from, is_last) = (out.len(), idx + 1 == n_remaining);
                     push_cell(out, column);
-                    spacing.align(out, from, column, width, is_last);
+                    spacing.align(out, from, column, width, is_last, Some(names));
                     push_spaces(out, if is_last { 0 } else { spacing.gap });
                 }
             });
@@ -281,9 +289,14 @@ impl Spacing {
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
-            let legible = match column.member() == F::Errors.name() {
-                true => (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH),
-                false => LEGIBLE_WIDTH,
+            let legible = match column.member() {
+                member if member == F::Errors.name() => {
+                    (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
+                }
+                member if has_names(member) && full > NAME_WIDTH => {
+                    (max_width / 5).clamp(LEGIBLE_WIDTH, NAME_WIDTH)
+                }
+                _ => LEGIBLE_WIDTH,
             };
             ColumnWidth {
                 min,
@@ -330,7 +343,8 @@ impl Spacing {
         true
     }
 
-    /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
+    /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding. With
+    /// `names`, those in the cell are shortened first.
     pub(super) fn align(
         self,
         out: &mut Vec<u8>,
@@ -338,9 +352,13 @@ impl Spacing {
         column: &impl ListColumn,
         width: usize,
         is_last: bool,
+        names: Option<&Names>,
     ) {
         if self.max_width.is_some() && !column.is_number() {
-            truncate(out, from, width);
+            truncate(out, from, width, |text| match names {
+                Some(names) => names.fit(text, width).into(),
+                None => cut_to_width(text, width),
+            });
         }
         let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
         if column.is_number() {
@@ -356,17 +374,24 @@ impl Spacing {
         out.truncate(start + out.get(start..).unwrap_or_default().trim_ascii_end().len());
         // Numeric columns never shrink, so the line can still be too long.
         if let Some(max_width) = self.max_width {
-            truncate(out, start, max_width);
+            truncate(out, start, max_width, |line| cut_between_facts(line, max_width));
         }
         out.push(b'\n');
     }
 }
 
-/// Truncates `out[from..]` to a display width of `width`.
-fn truncate(out: &mut Vec<u8>, from: usize, width: usize) {
+/// Whether the column of this member of an exchange or a record has names.
+pub(super) fn has_names(member: &str) -> bool {
+    let entities = Entity::ALL.map(Entity::name);
+    [F::ClientId.name(), F::Topics.name(), RecordField::Topic.name()].contains(&member)
+        || entities.contains(&member)
+}
+
+/// Replaces `out[from..]` with what `cut` leaves of it, if it is wider than `width`.
+fn truncate(out: &mut Vec<u8>, from: usize, width: usize, cut: impl FnOnce(&str) -> String) {
     let text = out.get(from..).unwrap_or_default();
     if width_of(text) > width {
-        let short = cut_to_width(&String::from_utf8_lossy(text), width);
+        let short = cut(&String::from_utf8_lossy(text));
         out.truncate(from);
         out.extend_from_slice(short.as_bytes());
     }

@@ -9,11 +9,15 @@ use super::{
     tree_row::{RowText, ValueText},
 };
 use crate::analysis::model::{
-    MisreadRegion, Truncation, Wording, full_meaning, node_text, value_label,
+    MAX_WHOLE_STRING_BYTES, MisreadRegion, Truncation, Wording, escape, full_meaning, node_text,
+    value_label,
 };
 use crate::message::tree::{NodeId, Tree};
-use crate::output::render::text::{Palette, fitted_width, wrap};
-use crate::protocol::event::Severity;
+use crate::output::render::{
+    names::Names,
+    text::{Palette, fitted_width, split_to_width, wrap},
+};
+use crate::protocol::event::{Severity, Value};
 
 /// Rows shown without `--wide`. A megabyte of records yields a million nodes, and rows are buffered
 /// until the column widths are known. With `--wide`, the widths are measured on this many rows.
@@ -22,7 +26,7 @@ const MAX_ROWS: usize = 50_000;
 /// Writes the tree, one row per node. The number of rows is limited except with [`Truncation::Wide`].
 ///
 /// With [`Truncation::Fit`], the description of a fault, or of any field of a layout, goes below its
-/// row if it does not fit beside it.
+/// row if it does not fit beside it. So does a string of up to 255 bytes that its column cuts.
 pub fn object_tree(
     out: &mut impl fmt::Write,
     tree: &Tree,
@@ -123,7 +127,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             return Ok(());
         };
         let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
-        let mut cells = format.row(&format.printed_branch(&row.levels), row);
+        let mut cells = format.row(&format.printed_branch(&row.levels), row, Names::NONE);
         let is_faulty = self.tree.fault(id).is_some() || self.tree.is_blamed(id);
         let fault = self.palette.severity(self.tree.fault_severity());
         let is_doubtful = self.tree.is_guessed(id)
@@ -150,23 +154,46 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             x = cell.x + cell.text.width();
         }
         self.out.write_char('\n')?;
+        let value_room = format.cells(TreeColumn::Value).filter(|_| format.cuts);
+        let is_cut = value_room.is_some_and(|cells| row.value.shortest().width() > cells.len());
+        if is_cut
+            && let Some(Value::String(string, _)) = self.tree.value(id)
+            && string.len() <= MAX_WHOLE_STRING_BYTES
+            && !self.tree.is_hidden(id)
+        {
+            let style = if is_faulty { fault } else { anstyle::Style::new() };
+            let whole = format!("\"{}\"", escape(string));
+            self.write_below(id, row, style, |_| vec![whole])?;
+        }
         if has_line_below {
-            let has_children = self.tree.children(id).next().is_some();
-            let mut levels = [&row.levels[..], &[has_children]].concat();
-            if let Some(max_depth) = format.max_depth.filter(|&max| row.levels.len() > max) {
-                levels = vec![false; max_depth + 1];
-            }
-            let guides = format.indentation.guides(&levels);
-            let dim = self.palette.dim();
-            let style = if is_faulty { fault } else { dim };
-            let width = fitted_width(self.truncation).unwrap_or(usize::MAX);
-            let room = width.saturating_sub(guides.len()).max(1);
-            for line in wrap(&row.meaning, room) {
-                // A single word can be longer than the line.
-                for part in Vec::from_iter(line.chars()).chunks(room).map(String::from_iter) {
-                    writeln!(self.out, "{dim}{guides}{dim:#}{style}{part}{style:#}")?;
-                }
-            }
+            let style = if is_faulty { fault } else { self.palette.dim() };
+            self.write_below(id, row, style, |room| wrap(&row.meaning, room))?;
+        }
+        Ok(())
+    }
+
+    /// Writes the `lines` for a given width below a row, indented like its children.
+    fn write_below(
+        &mut self,
+        id: NodeId,
+        row: &RowText,
+        style: anstyle::Style,
+        lines: impl FnOnce(usize) -> Vec<String>,
+    ) -> fmt::Result {
+        let Some(format) = &self.format else {
+            return Ok(());
+        };
+        let has_children = self.tree.children(id).next().is_some();
+        let mut levels = [&row.levels[..], &[has_children]].concat();
+        if let Some(max_depth) = format.max_depth.filter(|&max| row.levels.len() > max) {
+            levels = vec![false; max_depth + 1];
+        }
+        let (guides, dim) = (format.indentation.guides(&levels), self.palette.dim());
+        let width = fitted_width(self.truncation).unwrap_or(usize::MAX);
+        let room = width.saturating_sub(guides.len()).max(1);
+        // A single word can be longer than the line.
+        for part in lines(room).iter().flat_map(|line| split_to_width(line, room)) {
+            writeln!(self.out, "{dim}{guides}{dim:#}{style}{part}{style:#}")?;
         }
         Ok(())
     }

@@ -10,7 +10,10 @@ use unicode_width::UnicodeWidthStr;
 use super::tree_format::{GAP, TreeColumn, TreeFormat};
 use crate::analysis::model::{NodeText, escape_str, fault_note, length_note_of, value_label};
 use crate::message::tree::{NodeId, Tree};
-use crate::output::render::text::cut_to_width;
+use crate::output::render::{
+    names::Names,
+    text::{cut_between_facts, cut_to_width},
+};
 use crate::protocol::event::{Role, Value};
 
 /// The start of a value, as in `= 42`.
@@ -164,15 +167,23 @@ impl ValueText {
         form.map_or(0, |form| form.width())
     }
 
-    pub(crate) fn fitted(&self, width: usize) -> String {
-        let fitting = self.forms.iter().find(|form| form.width() <= width);
-        let form = fitting.or(self.forms.last()).map_or("", String::as_str);
-        let start = form.strip_suffix(&self.kept).unwrap_or(form);
-        let room = width.saturating_sub(self.kept.width()).max(EQUALS.len() + 1);
-        match fitting {
-            Some(form) => form.clone(),
-            None => cut_to_width(&(cut_to_width(start, room) + &self.kept), width),
+    /// The form without any note that can be left out.
+    pub(super) fn shortest(&self) -> &str {
+        self.forms.last().map_or("", String::as_str)
+    }
+
+    pub(crate) fn fitted(&self, width: usize, names: &Names) -> String {
+        if self.is_summary {
+            let forms = Vec::from_iter(self.forms.iter().map(String::as_str));
+            return names.fit_longest(&forms, width).into();
         }
+        if let Some(form) = self.forms.iter().find(|form| form.width() <= width) {
+            return form.clone();
+        }
+        let start = self.shortest().strip_suffix(&self.kept).unwrap_or(self.shortest());
+        let kept = names.fit(&self.kept, width.saturating_sub(EQUALS.len() + 1));
+        let room = width.saturating_sub(kept.width()).max(EQUALS.len() + 1);
+        cut_between_facts(&format!("{}{kept}", names.fit(start, room)), width)
     }
 }
 
@@ -198,7 +209,7 @@ impl TreeFormat {
     }
 
     /// The cells of `row` from left to right. `branch` precedes its name.
-    pub(crate) fn row(&self, branch: &str, row: &RowText) -> Vec<RowCell> {
+    pub(crate) fn row(&self, branch: &str, row: &RowText, names: &Names) -> Vec<RowCell> {
         let mut cells: Vec<RowCell> = Vec::new();
         let mut columns = self.columns.iter().peekable();
         while let Some((column, range)) = columns.next() {
@@ -218,10 +229,10 @@ impl TreeFormat {
                     let indent = branch.width();
                     cells.push(RowCell { column: None, x, text: branch });
                     x += indent;
-                    cut_name(&row.name, width.saturating_sub(indent))
+                    cut_field_name(&row.name, width.saturating_sub(indent))
                 }
                 TreeColumn::Type => cut_type(&row.ty, width),
-                TreeColumn::Value => row.value.fitted(width),
+                TreeColumn::Value => row.value.fitted(width, names),
                 TreeColumn::Place => cut_place(&row.place, width),
                 TreeColumn::Meaning => cut_to_width(&row.meaning, width),
             };
@@ -237,8 +248,8 @@ fn cut_branch(branch: &str, row: &RowText, width: usize) -> String {
     branch.chars().skip(excess).collect()
 }
 
-/// Shortens a name to `width` cells, and keeps the index of an element if it can.
-fn cut_name(name: &str, width: usize) -> String {
+/// Shortens the name of a field to `width` cells, and keeps the index of an element if it can.
+fn cut_field_name(name: &str, width: usize) -> String {
     let (stem, index) = name.split_at(name.rfind('[').unwrap_or(name.len()));
     match width.checked_sub(index.width()) {
         Some(room @ 2..) => format!("{}{index}", cut_to_width(stem, room)),
@@ -288,7 +299,7 @@ mod tests {
             needed.add(&row);
             let format = TreeFormat::fitted(&TreeColumn::ALL, width, is_measured.then_some(needed));
             let branch = format.indentation.branch(&row.levels, JOINT);
-            for cell in format.row(&branch, &row) {
+            for cell in format.row(&branch, &row, Names::NONE) {
                 let column = format.cells(cell.column.unwrap_or(TreeColumn::Name)).unwrap();
                 prop_assert!(cell.column == Some(TreeColumn::Name) || cell.x == column.start);
                 prop_assert!(cell.x + cell.text.width() <= column.end && column.end <= width);

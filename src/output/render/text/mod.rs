@@ -20,5 +20,6 @@ pub(super) use quote::{markdown_block, markdown_cell, markdown_code};
 pub(crate) use reflow::{fitted_width, reflowed};
 pub use time::{latency_text, time_of_day};
 pub(super) use time::{push_latency, push_time_of_day};
+pub(crate) use width::{MAX_ALIGNED_WIDTH, cut_between_facts, split_to_width};
 pub use width::{cut_to_width, indent, push_spaces, width_of};
 pub use wrap::wrap;

@@ -292,6 +292,11 @@ impl Index {
         self.inferred_names.get_or_init(|| names);
     }
 
+    /// Whether names have been inferred, even if none was found.
+    pub(crate) fn has_inferred_names(&self) -> bool {
+        self.inferred_names.get().is_some()
+    }
+
     pub(crate) fn n_inferred_names(&self) -> usize {
         self.inferred_names.get().map_or(0, HashMap::len)
     }

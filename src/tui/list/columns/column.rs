@@ -33,17 +33,17 @@ macro_rules! default_columns {
     };
 }
 
-// Field, minimum width, preferred width, maximum automatic width, hide priority.
+// Field, minimum width, preferred width, maximum automatic width, hide priority. An address is never cut.
 default_columns! {
     N 9 9 9 0;
     Time 8 12 15 2;
     Connection 7 7 7 8;
-    Client 15 15 24 10;
-    Server 15 15 24 9;
+    Client 47 47 47 10;
+    Server 47 47 47 9;
     Api 14 18 28 0;
     Version 2 2 4 0;
-    ClientId 9 24 24 3;
-    Topics 7 10 28 4;
+    ClientId 9 24 72 3;
+    Topics 7 10 72 4;
     Bytes 17 17 17 6;
     LatencyMs 11 11 11 1;
     Errors 12 26 42 0;

@@ -14,6 +14,9 @@ pub(crate) const GAP: usize = 2;
 /// The width beyond which a client id grows only after `info` has its preferred width.
 const CLIENT_ID_BESIDE_INFO: usize = 14;
 
+/// The same for client ids of more than twice this length, which need it to be recognised.
+const LONG_CLIENT_ID_BESIDE_INFO: usize = 18;
+
 /// The version is hidden just before the client id.
 const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
 
@@ -123,7 +126,9 @@ fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
             width.hide_rank = VERSION_PRIORITY_BESIDE_INFO;
         }
         if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
-            width.preferred = width.preferred.min(CLIENT_ID_BESIDE_INFO);
+            let is_long = width.full > 2 * LONG_CLIENT_ID_BESIDE_INFO;
+            let limit = if is_long { LONG_CLIENT_ID_BESIDE_INFO } else { CLIENT_ID_BESIDE_INFO };
+            width.preferred = width.preferred.min(limit);
         }
         if column.is_named(sorted) {
             width.hide_rank = 0;

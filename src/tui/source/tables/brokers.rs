@@ -2,7 +2,7 @@
 
 use super::{
     TableInput,
-    cells::{details, duration, number, number_column, text, text_column},
+    cells::{address_column, details, duration, number, number_column, text},
     model::{Detail, SortOrder, TableCell, TableData, Tone},
     statistics::extended,
 };
@@ -21,7 +21,7 @@ pub(super) fn brokers(input: TableInput<'_>) -> TableData {
     let mut waits = wording::waits_by_server(input.session, input.index, input.keep);
     let columns = vec![
         number_column("broker", "broker", 0),
-        text_column("server", 21, 0),
+        address_column("server", 0),
         number_column("local max", "local max", 1),
     ];
     let mut data = extended(input, &[By::Server], columns, |row, shown| {

@@ -5,7 +5,7 @@ use crate::output::render::{time_of_day, wording};
 use crate::protocol::explain::ErrorCode;
 
 pub(super) use crate::output::render::wording::cells::{
-    bytes, count, errors, number, number_column, text, text_column,
+    address_column, bytes, count, errors, number, number_column, text, text_column,
 };
 
 pub(super) fn duration(nanos: Option<i64>) -> TableCell {

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashSet};
 
 use super::{
     TableInput,
-    cells::{self, count, details, list, number, number_column, text, text_column},
+    cells::{self, address_column, count, details, list, number, number_column, text, text_column},
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
 use crate::analysis::history::endings::{Endings, TcpConnection};
@@ -56,9 +56,9 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
         title,
         columns: vec![
             number_column("conn", "conn", 0),
-            text_column("client id", 14, 1),
-            text_column("client", 21, 8),
-            text_column("server", 15, 5),
+            text_column("client id", 14, 0),
+            address_column("client", 8),
+            address_column("server", 5),
             number_column("exchanges", "exch.", 2),
             number_column("errors", "errors", 3),
             number_column("unanswered", "unans.", 9),

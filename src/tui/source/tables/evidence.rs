@@ -1,7 +1,7 @@
 //! The table of the fields and TCP segments that prove a finding and its symptoms.
 
 use super::{
-    cells::{number_column, text_column, time},
+    cells::{address_column, number_column, text_column, time},
     model::{Detail, TableCell, TableData, TableRow, Tone},
 };
 use crate::analysis::check::{Entry, Evidence, Incident, Pointer, Root};
@@ -114,7 +114,7 @@ impl EvidenceList {
                 number_column(unit, unit, 1),
                 text_column("time", 12, 2),
                 number_column("conn", "conn", 5),
-                text_column("server", 15, 4),
+                address_column("server", 4),
                 text_column("kind", 12, 3),
                 text_column("in", 12, 2),
                 text_column("shows", 40, 0),

@@ -1,22 +1,26 @@
 //! The lag of a group, and the lines about its partitions below its row.
 
-use unicode_width::UnicodeWidthStr;
+use std::sync::Arc;
 
-use super::model::{Detail, SortKey, TableCell, Tone};
+use super::{
+    cells::{number_column, text_column},
+    model::{Detail, SortKey, TableCell, TableColumn, Tone},
+};
 use crate::analysis::history::OwnershipState;
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
-use crate::output::render::cut_to_width;
+use crate::output::render::{Names, wording::TextTable};
 
 const UNKNOWN: &str = "?";
 
-const TITLES: [&str; 6] =
-    ["partition", "member", "committed", "log end", "lag at end", "lag at commits"];
-
-/// The indexes of the titles whose columns are right-aligned.
-const NUMBERS: std::ops::Range<usize> = 2..5;
-
-const MAX_MEMBER_WIDTH: usize = 24;
+const COLUMNS: [TableColumn; 6] = [
+    text_column("partition", 12, 0),
+    text_column("member", 12, 0),
+    number_column("committed", "committed", 2),
+    number_column("log end", "log end", 4),
+    number_column("lag at end", "lag at end", 1),
+    text_column("lag at commits", 12, 3),
+];
 
 /// A group's total lag, shown as a lower bound if the lag of any partition is unknown.
 pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
@@ -27,30 +31,25 @@ pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     }
 }
 
-/// A header line, and one aligned line with the owner and offsets of each of a group's partitions.
+/// A table with the owner and offsets of each of a group's partitions.
 pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
     if offsets.partitions.is_empty() {
         return Vec::new();
     }
-    let mut rows = vec![(TITLES.map(str::to_owned), Tone::Dim)];
-    rows.extend(offsets.partitions.iter().map(cells));
-    let mut widths = [0; TITLES.len()];
-    for (cells, _) in &rows {
-        for (width, cell) in widths.iter_mut().zip(cells) {
-            *width = cell.width().max(*width);
-        }
-    }
-    let lines = rows.into_iter().map(|(cells, tone)| {
-        let padded = cells.iter().zip(widths).enumerate().map(|(idx, (cell, width))| {
-            let pad = " ".repeat(width - cell.width());
-            if NUMBERS.contains(&idx) { format!("{pad}{cell}") } else { format!("{cell}{pad}") }
-        });
-        Detail::new("", padded.collect::<Vec<_>>().join("  ").trim_end()).toned(tone)
+    let (rows, tones): (Vec<_>, Vec<_>) = offsets.partitions.iter().map(cells).unzip();
+    let table = Arc::new(TextTable::measured(&COLUMNS, &rows));
+    let uncut = table.layout(None);
+    let lines = [(table.titles(), Tone::Dim)].into_iter().chain(rows.into_iter().zip(tones));
+    let lines = lines.map(|(cells, tone)| Detail {
+        label: String::new(),
+        text: uncut.line(&cells, Names::NONE),
+        tone,
+        row: Some((Arc::clone(&table), cells)),
     });
     lines.collect()
 }
 
-fn cells(row: &PartitionOffsets) -> ([String; TITLES.len()], Tone) {
+fn cells(row: &PartitionOffsets) -> (Vec<TableCell>, Tone) {
     let figure = |n: Option<i64>| n.map_or(UNKNOWN.to_owned(), |n| n.to_string());
     let progress = row.progress;
     let (member, tone) = member(&row.owner);
@@ -70,18 +69,21 @@ fn cells(row: &PartitionOffsets) -> ([String; TITLES.len()], Tone) {
         figure(progress.lag()),
         trend,
     ];
-    (cells, tone)
+    (cells.map(TableCell::text).into(), tone)
 }
 
 fn member(owner: &Owner) -> (String, Tone) {
-    let shown = |name: &str| cut_to_width(&escape_unquoted(name), MAX_MEMBER_WIDTH);
     match owner {
         Owner::Unknown => (UNKNOWN.to_owned(), Tone::Normal),
-        Owner::Former(name) => (format!("was {}", shown(name)), Tone::Normal),
+        Owner::Former(name) => (format!("was {}", escape_unquoted(name)), Tone::Normal),
         Owner::Current(name, state) => match state {
-            OwnershipState::Assigned => (shown(name), Tone::Normal),
-            OwnershipState::Rebalancing => (format!("{} (rejoining)", shown(name)), Tone::Normal),
-            OwnershipState::Silent => (format!("{} (silent)", shown(name)), Tone::Warning),
+            OwnershipState::Assigned => (escape_unquoted(name), Tone::Normal),
+            OwnershipState::Rebalancing => {
+                (format!("{} (rejoining)", escape_unquoted(name)), Tone::Normal)
+            }
+            OwnershipState::Silent => {
+                (format!("{} (silent)", escape_unquoted(name)), Tone::Warning)
+            }
             OwnershipState::Unassigned => ("(unassigned)".to_owned(), Tone::Warning),
             OwnershipState::NoMembers => ("(members left)".to_owned(), Tone::Normal),
         },

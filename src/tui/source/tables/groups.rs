@@ -73,7 +73,7 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let mut rows: Vec<_> = rows.into_iter().map(|(_, row)| row).collect();
     let mut columns = wording::GROUP_COLUMNS.to_vec();
     columns.splice(1..1, STATE_COLUMNS);
-    columns.push(text_column("main cause", 30, 11));
+    columns.push(text_column("main cause", 24, 11));
     for group in &groups {
         traffic.remove(&*group.id);
     }

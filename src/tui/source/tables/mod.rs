@@ -24,7 +24,7 @@ mod transactions;
 use crate::analysis::history::ExchangeFilter;
 use crate::analysis::stats::By;
 use crate::source::session::{Index, Session};
-use model::{TableData, TableId};
+use model::{Detail, Sizing, TableColumn, TableData, TableId, TableRow};
 
 /// What a table of a capture is built from.
 #[derive(Clone, Copy)]
@@ -46,7 +46,7 @@ pub(crate) fn reference_table(id: &TableId) -> Option<TableData> {
 
 /// Builds a table of a capture.
 pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
-    match id {
+    let mut data = match id {
         TableId::Findings | TableId::Differences | TableId::Evidence | TableId::Segments(_) => {
             TableData::default()
         }
@@ -65,5 +65,31 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         TableId::Connections => connections::connections(input),
         TableId::Apis => reference::apis(),
         TableId::Errors => reference::errors(),
+    };
+    for row in &mut data.rows {
+        lead_with_whole_names(row, &data.columns);
+    }
+    data
+}
+
+/// Starts the details of a row with the names that identify it, if its cells may shorten them.
+fn lead_with_whole_names(row: &mut TableRow, columns: &[TableColumn]) {
+    for (column, cell) in columns.iter().zip(&row.cells).rev() {
+        if column.hide_rank == 0
+            && matches!(column.sizing, Sizing::Text { min } if cell.text.len() > min)
+        {
+            let has_name =
+                |detail: &Detail| detail.row.is_none() && detail.text.starts_with(&cell.text);
+            let is_shown = row
+                .details
+                .first()
+                .is_some_and(|it| it.text.contains(&cell.text) && it.row.is_none());
+            let detail = match row.details.iter().position(has_name) {
+                _ if is_shown => continue,
+                Some(idx) => row.details.remove(idx),
+                None => Detail::new(column.title, &cell.text),
+            };
+            row.details.insert(0, detail);
+        }
     }
 }

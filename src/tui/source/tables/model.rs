@@ -6,6 +6,7 @@ use std::{ops::Range, sync::Arc};
 
 use super::evidence::EvidenceList;
 use crate::analysis::{check::SegmentRef, stats::By};
+use crate::output::render::wording::TextTable;
 use crate::tui::source::{exchanges::Side, view::View};
 
 pub(crate) use crate::output::render::wording::cells::{
@@ -184,11 +185,13 @@ pub(crate) struct Detail {
     pub label: String,
     pub text: String,
     pub tone: Tone,
+    /// If it is a line of a table, that table and its cells, which are fitted instead of wrapped.
+    pub row: Option<(Arc<TextTable>, Vec<TableCell>)>,
 }
 
 impl Detail {
     pub(crate) fn new(label: impl Into<String>, text: impl Into<String>) -> Detail {
-        Detail { label: label.into(), text: text.into(), tone: Tone::Normal }
+        Detail { label: label.into(), text: text.into(), ..Detail::default() }
     }
 
     pub(crate) fn toned(self, tone: Tone) -> Detail {

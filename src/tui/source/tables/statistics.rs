@@ -11,7 +11,8 @@ use crate::analysis::history::{History, endings::Endings};
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{
-    By, Key, Row, Sort, Stats, clients::Clients, encrypted, entity_table, report,
+    Attribution, By, InferredTopics, Key, Row, Sort, Stats, clients::Clients, encrypted,
+    entity_table, report,
 };
 use crate::output::render::{
     clients::RowAccounts,
@@ -67,20 +68,22 @@ pub(super) fn extended(
     mut extend: impl FnMut(&Row, &mut TableRow) -> bool,
 ) -> TableData {
     let (session, index, keep) = (input.session, input.index, input.keep);
-    let report = report(session, index, keep, by, Sort::Exchanges, TIME_BUCKETS);
+    let report =
+        report(session, index, keep, by, Sort::Exchanges, TIME_BUCKETS, InferredTopics::ByName);
     let mut rows = Vec::new();
     for table in &report.stats.tables {
         let busiest = table.rows.iter().map(|row| row.tally.exchanges).max();
         for row in &table.rows {
+            let attribution = report.attributions.get(&row.key);
             let mut shown = TableRow {
                 id: format!("{:?}", row.key),
-                cells: subject_cells(row, busiest.unwrap_or(0)),
+                cells: subject_cells(row, attribution, busiest.unwrap_or(0)),
                 details: subject_details(row),
                 target: row_filter(table, row).map(RowTarget::Filter),
                 ..TableRow::default()
             };
             if extend(row, &mut shown) {
-                let figures = Figures::of_row(table.by, row, report.attributions.get(&row.key));
+                let figures = Figures::of_row(table.by, row, attribution);
                 shown.cells = figures.cells_after(shown.cells);
                 shown.details.push(Detail::new("traffic", traffic(figures)));
                 rows.push(shown);
@@ -195,13 +198,13 @@ fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
     stalled.into_iter().chain(omitted).collect()
 }
 
-fn subject_cells(row: &Row, busiest: u64) -> Vec<TableCell> {
+fn subject_cells(row: &Row, attribution: Option<&Attribution>, busiest: u64) -> Vec<TableCell> {
     if let Key::Time(start) = row.key {
         let n = row.tally.exchanges;
         let bar = "▇".repeat((n * BAR_WIDTH).div_ceil(busiest.max(1)) as usize);
         return vec![cells::time(start), TableCell::number(bar, n)];
     }
-    wording::key_cells(row).into_iter().map(text).collect()
+    wording::key_cells(row, attribution).into_iter().map(text).collect()
 }
 
 fn subject_details(row: &Row) -> Vec<Detail> {
@@ -209,7 +212,7 @@ fn subject_details(row: &Row) -> Vec<Detail> {
         Key::Error { code, .. } => error_details(code),
         // These may be truncated or hidden in the row.
         Key::Client { .. } => {
-            let names = wording::key_cells(row).into_iter();
+            let names = wording::key_cells(row, None).into_iter();
             let names = Vec::from_iter(names.filter(|name| !name.is_empty()));
             vec![Detail::new("client", names.join(", "))]
         }

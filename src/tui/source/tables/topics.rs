@@ -72,7 +72,10 @@ pub(super) fn topic_filter(name: &str) -> String {
 
 /// A row for the whole topic, and one for each partition.
 fn partitions(input: TableInput<'_>, name: &str) -> TableData {
-    let names_topic = |exchange: &Exchange| input.index.topics(exchange).any(|topic| topic == name);
+    let names_topic = |exchange: &Exchange| {
+        let mut topics = input.index.topics(exchange);
+        topics.any(|topic| topic == name || input.index.inferred_name(topic) == Some(name))
+    };
     let keep = |exchange: &Exchange| (input.keep)(exchange) && names_topic(exchange);
     let input = TableInput { keep: &keep, ..input };
     let (mut indexes, mut n_counted) = (Vec::new(), 0);

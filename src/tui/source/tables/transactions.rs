@@ -39,7 +39,7 @@ const COLUMNS: [TableColumn; 10] = [
 
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {
-    let found = stats::transactions(input.session, input.index, input.keep);
+    let found = named_transactions(input);
     let timelines = timelines(input, &found);
     let mut traffic = by_entity(input, Entity::TransactionalId);
     // Traffic is counted by id alone, so it does not describe an id that several clusters have.
@@ -96,7 +96,7 @@ pub(super) fn events(
     id: &str,
     nth: Option<usize>,
 ) -> TableData {
-    let found = stats::transactions(input.session, input.index, input.keep);
+    let found = named_transactions(input);
     let mut timelines = found.ids.iter().zip(timelines(input, &found));
     let (timeline, by_transaction) =
         timelines.find(|(timeline, _)| timeline.cluster == cluster && *timeline.id == *id).unzip();
@@ -127,7 +127,7 @@ pub(super) fn events(
 
 /// The sequence faults of the idempotent producer that has one in exchange `n`.
 pub(super) fn faults(input: TableInput<'_>, producer_id: i64, n: u32) -> TableData {
-    let found = stats::transactions(input.session, input.index, input.keep);
+    let found = named_transactions(input);
     let producers = found.producers.iter();
     let producers = producers.filter(|producer| {
         producer.producer_id == producer_id && producer.faults.iter().any(|fault| fault.n == n)
@@ -366,4 +366,8 @@ fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) 
         placeholder: "no events in these exchanges".to_owned(),
         ..TableData::default()
     }
+}
+
+fn named_transactions(input: TableInput<'_>) -> Transactions {
+    stats::transactions(input.session, input.index, input.keep).with_inferred_names(input.index)
 }

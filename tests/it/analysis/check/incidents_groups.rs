@@ -251,7 +251,7 @@ fn the_text_starts_with_a_table_and_folds_loops() {
     group.traffic.exchange(99, "app", ("OffsetCommit", 8), &quiet, &json!({}));
     let text = group.traffic.run(&["stats", "--groups"]).stdout;
     let table: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
-    assert!(table.iter().all(|line| line.chars().count() <= 80), "{text}");
+    assert!(table[3].contains(&"a-quiet-group-".repeat(8)), "{text}");
     assert!(
         table[2].starts_with("  g ") && table[2].ends_with("12  loop, 2 unowned partitions"),
         "{text}"

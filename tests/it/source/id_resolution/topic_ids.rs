@@ -20,13 +20,13 @@ fn n_produce(topic: &str, options: &[&str]) -> usize {
 
 #[test]
 #[ignore = "slow"]
-fn data_formats_and_statistics_have_the_id_until_the_name_is_supplied() {
+fn data_formats_have_the_id_until_the_name_is_supplied() {
     assert_eq!(n_produce(ID, &[]), 39);
     for command in [
         "list --json",
         "records --json",
         "records --csv",
-        "stats --by topic",
+        "stats --by topic --json",
         "stats --by partition --json",
         "export --format csv",
     ] {
@@ -45,16 +45,12 @@ fn data_formats_and_statistics_have_the_id_until_the_name_is_supplied() {
 #[test]
 fn a_topic_filter_warns_of_unresolved_ids() {
     let not_inferable = "tests/data/applications/streams-midstream.pcap.zst";
-    assert!(
-        kafscope(&["list", not_inferable, "--topic", "logins"], "")
-            .stderr
-            .contains("filter by the id")
-    );
-    for command in ["stats", "check"] {
+    for command in ["list", "stats", "check"] {
+        let run = kafscope(&[command, not_inferable, "--filter", "'logins' in topics"], "");
+        assert!(run.stderr.contains("exchanges; filter by the id"), "{command}: {}", run.stderr);
         let run = kafscope(&[command, CAPTURE, "--filter", "'orders1' in topics"], "");
-        for expected in ["1 topic id is unresolved", ID, "of 129 exchanges; filter by the id"] {
-            assert!(run.stderr.contains(expected), "{command}: {}", run.stderr);
-        }
+        assert!(run.stderr.contains(&format!("{ID} is inferred to be")), "{}", run.stderr);
+        assert!(!run.stderr.contains("filter by the id"), "{command}: {}", run.stderr);
     }
 }
 

@@ -18,7 +18,12 @@ use super::{
 };
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{list, list_partitions},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
@@ -353,7 +358,8 @@ fn incident(
         .collect();
     if let Some((_, state)) = leaderless.first() {
         let (reason, remedy) = offline_partition::explain(state);
-        let partitions = list(leaderless.iter().map(|(partition, _)| partition));
+        let partitions =
+            list_partitions(leaderless.iter().map(|(partition, _)| partition.name_and_index()));
         summary += &format!("; {partitions} had no leader meanwhile, because {reason}");
         advice += &format!("; {remedy}");
     }

@@ -9,7 +9,7 @@ use crate::analysis::check::{
     incidents::{
         incident::{Incident, Scope},
         kind::IncidentKind,
-        phrases::list,
+        phrases::list_partitions,
         traffic::Traffic,
     },
 };
@@ -112,7 +112,7 @@ fn incident(
         periods: periods.iter().map(span).collect(),
         summary: format!(
             "{} {verb} {}, because {reason}",
-            list(&partitions),
+            list_partitions(partitions.iter().map(|partition| partition.name_and_index())),
             duration(longest.nanos),
         ),
         advice: advice.to_owned(),

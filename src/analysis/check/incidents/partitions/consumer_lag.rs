@@ -11,7 +11,7 @@ use super::backoffs::Backoffs;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        groups::idle_consumers, incident::Incident, kind::IncidentKind, phrases::list,
+        groups::idle_consumers, incident::Incident, kind::IncidentKind, phrases::list_partitions,
         traffic::Traffic,
     },
 };
@@ -334,7 +334,7 @@ fn lag(
             "fell at least {} behind on {}: it reads {consumed} of the {produced} records written \
              there per second, so its lag grew from {from} to {to} in {}",
             duration(delay),
-            list(affected.iter().map(|&partition| offsets.reader.label(partition))),
+            list_partitions(affected.iter().map(|&it| (offsets.reader.topic(it), it.index))),
             duration(period),
         ),
         advice: group

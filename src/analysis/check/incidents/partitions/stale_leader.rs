@@ -7,7 +7,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::list,
+        phrases::{list, list_partitions},
         traffic::{ClientKey, Traffic},
     },
 };
@@ -181,7 +181,7 @@ fn incident(
         "sent {} for {} to the former leader at {}, up to {} after {} named the new one (exchange \
          {})",
         counted(stale.len(), "request"),
-        list(&partitions),
+        list_partitions(partitions.iter().map(|partition| partition.name_and_index())),
         list(&scope.brokers),
         duration(longest),
         if first.update.is_hint { "a leader hint" } else { "Metadata" },

@@ -1,12 +1,18 @@
 //! The table of exchanges, and the heading of each exchange's section.
 
-use std::fmt;
+use std::{fmt, net::SocketAddr};
 
 use super::facts;
+use crate::analysis::{model::ExchangeField, query::default_columns};
 use crate::output::render::{document::section::Fact, text::Markup};
 
 /// A longer cell may wrap, so that it does not push the last columns out of view.
 const MAX_UNWRAPPED_LEN: usize = 18;
+
+/// The default columns that a narrow window hides if `info` follows them. That column repeats the
+/// last two, and the section of each exchange has all three.
+const REPEATED_COLUMNS: [ExchangeField; 3] =
+    [ExchangeField::Client, ExchangeField::Topics, ExchangeField::Errors];
 
 /// With more exchanges than this, their messages are folded.
 const MAX_UNFOLDED_EXCHANGES: usize = 10;
@@ -50,8 +56,14 @@ pub(crate) fn exchange_table(
          tabindex=\"0\" role=\"region\" aria-label=\"List of exchanges\">\
          <table><thead><tr>"
     )?;
-    for head in headings {
-        write!(out, "<th scope=\"col\">{}</th>", Markup(head))?;
+    let defaults = default_columns().into_iter().map(|column| column.heading);
+    let has_info = headings.iter().cloned().eq(defaults.chain(["info".to_owned()]));
+    let marks = Vec::from_iter(headings.iter().map(|heading| {
+        let is_repeated = REPEATED_COLUMNS.iter().any(|field| field.heading() == heading);
+        if has_info && is_repeated { " data-repeated=\"\"" } else { "" }
+    }));
+    for (head, mark) in headings.iter().zip(&marks) {
+        write!(out, "<th scope=\"col\"{mark}>{}</th>", Markup(head))?;
     }
     writeln!(out, "</tr></thead><tbody>")?;
     for row in rows {
@@ -59,19 +71,26 @@ pub(crate) fn exchange_table(
         let class = if row.has_error { " class=\"failed\"" } else { "" };
         write!(out, "<tr id=\"{}\"{class}>", row_anchor(n))?;
         for (idx, cell) in row.cells.iter().enumerate() {
+            let mark = marks.get(idx).copied().unwrap_or_default();
             match idx {
                 0 if row.has_messages => {
                     write!(out, "<td><a href=\"#x{n}\">{}</a></td>", Markup(cell))?;
                 }
-                _ if cell.len() > MAX_UNWRAPPED_LEN => {
-                    write!(out, "<td class=\"long\">{}</td>", Markup(cell))?;
+                _ if may_wrap(cell) => {
+                    write!(out, "<td class=\"long\"{mark}>{}</td>", Markup(cell))?;
                 }
-                _ => write!(out, "<td>{}</td>", Markup(cell))?,
+                _ => write!(out, "<td{mark}>{}</td>", Markup(cell))?,
             }
         }
         writeln!(out, "</tr>")?;
     }
     writeln!(out, "</tbody></table></div></section>")
+}
+
+/// An address, and a single word such as an API, stay on one line.
+fn may_wrap(cell: &str) -> bool {
+    let is_word = cell.len() <= 2 * MAX_UNWRAPPED_LEN && cell.chars().all(char::is_alphabetic);
+    cell.len() > MAX_UNWRAPPED_LEN && !is_word && cell.parse::<SocketAddr>().is_err()
 }
 
 /// Whether the messages of an exchange are shown at once, or when the reader opens them.

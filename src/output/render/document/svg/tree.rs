@@ -8,6 +8,7 @@ use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     document::{html::section_class, section::MessageSection},
     message::ValueText,
+    names::Names,
     text::cut_to_width,
 };
 
@@ -71,7 +72,7 @@ fn rows(message_section: &MessageSection<'_>, max_rows: usize) -> Vec<TreeRow> {
             name: cut_to_width(&columns.name, available),
             branch,
             ty: cut_to_width(&columns.ty, MAX_TYPE_WIDTH),
-            value: value.fitted(MAX_VALUE_WIDTH),
+            value: value.fitted(MAX_VALUE_WIDTH, Names::NONE),
             range: columns.range,
         })
     };

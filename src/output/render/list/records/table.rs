@@ -1,6 +1,6 @@
 //! Writes records as an aligned text table, laid out like a table of exchanges.
 
-use std::io::Write;
+use std::{io::Write, sync::Arc};
 
 use crate::analysis::model::{
     RecordField as F, RecordRow, RecordValue, escape_unquoted, is_plain, timestamp,
@@ -9,9 +9,13 @@ use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
     list::{
         cells::push_joined,
-        table::{GAP, MAX_COLUMN_WIDTH, Spacing},
+        table::{GAP, Spacing, has_names},
     },
-    text::{push_integer, push_json, push_spaces, push_time_of_day, width_of, write_json},
+    names::Names,
+    text::{
+        MAX_ALIGNED_WIDTH, push_integer, push_json, push_spaces, push_time_of_day, width_of,
+        write_json,
+    },
 };
 use crate::source::record_scan::{Headers, Outcome, OwnedRecord};
 
@@ -30,6 +34,7 @@ pub(crate) struct RecordTable {
     /// False if the user chose the columns, and once they have been measured.
     may_drop: bool,
     omitted: Vec<String>,
+    names: Arc<Names>,
     /// Whether rows will follow that have not been measured, and may fill a column that is empty.
     pub(crate) has_unmeasured_rows: bool,
 }
@@ -51,14 +56,22 @@ impl RecordTable {
             spacing: Spacing { max_width, gap: GAP },
             may_drop: !is_chosen,
             omitted: Vec::new(),
+            names: Arc::default(),
             has_unmeasured_rows: false,
+        }
+    }
+
+    /// Sets the names that a fitted table shortens.
+    pub(crate) fn set_names(&mut self, names: impl FnOnce() -> Names) {
+        if self.spacing.max_width.is_some() {
+            self.names = Arc::new(names());
         }
     }
 
     /// Widens the columns for `records`, as far as the maximum width allows.
     pub(crate) fn measure(&mut self, records: &[OwnedRecord]) {
         let max_width = self.spacing.max_width;
-        let widest = max_width.unwrap_or(MAX_COLUMN_WIDTH);
+        let widest = max_width.unwrap_or(MAX_ALIGNED_WIDTH);
         let may_drop = max_width.is_some() && std::mem::take(&mut self.may_drop);
         let mut is_filled = vec![!may_drop || self.has_unmeasured_rows; self.columns.len()];
         let mut cell = Vec::new();
@@ -106,9 +119,11 @@ impl RecordTable {
         for (idx, (column, &width)) in self.columns.iter().zip(&self.widths).enumerate() {
             let (from, is_last) = (out.len(), idx + 1 == self.columns.len());
             push(out, column);
-            // The last column may use the rest of the line.
-            if !is_last || column.is_number() {
-                self.spacing.align(out, from, column, width, is_last);
+            let is_fitted = self.spacing.max_width.is_some();
+            let names = (is_fitted && has_names(column.member())).then_some(&*self.names);
+            // Other text in the last column may use the rest of the line.
+            if !is_last || column.is_number() || names.is_some() {
+                self.spacing.align(out, from, column, width, is_last, names);
                 push_spaces(out, self.spacing.gap);
             }
         }

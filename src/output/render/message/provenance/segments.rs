@@ -8,7 +8,7 @@ use crate::analysis::model::{Truncation, timestamp};
 use crate::output::render::report::wording::cells::{
     self, Sizing, TableCell, TableColumn, number_column, text_column,
 };
-use crate::output::render::text::{cut_to_width, fitted_width, latency_text, time_of_day};
+use crate::output::render::text::{cut_between_facts, fitted_width, latency_text, time_of_day};
 use crate::protocol::schema::Direction;
 use crate::source::session::{AnalysisFlag, Session, TcpFlags, TcpSegment, Window};
 
@@ -222,14 +222,14 @@ pub(crate) fn text(
         for &(idx, column, width) in &shown {
             let text = row.get(idx).map_or("", String::as_str);
             match column.sizing {
-                Sizing::Text { .. } => write!(line, "{text:<width$}  ")?,
+                Sizing::Text { .. } | Sizing::Address => write!(line, "{text:<width$}  ")?,
                 Sizing::Number => write!(line, "{text:>width$}  ")?,
             }
         }
-        writeln!(out, "{}", cut_to_width(line.trim_end(), limit))?;
+        writeln!(out, "{}", cut_between_facts(line.trim_end(), limit))?;
     }
     if segments.iter().any(is_unscaled) {
-        writeln!(out, "{}", cut_to_width(UNSCALED_NOTE, limit))?;
+        writeln!(out, "{}", cut_between_facts(UNSCALED_NOTE, limit))?;
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use super::{
     cells::{TableCell, TableColumn},
     chart::Glyphs,
     tables::RowLimit,
-    text_table::{LineWidth, write_table},
+    text_table::{Fit, write_table},
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::output::render::text::{Palette, wrap};
@@ -50,15 +50,15 @@ pub(crate) fn account_text(
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
-    line_width: LineWidth,
+    fit: Fit<'_>,
 ) -> fmt::Result {
     let shown = row_limit.of(table.rows.len());
     let rows = table.rows.iter().take(shown).map(|row| row.cells.clone());
-    write_table(out, &table.columns, rows, line_width, palette)?;
+    write_table(out, &table.columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
-    let (dim, width) = (palette.dim(), line_width.columns().saturating_sub(2));
+    let (dim, width) = (palette.dim(), fit.width.columns().saturating_sub(2));
     let mut note = table.note.iter().flat_map(|note| wrap(note, width));
     note.try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
 }

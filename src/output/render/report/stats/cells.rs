@@ -2,8 +2,14 @@
 
 use crate::protocol::event::{MILLISECOND, SECOND};
 
-/// The CLI, which cannot scroll, hides only columns of at least this rank.
+/// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
 pub(super) const FIRST_OPTIONAL_RANK: u8 = 9;
+
+/// A longer name needs more than the minimum width of its column to be recognised.
+const MAX_SHORT_NAME_WIDTH: usize = 32;
+
+/// The width in which such a name is legible.
+const MIN_KEY_WIDTH: usize = 20;
 
 /// The definition of a column.
 #[derive(Clone, Copy, Debug)]
@@ -12,8 +18,24 @@ pub(crate) struct TableColumn {
     /// Replaces the title when space is short.
     pub short_title: &'static str,
     pub sizing: Sizing,
-    /// Columns that do not fit are hidden, highest rank first.
+    /// Columns that do not fit are hidden, highest rank first. Text of rank 0 identifies the row.
     pub hide_rank: u8,
+}
+
+impl TableColumn {
+    /// Whether the column identifies its rows, and its `widest` cell is a long name.
+    pub(crate) fn is_long_key(self, widest: usize) -> bool {
+        let is_text = matches!(self.sizing, Sizing::Text { .. });
+        is_text && self.hide_rank == 0 && widest > MAX_SHORT_NAME_WIDTH
+    }
+
+    /// The cells of `available` that each long key gets before any other column does. `columns` come
+    /// with the widths of their widest cells.
+    pub(crate) fn key_width(columns: &[(TableColumn, usize)], available: usize) -> usize {
+        let keys = columns.iter().filter(|(column, widest)| column.is_long_key(*widest));
+        let share = available.saturating_sub(MAX_SHORT_NAME_WIDTH) / (2 + keys.count());
+        share.max(MIN_KEY_WIDTH)
+    }
 }
 
 /// How a column is aligned and how far it can shrink.
@@ -21,6 +43,8 @@ pub(crate) struct TableColumn {
 pub(crate) enum Sizing {
     /// Right-aligned and never truncated.
     Number,
+    /// Left-aligned and never truncated.
+    Address,
     /// Left-aligned, and truncated to no fewer than `min` cells.
     Text { min: usize },
 }
@@ -93,6 +117,10 @@ impl TableCell {
 /// A text column that is truncated to no fewer than `min` cells.
 pub(crate) const fn text_column(title: &'static str, min: usize, hide_rank: u8) -> TableColumn {
     TableColumn { title, short_title: title, sizing: Sizing::Text { min }, hide_rank }
+}
+
+pub(crate) const fn address_column(title: &'static str, hide_rank: u8) -> TableColumn {
+    TableColumn { title, short_title: title, sizing: Sizing::Address, hide_rank }
 }
 
 pub(crate) const fn number_column(

@@ -2,12 +2,14 @@
 
 use super::{
     cells::{
-        TableCell, TableColumn, Tone, bytes, count, errors, number, number_column, text_column,
+        TableCell, TableColumn, Tone, address_column, bytes, count, errors, number, number_column,
+        text_column,
     },
     date_time, latency,
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::{Attribution, By, Key, Quantiles, Row, Software, Tally};
+use crate::protocol::event::INFERRED_MARK;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Entity;
@@ -19,16 +21,16 @@ pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
         By::Client => vec![
             text_column("client id", 24, 0),
             text_column("software", 20, 10),
-            text_column("from", 15, 15),
+            address_column("from", 15),
         ],
         By::Topic => vec![text_column("topic", 24, 0)],
         By::Partition => vec![text_column("partition", 28, 0)],
         By::Connection => vec![
             number_column("conn", "conn", 0),
-            text_column("client", 21, 6),
-            text_column("server", 21, 8),
+            address_column("client", 6),
+            address_column("server", 8),
         ],
-        By::Server => vec![text_column("server", 21, 0), number_column("node", "node", 6)],
+        By::Server => vec![address_column("server", 0), number_column("node", "node", 6)],
         By::Error => vec![text_column("error", 34, 0), text_column("API", 16, 1)],
         By::Time => vec![text_column("time", 12, 0)],
     }
@@ -43,7 +45,8 @@ pub(crate) fn entity_column(entity: Entity) -> TableColumn {
 }
 
 /// The escaped cells that identify a row.
-pub(crate) fn key_cells(row: &Row) -> Vec<String> {
+pub(crate) fn key_cells(row: &Row, attribution: Option<&Attribution>) -> Vec<String> {
+    let mark = if attribution.is_some_and(|of| of.is_inferred) { INFERRED_MARK } else { "" };
     match &row.key {
         Key::Api { key, version } => vec![ApiKey(*key).to_string(), version.to_string()],
         Key::SaslToken => vec!["SASL token".to_owned(), String::new()],
@@ -59,8 +62,10 @@ pub(crate) fn key_cells(row: &Row) -> Vec<String> {
             };
             vec![client_id, software_text(software.as_ref()), from]
         }
-        Key::Topic(topic) => vec![escape_str(topic)],
-        Key::Partition(topic, partition) => vec![format!("{}-{partition}", escape_str(topic))],
+        Key::Topic(topic) => vec![escape_str(topic) + mark],
+        Key::Partition(topic, partition) => {
+            vec![format!("{}-{partition}{mark}", escape_str(topic))]
+        }
         Key::Connection(n) => {
             let (client, server) = match row.ends {
                 Some((client, server)) => (client.to_string(), server.to_string()),

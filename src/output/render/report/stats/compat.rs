@@ -3,8 +3,8 @@
 use std::fmt::{self, Write};
 
 use super::{
-    Glyphs, LineWidth, RowLimit, TimelineStyle, groups::timeline_text, table_text, tables::shown,
-    total_text,
+    Fit, Glyphs, LineWidth, RowLimit, TimelineStyle, groups::timeline_text, table_text,
+    tables::shown, total_text,
 };
 use crate::analysis::history::groups::GroupAnalysis;
 use crate::analysis::model::Truncation;
@@ -20,7 +20,14 @@ pub fn group_text(
     row_limit: RowLimit,
     truncation: Truncation,
 ) -> fmt::Result {
-    let style = TimelineStyle { palette, glyphs, row_limit, truncation, folds_loops: false };
+    let style = TimelineStyle {
+        palette,
+        glyphs,
+        row_limit,
+        truncation,
+        folds_loops: false,
+        fit: Fit::UNLIMITED,
+    };
     timeline_text(out, &GroupAnalysis::of(group), style)
 }
 
@@ -40,11 +47,11 @@ pub fn stats_text(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> fmt::Result {
-    let attributions = &Attributions::new();
+    let (attributions, fit) = (&Attributions::new(), Fit::without_names(line_width));
     total_text(out, stats, line_width)?;
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         writeln!(out)?;
-        table_text(out, table, attributions, palette, glyphs, row_limit, line_width)?;
+        table_text(out, table, attributions, palette, glyphs, row_limit, fit)?;
     }
     Ok(())
 }
@@ -57,14 +64,14 @@ pub fn stats_lines(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> Vec<StatsLine<'_>> {
-    let attributions = &Attributions::new();
+    let (attributions, fit) = (&Attributions::new(), Fit::without_names(line_width));
     let mut text = String::new();
     // Writing to memory cannot fail.
     let _ = total_text(&mut text, stats, line_width);
     let mut lines: Vec<StatsLine<'_>> = plain_lines(&text).collect();
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         let mut text = String::from("\n");
-        let _ = table_text(&mut text, table, attributions, palette, glyphs, row_limit, line_width);
+        let _ = table_text(&mut text, table, attributions, palette, glyphs, row_limit, fit);
         let rows = table.rows.iter().take(shown(table, row_limit));
         let subjects = std::iter::repeat_n(None, 1 + header_lines(table.by))
             .chain(rows.map(|row| Some((table, row))))

@@ -6,8 +6,8 @@ use serde_json::{Value as Json, json};
 
 use super::{
     Glyphs, RowLimit,
-    cells::{bytes, number, number_column, text, text_column},
-    text_table::{LineWidth, write_table},
+    cells::{address_column, bytes, number, number_column, text, text_column},
+    text_table::{Fit, write_table},
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::Encrypted;
@@ -30,8 +30,8 @@ pub fn encrypted_text(
     writeln!(out, "{bold}TLS, not decrypted{bold:#}")?;
     let columns = [
         number_column("conn", "conn", 0),
-        text_column("client", 21, 0),
-        text_column("server", 21, 0),
+        address_column("client", 0),
+        address_column("server", 0),
         text_column("host", 21, 0),
         text_column("version", 7, 0),
         text_column("suite", 21, 0),
@@ -53,7 +53,7 @@ pub fn encrypted_text(
             bytes(connection.server_bytes),
         ]
     });
-    write_table(out, &columns, rows, LineWidth::UNLIMITED, palette)?;
+    write_table(out, &columns, rows, Fit::UNLIMITED, palette)?;
     if encrypted.len() > shown {
         writeln!(out, "  {}", glyphs.and_more(encrypted.len() - shown))?;
     }

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::{
     account::{AccountRow, AccountTable},
-    cells::{TableCell, Tone, number, number_column, text, text_column},
+    cells::{TableCell, Tone, address_column, number, number_column, text, text_column},
     duration, ms, rfc3339,
 };
 use crate::analysis::history::{
@@ -35,9 +35,9 @@ pub(crate) fn endings_table(
         noun: "connection",
         columns: vec![
             number_column("conn", "conn", 0),
-            text_column("client id", 10, 3),
-            text_column("client", 15, 10),
-            text_column("server", 15, 9),
+            text_column("client id", 10, 0),
+            address_column("client", 10),
+            address_column("server", 9),
             text_column("ended", 13, 1),
             number_column("idle", "idle", 4),
             text_column("last request", 12, 5),

@@ -10,15 +10,12 @@ use super::{
         TableCell, TableColumn, Tone, count, errors, number, number_column, text, text_column,
     },
     groups::{TimelineStyle, timeline_text},
-    text_table::{LineWidth, write_table},
+    text_table::write_table,
 };
 use crate::analysis::history::groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger};
-use crate::analysis::model::{Truncation, escape_str};
+use crate::analysis::model::escape_str;
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
-
-/// The width of the table when the output is not a terminal.
-const DEFAULT_WIDTH: usize = 80;
 
 /// The columns of the table of groups, in the order of [`Trouble::cells`].
 pub(crate) const GROUP_COLUMNS: [TableColumn; 6] = [
@@ -34,19 +31,13 @@ pub(crate) const GROUP_COLUMNS: [TableColumn; 6] = [
 pub(crate) fn groups_text(
     out: &mut impl Write,
     groups: &[Group],
-    style: TimelineStyle,
-    line_width: LineWidth,
+    style: TimelineStyle<'_>,
 ) -> fmt::Result {
     let rows = by_trouble(groups);
-    let line_width = match line_width {
-        _ if style.truncation == Truncation::Wide => LineWidth::Free(DEFAULT_WIDTH),
-        LineWidth::Free(_) => LineWidth::Bound(DEFAULT_WIDTH),
-        bound => bound,
-    };
     let bold = style.palette.title();
     writeln!(out, "{bold}{}{bold:#}", counted(groups.len(), "group"))?;
     let cells = rows.iter().map(|(trouble, of)| trouble.cells(of.group));
-    write_table(out, &GROUP_COLUMNS, cells, line_width, style.palette)?;
+    write_table(out, &GROUP_COLUMNS, cells, style.fit, style.palette)?;
     for (_, analysis) in &rows {
         writeln!(out)?;
         timeline_text(out, analysis, style)?;

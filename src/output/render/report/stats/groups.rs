@@ -1,12 +1,16 @@
 //! Group membership timelines as text.
 
-use std::fmt::{self, Write};
+use std::{
+    borrow::Cow,
+    fmt::{self, Write},
+};
 
 use super::{
     Glyphs, duration,
     failure::failure,
     group_loops::{folds, write_fold},
     tables::RowLimit,
+    text_table::{Fit, LineWidth},
     time_of_day,
 };
 use crate::analysis::history::groups::{
@@ -15,30 +19,40 @@ use crate::analysis::history::groups::{
 };
 use crate::analysis::model::{Truncation, escape_str};
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted};
-
-/// Characters of a member id shown without `--wide`. Clients append a 36-character UUID to a name.
-const MAX_ID_CHARS: usize = 60;
+use crate::protocol::event::{Severity, counted, partition_list, ranges};
 
 /// Members listed for a group with a folded loop, in which each restart adds one.
 const MAX_FOLDED_MEMBERS: usize = 5;
 
 /// How timelines are written.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TimelineStyle {
+pub(crate) struct TimelineStyle<'n> {
     pub(crate) palette: Palette,
     pub(crate) glyphs: Glyphs,
     pub(crate) row_limit: RowLimit,
     pub(crate) truncation: Truncation,
     /// Whether to replace the middle of each rebalance loop by a count of its causes.
     pub(crate) folds_loops: bool,
+    pub(crate) fit: Fit<'n>,
+}
+
+impl TimelineStyle<'_> {
+    /// On a terminal, a line of events has short names if it would wrap after `indent` cells.
+    fn shorten<'t>(self, text: &'t str, indent: usize) -> Cow<'t, str> {
+        match self.fit.width {
+            LineWidth::Bound(columns) => {
+                self.fit.names.shorten(text, columns.saturating_sub(indent))
+            }
+            LineWidth::Free(_) => text.into(),
+        }
+    }
 }
 
 /// Writes a group's summary, its members and its events.
 pub(super) fn timeline_text(
     out: &mut impl Write,
     analysis: &GroupAnalysis<'_>,
-    style: TimelineStyle,
+    style: TimelineStyle<'_>,
 ) -> fmt::Result {
     let (group, bold) = (analysis.group, style.palette.title());
     let id = escape_str(&group.id);
@@ -67,7 +81,7 @@ pub(super) fn timeline_text(
         let Some(event) = group.events.get(next) else {
             break;
         };
-        write_event(out, analysis, event, n_width, style.palette)?;
+        write_event(out, analysis, event, n_width, style)?;
         next += 1;
     }
     let more = group.events.len() - next;
@@ -83,8 +97,9 @@ fn write_event(
     analysis: &GroupAnalysis<'_>,
     event: &Event,
     n_width: usize,
-    palette: Palette,
+    timeline_style: TimelineStyle<'_>,
 ) -> fmt::Result {
+    let palette = timeline_style.palette;
     let (dim, warning) = (palette.dim(), palette.severity(Severity::Warning));
     let style = match event.what {
         GroupEventKind::Failed(_) => palette.severity(Severity::Error),
@@ -94,15 +109,17 @@ fn write_event(
     };
     let member = event.member.map_or(String::new(), |at| name(analysis, at) + " ");
     let place = format!("{}  {:>n_width$}", time_of_day(event.time), event.n);
-    let text = event_text(analysis, event);
-    writeln!(out, "  {dim}{place}{dim:#}  {style}{member}{text}{style:#}")?;
+    let text = member + &event_text(analysis, event);
+    let text = timeline_style.shorten(&text, place.len() + 4);
+    writeln!(out, "  {dim}{place}{dim:#}  {style}{text}{style:#}")?;
     if let GroupEventKind::Began { epoch } = event.what
         && let Some(rebalance) = analysis.rebalances.get(epoch)
     {
         let indent = " ".repeat(place.len() + 6);
         let exchange = rebalance.member.map(|_| format!(" (exchange {})", rebalance.n));
         let cause = escape_str(&analysis.cause(rebalance));
-        writeln!(out, "{indent}cause: {cause}{}", exchange.unwrap_or_default())?;
+        let cause = format!("cause: {cause}{}", exchange.unwrap_or_default());
+        writeln!(out, "{indent}{}", timeline_style.shorten(&cause, indent.len()))?;
         if let Some(unowned) = rebalance.unowned.as_ref().filter(|all| !all.is_empty()) {
             writeln!(out, "{indent}{warning}no member owns {}{warning:#}", assigned(unowned))?;
         }
@@ -160,7 +177,7 @@ pub(crate) fn epoch_term(group: &Group) -> &'static str {
 }
 
 fn member_text(member: &Member, truncation: Truncation) -> String {
-    let mut parts = vec![format!("id {}", id(&member.id, truncation))];
+    let mut parts = vec![format!("id {}", escape_str(&member.id))];
     if let Some(host) = member.host {
         parts.push(format!("from {host}"));
     }
@@ -192,15 +209,6 @@ fn names(topics: &[Box<str>], truncation: Truncation) -> String {
     match topics.len() - names.len() {
         0 => names.join(", "),
         more => format!("{} and {more} more", names.join(", ")),
-    }
-}
-
-fn id(id: &str, truncation: Truncation) -> String {
-    match id.char_indices().nth(MAX_ID_CHARS) {
-        Some((end, _)) if truncation != Truncation::Wide => {
-            format!("{}...", escape_str(id.get(..end).unwrap_or_default()))
-        }
-        _ => escape_str(id),
     }
 }
 
@@ -266,7 +274,7 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
     }
 }
 
-/// Describes an assignment of Connect or Streams, e.g. `is assigned logins 1; task 0_1`.
+/// Describes an assignment of Connect or Streams, e.g. `is assigned logins-1; task 0_1`.
 fn workload_text(partitions: Option<&[Assigned]>, workload: &Workload) -> String {
     let list = |noun: &str, names: &[String]| match names {
         [] => None,
@@ -340,47 +348,25 @@ fn dropout_text(group: &Group, event: &Event, since: i64, timeout_ms: Option<i64
     }
 }
 
-/// Formats an assignment, e.g. `orders 0-2,5; payments 1`.
+/// Formats an assignment, e.g. `orders 0-2,5; payments-1`.
 pub(crate) fn assigned(assignment: &[Assigned]) -> String {
-    let parts: Vec<String> = assignment
-        .iter()
-        .map(|assigned| {
-            let subject = match &assigned.of {
-                AssignmentTarget::Topic(name) => escape_str(name),
-                AssignmentTarget::Subtopology { id, task } => {
-                    let task = match task {
-                        Task::Active => String::new(),
-                        task => format!(" ({})", task.name()),
-                    };
-                    format!("subtopology {}{task}", escape_str(id))
-                }
+    let parts = assignment.iter().filter(|assigned| !assigned.partitions.is_empty());
+    let parts = Vec::from_iter(parts.map(|Assigned { of, partitions }| match of {
+        AssignmentTarget::Topic(name) => {
+            escape_str(&partition_list(partitions.iter().map(|&index| (&**name, index))))
+        }
+        AssignmentTarget::Subtopology { id, task } => {
+            let task = match task {
+                Task::Active => String::new(),
+                task => format!(" ({})", task.name()),
             };
-            format!("{subject} {}", ranges(&assigned.partitions))
-        })
-        .collect();
+            format!("subtopology {}{task} {}", escape_str(id), ranges(partitions.iter().copied()))
+        }
+    }));
     match parts.is_empty() {
         true => "no partitions".to_owned(),
         false => parts.join("; "),
     }
-}
-
-/// Formats sorted numbers, collapsing consecutive ones into ranges.
-pub(super) fn ranges(numbers: &[i32]) -> String {
-    let mut runs: Vec<(i32, i32)> = Vec::new();
-    for &number in numbers {
-        match runs.last_mut() {
-            Some((_, end)) if end.checked_add(1) == Some(number) => *end = number,
-            _ => runs.push((number, number)),
-        }
-    }
-    let texts: Vec<String> = runs
-        .into_iter()
-        .map(|(from, to)| match from == to {
-            true => from.to_string(),
-            false => format!("{from}-{to}"),
-        })
-        .collect();
-    texts.join(",")
 }
 
 #[cfg(test)]
@@ -388,19 +374,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn truncates_ids_and_topics_unless_wide() {
-        let long = "x".repeat(MAX_ID_CHARS + 1);
-        assert_eq!(id(&long, Truncation::Wide), long);
-        assert_eq!(id(&long, Truncation::Short), format!("{}...", "x".repeat(MAX_ID_CHARS)));
+    fn truncates_topics_unless_wide() {
         let topics: Vec<Box<str>> = ["a", "b", "c", "d", "e", "f"].map(Into::into).into();
         assert_eq!(names(&topics, Truncation::Short), "a, b, c, d, e and 1 more");
         assert_eq!(names(&topics, Truncation::Wide), "a, b, c, d, e, f");
-    }
-
-    #[test]
-    fn collapses_consecutive_partitions() {
-        assert_eq!(ranges(&[0, 1, 2, 5, 7, 8]), "0-2,5,7-8");
-        assert_eq!(ranges(&[]), "");
-        assert_eq!(ranges(&[i32::MAX]), i32::MAX.to_string());
     }
 }

@@ -44,6 +44,7 @@ pub(crate) use segment::partitions_text;
 pub use segment::{segment_json, segment_text};
 pub use tables::RowLimit;
 pub(crate) use tables::{entity_table_text, table_text};
+pub(crate) use text_table::Fit;
 pub use text_table::LineWidth;
 pub(crate) use topic_clients::topic_clients_table;
 pub use transactions::transactions_text;

@@ -16,6 +16,7 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::escape_unquoted;
 use crate::output::render::text::time_of_day;
+use crate::protocol::event::INFERRED_MARK;
 use crate::source::session::{Index, Partition, Session};
 
 const COLUMNS: [TableColumn; 13] = [
@@ -108,7 +109,7 @@ fn row(
 
     let instance = offsets.reader.instance(partition.topic);
     let cluster_id = topology.cluster_ids.get(instance.cluster);
-    let is_inferred = offsets.inferred.iter().any(|name| name.topic == partition.topic);
+    let is_inferred = offsets.is_inferred(partition.topic);
     let mut label = offsets.reader.label(partition);
     if let Some(id) = cluster_id.filter(|_| topology.cluster_ids.len() > 1) {
         label += &format!(" in {id}");
@@ -117,7 +118,7 @@ fn row(
         label += &format!(" (recreation {})", instance.generation);
     }
     if is_inferred {
-        label += " (inferred)";
+        label += INFERRED_MARK;
     }
     let label = escape_unquoted(&label);
     let name = escape_unquoted(&consumer.map(ToString::to_string).unwrap_or_default());

@@ -11,7 +11,7 @@ use super::{
     date_time, duration,
     headline::with_unit,
     rfc3339,
-    text_table::{LineWidth, write_table},
+    text_table::{Fit, write_table},
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::SegmentStats;
@@ -45,7 +45,7 @@ pub(crate) fn partitions_text(
         return segment_text(out, stats, palette);
     }
     let rows = partitions.iter().map(|(it, of)| partition_cells(it, of));
-    write_table(out, &PARTITION_COLUMNS, rows, LineWidth::UNLIMITED, palette)
+    write_table(out, &PARTITION_COLUMNS, rows, Fit::UNLIMITED, palette)
 }
 
 /// The row of a partition.
@@ -88,7 +88,7 @@ pub fn segment_text(out: &mut impl Write, stats: &SegmentStats, palette: Palette
             bytes(share.bytes),
         ]
     });
-    write_table(out, &columns, rows, LineWidth::UNLIMITED, palette)
+    write_table(out, &columns, rows, Fit::UNLIMITED, palette)
 }
 
 /// The counts, offsets and timestamps of a segment.

@@ -6,7 +6,7 @@ use super::{
     cells::text,
     chart::{self, Glyphs, chart},
     columns::{Figures, entity_column, key_cells, key_columns},
-    text_table::{LineWidth, write_table},
+    text_table::{Fit, LineWidth, write_table},
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::{Attributions, By, EntityTable, Table};
@@ -47,29 +47,29 @@ pub(crate) fn table_text(
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
-    line_width: LineWidth,
+    fit: Fit<'_>,
 ) -> fmt::Result {
     let bold = palette.title();
     if table.by == By::Time {
         writeln!(out, "{bold}{}{bold:#}", chart::title(table))?;
-        return chart(out, table, palette, glyphs, line_width.columns());
+        return chart(out, table, palette, glyphs, fit.width.columns());
     }
     writeln!(out, "{bold}{}{bold:#}", title(table.by))?;
     let shown = shown(table, row_limit);
     let visible = table.rows.iter().take(shown);
     let visible = visible.map(|row| (row, attributions.get(&row.key)));
     let rows = visible.clone().map(|(row, attribution)| {
-        let key = key_cells(row).into_iter().map(text).collect();
+        let key = key_cells(row, attribution).into_iter().map(text).collect();
         Figures::of_row(table.by, row, attribution).cells_after(key)
     });
     let columns = Figures::columns_after(key_columns(table.by));
-    write_table(out, &columns, rows, line_width, palette)?;
+    write_table(out, &columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
     let is_shared = visible.filter_map(|(_, of)| of).any(|of| of.shared_exchanges > 0);
     match is_shared {
-        true => shared_note(out, title(table.by), palette, line_width),
+        true => shared_note(out, title(table.by), palette, fit.width),
         false => Ok(()),
     }
 }
@@ -81,7 +81,7 @@ pub(crate) fn entity_table_text(
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
-    line_width: LineWidth,
+    fit: Fit<'_>,
 ) -> fmt::Result {
     let key = entity_column(table.entity);
     let title = format!("{}s", key.title);
@@ -94,12 +94,12 @@ pub(crate) fn entity_table_text(
         Figures::of_entity(&row.tally, row.shared_exchanges).cells_after(key)
     });
     let columns = Figures::columns_after(vec![key]);
-    write_table(out, &columns, rows, line_width, palette)?;
+    write_table(out, &columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
     match visible.map(|row| row.shared_exchanges).any(|n| n > 0) {
-        true => shared_note(out, &title, palette, line_width),
+        true => shared_note(out, &title, palette, fit.width),
         false => Ok(()),
     }
 }

@@ -4,18 +4,20 @@ use serde_json::json;
 
 use super::{
     account::{AccountRow, AccountTable},
-    cells::{TableCell, TableColumn, bytes, number, number_column, text, text_column},
+    cells::{
+        TableCell, TableColumn, address_column, bytes, number, number_column, text, text_column,
+    },
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{ClientRole, topic_clients};
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{INFERRED_MARK, SECOND};
 use crate::source::session::{Index, Session};
 
 const COLUMNS: [TableColumn; 11] = [
     text_column("topic", 12, 0),
     text_column("role", 8, 0),
-    text_column("host", 15, 1),
+    address_column("host", 1),
     text_column("client id", 12, 0),
     text_column("software", 12, 4),
     text_column("group", 12, 2),
@@ -68,8 +70,9 @@ pub(crate) fn clients_table(
         let codecs = Vec::from_iter(usage.codecs);
         let rate = |n: f64| seconds.map(|seconds| (n / seconds * 10.0).round() / 10.0);
         let (records_rate, bytes_rate) = (rate(usage.records as f64), rate(usage.bytes as f64));
+        let mark = if usage.is_inferred { INFERRED_MARK } else { "" };
         let names = [
-            &topic,
+            &format!("{topic}{mark}"),
             role,
             host.as_deref().unwrap_or_default(),
             client.id,

@@ -5,14 +5,14 @@ use std::{
     fmt::{self, Write},
 };
 
-use super::{Glyphs, RowLimit, duration, failure::failure, groups::ranges, time_of_day};
+use super::{Glyphs, RowLimit, duration, failure::failure, time_of_day};
 use crate::analysis::history::transactions::{
     Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
     Transactional, Transactions,
 };
 use crate::analysis::model::escape_str;
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted};
+use crate::protocol::event::{Severity, counted, partition_list};
 use crate::protocol::explain::ErrorCode;
 
 /// Topic-partition pairs.
@@ -177,9 +177,9 @@ pub(crate) fn event_text(event: &Event) -> String {
             format!("{} markers for {}", marker(*commits), partitions(found))
         }
         What::MarkerFetched { commits, topic, partition, offset } => format!(
-            "{} marker fetched from {} {partition} at offset {offset}",
+            "{} marker fetched from {} at offset {offset}",
             marker(*commits),
-            escape_str(topic)
+            partition_text(topic, *partition)
         ),
         What::Failed(failed) => failure(failed),
     }
@@ -189,22 +189,15 @@ fn marker(commits: bool) -> &'static str {
     if commits { "COMMIT" } else { "ABORT" }
 }
 
-/// Formats partitions, e.g. `orders 0-2; payments 1`.
+fn partition_text(topic: &str, index: i32) -> String {
+    escape_str(&partition_list([(topic, index)]))
+}
+
+/// Formats partitions, e.g. `orders 0-2; payments-1`.
 pub(crate) fn partitions(found: &Partitions) -> String {
-    let mut topics: Vec<(&str, Vec<i32>)> = Vec::new();
-    for (topic, partition) in found {
-        match topics.last_mut() {
-            Some((last, partitions)) if *last == &**topic => partitions.push(*partition),
-            _ => topics.push((topic, vec![*partition])),
-        }
-    }
-    let texts = topics.iter();
-    let texts: Vec<String> = texts
-        .map(|(topic, partitions)| format!("{} {}", escape_str(topic), ranges(partitions)))
-        .collect();
-    match texts.is_empty() {
+    match found.is_empty() {
         true => "no partitions".to_owned(),
-        false => texts.join("; "),
+        false => escape_str(&partition_list(found.iter().map(|(topic, idx)| (&**topic, *idx)))),
     }
 }
 
@@ -243,9 +236,8 @@ fn sequences(
     for sequence in producer.sequences.iter().take(shown) {
         writeln!(
             out,
-            "  {} {}  epoch {}, sequence {} to {}, {} in {}",
-            escape_str(&sequence.topic),
-            sequence.partition,
+            "  {}  epoch {}, sequence {} to {}, {} in {}",
+            partition_text(&sequence.topic, sequence.partition),
             sequence.epoch,
             sequence.first,
             sequence.last,
@@ -272,7 +264,7 @@ fn sequences(
 }
 
 pub(crate) fn fault_text(fault: &Fault) -> String {
-    let partition = format!("{} {}", escape_str(&fault.topic), fault.partition);
+    let partition = partition_text(&fault.topic, fault.partition);
     match fault.trouble {
         FaultKind::Gap { expected, found } => format!(
             "{partition}: sequence continues at {found}, expected {expected}; batches were rejected, not \

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value as Json, json};
 
 use super::account::{AccountRow, AccountTable};
-use super::cells::{TableCell, number, number_column, text, text_column};
+use super::cells::{TableCell, address_column, number, number_column, text, text_column};
 use super::{duration, json::latency_json, latency};
 use crate::analysis::history::{
     ExchangeFilter,
@@ -43,7 +43,7 @@ pub(crate) fn waits_table(
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
     let figure = |(title, hide_rank)| number_column(title, title, hide_rank);
-    let mut columns = vec![text_column("server", 15, 0), text_column("requests", 10, 0)];
+    let mut columns = vec![address_column("server", 0), text_column("requests", 10, 0)];
     columns.extend([("exchanges", 10), ("wait", 1)].map(figure));
     columns.extend(WaitPart::ALL.map(|(_, name, _)| figure((name, 2))));
     columns.extend([("p50", 3), ("p99", 9), ("max", 3)].map(figure));

@@ -16,7 +16,7 @@ use crate::analysis::check::incidents::{
     incident::Incident,
     kind::{Impact, IncidentKind},
     libraries::Library,
-    phrases::list,
+    phrases::{list, list_partitions},
     settings::Setting,
     traffic::Traffic,
 };
@@ -109,7 +109,7 @@ fn incident(
     let clients = list(members.iter().map(|member| member.client()).collect::<BTreeSet<_>>());
     incident.summary = format!(
         "nobody read {} for {}, while at least {} waited: {}",
-        list(partitions.iter().map(|&partition| offsets.reader.label(partition))),
+        list_partitions(partitions.iter().map(|&it| (offsets.reader.topic(it), it.index))),
         duration(period),
         n_records(records),
         state(traffic, owners, longest, partitions.len(), &clients),

@@ -9,8 +9,8 @@ use unicode_width::UnicodeWidthStr;
 use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
 use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
+    names::Names,
     report::stats::{cells::Tone, chart::Glyphs},
-    text::cut_to_width,
 };
 use crate::protocol::event::{SECOND, Severity};
 
@@ -59,6 +59,7 @@ pub(crate) struct Chart<'t> {
     pub(crate) axis: Axis,
     pub(crate) columns: Columns,
     pub(crate) glyphs: Glyphs,
+    pub(crate) names: &'t Names,
 }
 
 /// The height of a bar, from 0 to 7.
@@ -209,8 +210,8 @@ impl Chart<'_> {
         };
         let Columns { label: width, .. } = self.columns;
         let mut label = match width {
-            ..2 => String::new(),
-            _ => shortened(&format!("{flag} {name}"), width - 1),
+            ..4 => String::new(),
+            _ => format!("{flag} {}", self.names.fit(name, width - "!  ".len())),
         };
         if self.glyphs == Glyphs::Ascii {
             label = label.replace('…', "~");
@@ -237,16 +238,6 @@ impl Chart<'_> {
             Glyphs::Ascii => ascii,
         }
     }
-}
-
-/// Cuts the middle out of a long label, because names tend to share their start.
-fn shortened(label: &str, width: usize) -> String {
-    if label.width() <= width {
-        return label.to_owned();
-    }
-    let tails = label.char_indices().filter_map(|(at, _)| label.get(at..));
-    let tail = tails.rev().take_while(|tail| tail.width() <= width / 4).last().unwrap_or_default();
-    cut_to_width(label, width - tail.width()) + tail
 }
 
 /// Writes `text` from cell `at` if it fits and covers nothing. Returns whether it did.

@@ -9,13 +9,17 @@ use super::{
 use crate::analysis::stats::timeline::{Axis, Timeline};
 use crate::output::render::{
     report::stats::{
-        cells::Tone, chart::Glyphs, duration, tables::RowLimit, text_table::LineWidth,
+        cells::Tone,
+        chart::Glyphs,
+        duration,
+        tables::RowLimit,
+        text_table::{Fit, LineWidth},
     },
-    text::{Palette, wrap},
+    text::{MAX_ALIGNED_WIDTH, Palette, wrap},
 };
 use crate::protocol::event::Severity;
 
-/// Writes the lanes in lines of `line_width` with at most `max_cells` cells, then a legend and
+/// Writes the lanes in lines that `fit`, with at most `max_cells` cells, then a legend and
 /// the periods of the findings. `row_limit` applies to the lanes and to the periods. Flat lanes
 /// are folded unless it asks for all.
 pub(crate) fn timeline_text(
@@ -24,18 +28,22 @@ pub(crate) fn timeline_text(
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
-    line_width: LineWidth,
+    fit: Fit<'_>,
     max_cells: Option<usize>,
 ) -> fmt::Result {
     let lanes = match row_limit {
         RowLimit::All => &timeline.lanes,
         RowLimit::Top(_) => &timeline.folded_lanes(),
     };
-    let width = line_width.columns();
-    let mut columns = Columns::fitting(width, Columns::full_label(lanes));
+    let width = fit.width.columns();
+    let full_label = Columns::full_label(lanes);
+    let mut columns = Columns::fitting(width, full_label);
+    if let LineWidth::Free(_) = fit.width {
+        columns.label = full_label.min(MAX_ALIGNED_WIDTH);
+    }
     columns.cells = columns.cells.min(max_cells.unwrap_or(usize::MAX));
-    let chart =
-        Chart { timeline, axis: Axis::covering(timeline.period, columns.cells), columns, glyphs };
+    let axis = Axis::covering(timeline.period, columns.cells);
+    let chart = Chart { timeline, axis, columns, glyphs, names: fit.names };
     write_row(out, &chart.axis_row(), palette)?;
     write_row(out, &chart.findings_row(None), palette)?;
     let n_lanes = lanes.len();

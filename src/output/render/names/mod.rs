@@ -1,0 +1,107 @@
+//! Fits text with names into a width. A name loses what it shares with the other names of its kind,
+//! so `prod.eu-west-1.payments.captures.v2.retry` becomes `…captures…retry`.
+//!
+//! Invariant: a short name depends only on the width and on the names in the capture, and two names
+//! have the same one only if the width is too small to tell them apart.
+
+mod labels;
+mod pieces;
+mod scan;
+mod shorten;
+#[cfg(test)]
+mod tests;
+mod words;
+
+use std::{borrow::Cow, sync::OnceLock};
+
+use unicode_width::UnicodeWidthStr;
+
+use labels::{Labels, labels};
+pub(crate) use scan::{NameScan, NameSets};
+use shorten::{Name, common_prefix_len};
+
+/// No client uses a longer name, and ranking its words would be slow.
+const MAX_NAME_BYTES: usize = 512;
+
+/// Beyond this many names, labels exist only for every [`COARSE_STEP`]th width, to bound their memory.
+const MAX_NAMES_FOR_EVERY_WIDTH: usize = 2_000;
+const COARSE_STEP: usize = 4;
+
+/// No label in fewer cells tells many names apart.
+const MIN_LABEL_WIDTH: usize = 6;
+
+/// The names in a capture, escaped.
+#[derive(Debug, Default)]
+pub(crate) struct Names {
+    /// In ascending order, each once.
+    names: Vec<Name>,
+    /// By width.
+    labels: Vec<OnceLock<Labels>>,
+}
+
+impl Names {
+    /// For text that belongs to no capture.
+    pub(crate) const NONE: &Names = &Names { names: Vec::new(), labels: Vec::new() };
+
+    /// Each of `kinds` has all names of one kind, such as the topics, without duplicates.
+    pub(crate) fn new<'n>(kinds: impl IntoIterator<Item = Vec<&'n str>>) -> Names {
+        let mut names = Vec::new();
+        for mut kind in kinds {
+            kind.retain(|name| (1..=MAX_NAME_BYTES).contains(&name.len()));
+            let ranked = kind.iter().zip(words::ranked_words(&kind));
+            names.extend(ranked.map(|(&text, words)| Name { text: text.into(), words }));
+        }
+        names.sort_by(|a, b| a.text.cmp(&b.text));
+        // A name of several kinds needs the words that any of them needs.
+        names.dedup_by(|other, kept| {
+            let is_same = other.text == kept.text;
+            for (word, other) in kept.words.iter_mut().zip(&other.words).filter(|_| is_same) {
+                word.need = word.need.max(other.need);
+            }
+            is_same
+        });
+        let widest = names.iter().map(|name| name.text.width()).max().unwrap_or(0);
+        Names { names, labels: vec![OnceLock::new(); widest] }
+    }
+
+    /// Computes the labels for every width now, so that no later call takes long.
+    pub(crate) fn prepare(&self, stop: &dyn Fn() -> bool) {
+        for width in (MIN_LABEL_WIDTH..self.labels.len()).take_while(|_| !stop()) {
+            self.labels_for(width);
+        }
+    }
+
+    /// The name with index `idx` in at most `width` cells.
+    fn label(&self, idx: usize, width: usize) -> Cow<'_, str> {
+        match self.names.get(idx) {
+            None => "".into(),
+            Some(name) if name.text.width() <= width => (*name.text).into(),
+            Some(name) => match self.labels_for(width).and_then(|labels| labels.get(&idx)) {
+                Some(label) => label.into(),
+                None => name.shortened(width, &[]).into(),
+            },
+        }
+    }
+
+    fn labels_for(&self, width: usize) -> Option<&Labels> {
+        let step = if self.names.len() > MAX_NAMES_FOR_EVERY_WIDTH { COARSE_STEP } else { 1 };
+        let width = Some(width - width % step).filter(|&width| width >= MIN_LABEL_WIDTH)?;
+        Some(self.labels.get(width)?.get_or_init(|| labels(&self.names, width)))
+    }
+
+    /// The names that `text` starts with and their indexes, longest first.
+    fn starting<'a>(&'a self, mut text: &'a str) -> impl Iterator<Item = (usize, &'a str)> {
+        std::iter::from_fn(move || {
+            loop {
+                let idx = self.names.partition_point(|name| *name.text <= *text).checked_sub(1)?;
+                let name = &*self.names.get(idx)?.text;
+                let len = common_prefix_len(name, text);
+                text = text.get(..len)?;
+                if len == name.len() {
+                    text = text.strip_suffix(|_| true)?;
+                    return Some((idx, name));
+                }
+            }
+        })
+    }
+}

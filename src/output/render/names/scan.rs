@@ -1,0 +1,114 @@
+//! Collects the names in a capture by their kind, one exchange at a time.
+
+use std::{net::IpAddr, sync::Arc};
+
+use foldhash::{HashMap, HashSet};
+
+use super::Names;
+use crate::analysis::model::{escape_str, escape_unquoted};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Entity, Exchange, Index, NameId, Session};
+
+/// Groups and transactional ids must be decoded. A client repeats its own, so they are read from this
+/// many exchanges of each API on each connection.
+const SAMPLED_PER_API: u32 = 32;
+
+/// The APIs with which a monitoring tool or a shared connection names a new id each time.
+const UNSAMPLED_APIS: [ApiKey; 4] =
+    [ApiKey::FIND_COORDINATOR, ApiKey::OFFSET_FETCH, ApiKey::JOIN_GROUP, ApiKey::INIT_PRODUCER_ID];
+
+/// Bounds the counts of sampled exchanges, which otherwise grow with live input.
+const MAX_COUNTS: usize = 1 << 16;
+
+/// The escaped names of each kind.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NameSets {
+    topics: NameSet,
+    client_ids: NameSet,
+    groups: NameSet,
+    transactional_ids: NameSet,
+    hosts: NameSet,
+}
+
+#[derive(Clone, Debug, Default)]
+struct NameSet(HashSet<Arc<str>>);
+
+impl NameSets {
+    pub(crate) fn len(&self) -> usize {
+        self.all().iter().map(|set| set.0.len()).sum()
+    }
+
+    pub(crate) fn names(&self) -> Names {
+        Names::new(self.all().map(|set| Vec::from_iter(set.0.iter().map(AsRef::as_ref))))
+    }
+
+    fn all(&self) -> [&NameSet; 5] {
+        [&self.topics, &self.client_ids, &self.groups, &self.transactional_ids, &self.hosts]
+    }
+}
+
+impl NameSet {
+    /// Adds `name` in both of the ways that tables escape it.
+    fn add(&mut self, name: &str) {
+        if !self.0.contains(name) {
+            self.0.extend([escape_str(name), escape_unquoted(name)].map(Arc::from));
+        }
+    }
+}
+
+/// The names found so far, and what spares later exchanges the search.
+#[derive(Debug, Default)]
+pub(crate) struct NameScan {
+    pub(crate) sets: NameSets,
+    topic_sets: HashSet<usize>,
+    client_ids: HashSet<NameId>,
+    /// By connection and API key.
+    n_sampled: HashMap<(u32, i16), u32>,
+}
+
+impl NameScan {
+    pub(crate) fn add(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        if self.topic_sets.insert(exchange.topics.idx()) {
+            index.topics(exchange).for_each(|topic| self.sets.topics.add(topic));
+        }
+        if let Some(id) = exchange.client_id.filter(|&id| self.client_ids.insert(id)) {
+            self.sets.client_ids.add(index.name(id));
+        }
+        if self.n_sampled.len() > MAX_COUNTS {
+            self.n_sampled.clear();
+        }
+        let api = exchange.api_key();
+        let n_sampled = self.n_sampled.entry((exchange.connection, api.0)).or_default();
+        if *n_sampled >= SAMPLED_PER_API {
+            return;
+        }
+        *n_sampled += u32::from(!UNSAMPLED_APIS.contains(&api));
+        for entity in Entity::ALL {
+            let set = match entity {
+                Entity::Group => &mut self.sets.groups,
+                Entity::TransactionalId => &mut self.sets.transactional_ids,
+            };
+            session.entity_ids(exchange, entity).iter().for_each(|id| set.add(id));
+        }
+    }
+
+    /// Adds the host names that brokers advertise. An address is never shortened.
+    pub(crate) fn add_hosts(&mut self, session: &Session) {
+        let cluster = session.cluster();
+        for address in cluster.node_ids().flat_map(|node| cluster.addresses(node)) {
+            if address.host.parse::<IpAddr>().is_err() {
+                self.sets.hosts.add(&address.host);
+            }
+        }
+    }
+}
+
+impl Names {
+    /// The names in all indexed exchanges.
+    pub(crate) fn of_capture(session: &Session, index: &Index) -> Names {
+        let mut scan = NameScan::default();
+        index.exchanges().for_each(|exchange| scan.add(session, index, &exchange));
+        scan.add_hosts(session);
+        scan.sets.names()
+    }
+}

@@ -1,0 +1,150 @@
+//! Shortens one name by dropping and cutting its words.
+
+use std::ops::Range;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::words::{Need, Word, WordKind};
+use crate::output::render::text::cut_to_width;
+
+/// The characters that are kept of a generated id while there is room, as of a Git commit.
+pub(super) const ID_CHARS: usize = 8;
+
+/// A word that is cut to this many characters is still easy to recognise.
+const LEGIBLE_CHARS: usize = 8;
+
+/// Fewer characters of a word say nothing.
+const MIN_CHARS: usize = 3;
+
+#[derive(Debug)]
+pub(super) struct Name {
+    pub(super) text: Box<str>,
+    pub(super) words: Vec<Word>,
+}
+
+/// How far a name is shortened.
+#[derive(Clone, Copy)]
+struct Cut {
+    /// The number of words that are dropped, least needed first.
+    n_dropped: usize,
+    /// The characters that are kept of a plain word, and of a generated one.
+    word_chars: usize,
+    id_chars: usize,
+}
+
+/// A word of the name that is being shortened.
+struct Candidate<'w> {
+    word: &'w Word,
+    /// The offset of a character that must stay.
+    pin: Option<usize>,
+    /// The number of words that are dropped before it.
+    n_before: usize,
+}
+
+impl Name {
+    /// The name in at most `width` cells. The characters at the offsets in `pins` stay if they can.
+    pub(super) fn shortened(&self, width: usize, pins: &[usize]) -> String {
+        let pin = |word: &Word| pins.iter().copied().find(|at| word.range.contains(at));
+        let order = |word: &Word| (pin(word).is_some(), word.need, word.rank);
+        let mut orders = Vec::from_iter(self.words.iter().map(order));
+        orders.sort_unstable();
+        let n_before = |order| orders.partition_point(|other| *other < order);
+        let candidates = self.words.iter();
+        let candidates = Vec::from_iter(candidates.map(|word| Candidate {
+            word,
+            pin: pin(word),
+            n_before: n_before(order(word)),
+        }));
+        let n_optional = n_before((false, Need::Distinctive, 0));
+        let n_inessential = n_before((false, Need::Essential, 0));
+        let whole_words = (0..=n_optional).map(|n_dropped| Cut {
+            n_dropped,
+            word_chars: usize::MAX,
+            id_chars: ID_CHARS,
+        });
+        let cuts = whole_words
+            .chain(self.cuts(n_optional..n_inessential, LEGIBLE_CHARS..width))
+            .chain(self.cuts(n_inessential..self.words.len(), MIN_CHARS..width));
+        let mut text = String::with_capacity(self.text.len());
+        for cut in cuts {
+            text.clear();
+            self.write(&mut text, &candidates, cut);
+            if (2..=width).contains(&text.width()) {
+                return text;
+            }
+        }
+        cut_to_width(&self.text, width)
+    }
+
+    /// For each number of `dropped` words, the cuts to ever fewer of `chars`.
+    fn cuts(&self, dropped: Range<usize>, chars: Range<usize>) -> impl Iterator<Item = Cut> {
+        let longest = self.words.iter().map(|word| word.range.len()).max().unwrap_or(0);
+        let chars = chars.start..=chars.end.min(longest).max(chars.start);
+        let max_id_chars = if self.words.len() > 1 { ID_CHARS / 2 } else { ID_CHARS };
+        dropped.flat_map(move |n_dropped| {
+            let cut = move |word_chars: usize| Cut {
+                n_dropped,
+                word_chars,
+                id_chars: word_chars.min(max_id_chars),
+            };
+            chars.clone().rev().map(cut)
+        })
+    }
+
+    /// Appends what `cut` leaves, with an ellipsis for each omission.
+    fn write(&self, out: &mut String, candidates: &[Candidate<'_>], cut: Cut) {
+        // Where the last part ends, and whether that is where the word before this one ends.
+        let (mut end, mut follows_word) = (0, true);
+        for &Candidate { word, pin, n_before } in candidates {
+            if n_before < cut.n_dropped {
+                follows_word = false;
+                continue;
+            }
+            let part = self.part(word, pin, cut);
+            match follows_word && part.start == word.range.start {
+                true => out.push_str(self.text.get(end..part.start).unwrap_or_default()),
+                false => out.push('…'),
+            }
+            (end, follows_word) = (part.end, part.end == word.range.end);
+            out.push_str(self.text.get(part).unwrap_or_default());
+        }
+        if end < self.text.len() {
+            out.push('…');
+        }
+    }
+
+    /// What `cut` leaves of a word: its start, or else the characters up to `pin`.
+    fn part(&self, word: &Word, pin: Option<usize>, cut: Cut) -> Range<usize> {
+        let n_chars = match word.kind {
+            WordKind::Plain => cut.word_chars,
+            WordKind::Generated => cut.id_chars,
+            WordKind::Short => usize::MAX,
+        };
+        // An ellipsis in place of one character would save nothing.
+        if word.range.len() - 1 <= n_chars {
+            return word.range.clone();
+        }
+        let text = self.text.get(word.range.clone()).unwrap_or_default();
+        let starts = text.char_indices().map(|(at, _)| word.range.start + at);
+        let n_to_pin = pin.map_or(0, |pin| starts.clone().take_while(|&at| at <= pin).count());
+        let mut kept = starts.skip(n_to_pin.saturating_sub(n_chars));
+        let start = kept.next().unwrap_or(word.range.start);
+        start..kept.nth(n_chars - 1).unwrap_or(word.range.end)
+    }
+
+    /// The offsets of the characters that show how this name differs from `other`.
+    pub(super) fn difference(&self, other: &Name) -> impl Iterator<Item = usize> {
+        let at = common_prefix_len(&self.text, &other.text);
+        let is_in_word = self.words.iter().any(|word| word.range.contains(&at));
+        // A separator, or the end, shows between the characters around it.
+        let before = self.words.iter().rfind(|word| word.range.end <= at && !is_in_word);
+        let after = self.words.iter().find(|word| word.range.end > at);
+        let before = before.map(|word| word.range.end - 1);
+        before.into_iter().chain(after.map(|word| at.max(word.range.start)))
+    }
+}
+
+/// The number of bytes in the characters with which both texts start.
+pub(super) fn common_prefix_len(a: &str, b: &str) -> usize {
+    a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum()
+}

@@ -1,0 +1,193 @@
+use std::collections::{BTreeSet, HashMap};
+
+use proptest::{prelude::*, sample::select};
+use unicode_width::UnicodeWidthStr;
+use uuid::Uuid;
+
+use super::Names;
+use crate::protocol::explain::base64;
+
+const WORDS: [&str; 14] = [
+    "orders",
+    "order",
+    "payments",
+    "authorizations",
+    "authorisations",
+    "eu",
+    "us",
+    "v1",
+    "v2",
+    "retry",
+    "dlq",
+    "12",
+    "0000000003",
+    "注文",
+];
+
+const TOPICS: [&str; 5] = [
+    "prod.eu-west-1.payments.authorizations.v2",
+    "prod.eu-west-1.payments.authorizations.v1",
+    "prod.eu-west-1.payments.authorizations.v2.retry",
+    "prod.eu-west-1.payments.captures.v2",
+    "prod.eu-west-1.payments.captures.v2.retry",
+];
+
+fn capitalised(word: &str) -> String {
+    let mut chars = word.chars();
+    chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
+}
+
+/// Names of one convention that share a start, with those that are prefixes of the others.
+fn convention() -> impl Strategy<Value = BTreeSet<String>> {
+    let words = || prop::collection::vec(select(&WORDS[..]), 1..5);
+    let tail = (words(), prop::option::weighted(0.2, any::<u128>()), any::<bool>());
+    let separator = select(&[".", "-", "_", ""][..]);
+    (separator, words(), prop::collection::vec(tail, 1..30)).prop_map(
+        |(separator, start, tails)| {
+            let mut names = BTreeSet::new();
+            for (words, id, has_prefixes) in tails {
+                let words = start.iter().chain(&words).map(|word| match separator {
+                    "" => capitalised(word),
+                    _ => (*word).to_owned(),
+                });
+                let words = Vec::from_iter(words);
+                let lens = if has_prefixes { 1 } else { words.len() }..=words.len();
+                names.extend(lens.map(|len| words[..len].join(separator)));
+                if let Some(id) = id.map(Uuid::from_u128) {
+                    names.extend([
+                        format!("{}-{id}", words.join(separator)),
+                        id.to_string(),
+                        base64(id),
+                    ]);
+                }
+            }
+            names
+        },
+    )
+}
+
+fn names_of(kinds: &[&BTreeSet<String>]) -> Names {
+    Names::new(kinds.iter().map(|kind| Vec::from_iter(kind.iter().map(String::as_str))))
+}
+
+/// Whether `label` is `name` with an ellipsis in place of each omission.
+fn is_excerpt(label: &str, name: &str) -> bool {
+    let pattern = Vec::from_iter(label.split('…').map(regex::escape)).join(".+");
+    regex::Regex::new(&format!("^{pattern}$")).unwrap().is_match(name)
+}
+
+proptest! {
+    #[test]
+    fn labels_fit_and_are_distinct(topics in convention(), groups in convention(), width in 12..40_usize) {
+        let names = names_of(&[&topics, &groups]);
+        let mut owners = HashMap::new();
+        for name in topics.union(&groups) {
+            let label = names.fit(name, width);
+            prop_assert!(label.width() <= width, "{}", label);
+            prop_assert_eq!(label == **name, name.width() <= width);
+            prop_assert_eq!(owners.insert(label.clone(), name), None, "{} for {}", label, name);
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(24))]
+
+    #[test]
+    fn a_label_has_only_parts_of_its_name(topics in convention(), width in 2..40_usize) {
+        let names = names_of(&[&topics]);
+        for name in topics.iter().take(8) {
+            let label = names.fit(name, width);
+            prop_assert!(label.width() <= width && is_excerpt(&label, name), "{} for {}", label, name);
+        }
+    }
+
+    #[test]
+    fn labels_do_not_depend_on_the_order_of_names(topics in convention(), width in 8..30_usize) {
+        let reversed = Names::new([Vec::from_iter(topics.iter().rev().map(String::as_str))]);
+        let names = names_of(&[&topics]);
+        for name in &topics {
+            prop_assert_eq!(names.fit(name, width), reversed.fit(name, width));
+        }
+    }
+
+    #[test]
+    fn facts_beside_a_name_are_whole_or_absent(topics in convention(), index in 100..1000) {
+        let (names, topic) = (names_of(&[&topics]), topics.last().unwrap());
+        let text = format!("{topic}-{index} from 4185219837 at [2001:db8::7]:9092");
+        for width in 8..text.width() {
+            let cell = names.fit(&text, width);
+            prop_assert!(cell.width() <= width && cell.contains(&format!("-{index}")), "{}", cell);
+            prop_assert_eq!(cell.contains("from 4"), cell.contains("from 4185219837"));
+            prop_assert_eq!(cell.contains('['), cell.contains("]:9092"));
+        }
+    }
+}
+
+#[test]
+fn a_name_loses_what_the_others_share() {
+    let names = Names::new([TOPICS.into()]);
+    let labels = |width| TOPICS.map(|topic| names.fit(topic, width).into_owned()).join(" ");
+    let expected = "…authorizations.v2 …authorizations.v1 …authorizations.v2.retry \
+                    …payments.captures.v2 …captures.v2.retry";
+    assert_eq!(labels(24), expected);
+    let expected =
+        "…authorizatio…v2 …authorizatio…v1 …authoriza…retry …captures.v2 …captures…retry";
+    assert_eq!(labels(16), expected);
+}
+
+#[test]
+fn a_hash_is_dropped_unless_it_tells_names_apart() {
+    let clients =
+        ["gateway-7d9f8b6c5d-m8trv", "gateway-7d9f8b6c5d-x2k4q", "mailer-6c8d7f9b54-q7wzn"];
+    let names = Names::new([clients.into()]);
+    assert_eq!(clients.map(|id| names.fit(id, 13)), ["gateway…m8trv", "gateway…x2k4q", "mailer…"]);
+}
+
+#[test]
+fn names_are_shortened_before_details_are_left_out_and_words_are_cut() {
+    let names = Names::new([TOPICS.into()]);
+    let [long, short] =
+        [" from 690401302", ""].map(|it| format!("{}-7{it} → 3 records", TOPICS[3]));
+    let fitted = |width| names.fit_longest(&[&long, &short], width);
+    assert_eq!(fitted(50), "…payments.captures.v2-7 from 690401302 → 3 records");
+    assert_eq!(fitted(30), "…captures.v2-7 → 3 records");
+    assert_eq!(fitted(20), "…captures.v2-7 → 3 …");
+}
+
+#[test]
+fn the_mark_of_an_inferred_name_is_short_in_a_fitted_cell() {
+    let names = Names::new([TOPICS.into(), vec!["orders"]]);
+    assert_eq!(names.fit("orders-3 (inferred)", 19), "orders-3 (inferred)");
+    assert_eq!(names.fit("orders-3 (inferred)", 18), "orders-3?");
+    assert_eq!(names.fit(&format!("{} (inferred)", TOPICS[3]), 14), "…captures.v2?");
+}
+
+#[test]
+fn text_that_only_resembles_a_name_loses_its_end() {
+    let names = Names::new([TOPICS.into()]);
+    for (text, expected) in [
+        (format!("in {}x", TOPICS[3]), "in prod.eu-west-1.pay…"),
+        (format!("in pre{}", TOPICS[3]), "in preprod.eu-west-1.…"),
+        ("OUT_OF_ORDER_SEQUENCE_NUMBER".to_owned(), "OUT_OF_ORDER_SEQUENCE…"),
+        ("ConsumerGroupHeartbeatRequest".to_owned(), "ConsumerGroupHeartbea…"),
+    ] {
+        assert_eq!(names.fit(&text, 22), expected);
+    }
+}
+
+#[test]
+fn a_name_outside_the_capture_keeps_its_last_word() {
+    assert_eq!(Names::NONE.fit("connect-cluster-configs", 16), "…cluster-configs");
+}
+
+#[test]
+fn thousands_of_similar_names_stay_distinct() {
+    let name = |n: usize| {
+        let (region, stream) = (["eu-west-1", "us-east-2"][n % 2], WORDS[n / 2 % 5]);
+        format!("prod.{region}.team{}.{stream}-events.v{}", n / 10 % 70, n / 700)
+    };
+    let topics = BTreeSet::from_iter((0..2_100).map(name));
+    let names = names_of(&[&topics]);
+    assert_eq!(BTreeSet::from_iter(topics.iter().map(|it| names.fit(it, 22))).len(), 2_100);
+}

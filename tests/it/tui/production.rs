@@ -1,0 +1,115 @@
+//! The screens of a recording with long names, many partitions and a start in mid-stream.
+
+use std::{collections::BTreeSet, fs};
+
+use kafscope::{schema::Catalogue, tui::SessionSource};
+use regex::Regex;
+use serde_json::json;
+
+use crate::support::{
+    capture_builder::Traffic,
+    pty::Terminal,
+    timed_capture,
+    tui_tree::{Tui, tree_rows},
+};
+
+const SAMPLE: &str = "samples/production.pcap.zst";
+
+fn open(width: u16, height: u16) -> Tui {
+    assert!(fs::metadata(SAMPLE).unwrap().len() < 150_000);
+    let session = Box::leak(Box::new(timed_capture::session(SAMPLE.as_ref())));
+    Tui::on(SessionSource::new(session, Catalogue::current()), width, height)
+}
+
+/// Tabs 2 to 7, the list and the tree, as the program shows them once it has inferred the names.
+fn screens(width: u16, height: u16) -> Vec<String> {
+    let mut terminal = Terminal::start(&[SAMPLE], width, height);
+    terminal.wait_for("got stuck");
+    let steps: [(&str, &[&str]); 9] = [
+        ("4\t\t", &["row 1 of 9", "captures.v2?"]),
+        ("\x1b[Z", &["row 1 of 12", "…fraud-scoring"]),
+        ("5", &["5 groups", "lag at end"]),
+        ("6", &["3 transactions"]),
+        ("7", &["56 connections"]),
+        ("3", &["findings: 1 warning, ", "peak 124"]),
+        // An OffsetCommit for 20 partitions.
+        ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "…ledger-writer…: "]),
+        ("\tz", &["▌request", "39 at 4170451924"]),
+        ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600"]),
+    ];
+    let screens = steps.map(|(keys, texts)| {
+        terminal.send(keys);
+        let text = terminal.wait(keys, |it| texts.iter().all(|text| it.contents().contains(text)));
+        Vec::from_iter(text.lines().map(str::trim_end)).join("\n")
+    });
+    screens.into()
+}
+
+#[test]
+#[ignore = "slow"]
+fn screens_at_80_columns() {
+    insta::assert_snapshot!(screens(80, 24).join("\n\n"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn screens_at_120_columns() {
+    insta::assert_snapshot!(screens(120, 30).join("\n\n"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn rows_have_distinct_labels_and_whole_addresses_at_every_width() {
+    let cut_address = Regex::new(r"\d\.\d+\.[\d.]*(:\d*)?…").unwrap();
+    let mut tui = open(80, 60);
+    for (keys, heading, n_rows) in
+        [("4 <tab>", "client", 11), ("<tab>", "topic", 13), ("5", "group", 5), ("7", "conn", 0)]
+    {
+        tui.press(keys);
+        for width in (60..=200).step_by(7) {
+            let text = tui.resize(width, 60).text();
+            assert!(!cut_address.is_match(&text), "{text}");
+            let rows = text.lines().skip_while(|line| !line.starts_with(heading)).skip(1);
+            let labels = rows.take(n_rows).filter_map(|row| row.split(' ').next());
+            assert_eq!(BTreeSet::from_iter(labels).len(), n_rows, "{text}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_filter_changes_no_label_and_the_details_have_the_whole_name() {
+    let mut tui = open(80, 24);
+    let label = |tui: &Tui| {
+        let text = tui.text();
+        let row = text.lines().find(|row| row.starts_with("…fraud"));
+        row.unwrap().split(' ').next().unwrap().to_owned()
+    };
+    let before = label(tui.press("5"));
+    tui.session.enter("f", "prod.payments.fraud-scoring.authorizations");
+    tui.lacks("ledger-writer…   ");
+    assert_eq!(label(&tui), before);
+    tui.find("group    prod.payments.fraud-scoring.authorizations");
+}
+
+fn commit_rows(n_partitions: usize, width: u16) -> Vec<String> {
+    let partition = |n| json!({"PartitionIndex": 30 + n, "CommittedOffset": 4_185_219_830 + n});
+    let partitions = Vec::from_iter((0..n_partitions).map(partition));
+    let request = json!({"GroupId": "g", "Topics": [{"Name": "orders", "Partitions": partitions}]});
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "app", ("OffsetCommit", 8), &request, &json!({}));
+    tree_rows(Tui::open(&traffic, width, 70).press("<tab> z"))
+}
+
+#[test]
+fn one_of_many_partitions_is_a_row_with_its_index_and_facts() {
+    for (width, summary) in [(80, " #37 at 4185219837 "), (120, " partition 37 at 4185219837 ")] {
+        let rows = commit_rows(8, width);
+        assert!(rows.iter().any(|row| row.contains(summary)), "{rows:#?}");
+        assert!(
+            !rows.iter().any(|row| row.contains("orders-3") || row.contains("+-- CommittedOffset"))
+        );
+    }
+    assert!(commit_rows(8, 200).iter().any(|row| row.contains("Partitions=[30-37]")));
+    assert!(commit_rows(4, 120).iter().any(|row| row.contains("+-- CommittedOffset")));
+}
