@@ -9,13 +9,15 @@ use crate::output::render::text::cut_to_width;
 /// How often names with equal labels are shortened again. Each time keeps one more difference.
 const MAX_ROUNDS: usize = 4;
 
-/// The short names for one width, by the index of their name.
-pub(super) type Labels = HashMap<usize, String>;
+/// The short names for one width, by the index of their name. A name that fits has an empty one.
+pub(super) type Labels = Vec<String>;
 
-/// The labels of those of the sorted `names` that are wider than `width`.
+/// The labels of the sorted `names` for `width`.
 pub(super) fn labels(names: &[Name], width: usize) -> Labels {
-    let too_wide = names.iter().enumerate().filter(|(_, name)| name.text.width() > width);
-    let mut labels = Labels::from_iter(too_wide.map(|(idx, it)| (idx, it.shortened(width, &[]))));
+    let mut labels = Labels::from_iter(names.iter().map(|name| match name.text.width() > width {
+        true => name.shortened(width, &[]),
+        false => String::new(),
+    }));
     let mut pins: HashMap<usize, Vec<usize>> = HashMap::default();
     let mut groups = collisions(&labels);
     for _ in 0..MAX_ROUNDS {
@@ -31,20 +33,23 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
             }
         }
         for &idx in groups.iter().flatten() {
-            if let Some((name, pins)) = names.get(idx).zip(pins.get_mut(&idx)) {
+            if let (Some(name), Some(pins), Some(label)) =
+                (names.get(idx), pins.get_mut(&idx), labels.get_mut(idx))
+            {
                 // The last difference in a word also shows the characters before it.
                 pins.sort_unstable_by(|a, b| b.cmp(a));
-                labels.insert(idx, name.shortened(width, pins));
+                *label = name.shortened(width, pins);
             }
         }
         groups = collisions(&labels);
     }
-    let mut used = HashSet::from_iter(labels.values().cloned());
+    let mut used = HashSet::from_iter(labels.iter().cloned());
     for &idx in groups.iter().flat_map(|group| group.iter().skip(1)) {
         let mut excerpts = names.get(idx).into_iter().flat_map(|name| excerpts(&name.text, width));
-        if let Some(label) = excerpts.find(|label| !used.contains(label)) {
-            used.insert(label.clone());
-            labels.insert(idx, label);
+        let unused = excerpts.find(|excerpt| !used.contains(excerpt));
+        if let Some((label, unused)) = labels.get_mut(idx).zip(unused) {
+            used.insert(unused.clone());
+            *label = unused;
         }
     }
     labels
@@ -52,11 +57,16 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
 
 /// The groups of names that have the same label, each in ascending order.
 fn collisions(labels: &Labels) -> Vec<Vec<usize>> {
-    let mut by_label: HashMap<&str, Vec<usize>> = HashMap::default();
-    labels.iter().for_each(|(&idx, label)| by_label.entry(label).or_default().push(idx));
-    let mut groups = Vec::from_iter(by_label.into_values().filter(|group| group.len() > 1));
-    groups.iter_mut().for_each(|group| group.sort_unstable());
-    groups.sort_unstable();
+    let mut group_of: HashMap<&str, usize> = HashMap::default();
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    for (idx, label) in labels.iter().enumerate().filter(|(_, label)| !label.is_empty()) {
+        let group_idx = *group_of.entry(label).or_insert(groups.len());
+        match groups.get_mut(group_idx) {
+            Some(group) => group.push(idx),
+            None => groups.push(vec![idx]),
+        }
+    }
+    groups.retain(|group| group.len() > 1);
     groups
 }
 

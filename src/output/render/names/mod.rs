@@ -76,7 +76,7 @@ impl Names {
         match self.names.get(idx) {
             None => "".into(),
             Some(name) if name.text.width() <= width => (*name.text).into(),
-            Some(name) => match self.labels_for(width).and_then(|labels| labels.get(&idx)) {
+            Some(name) => match self.labels_for(width).and_then(|labels| labels.get(idx)) {
                 Some(label) => label.into(),
                 None => name.shortened(width, &[]).into(),
             },
