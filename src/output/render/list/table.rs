@@ -34,8 +34,9 @@ const MIN_TEXT_WIDTH: usize = 6;
 /// Default columns are dropped rather than shrinking text columns below this.
 const LEGIBLE_WIDTH: usize = 12;
 
-/// The legible width of a column of long names, up to a fifth of the line.
-const NAME_WIDTH: usize = 24;
+/// The legible width of a column of long names is a seventh of the line, within these limits.
+const MIN_NAME_WIDTH: usize = 16;
+const MAX_NAME_WIDTH: usize = 24;
 
 /// The legible width of the error column, up to a third of the line. Most error names fit.
 const ERROR_WIDTH: usize = 40;
@@ -293,8 +294,8 @@ impl Spacing {
                 member if member == F::Errors.name() => {
                     (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
                 }
-                member if has_names(member) && full > NAME_WIDTH => {
-                    (max_width / 5).clamp(LEGIBLE_WIDTH, NAME_WIDTH)
+                member if has_names(member) && full > MAX_NAME_WIDTH => {
+                    (max_width / 7).clamp(MIN_NAME_WIDTH, MAX_NAME_WIDTH)
                 }
                 _ => LEGIBLE_WIDTH,
             };
