@@ -115,6 +115,7 @@ fn compare_shapes(size: Option<usize>) {
         let command = match shape.operation {
             Operation::Command(line) => line,
             Operation::GroupsTab => "TUI, tab 5",
+            Operation::ShortNames => "TUI, short names",
         };
         let ratio = large / small;
         println!("{name:<18} {command:<20} {n:>7} {small:>9.1} {large:>9.1} {ratio:>6.1}");
@@ -128,6 +129,7 @@ fn time_operation(operation: Operation, file: &str) -> Duration {
             time(&kafscope(), &args)
         }
         Operation::GroupsTab => time_groups_tab(file),
+        Operation::ShortNames => time_short_names(file),
     }
 }
 
@@ -146,6 +148,23 @@ fn time_groups_tab(file: &str) -> Duration {
     });
     let elapsed = start.elapsed();
     // Ctrl-C, because `q` only leaves the table.
+    terminal.send("\x03");
+    assert!(terminal.end().success());
+    elapsed
+}
+
+/// The time from starting the TUI until the last page of its list has the labels of all names. A
+/// name that has none yet is shortened by itself, and keeps `authorizations`.
+fn time_short_names(file: &str) -> Duration {
+    let start = Instant::now();
+    let mut terminal = Terminal::shell(&format!("exec '{}' {file}", kafscope()), 120, 30);
+    terminal.first_frame("all exchanges", |screen| screen.contents().contains("000 exchanges"));
+    terminal.send("zG");
+    terminal.first_frame("short names", |screen| {
+        let text = screen.contents();
+        text.contains("000 of ") && text.contains("…49") && !text.contains("authoriz")
+    });
+    let elapsed = start.elapsed();
     terminal.send("\x03");
     assert!(terminal.end().success());
     elapsed

@@ -36,7 +36,8 @@ fn main() {
     let file = Workload::SmallRequests.file(megabytes, megabytes * 1_000_000);
     for (columns, rows) in SIZES {
         let start = Instant::now();
-        let mut terminal = Terminal::start(&[&file], columns, rows);
+        let line = format!("exec '{}' {file}", command::kafscope());
+        let mut terminal = Terminal::shell(&line, columns, rows);
         terminal.first_frame("the list", |screen| screen.contents().contains("exchange 1 of "));
         println!("\n{columns}x{rows}: first screen {}", ms(start.elapsed()));
         report("while indexing", key_latencies(&mut terminal, "j"));

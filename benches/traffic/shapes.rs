@@ -24,6 +24,8 @@ pub enum Operation {
     Command(&'static str),
     /// Starting the TUI and opening its table of groups.
     GroupsTab,
+    /// Starting the TUI until its list has short names.
+    ShortNames,
 }
 
 const CHECK: Operation = Operation::Command("check");
@@ -31,7 +33,7 @@ const LIST: Operation = Operation::Command("list");
 const TIMELINE: Operation = Operation::Command("stats --timeline");
 const HTML: Operation = Operation::Command("export --format html");
 
-pub const SHAPES: [Shape; 9] = [
+pub const SHAPES: [Shape; 10] = [
     Shape { name: "unknown-topics", operation: CHECK, n: 1_000, write: unknown_topics },
     Shape { name: "throttled-clients", operation: CHECK, n: 5_000, write: throttled_clients },
     Shape { name: "lossy-responses", operation: LIST, n: 4_000, write: lossy_responses },
@@ -46,6 +48,7 @@ pub const SHAPES: [Shape; 9] = [
         n: 1_000,
         write: evicted_groups,
     },
+    Shape { name: "long-names", operation: Operation::ShortNames, n: 5_000, write: long_names },
 ];
 
 impl Shape {
@@ -80,6 +83,18 @@ fn throttled_clients(capture: &mut Capture, n: usize) {
         let request = produce.request_from(&format!("producer-{connection}"), 1);
         capture.send(connection, Request, &request);
         capture.send(connection, Response, &produce.response(1));
+    }
+}
+
+/// `n` client ids that differ in the middle send one request each.
+fn long_names(capture: &mut Capture, n: usize) {
+    let versions = Exchange::new("ApiVersions", 0, &json!({}), &json!({}));
+    for idx in 0..n {
+        let service = ["ledger-writer", "fraud-scoring", "settlement", "notifier"][idx % 4];
+        let (team, instance) = (idx / 4 % 50, idx / 200);
+        let name = format!("consumer-prod.team{team}.{service}.shard{instance}.authorizations");
+        capture.send(0, Request, &versions.request_from(&name, idx as i32));
+        capture.send(0, Response, &versions.response(idx as i32));
     }
 }
 
