@@ -4,7 +4,7 @@ use std::{net::IpAddr, sync::Arc};
 
 use foldhash::{HashMap, HashSet};
 
-use super::Names;
+use super::{Names, words::is_base64_id};
 use crate::analysis::model::{escape_str, escape_unquoted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, NameId, Session};
@@ -39,7 +39,11 @@ impl NameSets {
     }
 
     pub(crate) fn names(&self) -> Names {
-        Names::new(self.all().map(|set| Vec::from_iter(set.0.iter().map(AsRef::as_ref))))
+        // Topic ids are a kind of their own, or else no word would be common to all topics.
+        Names::new(self.all().into_iter().flat_map(|set| {
+            let names = set.0.iter().map(AsRef::as_ref);
+            <[Vec<&str>; 2]>::from(names.partition(|name: &&str| is_base64_id(name)))
+        }))
     }
 
     fn all(&self) -> [&NameSet; 5] {

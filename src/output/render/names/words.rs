@@ -173,7 +173,7 @@ pub(super) fn uuid_at(text: &str) -> Option<&str> {
 }
 
 /// The last character of 16 bytes in base64 has only two bits. Few names have so many capitals.
-fn is_base64_id(name: &str) -> bool {
+pub(super) fn is_base64_id(name: &str) -> bool {
     name.len() == BASE64_ID_LEN
         && name.ends_with(['A', 'Q', 'g', 'w'])
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
